@@ -11,7 +11,7 @@ import {
   MalformedHistory,
   nameOf,
 } from './history.ts'
-import { IndexedHistory } from './keys.ts'
+import { IndexedHistory } from './indexed/indexed-history.ts'
 import { allowsRealTime, DISTINCT_LEVELS, type Guarantee, implies, type Level } from './levels.ts'
 import { assertOptions } from './options.ts'
 import { replayProblem } from './replay/replay.ts'

@@ -2,7 +2,8 @@
 import type { Meter } from './budget.ts'
 import { type Decision, isRefutation, type Witness } from './decision.ts'
 import { hasTimes, isAnsweredRead } from './history.ts'
-import type { IndexedHistory } from './keys.ts'
+import { COUNTER, REGISTER } from './indexed/columns.ts'
+import type { IndexedHistory } from './indexed/indexed-history.ts'
 import { type Guarantee, isAtLeast } from './levels.ts'
 import { type Assumptions, type Observation, observe } from './reads/observe.ts'
 import { wrongTotal } from './reads/wrong-total.ts'
@@ -64,9 +65,9 @@ function decideKnownReads(observation: Observation, guarantee: Guarantee, meter:
  * choices, and a witness that respects them also proves the weaker guarantee.
  */
 function tryStronger(observation: Observation, asked: Guarantee, meter: Meter): Witness | undefined {
-  if (!observation.keys.some(({ kind }) => kind === 'register' || kind === 'counter')) return undefined
+  if (![REGISTER, COUNTER].some((kind) => observation.indexed.writes.kinds.includes(kind))) return undefined
   const level = isAtLeast(asked.level, 'prefix') ? asked.level : 'prefix'
-  const times = observation.history.every(hasTimes) ? [true] : []
+  const times = observation.indexed.history.every(hasTimes) ? [true] : []
   for (const realTime of asked.realTime ? times : [...times, false]) {
     if (level === asked.level && asked.sessionOrder && realTime === asked.realTime) break
     const decision = meter.attempt(TRY_SHARE, () =>

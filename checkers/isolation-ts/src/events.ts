@@ -3,9 +3,11 @@
  * has two events: it reads at its begin and writes at its commit. At the other levels both are one event.
  */
 import type { Meter } from './budget.ts'
-import type { Refutation, Witness } from './decision.ts'
-import { Graph, type Groups, grouped, marked, sorted } from './graph.ts'
+import { isRefutation, type Refutation, type Witness } from './decision.ts'
+import { Graph, type Groups, grouped, marked } from './graph.ts'
 import { type History, hasTimes, isCommitted, type Transaction } from './history.ts'
+import { COMMITTED, type Columns, LIST } from './indexed/columns.ts'
+import type { IndexedHistory } from './indexed/indexed-history.ts'
 import type { Guarantee } from './levels.ts'
 import type { Observation, Writers } from './reads/observe.ts'
 
@@ -21,15 +23,21 @@ export class Events {
   readonly #byEnd: readonly number[] | undefined
 
   /** Starts with the edges of session order. */
-  constructor(history: History, participants: readonly number[], { level, sessionOrder }: Guarantee, meter: Meter) {
+  constructor(
+    indexed: IndexedHistory,
+    participants: readonly number[],
+    { level, sessionOrder }: Guarantee,
+    meter: Meter,
+  ) {
+    const { history } = indexed
     this.#history = history
     this.#participants = participants
     this.excludesWriters = level === 'snapshot-isolation'
     this.#split = this.excludesWriters || level === 'prefix' ? 1 : 0
-    this.graph = new Graph(history.length << this.#split, meter)
+    this.graph = new Graph(history.length << this.#split, meter, history.length + indexed.opCount)
     this.#byEnd = history.every(hasTimes) ? sortedBy(participants, this.#times(endOf)) : undefined
     if (this.#split === 1) for (const txn of participants) this.graph.add(this.begin(txn), this.commit(txn))
-    if (sessionOrder) this.#addSessionOrder()
+    if (sessionOrder) this.#addSessionOrder(indexed.columns)
   }
 
   begin(txn: number): number {
@@ -62,16 +70,19 @@ export class Events {
     const hasEndedBefore = (txn: number) => (ends[byEnd[ended] as number] as number) < (starts[txn] as number)
     for (const txn of sortedBy(byEnd, starts)) {
       if (hasEndedBefore(txn)) {
-        if (moment !== undefined) graph.add(moment, graph.nodes)
-        moment = graph.nodes++
+        const next = graph.addNode()
+        if (moment !== undefined) graph.add(moment, next)
+        moment = next
         while (hasEndedBefore(txn)) graph.add(this.commit(byEnd[ended++] as number), moment)
       }
       if (moment !== undefined) graph.add(moment, this.begin(txn))
     }
   }
 
-  addVersionOrders({ keys, writersOf }: Observation): void {
-    for (const key of keys.filter(({ kind }) => kind === 'list')) this.#addVersionOrder(writersOf(key))
+  addVersionOrders({ indexed, writersOf }: Observation): void {
+    const { kinds } = indexed.writes
+    for (let key = kinds.indexOf(LIST); key !== -1; key = kinds.indexOf(LIST, key + 1))
+      this.#addVersionOrder(writersOf(indexed.key(key)))
   }
 
   /** An append that no read shows follows all appends that some read shows. */
@@ -82,14 +93,17 @@ export class Events {
     if (last !== undefined) for (const txn of unordered) this.graph.add(this.commit(last), this.overwrite(txn))
   }
 
-  /** An order of the events that respects all edges, and is as close to the true one as can be guessed. */
-  order(predecessors: Groups = this.graph.predecessors()): Int32Array | Refutation {
-    const order = sorted(
-      predecessors,
-      this.#byEnd?.map((txn) => this.commit(txn)),
-    )
-    if ('cycle' in order) return this.refutation(order.cycle)
-    return this.#byEnd === undefined ? centred(order, predecessors) : order
+  /** An order of the events that respects all edges, and the times of the answers where it can. */
+  order(): Int32Array | Refutation {
+    const order = this.graph.sorted(this.#byEnd?.map((txn) => this.commit(txn)))
+    return 'cycle' in order ? this.refutation(order.cycle) : order
+  }
+
+  /** As `order`, and as close to the true one as can be guessed without times. */
+  likelyOrder(predecessors?: Groups): Int32Array | Refutation {
+    const order = this.order()
+    if (isRefutation(order) || this.#byEnd !== undefined) return order
+    return centred(order, predecessors ?? this.graph.predecessors())
   }
 
   refutation(events: readonly number[]): Refutation {
@@ -97,6 +111,7 @@ export class Events {
   }
 
   witness(events: Int32Array): Witness {
+    if (events.length === this.#participants.length) return { order: Array.from(events) }
     const takesPart = marked(this.#participants, this.#history.length)
     const snapshot = new Int32Array(this.#history.length)
     const order: number[] = []
@@ -109,20 +124,15 @@ export class Events {
     return this.#split === 0 ? { order } : { order, snapshots: order.map((txn) => snapshot[txn] as number) }
   }
 
-  #addSessionOrder(): void {
-    const latest = new Map<Transaction['session'], number>()
+  #addSessionOrder({ previousInSession, committed, statuses }: Columns): void {
+    const add = (txn: number) => {
+      const before = previousInSession[txn] as number
+      if (before !== -1) this.graph.add(this.commit(before), this.begin(txn))
+    }
+    committed.forEach(add)
     // These edges come last, so that the path of a session does not end at a transaction of unknown outcome.
-    const toUnknown: [number, number][] = []
-    this.#participants.forEach((txn) => {
-      const { session, status } = this.#history[txn] as Transaction
-      if (session === undefined) return
-      const before = latest.get(session)
-      if (status !== 'unknown') latest.set(session, txn)
-      if (before === undefined) return
-      if (status === 'unknown') toUnknown.push([before, txn])
-      else this.graph.add(this.commit(before), this.begin(txn))
-    })
-    for (const [before, txn] of toUnknown) this.graph.add(this.commit(before), this.begin(txn))
+    if (this.#participants.length > committed.length)
+      this.#participants.filter((txn) => statuses[txn] !== COMMITTED).forEach(add)
   }
 
   #times(timeOf: (transaction: Transaction) => number | undefined): Float64Array {

@@ -10,29 +10,72 @@ export type Groups = { readonly starts: Int32Array; readonly items: Int32Array }
 /** Paths that cover all nodes, the longest first. A node reaches the later nodes of its path. */
 export type Paths = readonly (readonly number[])[]
 
+/** The edges to a node are a linked list: `latest[node]`, then `earlier[edge]`, until NO_EDGE. */
+export type Links = { readonly latest: Int32Array; readonly earlier: Int32Array; readonly from: Int32Array }
+
+export const NO_EDGE = -1
+
 /** An edge in the list, and among both the successors and the predecessors. */
-const EDGE_BYTES = 16
+const EDGE_BYTES = 20
 
 export class Graph {
   nodes: number
   edges = 0
-  #from = new Int32Array(16)
-  #to = new Int32Array(16)
+  #from: Int32Array
+  #to: Int32Array
+  #earlier: Int32Array
+  #latest: Int32Array
   readonly #meter: Meter
 
-  constructor(nodes: number, meter: Meter) {
+  /** The system gives memory only to the pages that are used, so `room` for edges may be a high guess. */
+  constructor(nodes: number, meter: Meter, room = 16) {
+    meter.hold(room * EDGE_BYTES)
     this.nodes = nodes
+    this.#from = new Int32Array(room)
+    this.#to = new Int32Array(room)
+    this.#earlier = new Int32Array(room)
+    this.#latest = new Int32Array(nodes).fill(NO_EDGE)
     this.#meter = meter
   }
 
+  addNode(): number {
+    if (this.nodes === this.#latest.length) this.#latest = doubled(this.#latest).fill(NO_EDGE, this.nodes)
+    return this.nodes++
+  }
+
   add(from: number, to: number): void {
-    if (this.edges === this.#from.length) {
-      this.#meter.hold(2 * this.edges * EDGE_BYTES)
-      this.#from = doubled(this.#from)
-      this.#to = doubled(this.#to)
-    }
-    this.#from[this.edges] = from
-    this.#to[this.edges++] = to
+    const edge = this.edges++
+    if (edge === this.#from.length) this.#grow()
+    this.#from[edge] = from
+    this.#to[edge] = to
+    this.#earlier[edge] = this.#latest[to] as number
+    this.#latest[to] = edge
+  }
+
+  /** An edge from each `from[i]` that is not negative to `to[i]`. */
+  addAll(from: Int32Array, to: Int32Array): void {
+    for (let at = 0; at < from.length; at++)
+      if ((from[at] as number) >= 0) this.add(from[at] as number, to[at] as number)
+  }
+
+  #grow(): void {
+    this.#meter.hold(2 * this.edges * EDGE_BYTES)
+    this.#from = doubled(this.#from)
+    this.#to = doubled(this.#to)
+    this.#earlier = doubled(this.#earlier)
+  }
+
+  /** The edges so far. Later ones do not change the result. */
+  links(): Links {
+    return { latest: this.#latest.slice(0, this.nodes), earlier: this.#earlier, from: this.#from }
+  }
+
+  /** A topological order, or a cycle. It follows `preferred`, but puts the missing ancestors of a node just before that node. */
+  sorted(preferred: readonly number[] = []): Int32Array | { cycle: number[] } {
+    this.#meter.spend(this.nodes + this.edges)
+    const order = new Int32Array(this.nodes)
+    const inCycle = sortInto(order, this.links(), preferred)
+    return inCycle === undefined ? order : { cycle: shortestCycle(this.predecessors(), inCycle) }
   }
 
   successors(): Groups {
@@ -44,21 +87,23 @@ export class Graph {
   }
 
   /** Of a graph without cycles. It prefers the edges that were added first, so that each session stays in one path. */
-  paths(): Paths {
+  paths(keeps: (node: number, isAncestor: boolean) => boolean = () => true): Paths {
     const next = new Int32Array(this.nodes).fill(-1)
     const follows = new Uint8Array(this.nodes)
-    this.#link(next, follows)
+    const isAncestor = new Uint8Array(this.nodes)
+    this.#link(next, follows, isAncestor)
     const paths: number[][] = []
     for (let first = follows.indexOf(0); first !== -1; first = follows.indexOf(0, first + 1))
-      paths.push(pathFrom(first, next))
-    return paths.sort((a, b) => b.length - a.length)
+      paths.push(pathFrom(first, next).filter((node) => keeps(node, isAncestor[node] === 1)))
+    return paths.filter((path) => path.length > 0).sort((a, b) => b.length - a.length)
   }
 
   /** Takes each edge that leads from the end of one path to the start of another. */
-  #link(next: Int32Array, follows: Uint8Array): void {
+  #link(next: Int32Array, follows: Uint8Array, isAncestor: Uint8Array): void {
     for (let edge = 0; edge < this.edges; edge++) {
       const from = this.#from[edge] as number
       const to = this.#to[edge] as number
+      isAncestor[from] = 1
       if (next[from] !== -1 || follows[to] === 1) continue
       next[from] = to
       follows[to] = 1
@@ -94,7 +139,7 @@ function sizesOf(groups: Int32Array, count: number): Int32Array {
 }
 
 /** In place. */
-function runningSums(numbers: Int32Array): Int32Array {
+export function runningSums(numbers: Int32Array): Int32Array {
   for (let at = 1; at < numbers.length; at++) (numbers[at] as number) += numbers[at - 1] as number
   return numbers
 }
@@ -133,35 +178,33 @@ export function placesIn(order: Int32Array): Int32Array {
 const OPEN = 1
 const DONE = 2
 
-/** A topological order, or a cycle. It follows `preferred`, but puts the missing ancestors of a node just before that node. */
-export function sorted(predecessors: Groups, preferred: Iterable<number> = []): Int32Array | { cycle: number[] } {
-  const { starts, items } = predecessors
-  const order = new Int32Array(starts.length - 1)
+/** A depth-first search, which uses up `latest`. Returns a node of a cycle, if it meets one. */
+function sortInto(
+  order: Int32Array,
+  { latest, earlier, from }: Links,
+  preferred: readonly number[],
+): number | undefined {
   const state = new Uint8Array(order.length)
-  const next = starts.slice()
-  const stack: number[] = []
-  let placed = 0
-  /** Returns a node of a cycle, if it meets one. */
-  const place = (root: number): number | undefined => {
-    if (state[root] !== DONE) stack.push(root)
-    while (stack.length > 0) {
-      const node = stack[stack.length - 1] as number
-      if (next[node] === starts[node + 1]) {
-        state[node] = DONE
-        order[placed++] = stack.pop() as number
-        continue
-      }
-      state[node] = OPEN
-      const before = items[(next[node] as number)++] as number
-      if (state[before] === OPEN) return before
-      if (state[before] !== DONE) stack.push(before)
+  const stack = new Int32Array(order.length + 1)
+  for (let placed = 0, depth = 0, root = 0; placed < order.length; ) {
+    const node = stack[depth] as number
+    const edge = latest[node] as number
+    if (depth > 0 && edge === NO_EDGE) {
+      state[node] = DONE
+      order[placed++] = node
+      depth--
+      continue
     }
-    return undefined
+    if (depth > 0) latest[node] = earlier[edge] as number
+    const next = (
+      depth > 0 ? from[edge] : root < preferred.length ? preferred[root++] : root++ - preferred.length
+    ) as number
+    if (state[next] === OPEN) return next
+    if (state[next] === DONE) continue
+    state[next] = OPEN
+    stack[++depth] = next
   }
-  let inCycle: number | undefined
-  for (const root of preferred) inCycle ??= place(root)
-  for (let root = 0; root < order.length; root++) inCycle ??= place(root)
-  return inCycle === undefined ? order : { cycle: shortestCycle(predecessors, inCycle) }
+  return undefined
 }
 
 function shortestCycle(neighbours: Groups, start: number): number[] {

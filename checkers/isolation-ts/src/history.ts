@@ -36,6 +36,10 @@ export class MalformedHistory extends Error {
   override readonly name = 'MalformedHistory'
 }
 
+export function malformed(history: History, txn: number, problem: string): MalformedHistory {
+  return new MalformedHistory(`${nameOf(history, txn)}: ${problem}`)
+}
+
 export function isCommitted({ status }: Transaction): boolean {
   return status === undefined || status === 'committed'
 }
@@ -52,9 +56,7 @@ export function endsBefore(history: History, first: number, second: number): boo
 
 /** A transaction without a list of operations counts as empty. */
 export function opCountOf(history: History): number {
-  let count = 0
-  for (const transaction of history) if (Array.isArray(transaction?.ops)) count += transaction.ops.length
-  return count
+  return history.reduce((count, each) => count + (Array.isArray(each?.ops) ? each.ops.length : 0), 0)
 }
 
 export function isAnsweredRead(op: Operation): boolean {

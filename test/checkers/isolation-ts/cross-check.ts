@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { type Anomaly, allowsRealTime, checkIsolation, type Guarantee, type History, LEVELS } from 'isolation-ts'
 import { partOf } from '../../../checkers/isolation-ts/src/explain/shrink.ts'
-import { IndexedHistory } from '../../../checkers/isolation-ts/src/keys.ts'
+import { IndexedHistory } from '../../../checkers/isolation-ts/src/indexed/indexed-history.ts'
 import { keptByEnumeration } from './enumerate.ts'
 import { type ObjectKind, randomHistory } from './random-history.ts'
 

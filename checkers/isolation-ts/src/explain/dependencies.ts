@@ -2,7 +2,7 @@
 import type { Meter } from '../budget.ts'
 import { isRefutation, type Witness } from '../decision.ts'
 import { isCommitted, type KeyName, type Scalar, type Transaction } from '../history.ts'
-import { commutes, type IndexedHistory, type Key } from '../keys.ts'
+import type { IndexedHistory, Key } from '../indexed/indexed-history.ts'
 import { type Guarantee, isAtLeast } from '../levels.ts'
 import { type Observation, observe, type Writers } from '../reads/observe.ts'
 import { INITIAL, type Read } from '../reads/read.ts'
@@ -40,7 +40,7 @@ export function dependenciesOf(
   if (isRefutation(observation)) return []
   const known = [
     ...observation.reads.all().flatMap((read) => seenBy(read, false)),
-    ...observation.keys.flatMap((key) => versionOrder(key, observation.writersOf(key))),
+    ...observation.indexed.keys().flatMap((key) => versionOrder(key, observation.writersOf(key))),
     ...clientOrder(part, observation.participants, guarantee),
   ]
   return choosesOrder ? [...known, ...chosen(observation, witness, known, meter)] : known
@@ -49,12 +49,13 @@ export function dependenciesOf(
 function chosen(observation: Observation, witness: Witness, known: readonly Dependency[], meter: Meter): Dependency[] {
   const descendants = descendantsIn(known)
   const isOpen = (first: number, second: number) => first !== INITIAL && descendants.get(first)?.has(second) !== true
-  const inOrder = observation.keys
+  const inOrder = observation.indexed
+    .keys()
     .map(observation.writersOf)
     .map(({ all }) => witness.order.filter((txn) => all.includes(txn)))
   const missedBy = ({ txn, op, key, sources, from }: Read, isAssumed: boolean): Dependency[] => {
     const writers = inOrder[key.id] ?? []
-    const missed = commutes(key)
+    const missed = observation.indexed.writes.commute(key.id)
       ? writers.filter((to) => !sources.includes(to))
       : writers.slice(writers.indexOf(from) + 1)
     return missed
@@ -75,7 +76,7 @@ function chosen(observation: Observation, witness: Witness, known: readonly Depe
   return [
     ...observation.reads.all().flatMap((read) => missedBy(read, false)),
     ...sourcesIn(witness, observation, meter).flatMap((read) => [...seenBy(read, true), ...missedBy(read, true)]),
-    ...observation.keys.flatMap(overwrites),
+    ...observation.indexed.keys().flatMap(overwrites),
   ]
 }
 
@@ -93,7 +94,7 @@ function appendOrder(part: IndexedHistory, readers: readonly number[]): Dependen
   return readers
     .flatMap((txn) => part.history[txn]?.ops ?? [])
     .flatMap(([f, key, value = null]) =>
-      (f === 'r' ? writerPairs(part, part.key(key), value) : []).map(
+      (f === 'r' ? writerPairs(part, part.keyNamed(key), value) : []).map(
         (pair): Dependency => ({ ...pair, kind: 'ww', key }),
       ),
     )

@@ -1,7 +1,7 @@
 /** Dependencies and bad reads in words. */
 import type { BadRead } from '../decision.ts'
 import { type History, type KeyName, nameOf, shown } from '../history.ts'
-import type { IndexedHistory } from '../keys.ts'
+import type { IndexedHistory } from '../indexed/indexed-history.ts'
 import type { Level } from '../levels.ts'
 import type { Dependency } from './dependencies.ts'
 import { firstFew, MOST_NAMED } from './first-few.ts'
@@ -95,7 +95,7 @@ export function noOrderSentence(indexed: IndexedHistory, reads: readonly (readon
 /** The initial value of a key, and its writers if they are few. */
 function keySentence(indexed: IndexedHistory, name: KeyName): string {
   const { history } = indexed
-  const key = indexed.key(name)
+  const key = indexed.keyNamed(name)
   const writers = [...indexed.writersOf(key)]
   const first = key.initial ?? (key.kind === 'counter' ? 0 : null)
   const starts = `Key ${name} starts ${key.kind === 'list' || key.kind === 'set' ? 'empty' : `as ${shown(first)}`}`

@@ -5,22 +5,22 @@
 import type { Meter } from '../budget.ts'
 import { Graph, group } from '../graph.ts'
 import type { Operation, Scalar, Transaction } from '../history.ts'
-import { IndexedHistory, type Key } from '../keys.ts'
-import { NO_WRITE } from '../writes.ts'
+import { IndexedHistory, type Key } from '../indexed/indexed-history.ts'
+import { NO_WRITE } from '../indexed/writes.ts'
 
 /** The history of `txns` alone, which are in ascending order. Operations keep their indexes. */
 export function partOf(whole: IndexedHistory, txns: readonly number[]): IndexedHistory {
   const kept = new Set(txns)
   const keepsWriters = (key: Key, value: Scalar) => {
     let write = whole.writes.find(key.id, value)
-    while (write !== NO_WRITE && kept.has(whole.writes.txn(write))) write = whole.writes.repeats(write)
+    while (write !== NO_WRITE && kept.has(whole.writes.txn(write))) write = whole.writes.repeats[write] as number
     return write === NO_WRITE
   }
   const isWhole = new Map<Key, boolean>()
   const restrict = (op: Operation): Operation => {
     const [f, name, value] = op
     if (f !== 'r' || value === undefined) return op
-    const key = whole.key(name)
+    const key = whole.keyNamed(name)
     if (Array.isArray(value)) return [f, name, value.filter((element) => keepsWriters(key, element))]
     if (key.kind !== 'counter') return keepsWriters(key, value as Scalar) ? op : [f, name]
     if (!isWhole.has(key))
@@ -44,7 +44,7 @@ export function nearestFirst(whole: IndexedHistory, suspects: readonly number[],
     if (status === 'aborted') return
     for (const [f, name, value] of ops) {
       const write =
-        f === 'r' ? whole.writes.find(whole.key(name).id, Array.isArray(value) ? value.at(-1) : value) : NO_WRITE
+        f === 'r' ? whole.writes.find(whole.keyNamed(name).id, Array.isArray(value) ? value.at(-1) : value) : NO_WRITE
       if (write !== NO_WRITE) graph.add(whole.writes.txn(write), txn)
     }
     graph.add(latest.get(session) ?? txn, txn)

@@ -3,7 +3,7 @@
  * (Kingsbury and Alvaro, "Elle", VLDB 2020).
  */
 import type { Scalar } from '../history.ts'
-import { NO_WRITE, type Writes } from '../writes.ts'
+import { NO_WRITE, type Writes } from '../indexed/writes.ts'
 import { type Problem, type Read, type ReadPlace, readOf } from './read.ts'
 
 type Accept = (write: number, value: Scalar) => Problem | undefined
@@ -59,7 +59,7 @@ export class ListVersions {
       const problem = this.#accept(write, value)
       if (problem !== undefined) return problem
       const isFirst = this.#unfinished === NO_WRITE
-      if (writes.previous(write) !== this.#unfinished)
+      if (writes.previous[write] !== this.#unfinished)
         return { name: 'G1b', other: writes.txn(isFirst ? write : this.#unfinished) }
       if (isFirst) this.writers.push(writes.txn(write))
       this.#unfinished = writes.isLast(write) ? NO_WRITE : write

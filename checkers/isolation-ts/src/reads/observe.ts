@@ -3,10 +3,10 @@
  * read committed forbids in every order end the pass.
  */
 import { type Refutation, refutedBy } from '../decision.ts'
-import type { Groups } from '../graph.ts'
-import { type History, isCommitted, type Operation, type ReadValue, type Scalar, type Transaction } from '../history.ts'
-import type { IndexedHistory, Key } from '../keys.ts'
-import { NO_WRITE } from '../writes.ts'
+import type { ReadValue, Scalar } from '../history.ts'
+import { ABORTED, COMMITTED, READ, REGISTER, UNKNOWN } from '../indexed/columns.ts'
+import type { IndexedHistory, Key } from '../indexed/indexed-history.ts'
+import { NO_WRITE } from '../indexed/writes.ts'
 import { ListVersions } from './list-versions.ts'
 import {
   type AmbiguousRead,
@@ -34,11 +34,8 @@ export type Writers = {
 }
 
 export type Observation = {
-  readonly history: History
-  readonly keys: readonly Key[]
+  readonly indexed: IndexedHistory
   readonly writersOf: (key: Key) => Writers
-  /** By transaction: the ids of the keys that it writes. */
-  readonly written: Groups
   readonly reads: Reads
   readonly ambiguous: readonly AmbiguousRead[]
   /** The transactions that committed, and the optional ones; in ascending order. */
@@ -53,10 +50,8 @@ export type Observation = {
 /** For some transactions of unknown outcome: whether they committed. */
 export type Assumptions = ReadonlyMap<number, boolean>
 
-const UNKNOWN = 0
-const ABORTED = 1
-const OPTIONAL = 2
-const COMMITTED = 3
+/** A status besides those of the history. */
+const OPTIONAL = 3
 
 /** Undefined if nothing is left to record. */
 type Found = Read | AmbiguousRead | Problem | undefined
@@ -68,8 +63,9 @@ export function observe(indexed: IndexedHistory, assumed: Assumptions = new Map(
 class Observer {
   readonly #indexed: IndexedHistory
   readonly #status: Uint8Array
-  /** Grows while it is read. */
-  readonly #committed: number[] = []
+  /** The transactions of unknown outcome that committed. It grows while it is read. */
+  readonly #proven: number[] = []
+  #refutation: Refutation | undefined
   readonly #reads: Reads
   readonly #ambiguous: AmbiguousRead[] = []
   readonly #lists: (ListVersions | undefined)[]
@@ -80,73 +76,98 @@ class Observer {
 
   constructor(indexed: IndexedHistory, assumed: Assumptions) {
     this.#indexed = indexed
-    this.#status = new Uint8Array(indexed.history.length)
-    this.#lists = new Array(indexed.keys.length)
-    this.#reads = new Reads(indexed.keys, indexed.opCount - indexed.writes.count)
-    this.#isListed = new Uint8Array(indexed.writes.count + 1)
-    indexed.history.forEach((transaction, txn) => {
-      const committed = transaction.status === 'unknown' ? assumed.get(txn) : isCommitted(transaction)
-      if (committed === true) this.#commit(txn)
-      else if (committed === false) this.#status[txn] = ABORTED
-    })
+    this.#status = indexed.columns.statuses.slice()
+    this.#lists = new Array(indexed.keyCount)
+    this.#reads = new Reads(indexed)
+    this.#isListed = new Uint8Array(indexed.opCount + 1)
+    for (const txn of indexed.columns.unknown) {
+      if (assumed.get(txn) === true) this.#commit(txn)
+      else if (assumed.has(txn)) this.#status[txn] = ABORTED
+    }
   }
 
   run(): Observation | Refutation {
-    return this.#executeAll() ?? this.#observation()
+    if (this.#indexed.columns.committed.every(this.#execute, this))
+      for (const txn of this.#proven) if (!this.#execute(txn)) break
+    return this.#refutation ?? this.#observation()
   }
 
-  #executeAll(): Refutation | undefined {
-    for (let at = 0; at < this.#committed.length; at++) {
-      const refutation = this.#execute(this.#committed[at] as number)
-      if (refutation !== undefined) return refutation
+  /** False at a wrong read. It settles the usual read itself: that of a register, whose value has one possible source. */
+  #execute(txn: number): boolean {
+    const { columns, writes, initialCodes } = this.#indexed
+    const { kinds, keys, codes, txns, starts } = columns
+    const { from } = this.#reads
+    for (let row = starts[txn] as number, end = starts[txn + 1] as number; row < end; row++) {
+      if (kinds[row] !== READ) continue
+      const key = keys[row] as number
+      if ((writes.kinds[key] as number) <= REGISTER && writes.previous[row] === NO_WRITE) {
+        const write = writes.findCode(key, codes[row] as number)
+        const writer = txns[write] as number
+        const isInitial = codes[row] === initialCodes[key]
+        const isSole = writes.repeats[write] === NO_WRITE && writes.isReplaced[write] === 0 && !isInitial
+        if (write === NO_WRITE ? isInitial : isSole && writer !== txn && this.#status[writer] === COMMITTED) {
+          from[row] = isInitial ? INITIAL : writer
+          continue
+        }
+      }
+      if (!this.#executeRead(txn, row)) return false
     }
-    return undefined
+    return true
   }
 
-  #execute(txn: number): Refutation | undefined {
-    const { ops } = this.#indexed.history[txn] as Transaction
-    const end = this.#indexed.readsEnd[txn] as number
-    let own: Map<Key, Scalar[]> | undefined
-    for (let op = 0; op < end; op++) {
-      const operation = ops[op] as Operation
-      const key = this.#indexed.key(operation[1])
-      const written = own?.get(key)
-      if (operation[0] === 'r') {
-        const found = this.#read({ txn, op, key }, operation[2], written ?? NONE)
-        if (found === undefined) continue
-        if ('sources' in found) this.#reads.add(found)
-        else if ('candidates' in found) this.#ambiguous.push(found)
-        else return refutedBy({ ...found, txn, op })
-      } else if (written === undefined) own = (own ?? new Map()).set(key, [operation[2]])
-      else written.push(operation[2])
+  #executeRead(txn: number, row: number): boolean {
+    const { columns } = this.#indexed
+    const op = row - (columns.starts[txn] as number)
+    const key = this.#indexed.key(columns.keys[row] as number)
+    const found = this.#read({ txn, op, key }, columns.operation(row)[2] as ReadValue, this.#ownWrites(row, key))
+    if (found === undefined) return true
+    if ('sources' in found) this.#reads.add(found)
+    else if ('candidates' in found) this.#ambiguous.push(found)
+    else this.#refutation = refutedBy({ ...found, txn, op })
+    return this.#refutation === undefined
+  }
+
+  /** What the reader has written to the key so far. Of a register, only the last value. */
+  #ownWrites(read: number, key: Key): readonly Scalar[] {
+    const { columns, writes } = this.#indexed
+    if (writes.previous[read] === NO_WRITE) return NONE
+    const values: Scalar[] = []
+    for (let write = writes.previous[read] as number; write !== NO_WRITE; write = writes.previous[write] as number) {
+      values.push(columns.operation(write)[2] as Scalar)
+      if (key.kind === 'register') break
     }
-    return undefined
+    return values.reverse()
   }
 
   #observation(): Observation {
-    const { history, keys, written } = this.#indexed
-    const participants: number[] = []
-    const optional: number[] = []
-    this.#status.forEach((status, txn) => {
-      if (status >= OPTIONAL) participants.push(txn)
-      if (status === OPTIONAL) optional.push(txn)
-    })
-    const writers = new Array<Writers | undefined>(keys.length)
-    const writersOf = (key: Key) => (writers[key.id] ??= this.#writersOf(key))
-    return { history, keys, writersOf, written, reads: this.#reads, ambiguous: this.#ambiguous, participants, optional }
+    const indexed = this.#indexed
+    const { committed, unknown } = indexed.columns
+    const others = unknown.filter((txn) => this.#takesPart(txn))
+    const writers = new Array<Writers | undefined>(indexed.keyCount)
+    return {
+      indexed,
+      writersOf: (key) => (writers[key.id] ??= this.#writersOf(key)),
+      reads: this.#reads,
+      ambiguous: this.#ambiguous,
+      participants: others.length === 0 ? committed : committed.concat(others).sort((a, b) => a - b),
+      optional: others.filter((txn) => this.#status[txn] === OPTIONAL),
+    }
+  }
+
+  #takesPart(txn: number): boolean {
+    return this.#status[txn] === COMMITTED || this.#status[txn] === OPTIONAL
   }
 
   #writersOf(key: Key): Writers {
-    const all = [...this.#indexed.writersOf(key).filter((txn) => (this.#status[txn] as number) >= OPTIONAL)]
+    const all = [...this.#indexed.writersOf(key).filter((txn) => this.#takesPart(txn))]
     const ordered = this.#lists[key.id]?.writers ?? NONE
     if (ordered.length === 0) return { all, ordered, unordered: all }
     const isOrdered = new Set(ordered)
     return { all, ordered, unordered: all.filter((txn) => !isOrdered.has(txn)) }
   }
 
-  #read(place: ReadPlace, value: ReadValue | undefined, own: readonly Scalar[]): Found {
+  #read(place: ReadPlace, value: ReadValue, own: readonly Scalar[]): Found {
     const { key } = place
-    if (value === undefined) return undefined
     if (key.kind === 'unwritten') return fitsUnwritten(key, value) ? undefined : garbageOf(value)
     if (key.kind === 'counter') return this.#readCounter(place, value, own)
     if (key.kind === 'register') {
@@ -166,31 +187,27 @@ class Observer {
     const isInitial = value === key.initial
     const { writes } = this.#indexed
     const write = writes.find(key.id, value)
-    if (write === NO_WRITE) return isInitial ? this.#readFrom(place, INITIAL) : { name: 'garbage-read' }
-    if (isInitial || writes.repeats(write) !== NO_WRITE) {
+    if (write === NO_WRITE) return isInitial ? readOf(place, NONE) : { name: 'garbage-read' }
+    if (isInitial || writes.repeats[write] !== NO_WRITE) {
       const candidates = this.#writersOfValue(write, isInitial)
       if (candidates.size > 1) return { ...place, candidates, sum: 0 }
-      if (isInitial) return this.#readFrom(place, INITIAL)
+      if (isInitial) return readOf(place, NONE)
       const [only = txn] = candidates
-      if (only !== txn) return this.#see(only, value) ?? this.#readFrom(place, only)
+      if (only !== txn) return this.#see(only, value) ?? readOf(place, [only])
     }
     const other = writes.txn(write)
     if (other === txn) return { name: 'internal' }
-    return this.#see(other, value) ?? (writes.isLast(write) ? this.#readFrom(place, other) : { name: 'G1b', other })
+    return this.#see(other, value) ?? (writes.isLast(write) ? readOf(place, [other]) : { name: 'G1b', other })
   }
 
   #writersOfValue(write: number, isInitial: boolean): ReadonlySet<number> {
     const { writes } = this.#indexed
     return this.#candidatesOf(write, () => {
       const writers = isInitial ? [INITIAL] : []
-      for (let each = write; each !== NO_WRITE; each = writes.repeats(each))
+      for (let each = write; each !== NO_WRITE; each = writes.repeats[each] as number)
         if (writes.isLast(each)) writers.push(writes.txn(each))
       return writers
     })
-  }
-
-  #readFrom({ txn, op, key }: ReadPlace, writer: number): undefined {
-    this.#reads.addSingle(txn, op, key.id, writer)
   }
 
   #readCounter(place: ReadPlace, value: ReadValue, own: readonly Scalar[]): Found {
@@ -217,7 +234,7 @@ class Observer {
     for (const write of seen) if (writes.isLast(write)) sources.add(writes.txn(write))
     for (const write of seen) {
       const other = writes.txn(write)
-      const previous = writes.previous(write)
+      const previous = writes.previous[write] as number
       if (other === txn) return { name: 'internal' }
       if (!sources.has(other) || (previous !== NO_WRITE && !seen.has(previous))) return { name: 'G1b', other }
     }
@@ -248,6 +265,6 @@ class Observer {
 
   #commit(txn: number): void {
     this.#status[txn] = COMMITTED
-    this.#committed.push(txn)
+    this.#proven.push(txn)
   }
 }

@@ -1,7 +1,7 @@
 /** A read of what other transactions wrote. */
 import type { BadRead } from '../decision.ts'
 import type { ReadValue, Scalar } from '../history.ts'
-import type { Key } from '../keys.ts'
+import type { Key } from '../indexed/indexed-history.ts'
 
 /** In place of a writer: the initial value. */
 export const INITIAL = -1

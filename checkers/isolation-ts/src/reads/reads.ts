@@ -1,90 +1,61 @@
-/**
- * The reads whose sources are known, in one typed array: with an object for each read, the garbage collector took longer than
- * the weak levels. A read is its number, from 0. The reads of one transaction follow each other.
- */
-import type { Key } from '../keys.ts'
+/** The sources of the reads whose sources are known. A read is its row. */
+import type { IndexedHistory } from '../indexed/indexed-history.ts'
 import { INITIAL, NONE, type Read } from './read.ts'
 
-const TXN = 0
-const OP = 1
-const KEY = 2
-const FROM = 3
-const SOURCE_COUNT = 4
-/** With several sources: where they stand in `#sourceLists`. */
-const SOURCE_LIST = 5
-const FIELDS = 6
+/** In place of a source: the row is a write, or a read whose sources are not known or do not matter. */
+export const NO_READ = -2
 
 export class Reads {
-  count = 0
-  readonly #rows: Int32Array
-  readonly #keys: readonly Key[]
-  readonly #sourceLists: (readonly number[])[] = []
+  /** By row: the last source, INITIAL or NO_READ. For a read of a register it suffices to set this. */
+  readonly from: Int32Array
+  /** By row: how many sources it has before the last one. */
+  readonly earlierCounts: Int32Array
+  /** By row: where its sources stand in `#lists`. */
+  readonly #listOf: Int32Array
+  readonly #lists: (readonly number[])[]
+  readonly #indexed: IndexedHistory
 
-  constructor(keys: readonly Key[], capacity: number) {
-    this.#keys = keys
-    this.#rows = new Int32Array(capacity * FIELDS)
+  /** It starts with a copy of the `known` reads. */
+  constructor(indexed: IndexedHistory, known?: Reads) {
+    const rows = indexed.columns.kinds.length
+    this.#indexed = indexed
+    this.from = known ? known.from.slice() : new Int32Array(rows).fill(NO_READ)
+    this.earlierCounts = known ? known.earlierCounts.slice() : new Int32Array(rows)
+    this.#listOf = known ? known.#listOf.slice() : new Int32Array(rows)
+    this.#lists = known ? known.#lists.slice() : []
   }
 
-  add({ txn, op, key, from, sources, count }: Read): void {
-    const row = this.count * FIELDS
-    this.addSingle(txn, op, key.id, from)
-    this.#rows[row + SOURCE_COUNT] = count
-    if (count > 1) this.#rows[row + SOURCE_LIST] = this.#sourceLists.push(sources) - 1
+  add({ txn, op, from, sources, count }: Read): void {
+    const row = (this.#indexed.columns.starts[txn] as number) + op
+    this.from[row] = from
+    if (count < 2) return
+    this.earlierCounts[row] = count - 1
+    this.#listOf[row] = this.#lists.push(sources) - 1
   }
 
-  /** A read of one writer's value, or of the initial value. */
-  addSingle(txn: number, op: number, key: number, from: number): void {
-    const rows = this.#rows
-    const row = this.count++ * FIELDS
-    rows[row + TXN] = txn
-    rows[row + OP] = op
-    rows[row + KEY] = key
-    rows[row + FROM] = from
-    rows[row + SOURCE_COUNT] = from === INITIAL ? 0 : 1
+  get hasSeveralSources(): boolean {
+    return this.#lists.length > 0
   }
 
-  txn(read: number): number {
-    return this.#rows[read * FIELDS + TXN] as number
+  /** One of the sources before the last one. */
+  earlierSource(row: number, at: number): number {
+    return this.#sourceList(row)[at] as number
   }
 
-  /** The id of its key. */
-  key(read: number): number {
-    return this.#rows[read * FIELDS + KEY] as number
-  }
-
-  /** Its last source, or INITIAL. */
-  from(read: number): number {
-    return this.#rows[read * FIELDS + FROM] as number
-  }
-
-  sourceCount(read: number): number {
-    return this.#rows[read * FIELDS + SOURCE_COUNT] as number
-  }
-
-  source(read: number, at: number): number {
-    return this.sourceCount(read) === 1 ? this.from(read) : (this.#sourceList(read)[at] as number)
-  }
-
-  /** The first read after this one that belongs to another transaction, or `count`. */
-  endOfTxn(read: number): number {
-    let end = read + 1
-    while (end < this.count && this.txn(end) === this.txn(read)) end++
-    return end
-  }
-
-  get(read: number): Read {
-    const count = this.sourceCount(read)
-    const from = this.from(read)
-    const sources = count === 0 ? NONE : count === 1 ? [from] : this.#sourceList(read)
-    const op = this.#rows[read * FIELDS + OP] as number
-    return { txn: this.txn(read), op, key: this.#keys[this.key(read)] as Key, sources, count, from }
+  get(row: number): Read {
+    const { txns, starts, keys } = this.#indexed.columns
+    const txn = txns[row] as number
+    const from = this.from[row] as number
+    const count = from === INITIAL ? 0 : (this.earlierCounts[row] as number) + 1
+    const sources = count === 0 ? NONE : count === 1 ? [from] : this.#sourceList(row)
+    return { txn, op: row - (starts[txn] as number), key: this.#indexed.key(keys[row] as number), sources, count, from }
   }
 
   all(): Read[] {
-    return Array.from({ length: this.count }, (_, read) => this.get(read))
+    return [...this.from.keys()].filter((row) => this.from[row] !== NO_READ).map((row) => this.get(row))
   }
 
-  #sourceList(read: number): readonly number[] {
-    return this.#sourceLists[this.#rows[read * FIELDS + SOURCE_LIST] as number] as readonly number[]
+  #sourceList(row: number): readonly number[] {
+    return this.#lists[this.#listOf[row] as number] as readonly number[]
   }
 }

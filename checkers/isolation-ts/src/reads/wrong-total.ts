@@ -4,7 +4,7 @@
  */
 import type { Meter } from '../budget.ts'
 import { type Refutation, refutedBy } from '../decision.ts'
-import type { Key } from '../keys.ts'
+import type { Key } from '../indexed/indexed-history.ts'
 import type { Observation } from './observe.ts'
 
 export function wrongTotal({ ambiguous, writersOf }: Observation, meter: Meter): Refutation | undefined {

@@ -23,24 +23,24 @@ export type Saturated = { readonly order: Int32Array; readonly reachability: Rea
 
 export function saturate(
   events: Events,
-  { keys, writersOf, written }: Observation,
+  { indexed, writersOf }: Observation,
   open: readonly OpenRead[],
   meter: Meter,
 ): Saturated | Refutation {
   const { graph } = events
   const readsOfKey = Map.groupBy(open, ({ key }) => key.id)
-  const writersOfKey = keys.map((key) => [...writersOf(key).all])
+  const writersOfKey = indexed.keys().map((key) => [...writersOf(key).all])
   let reachability: Reachability | undefined
   for (let pass = 0, added = Number.POSITIVE_INFINITY; ; pass++) {
     const predecessors = graph.predecessors()
-    const order = events.order(predecessors)
+    const order = events.likelyOrder(predecessors)
     if (isRefutation(order)) return order
     reachability ??= new Reachability(graph, meter)
     reachability.update(predecessors, order)
     if (pass === PASSES_MAX || added <= PROGRESS_MIN * graph.nodes) return { order, reachability }
     const rules = new Rules(events, reachability, placesIn(order))
     const before = graph.edges
-    sortByCommit(writersOfKey, written, events.witness(order).order)
+    sortByCommit(writersOfKey, indexed.writes.written, events.witness(order).order)
     writersOfKey.forEach((ofKey, key) => {
       const reads = readsOfKey.get(key) ?? []
       meter.spend(KNOWN_IN_A_ROW * (ofKey.length + reads.length))

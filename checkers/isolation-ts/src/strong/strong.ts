@@ -9,6 +9,7 @@ import { Events } from '../events.ts'
 import type { Guarantee } from '../levels.ts'
 import type { Observation, Writers } from '../reads/observe.ts'
 import { INITIAL, type OpenRead, type Read } from '../reads/read.ts'
+import { NO_READ } from '../reads/reads.ts'
 import { EventOrder } from './event-order.ts'
 import { saturate } from './saturate.ts'
 import { Search } from './search.ts'
@@ -25,19 +26,20 @@ export function decideStrong(
   meter: Meter,
   maySaturate = true,
 ): Decision {
-  const { history, participants, writersOf, ambiguous } = observation
-  const events = new Events(history, participants, guarantee, meter)
+  const { indexed, reads, participants, writersOf, ambiguous } = observation
+  const events = new Events(indexed, participants, guarantee, meter)
   if (guarantee.realTime) events.addRealTime()
   events.addVersionOrders(observation)
   const open: OpenRead[] = []
-  for (let at = 0; at < observation.reads.count; at++) {
-    const read = observation.reads.get(at)
+  for (let row = 0; row < reads.from.length; row++) {
+    if (reads.from[row] === NO_READ) continue
+    const read = reads.get(row)
     if (!addEdges(events, read, writersOf(read.key))) open.push({ txn: read.txn, key: read.key, from: read.from })
   }
   const saturates = maySaturate && (ambiguous.length > 0 || open.length > SATURATION_SHARE * participants.length)
   const saturated = saturates ? saturate(events, observation, open, meter) : undefined
   if (saturated !== undefined && isRefutation(saturated)) return saturated
-  const first = saturated?.order ?? events.order()
+  const first = saturated?.order ?? events.likelyOrder()
   if (isRefutation(first)) return first
   if (open.length + ambiguous.length === 0 && !events.excludesWriters) return events.witness(first)
   const order = new EventOrder(events.graph, first, meter)

@@ -5,7 +5,7 @@
 import type { Meter } from '../budget.ts'
 import type { Events } from '../events.ts'
 import { Graph, type Groups, group } from '../graph.ts'
-import type { Key } from '../keys.ts'
+import type { Key } from '../indexed/indexed-history.ts'
 import type { Observation } from '../reads/observe.ts'
 import { type AmbiguousRead, INITIAL, NONE, type OpenRead } from '../reads/read.ts'
 import type { EventOrder } from './event-order.ts'
@@ -49,21 +49,24 @@ export class Sweep {
     this.#order = order
     this.#reachability = reachability
     this.#meter = meter
-    this.#states = open.keys.map(({ amounts }) => ({ amounts, last: INITIAL, sum: 0, writing: undefined }))
+    this.#states = open.indexed.keys().map(({ amounts }) => ({ amounts, last: INITIAL, sum: 0, writing: undefined }))
     this.#reads = [...open.reads, ...open.ambiguous]
-    const reads = new Graph(open.history.length, meter)
-    const writes = new Graph(open.history.length, meter)
-    const isRead = new Uint8Array(open.keys.length)
+    const reads = new Graph(open.indexed.history.length, meter)
+    const writes = new Graph(open.indexed.history.length, meter)
+    const isRead = new Uint8Array(open.indexed.keyCount)
     this.#reads.forEach(({ txn, key }, read) => {
-      reads.add(txn, read)
+      reads.add(read, txn)
       isRead[key.id] = 1
     })
-    open.keys.map(open.writersOf).forEach(({ all, unordered }, key) => {
-      const watched = isRead[key] === 1 ? all : events.excludesWriters ? unordered : NONE
-      for (const txn of watched) writes.add(txn, key)
-    })
-    this.#readsOf = reads.successors()
-    this.#writesOf = writes.successors()
+    open.indexed
+      .keys()
+      .map(open.writersOf)
+      .forEach(({ all, unordered }, key) => {
+        const watched = isRead[key] === 1 ? all : events.excludesWriters ? unordered : NONE
+        for (const txn of watched) writes.add(key, txn)
+      })
+    this.#readsOf = reads.predecessors()
+    this.#writesOf = writes.predecessors()
     this.#replaced = new Int32Array(writes.edges)
     order.beforeMove = (place) => {
       while (this.#place > place) this.#execute(order.events[--this.#place] as number, -1)

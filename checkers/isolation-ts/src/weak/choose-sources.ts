@@ -38,7 +38,7 @@ export function chooseSources(observation: Observation, guarantee: Guarantee, gu
     )
   for (let sound = 0; ; ) {
     for (const read of ambiguous.slice(choices.length)) {
-      const options = sourcesOf(read, observation.history, places, meter)
+      const options = sourcesOf(read, observation.indexed.history, places, meter)
       const first = options.next()
       if (first.done === true) return { suspects: [read.txn] }
       choices.push({ options, read: readOf(read, first.value), causes: new Set() })
@@ -73,10 +73,10 @@ export function decideWith(
   guarantee: Guarantee,
   meter: Meter,
 ): Decision {
-  const reads = new Reads(observation.keys, observation.reads.count + chosen.length)
-  for (const read of [...observation.reads.all(), ...chosen].sort((a, b) => a.txn - b.txn || a.op - b.op))
-    reads.add(read)
-  meter.spend(READ_STEPS * (reads.count + observation.history.length))
+  const { indexed } = observation
+  const reads = new Reads(indexed, observation.reads)
+  for (const read of chosen) reads.add(read)
+  meter.spend(READ_STEPS * (indexed.opCount - indexed.columns.writeCount + indexed.history.length))
   const decision = decideWeak({ ...observation, reads }, guarantee, meter)
   if (isRefutation(decision)) return decision
   return { ...decision, readsFrom: chosen.map(({ txn, op, sources }) => ({ txn, op, sources })) }

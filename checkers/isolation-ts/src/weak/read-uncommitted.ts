@@ -5,27 +5,34 @@
 import type { Meter } from '../budget.ts'
 import { type Decision, isRefutation, refutedBy } from '../decision.ts'
 import { Events } from '../events.ts'
-import { isCommitted, type Operation, type ReadValue, type Scalar, type Transaction } from '../history.ts'
-import type { IndexedHistory, Key } from '../keys.ts'
+import { isCommitted, type ReadValue, type Scalar, type Transaction } from '../history.ts'
+import { COMMITTED, READ, REGISTER } from '../indexed/columns.ts'
+import type { IndexedHistory, Key } from '../indexed/indexed-history.ts'
+import { NO_WRITE } from '../indexed/writes.ts'
 import type { Guarantee } from '../levels.ts'
 import { addedTo, elementsOf, fitsUnwritten, garbageOf, type Problem } from '../reads/read.ts'
-import { NO_WRITE } from '../writes.ts'
 
 export function decideReadUncommitted(indexed: IndexedHistory, guarantee: Guarantee, meter: Meter): Decision {
-  const { history } = indexed
-  const committed = [...history.keys()].filter((txn) => isCommitted(history[txn] as Transaction))
-  const events = new Events(history, committed, guarantee, meter)
-  for (const txn of committed) {
-    const { ops } = history[txn] as Transaction
-    for (let op = 0; op < ops.length; op++) {
-      const operation = ops[op] as Operation
-      const value = operation[2]
-      if (operation[0] !== 'r' || value === undefined) continue
-      const key = indexed.key(operation[1])
-      const problem = problemOf(indexed, key, value)
-      if (problem !== undefined) return refutedBy({ ...problem, txn, op })
-      if (key.kind === 'list') for (const { from, to } of writerPairs(indexed, key, value)) events.graph.add(from, to)
+  const { columns, writes, initialCodes } = indexed
+  const { kinds, keys, codes, txns, statuses } = columns
+  const events = new Events(indexed, columns.committed, guarantee, meter)
+  /** The next read that needs a closer look than the usual read of a register, or -1. */
+  const nextAfter = (last: number): number => {
+    for (let row = last + 1; row < kinds.length; row++) {
+      if (kinds[row] !== READ || statuses[txns[row] as number] !== COMMITTED) continue
+      const key = keys[row] as number
+      if ((writes.kinds[key] as number) > REGISTER) return row
+      if (codes[row] !== initialCodes[key] && writes.findCode(key, codes[row] as number) === NO_WRITE) return row
     }
+    return -1
+  }
+  for (let row = nextAfter(0); row !== -1; row = nextAfter(row)) {
+    const txn = txns[row] as number
+    const key = indexed.key(keys[row] as number)
+    const value = columns.operation(row)[2] as ReadValue
+    const problem = problemOf(indexed, key, value)
+    if (problem !== undefined) return refutedBy({ ...problem, txn, op: row - (columns.starts[txn] as number) })
+    for (const { from, to } of writerPairs(indexed, key, value)) events.graph.add(from, to)
   }
   if (guarantee.realTime) events.addRealTime()
   const order = events.order()

@@ -1,0 +1,137 @@
+/**
+ * Checks the form of a history, and copies it into typed arrays with one row for each operation. The loops of the deciders read
+ * these arrays directly: in a new process, V8 needs longer to compile many small accessors than to run a whole check.
+ */
+import {
+  type History,
+  isScalar,
+  malformed,
+  type Operation,
+  opCountOf,
+  type ReadValue,
+  shown,
+  type Transaction,
+} from '../history.ts'
+import { KeyIds } from '../key-ids.ts'
+
+/** The kinds of operations. A write has the kind of the object that it writes. */
+export const READ = 0
+export const REGISTER = 1
+export const LIST = 2
+export const SET = 3
+export const COUNTER = 4
+export const UNANSWERED = 5
+
+export const COMMITTED = 0
+export const ABORTED = 1
+export const UNKNOWN = 2
+
+/** The code of a value that stands nowhere in the history. */
+const ABSENT = -1
+/** The code of a read that returned a list, or nothing. */
+const NO_CODE = -2
+
+export class Columns {
+  /** By row. Row 0 is not used. */
+  readonly kinds: Uint8Array
+  readonly txns: Int32Array
+  readonly keys: Int32Array
+  /** Equal values have equal codes. A natural number below 2^31 is its own code; the other codes are negative. */
+  readonly codes: Int32Array
+  /** By transaction: its first row. One more entry ends the last transaction. */
+  readonly starts: Int32Array
+  readonly statuses: Uint8Array
+  /** By transaction: the last committed one before it in its session, or -1. */
+  readonly previousInSession: Int32Array
+  /** Transactions by their status, in ascending order. */
+  readonly committed: number[] = []
+  readonly unknown: number[] = []
+  readonly keyIds: KeyIds
+  writeCount = 0
+  readonly #history: History
+  readonly #otherCodes = new Map<ReadValue, number>()
+  readonly #latestInSession = new Map<Transaction['session'], number>()
+
+  /** Throws MalformedHistory. */
+  constructor(history: History) {
+    const rows = opCountOf(history) + 1
+    this.#history = history
+    this.kinds = new Uint8Array(rows)
+    this.txns = new Int32Array(rows)
+    this.keys = new Int32Array(rows)
+    this.codes = new Int32Array(rows)
+    this.starts = new Int32Array(history.length + 1).fill(1)
+    this.statuses = new Uint8Array(history.length)
+    this.previousInSession = new Int32Array(history.length)
+    this.keyIds = new KeyIds(rows)
+    this.statuses.forEach(this.#addTransaction, this)
+    history.forEach(this.#addOperations, this)
+  }
+
+  codeOf(value: ReadValue): number {
+    return typeof value === 'number' && (value & 0x7fffffff) === value ? value : (this.#otherCodes.get(value) ?? ABSENT)
+  }
+
+  operation(row: number): Operation {
+    const txn = this.txns[row] as number
+    return this.#history[txn]?.ops[row - (this.starts[txn] as number)] as Operation
+  }
+
+  #addTransaction(_: number, txn: number): void {
+    const transaction = this.#history[txn] as Transaction
+    if (!Array.isArray(transaction?.ops)) throw malformed(this.#history, txn, 'a transaction needs a list `ops`')
+    const { ops, status = 'committed', session, start, end } = transaction
+    this.starts[txn + 1] = (this.starts[txn] as number) + ops.length
+    this.previousInSession[txn] = this.#latestInSession.get(session) ?? -1
+    if (status === 'committed') {
+      this.committed.push(txn)
+      if (session !== undefined) this.#latestInSession.set(session, txn)
+    } else if (status === 'unknown') {
+      this.unknown.push(txn)
+      this.statuses[txn] = UNKNOWN
+    } else if (status === 'aborted') this.statuses[txn] = ABORTED
+    else throw malformed(this.#history, txn, `status must be committed, aborted or unknown; it is ${shown(status)}`)
+    if (start === undefined && end === undefined) return
+    if (!isTime(start) || !isTime(end)) throw malformed(this.#history, txn, 'start and end must be finite numbers')
+    if (Number(end) < Number(start)) throw malformed(this.#history, txn, 'it ends before it starts')
+  }
+
+  #addOperations({ ops }: Transaction, txn: number): void {
+    const { kinds, txns, keys, codes, keyIds } = this
+    for (let at = 0, row = this.starts[txn] as number; at < ops.length; at++, row++) {
+      const op = ops[at] as Operation
+      if (!Array.isArray(op) || op.length > 3) throw this.#noOperation(txn, op)
+      const f = op[0]
+      const key = op[1]
+      const value = op[2]
+      if (typeof key !== 'string' && !Number.isFinite(key)) throw this.#noOperation(txn, op)
+      const kind = f === 'r' ? READ : f === 'w' ? REGISTER : f === 'append' ? LIST : f === 'add' ? SET : COUNTER
+      if (kind === COUNTER && (f !== 'inc' || !Number.isSafeInteger(value))) throw this.#noOperation(txn, op)
+      kinds[row] = value === undefined ? UNANSWERED : kind
+      if (kind !== READ) this.writeCount++
+      txns[row] = txn
+      keys[row] = keyIds.of(key)
+      codes[row] = typeof value === 'number' && (value & 0x7fffffff) === value ? value : this.#otherCode(txn, op)
+    }
+  }
+
+  #otherCode(txn: number, op: Operation): number {
+    const value = op[2]
+    if (op[0] === 'r' && (value === undefined || Array.isArray(value))) return NO_CODE
+    const known = this.#otherCodes.get(value as ReadValue)
+    if (known !== undefined) return known
+    if (!isScalar(value)) throw this.#noOperation(txn, op)
+    const code = NO_CODE - 1 - this.#otherCodes.size
+    this.#otherCodes.set(value, code)
+    return code
+  }
+
+  #noOperation(txn: number, op: unknown): Error {
+    const problem = `${shown(op)} is no operation; expected [r, w, append, add or inc, KEY, VALUE]`
+    return malformed(this.#history, txn, problem)
+  }
+}
+
+function isTime(time: unknown): boolean {
+  return time === undefined || Number.isFinite(time)
+}

@@ -1,0 +1,117 @@
+/** A history, with the kind of each key and the writer of each value. */
+import { type Groups, group, inverted } from '../graph.ts'
+import {
+  type History,
+  type Initial,
+  initialOf,
+  type KeyName,
+  malformed,
+  nameOf,
+  type Scalar,
+  shown,
+} from '../history.ts'
+import { COUNTER, Columns, LIST, READ, REGISTER, SET, UNANSWERED } from './columns.ts'
+import { NO_WRITE, Writes } from './writes.ts'
+
+/** By the numbers of the kinds. */
+const KIND_NAMES = ['unwritten', 'register', 'list', 'set', 'counter'] as const
+
+export type Key = {
+  readonly id: number
+  readonly name: KeyName
+  readonly initial: Scalar
+  readonly kind: (typeof KIND_NAMES)[number]
+  /** Of a counter: the sum that each writer adds. */
+  amounts: Map<number, number> | undefined
+  /** Of a counter: the sums of all negative and of all positive increments. */
+  least: number
+  most: number
+}
+
+export class IndexedHistory {
+  readonly history: History
+  readonly initial: Initial
+  readonly columns: Columns
+  readonly writes: Writes
+  readonly opCount: number
+  readonly keyCount: number
+  /** By key: the code of its initial value. */
+  readonly initialCodes: Int32Array
+  /** The weak levels need neither of these for registers with unique values, so they are made on demand. */
+  readonly #keys: (Key | undefined)[]
+  #writers: Groups | undefined
+
+  /** Throws MalformedHistory. */
+  constructor(history: History, initial: Initial) {
+    const columns = new Columns(history)
+    const { names } = columns.keyIds
+    this.history = history
+    this.initial = initial
+    this.columns = columns
+    this.writes = new Writes(columns)
+    this.opCount = columns.kinds.length - 1
+    this.keyCount = names.length
+    this.initialCodes =
+      typeof initial === 'object' && initial !== null
+        ? Int32Array.from(names, (name) => columns.codeOf(initialOf(initial, name)))
+        : new Int32Array(names.length).fill(columns.codeOf(initial))
+    this.#keys = new Array(names.length)
+    if ([LIST, SET, COUNTER].some((kind) => columns.kinds.includes(kind))) columns.kinds.forEach(this.#checkWrite, this)
+  }
+
+  key(id: number): Key {
+    this.#keys[id] ??= this.#newKey(id)
+    return this.#keys[id]
+  }
+
+  /** The history must have that key. */
+  keyNamed(name: KeyName): Key {
+    return this.key(this.columns.keyIds.of(name))
+  }
+
+  /** By id. */
+  keys(): readonly Key[] {
+    return this.columns.keyIds.names.map((_, id) => this.key(id))
+  }
+
+  /** In ascending order, whatever their outcome. */
+  writersOf(key: Key): Int32Array {
+    this.#writers ??= inverted(this.writes.written, this.keyCount)
+    return group(this.#writers, key.id)
+  }
+
+  #newKey(id: number): Key {
+    const name = this.columns.keyIds.names[id] as KeyName
+    const kind = KIND_NAMES[this.writes.kinds[id] as number] as Key['kind']
+    return { id, name, initial: initialOf(this.initial, name), kind, amounts: undefined, least: 0, most: 0 }
+  }
+
+  #checkWrite(kind: number, row: number): void {
+    if (kind === READ || kind === UNANSWERED) return
+    const { history, columns, writes } = this
+    const key = this.key(columns.keys[row] as number)
+    const txn = writes.txn(row)
+    const repeats = writes.repeats[row] as number
+    if (key.kind !== KIND_NAMES[kind])
+      throw malformed(
+        history,
+        txn,
+        `it writes key ${shown(key.name)} as a ${KIND_NAMES[kind]}, but that key is a ${key.kind}`,
+      )
+    if (kind === COUNTER) this.#increment(txn, key, Number(columns.operation(row)[2]))
+    else if (kind !== REGISTER && repeats !== NO_WRITE) {
+      const added = `${nameOf(history, writes.txn(repeats))} has already added ${shown(columns.operation(row)[2])}`
+      throw malformed(history, txn, `${added} to key ${shown(key.name)}; the elements of a ${key.kind} must be unique`)
+    }
+  }
+
+  #increment(txn: number, key: Key, amount: number): void {
+    key.amounts ??= new Map()
+    key.amounts.set(txn, (key.amounts.get(txn) ?? 0) + amount)
+    if (amount < 0) key.least += amount
+    else key.most += amount
+    const initial = key.initial ?? 0
+    if (typeof initial !== 'number' || !Number.isSafeInteger(Math.abs(initial) + key.most - key.least))
+      throw malformed(this.history, txn, `counter ${shown(key.name)} must hold integers whose sum stays below 2^53`)
+  }
+}
