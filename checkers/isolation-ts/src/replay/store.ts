@@ -1,152 +1,91 @@
-/** A store that keeps every version. A transaction is known by its place in the order of commits. */
-import { firstIndex } from '../first-index.ts'
-import { type Initial, initialOf, type KeyName, type Operation, type ReadValue, type Scalar } from '../history.ts'
-import { ScalarMap } from '../scalar-map.ts'
+/**
+ * A log of writes in typed arrays. A write is its number, from 1; 0 stands for the initial value. The end of the log answers most
+ * reads of a register, so a register becomes a StoredObject only when a read needs its older versions.
+ */
+import {
+  type History,
+  type Initial,
+  initialOf,
+  type KeyName,
+  type Operation,
+  opCountOf,
+  type ReadValue,
+  type Scalar,
+} from '../history.ts'
+import { KeyIds } from '../key-ids.ts'
+import { StoredObject } from './stored-object.ts'
 
-const NO_WRITES: readonly Scalar[] = []
-
-/** Version `n` is the state after the first `n` writers. */
-export class StoredObject {
-  /** The function that writes it; `r` until somebody does. */
-  f: Operation[0] = 'r'
-  lastVersion = 0
-  #lastWriter = -1
-  /** Two entries for each version: its writer and its state. One array costs half the memory accesses of two. */
-  readonly #versions: Scalar[]
-  /** Of a list or set. */
-  #elements: Scalar[] | undefined
-  /** Of a set. */
-  #versionOfElement: Map<Scalar, number> | undefined
-
-  constructor(initial: Scalar) {
-    this.#versions = [-1, initial]
-  }
-
-  /** A list or set starts empty, whatever the initial value is. */
-  setKind(f: Operation[0]): void {
-    this.f = f
-    if (f === 'append' || f === 'add') this.#versions[1] = 0
-  }
-
-  write(place: number, f: Operation[0], value: Scalar): void {
-    if (this.f !== f) this.setKind(f)
-    const state = f === 'w' ? value : this.#stateAfter(value)
-    if (this.#lastWriter === place) this.#versions[2 * this.lastVersion + 1] = state
-    else {
-      this.#versions.push(place, state)
-      this.#lastWriter = place
-      this.lastVersion++
-    }
-    if (f === 'add') this.#versionOfElement = (this.#versionOfElement ?? new Map()).set(value, this.lastVersion)
-  }
-
-  /** Of a counter, list or set. */
-  #stateAfter(value: Scalar): number {
-    if (this.f === 'inc') return Number(this.#state(this.lastVersion)) + Number(value)
-    this.#elements ??= []
-    return this.#elements.push(value)
-  }
-
-  /** What the running transaction has written so far: its last value, the sum of its increments, or its elements. */
-  writesOf(place: number): readonly Scalar[] {
-    if (this.#lastWriter !== place) return NO_WRITES
-    return this.f === 'w' ? [this.#state(this.lastVersion)] : this.#addedBy(this.lastVersion)
-  }
-
-  writer(version: number): number {
-    return this.#versions[2 * version] as number
-  }
-
-  /** The value of a register or counter, or the number of elements. */
-  #state(version: number): Scalar {
-    return this.#versions[2 * version + 1] as Scalar
-  }
-
-  /** The version after so many commits. */
-  versionAt(commits: number): number {
-    return this.#lastWriter < commits ? this.lastVersion : this.#olderVersionAt(commits)
-  }
-
-  #olderVersionAt(commits: number): number {
-    return firstIndex(0, this.lastVersion, (version) => this.writer(version + 1) >= commits)
-  }
-
-  /** The last version up to `latest` with this state, or -1. */
-  versionWith(state: ReadValue, latest: number): number {
-    let version = latest
-    while (version >= 0 && this.#state(version) !== state) version--
-    return version
-  }
-
-  /** The version that added an element, or 0. */
-  versionThatAdded(element: Scalar): number {
-    return this.#versionOfElement?.get(element) ?? 0
-  }
-
-  /** Whether a transaction that wrote `own` on top of a version reads `value`. */
-  returns(version: number, own: readonly Scalar[], value: ReadValue): boolean {
-    const state = this.#state(version)
-    if (this.f === 'w') return value === (own.length > 0 ? own.at(-1) : state)
-    if (this.f === 'r') return isEmptyValue(value, state)
-    if (this.f === 'inc') return (value ?? 0) === sumOf([state ?? 0, ...own])
-    return this.#returnsElements(state as number, own, value)
-  }
-
-  #returnsElements(length: number, own: readonly Scalar[], value: ReadValue): boolean {
-    const elements = this.#elements ?? []
-    if (this.f === 'add') return isSameSet(value, [...elements.slice(0, length), ...own])
-    const list = value ?? []
-    if (!Array.isArray(list) || list.length !== length + own.length) return false
-    return list.every((element, at) => element === (at < length ? elements[at] : own[at - length]))
-  }
-
-  /** As `returns`, for a set or counter that has the changes of these versions alone. */
-  returnsOnly(versions: readonly number[], own: readonly Scalar[], value: ReadValue): boolean {
-    const added = [...versions.flatMap((version) => this.#addedBy(version)), ...own]
-    return this.f === 'add' ? isSameSet(value, added) : (value ?? 0) === Number(this.#state(0)) + sumOf(added)
-  }
-
-  /** The elements that a version adds to a list or set, or the amount that it adds to a counter. */
-  #addedBy(version: number): readonly Scalar[] {
-    const before = Number(this.#state(version - 1))
-    const after = Number(this.#state(version))
-    return this.#elements?.slice(before, after) ?? [after - before]
-  }
-}
+/** A search for a value looks at so many writes of the key, before it takes a Map. */
+export const RECENT_WRITES = 32
 
 export class Store {
-  readonly objects: StoredObject[] = []
-  readonly #named: ScalarMap<StoredObject>
+  count = 0
+  readonly keyIds: KeyIds
+  /** By key: its last write. */
+  readonly latest: Int32Array
+  /** By write: the write of the same key before it, its key, and the place of its writer. */
+  readonly earlier: Int32Array
+  readonly keys: Int32Array
+  readonly writers: Int32Array
+  /** By write: the value of a register; undefined for the other objects. */
+  readonly values: (Scalar | undefined)[]
   readonly #initial: Initial
+  readonly #objects = new Map<number, StoredObject>()
+  /** By key: the last write that its object has. */
+  readonly #applied: Int32Array
 
-  constructor(initial: Initial, transactions: number) {
-    this.#named = new ScalarMap(transactions)
+  constructor(history: History, initial: Initial) {
+    const room = opCountOf(history) + 1
+    this.keyIds = new KeyIds(room)
+    this.latest = new Int32Array(room)
+    this.earlier = new Int32Array(room)
+    this.keys = new Int32Array(room)
+    this.writers = new Int32Array(room).fill(-1, 0, 1)
+    // Null is the only initial value that an object of any kind may return.
+    this.values = [initial === null ? null : undefined]
     this.#initial = initial
+    this.#applied = new Int32Array(room)
   }
 
-  object(key: KeyName): StoredObject {
-    let object = this.#named.get(key)
-    if (object === undefined) {
-      object = new StoredObject(initialOf(this.#initial, key))
-      this.#named.set(key, object)
-      this.objects.push(object)
+  write(place: number, key: number, f: Operation[0], value: Scalar): void {
+    const write = ++this.count
+    this.earlier[write] = this.latest[key] as number
+    this.latest[key] = write
+    this.keys[write] = key
+    this.writers[write] = place
+    this.values.push(f === 'w' ? value : undefined)
+    if (f === 'w') return
+    this.#applied[key] = write
+    this.object(key).write(place, f, value)
+  }
+
+  /** The recent write that replaced this committed value of a register, or 0. */
+  writeAfter(key: number, value: ReadValue): number {
+    const { earlier, writers, values } = this
+    for (let write = this.latest[key] as number, left = RECENT_WRITES; write !== 0 && left > 0; left--) {
+      const before = earlier[write] as number
+      if (values[before] === value && writers[before] !== writers[write]) return write
+      write = before
     }
+    return 0
+  }
+
+  object(key: number): StoredObject {
+    let object = this.#objects.get(key)
+    if (object === undefined) {
+      object = new StoredObject(initialOf(this.#initial, this.keyIds.names[key] as KeyName))
+      this.#objects.set(key, object)
+    }
+    if (this.#applied[key] !== this.latest[key]) this.#update(key, object)
     return object
   }
-}
 
-/** Whether a key that nobody writes can return this value. */
-export function isEmptyValue(value: ReadValue, initial: Scalar): boolean {
-  return Array.isArray(value) ? value.length === 0 : (value ?? 0) === (initial ?? 0)
-}
-
-function sumOf(amounts: readonly Scalar[]): number {
-  return amounts.reduce<number>((sum, amount) => sum + Number(amount), 0)
-}
-
-function isSameSet(value: ReadValue, elements: readonly Scalar[]): boolean {
-  const list = value ?? []
-  if (!Array.isArray(list) || list.length !== elements.length) return false
-  const read = new Set(list)
-  return elements.every((element) => read.has(element))
+  #update(key: number, register: StoredObject): void {
+    const writes: number[] = []
+    for (let write = this.latest[key] as number; write !== this.#applied[key]; write = this.earlier[write] as number)
+      writes.push(write)
+    for (const write of writes.reverse())
+      register.write(this.writers[write] as number, 'w', this.values[write] as Scalar)
+    this.#applied[key] = this.latest[key] as number
+  }
 }

@@ -1,134 +1,65 @@
-/** What the levels below prefix demand of a read, given the order of commits. */
+/** Read committed up to causal: a read returns committed writes. It records which writers each read saw and missed. */
 import type { ReadFrom, Witness } from '../decision.ts'
-import { type History, isCommitted, type ReadValue, type Scalar, type Transaction } from '../history.ts'
-import type { Guarantee } from '../levels.ts'
-import type { StoredObject } from './store.ts'
+import type { ReadValue } from '../history.ts'
+import type { Execution, StaleRead } from './stale-reads.ts'
 
-/** Gets the transactions in the order of their commits: each read, then the end. False if something is wrong. */
-export type ReadJudge = {
-  read(place: number, op: number, object: StoredObject, own: readonly Scalar[], value: ReadValue): boolean
-  end?(place: number): boolean
-}
-
-type Execution = {
-  readonly history: History
-  readonly guarantee: Guarantee
-  readonly witness: Witness
-  /** By transaction. */
-  readonly places: Int32Array
-  /** By place: the transaction before it in its session. */
-  readonly previous: Int32Array
-}
-
-/** Read committed up to causal: a read returns committed writes, and misses none that is visible to it. */
-export class WeakReadJudge implements ReadJudge {
+export class WeakReads {
+  readonly stale: StaleRead[] = []
   readonly #execution: Execution
+  /** By transaction. */
+  readonly #places: Int32Array
   /** By place: the sources that the witness names. */
-  readonly #named: ReadonlyMap<number | undefined, readonly ReadFrom[]> | undefined
-  /** By the place of a writer: the last reader to which it was visible. */
-  readonly #visibleTo: Int32Array
-  /** The writers that committed before the current reader, and that one of its reads did not see. */
-  #missed: number[] = []
-  /** At causal: the transactions that each one follows directly. Those of a place begin at `#firstCause[place]`. */
-  readonly #causes: number[] | undefined
-  readonly #firstCause: Int32Array
+  readonly #named: ReadonlyMap<number | undefined, readonly ReadFrom[]>
 
-  constructor(execution: Execution) {
-    const { witness, places, guarantee } = execution
+  constructor(execution: Execution, { readsFrom = [] }: Witness, places: Int32Array) {
     this.#execution = execution
-    this.#named = witness.readsFrom && Map.groupBy(witness.readsFrom, ({ txn }) => places[txn])
-    this.#visibleTo = new Int32Array(witness.order.length).fill(-1)
-    this.#causes = guarantee.level === 'causal' ? [] : undefined
-    this.#firstCause = new Int32Array(witness.order.length + 1)
+    this.#places = places
+    this.#named = Map.groupBy(readsFrom, ({ txn }) => places[txn])
   }
 
-  read(place: number, op: number, object: StoredObject, own: readonly Scalar[], value: ReadValue): boolean {
-    const { f } = object
-    if (f === 'w' && own.length > 0) return object.returns(0, own, value)
-    const named = this.#named && this.#namedVersions(place, op, object)
-    if (f === 'add' || f === 'inc') return this.#readUnordered(place, object, own, value, named)
-    const latest = object.versionAt(place)
-    const state = f === 'w' ? value : Array.isArray(value) ? value.length : 0
-    const version = own.length > 0 ? latest : named === undefined ? object.versionWith(state, latest) : (named[0] ?? 0)
-    if (version === -1 || version > latest || !object.returns(version, own, value)) return false
-    if (this.#execution.guarantee.level === 'read-committed') return true
-    for (let later = version + 1; later <= latest; later++) if (!this.#miss(object.writer(later), place)) return false
-    for (let seen = f === 'w' ? Math.max(1, version) : 1; seen <= version; seen++) this.#see(object.writer(seen), place)
+  canRead(place: number, op: number, key: number, value: ReadValue): boolean {
+    const { store, sources } = this.#execution
+    const isOwn = store.writers[store.latest[key] as number] === place
+    const missed = isOwn || this.#named.size > 0 ? 0 : store.writeAfter(key, value)
+    if (missed === 0) return this.#readObject(place, op, key, value)
+    this.#miss(place, key, store.writers[missed] as number)
+    sources.push(store.writers[store.earlier[missed] as number] as number)
     return true
   }
 
-  end(place: number): boolean {
-    const { guarantee, previous } = this.#execution
-    if (this.#causes !== undefined) this.#firstCause[place + 1] = this.#causes.push(previous[place] as number)
-    const missed = this.#missed
-    if (missed.length === 0) return true
-    this.#missed = []
-    if (guarantee.level === 'monotonic-read-committed') return true
-    if (this.#causes !== undefined)
-      this.#seeAncestors(
-        place,
-        missed.reduce((a, b) => Math.min(a, b)),
-        this.#causes,
-      )
-    return missed.every((writer) => this.#visibleTo[writer] !== place && !this.#precedesInSession(writer, place))
-  }
-
-  #namedVersions(place: number, op: number, object: StoredObject): readonly number[] | undefined {
-    const sources = this.#named?.get(place)?.find((read) => read.op === op)?.sources
-    return sources?.map((txn) => object.versionAt((this.#execution.places[txn] ?? -1) + 1))
+  #readObject(place: number, op: number, key: number, value: ReadValue): boolean {
+    const { store, sources } = this.#execution
+    const object = store.object(key)
+    const { f } = object
+    const own = object.writesOf(place)
+    if (f === 'w' && own.length > 0) return object.returns(0, own, value)
+    const writers = this.#named.get(place)?.find((read) => read.op === op)?.sources
+    const named = writers?.map((txn) => object.versionAt((this.#places[txn] ?? -1) + 1))
+    if (f === 'add' || f === 'inc') return this.#readUnordered(place, key, value, named)
+    const latest = object.versionAt(place)
+    const state = f === 'w' ? value : Array.isArray(value) ? value.length : 0
+    const version = own.length > 0 ? latest : named === undefined ? object.versionWith(state) : (named[0] ?? 0)
+    if (version === -1 || version > latest || !object.returns(version, own, value)) return false
+    if (version < latest) this.#miss(place, key, object.writer(version + 1))
+    for (let seen = f === 'w' ? version : 1; seen <= version; seen++) sources.push(object.writer(seen))
+    return true
   }
 
   /** A read of a set or counter may see any of the earlier writers. */
-  #readUnordered(
-    place: number,
-    object: StoredObject,
-    own: readonly Scalar[],
-    value: ReadValue,
-    named: readonly number[] | undefined,
-  ): boolean {
+  #readUnordered(place: number, key: number, value: ReadValue, named: readonly number[] | undefined): boolean {
+    const { store, sources } = this.#execution
+    const object = store.object(key)
     const latest = object.versionAt(place)
     const claimed = named ?? (Array.isArray(value) ? value : []).map((element) => object.versionThatAdded(element))
-    const versions = new Set(claimed.filter((version) => version > 0 && version <= latest))
-    if (!object.returnsOnly([...versions], own, value)) return false
-    if (this.#execution.guarantee.level === 'read-committed') return true
-    for (let version = 1; version <= latest; version++) {
-      if (versions.has(version)) this.#see(object.writer(version), place)
-      else if (!this.#miss(object.writer(version), place)) return false
-    }
+    const seen = [...new Set(claimed)].filter((version) => version > 0 && version <= latest)
+    if (!object.returnsOnly(seen, object.writesOf(place), value)) return false
+    const missed = () => object.writersExcept(new Set(seen), latest)
+    if (seen.length < latest) this.#miss(place, key, missed()[0] as number, missed)
+    for (const version of seen) sources.push(object.writer(version))
     return true
   }
 
-  #see(writer: number, reader: number): void {
-    this.#visibleTo[writer] = reader
-    this.#causes?.push(writer)
-  }
-
-  /** False if an earlier read of the reader saw that writer. */
-  #miss(writer: number, reader: number): boolean {
-    this.#missed.push(writer)
-    return this.#visibleTo[writer] !== reader
-  }
-
-  /** Only those from the place `downTo` on. */
-  #seeAncestors(reader: number, downTo: number, causes: readonly number[]): void {
-    const direct = causes.slice(this.#firstCause[reader])
-    const queue = direct.filter((cause) => cause >= downTo)
-    for (const ancestor of queue) {
-      this.#visibleTo[ancestor] = reader
-      for (let at = this.#firstCause[ancestor] as number; at < (this.#firstCause[ancestor + 1] as number); at++) {
-        const cause = causes[at] as number
-        if (cause < downTo || this.#visibleTo[cause] === reader) continue
-        this.#visibleTo[cause] = reader
-        queue.push(cause)
-      }
-    }
-  }
-
-  #precedesInSession(writer: number, reader: number): boolean {
-    const { history, witness, previous } = this.#execution
-    const at = (place: number) => history[witness.order[place] as number] as Transaction
-    return (
-      writer <= (previous[reader] as number) && at(writer).session === at(reader).session && isCommitted(at(writer))
-    )
+  #miss(reader: number, key: number, firstMissed: number, missed?: StaleRead['missed']): void {
+    this.stale.push({ reader, key, firstMissed, missed, sourcesEnd: this.#execution.sources.length })
   }
 }

@@ -1,0 +1,142 @@
+/** Every version of one key. A transaction is known by its place in the order of commits. */
+import { firstIndex } from '../first-index.ts'
+import type { Operation, ReadValue, Scalar } from '../history.ts'
+
+const NO_WRITES: readonly Scalar[] = []
+
+/** Version `n` is the state after the first `n` writers. */
+export class StoredObject {
+  /** The function that writes it; `r` until somebody does. */
+  f: Operation[0] = 'r'
+  lastVersion = 0
+  #lastWriter = -1
+  /** Two entries for each version: its writer and its state. One array costs half the memory accesses of two. */
+  readonly #versions: Scalar[]
+  /** Of a list or set. */
+  #elements: Scalar[] | undefined
+  /** Of a set. */
+  #versionOfElement: Map<Scalar, number> | undefined
+  /** The last version with each state, among the versions below `#mapped`. */
+  #versionOfState: Map<ReadValue, number> | undefined
+  #mapped = 0
+
+  constructor(initial: Scalar) {
+    this.#versions = [-1, initial]
+  }
+
+  /** A list or set starts empty, whatever the initial value is. */
+  setKind(f: Operation[0]): void {
+    this.f = f
+    if (f === 'append' || f === 'add') this.#versions[1] = 0
+  }
+
+  write(place: number, f: Operation[0], value: Scalar): void {
+    if (this.f !== f) this.setKind(f)
+    const state = f === 'w' ? value : this.#stateAfter(value)
+    if (this.#lastWriter === place) this.#versions[2 * this.lastVersion + 1] = state
+    else {
+      this.#versions.push(place, state)
+      this.#lastWriter = place
+      this.lastVersion++
+    }
+    if (f === 'add') this.#versionOfElement = (this.#versionOfElement ?? new Map()).set(value, this.lastVersion)
+  }
+
+  /** Of a counter, list or set. */
+  #stateAfter(value: Scalar): number {
+    if (this.f === 'inc') return Number(this.#state(this.lastVersion)) + Number(value)
+    this.#elements ??= []
+    return this.#elements.push(value)
+  }
+
+  /** What the running transaction has written so far: its last value, the sum of its increments, or its elements. */
+  writesOf(place: number): readonly Scalar[] {
+    if (this.#lastWriter !== place) return NO_WRITES
+    return this.f === 'w' ? [this.#state(this.lastVersion)] : this.#addedBy(this.lastVersion)
+  }
+
+  writer(version: number): number {
+    return this.#versions[2 * version] as number
+  }
+
+  /** The value of a register or counter, or the number of elements. */
+  #state(version: number): Scalar {
+    return this.#versions[2 * version + 1] as Scalar
+  }
+
+  /** The version after so many commits. */
+  versionAt(commits: number): number {
+    return this.#lastWriter < commits ? this.lastVersion : this.#olderVersionAt(commits)
+  }
+
+  #olderVersionAt(commits: number): number {
+    return firstIndex(0, this.lastVersion, (version) => this.writer(version + 1) >= commits)
+  }
+
+  /** The last version with this state, or -1. The running transaction must not have written the key. */
+  versionWith(state: ReadValue): number {
+    if (this.#state(this.lastVersion) === state) return this.lastVersion
+    this.#versionOfState ??= new Map()
+    for (; this.#mapped < this.lastVersion; this.#mapped++)
+      this.#versionOfState.set(this.#state(this.#mapped), this.#mapped)
+    return this.#versionOfState.get(state) ?? -1
+  }
+
+  /** The writers of the other versions up to `latest`. */
+  writersExcept(versions: ReadonlySet<number>, latest: number): readonly number[] {
+    const writers: number[] = []
+    for (let version = 1; version <= latest; version++) if (!versions.has(version)) writers.push(this.writer(version))
+    return writers
+  }
+
+  /** The version that added an element, or 0. */
+  versionThatAdded(element: Scalar): number {
+    return this.#versionOfElement?.get(element) ?? 0
+  }
+
+  /** Whether a transaction that wrote `own` on top of a version reads `value`. */
+  returns(version: number, own: readonly Scalar[], value: ReadValue): boolean {
+    const state = this.#state(version)
+    if (this.f === 'w') return value === (own.length > 0 ? own.at(-1) : state)
+    if (this.f === 'r') return isEmptyValue(value, state)
+    if (this.f === 'inc') return (value ?? 0) === sumOf([state ?? 0, ...own])
+    return this.#returnsElements(state as number, own, value)
+  }
+
+  #returnsElements(length: number, own: readonly Scalar[], value: ReadValue): boolean {
+    const elements = this.#elements ?? []
+    if (this.f === 'add') return isSameSet(value, [...elements.slice(0, length), ...own])
+    const list = value ?? []
+    if (!Array.isArray(list) || list.length !== length + own.length) return false
+    return list.every((element, at) => element === (at < length ? elements[at] : own[at - length]))
+  }
+
+  /** As `returns`, for a set or counter that has the changes of these versions alone. */
+  returnsOnly(versions: readonly number[], own: readonly Scalar[], value: ReadValue): boolean {
+    const added = [...versions.flatMap((version) => this.#addedBy(version)), ...own]
+    return this.f === 'add' ? isSameSet(value, added) : (value ?? 0) === Number(this.#state(0)) + sumOf(added)
+  }
+
+  /** The elements that a version adds to a list or set, or the amount that it adds to a counter. */
+  #addedBy(version: number): readonly Scalar[] {
+    const before = Number(this.#state(version - 1))
+    const after = Number(this.#state(version))
+    return this.#elements?.slice(before, after) ?? [after - before]
+  }
+}
+
+/** Whether a key that nobody writes can return this value. */
+export function isEmptyValue(value: ReadValue, initial: Scalar): boolean {
+  return Array.isArray(value) ? value.length === 0 : (value ?? 0) === (initial ?? 0)
+}
+
+function sumOf(amounts: readonly Scalar[]): number {
+  return amounts.reduce<number>((sum, amount) => sum + Number(amount), 0)
+}
+
+function isSameSet(value: ReadValue, elements: readonly Scalar[]): boolean {
+  const list = value ?? []
+  if (!Array.isArray(list) || list.length !== elements.length) return false
+  const read = new Set(list)
+  return elements.every((element) => read.has(element))
+}
