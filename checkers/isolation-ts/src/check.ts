@@ -14,7 +14,7 @@ import {
 import { IndexedHistory } from './indexed/indexed-history.ts'
 import { allowsRealTime, DISTINCT_LEVELS, type Guarantee, implies, type Level } from './levels.ts'
 import { assertOptions } from './options.ts'
-import { replayProblem } from './replay/replay.ts'
+import { replayIn } from './replay/replay.ts'
 
 export type HistoryOptions = Budget & { readonly initial?: Initial }
 
@@ -92,7 +92,7 @@ function judge(indexed: IndexedHistory, guarantee: Guarantee, meter: Meter): Kep
   try {
     const decision = decide(indexed, guarantee, meter)
     if (isRefutation(decision)) return decision
-    const problem = replayProblem(history, guarantee, decision, initial)
+    const problem = replayIn(indexed.columns.arena, history, guarantee, decision, initial)
     if (problem !== undefined) throw new Error(`a bug in isolation-ts: it found an order in which ${problem}`)
     return { verdict: 'kept', witness: decision }
   } catch (error) {

@@ -14,6 +14,8 @@ import { decideWeak } from './weak/weak.ts'
 
 /** The share of the budget for a try at a stronger guarantee. */
 const TRY_SHARE = 0.25
+/** With about so many sessions, causal takes as long as prefix in real-time order. */
+const FEW_SESSIONS = 1_000
 /** Reading one operation takes the time of so many steps. */
 const OP_STEPS = 20
 
@@ -51,13 +53,22 @@ function decideObserved(observation: Observation, guarantee: Guarantee, meter: M
   return decideWith(observation, sourcesIn(stronger, observation, meter), guarantee, meter)
 }
 
-/** The cost of causality grows with the paths of the graph, and with sessions there are few. So they are tried first. */
+/**
+ * The cost of causality grows with the paths of the graph. Few sessions give few paths, so session order is tried first. With
+ * many sessions, prefix in real-time order is cheaper, and it implies causal.
+ */
 function decideKnownReads(observation: Observation, guarantee: Guarantee, meter: Meter): Decision {
-  if (guarantee.level === 'causal' && !guarantee.sessionOrder) {
-    const inSessionOrder = decideWeak(observation, { ...guarantee, sessionOrder: true }, meter)
-    if (!isRefutation(inSessionOrder)) return inSessionOrder
+  if (guarantee.level !== 'causal') return decideWeak(observation, guarantee, meter)
+  const { columns, history } = observation.indexed
+  if (columns.sessionCount > FEW_SESSIONS && observation.ambiguous.length === 0 && history.every(hasTimes)) {
+    const prefix = { level: 'prefix', sessionOrder: true, realTime: true } as const
+    const decision = meter.attempt(TRY_SHARE, () => decideStrong(observation, prefix, meter))
+    if (decision !== undefined && !isRefutation(decision)) return { order: decision.order }
   }
-  return decideWeak(observation, guarantee, meter)
+  const inSessionOrder = decideWeak(observation, { ...guarantee, sessionOrder: true }, meter)
+  return guarantee.sessionOrder || !isRefutation(inSessionOrder)
+    ? inSessionOrder
+    : decideWeak(observation, guarantee, meter)
 }
 
 /**

@@ -8,7 +8,7 @@ import { Graph, type Groups, grouped, marked } from './graph.ts'
 import { type History, hasTimes, isCommitted, type Transaction } from './history.ts'
 import { COMMITTED, type Columns, LIST } from './indexed/columns.ts'
 import type { IndexedHistory } from './indexed/indexed-history.ts'
-import type { Guarantee } from './levels.ts'
+import { type Guarantee, isAtLeast } from './levels.ts'
 import type { Observation, Writers } from './reads/observe.ts'
 
 export class Events {
@@ -21,12 +21,13 @@ export class Events {
   readonly #split: number
   /** The participants by the time of their answers; absent if times are missing. */
   readonly #byEnd: readonly number[] | undefined
+  readonly #ends: Float64Array | undefined
 
   /** Starts with the edges of session order. */
   constructor(
     indexed: IndexedHistory,
     participants: readonly number[],
-    { level, sessionOrder }: Guarantee,
+    { level, sessionOrder, realTime }: Guarantee,
     meter: Meter,
   ) {
     const { history } = indexed
@@ -34,8 +35,11 @@ export class Events {
     this.#participants = participants
     this.excludesWriters = level === 'snapshot-isolation'
     this.#split = this.excludesWriters || level === 'prefix' ? 1 : 0
-    this.graph = new Graph(history.length << this.#split, meter, history.length + indexed.opCount)
-    this.#byEnd = history.every(hasTimes) ? sortedBy(participants, this.#times(endOf)) : undefined
+    // A guess. Real time adds up to three edges for each transaction, and the strong levels add edges to missed writers.
+    const edges = (realTime ? 4 : 1) * history.length + (isAtLeast(level, 'prefix') ? 2 : 1) * indexed.opCount
+    this.graph = new Graph(history.length << this.#split, meter, edges, indexed.columns.arena)
+    this.#ends = history.every(hasTimes) ? this.#times(endOf) : undefined
+    this.#byEnd = this.#ends && sortedBy(participants, this.#ends)
     if (this.#split === 1) for (const txn of participants) this.graph.add(this.begin(txn), this.commit(txn))
     if (sessionOrder) this.#addSessionOrder(indexed.columns)
   }
@@ -64,7 +68,7 @@ export class Events {
     const { graph } = this
     const byEnd = this.#byEnd ?? []
     const starts = this.#times(({ start }) => start)
-    const ends = this.#times(endOf)
+    const ends = this.#ends ?? []
     let ended = 0
     let moment: number | undefined
     const hasEndedBefore = (txn: number) => (ends[byEnd[ended] as number] as number) < (starts[txn] as number)

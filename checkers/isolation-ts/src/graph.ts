@@ -2,6 +2,7 @@
  * A directed graph in typed arrays, for millions of edges. Long loops have functions of their own: V8 compiles a function
  * during its first long loop, and discards that code at the next statement that has not run yet (`node --trace-deopt`).
  */
+import { Arena } from './arena.ts'
 import type { Meter } from './budget.ts'
 
 /** The items of group `g` are `items[starts[g]]` up to, and without, `items[starts[g + 1]]`. */
@@ -26,15 +27,16 @@ export class Graph {
   #earlier: Int32Array
   #latest: Int32Array
   readonly #meter: Meter
+  readonly #arena: Arena
 
-  /** The system gives memory only to the pages that are used, so `room` for edges may be a high guess. */
-  constructor(nodes: number, meter: Meter, room = 16) {
-    meter.hold(room * EDGE_BYTES)
+  constructor(nodes: number, meter: Meter, expectedEdges = 16, arena = new Arena()) {
+    const room = Math.max(1, Math.min(expectedEdges, Math.floor(meter.bytes / EDGE_BYTES)))
     this.nodes = nodes
-    this.#from = new Int32Array(room)
-    this.#to = new Int32Array(room)
-    this.#earlier = new Int32Array(room)
-    this.#latest = new Int32Array(nodes).fill(NO_EDGE)
+    this.#from = arena.ints(room)
+    this.#to = arena.ints(room)
+    this.#earlier = arena.ints(room)
+    this.#arena = arena
+    this.#latest = arena.ints(nodes).fill(NO_EDGE)
     this.#meter = meter
   }
 
@@ -73,7 +75,7 @@ export class Graph {
   /** A topological order, or a cycle. It follows `preferred`, but puts the missing ancestors of a node just before that node. */
   sorted(preferred: readonly number[] = []): Int32Array | { cycle: number[] } {
     this.#meter.spend(this.nodes + this.edges)
-    const order = new Int32Array(this.nodes)
+    const order = this.#arena.ints(this.nodes)
     const inCycle = sortInto(order, this.links(), preferred)
     return inCycle === undefined ? order : { cycle: shortestCycle(this.predecessors(), inCycle) }
   }
@@ -151,7 +153,7 @@ export function inverted({ starts, items }: Groups, count: number): Groups {
   return grouped(count, items.subarray(0, owners.length), owners)
 }
 
-function doubled(array: Int32Array): Int32Array<ArrayBuffer> {
+export function doubled(array: Int32Array): Int32Array<ArrayBuffer> {
   const larger = new Int32Array(2 * array.length)
   larger.set(array)
   return larger
@@ -185,24 +187,28 @@ function sortInto(
   preferred: readonly number[],
 ): number | undefined {
   const state = new Uint8Array(order.length)
-  const stack = new Int32Array(order.length + 1)
-  for (let placed = 0, depth = 0, root = 0; placed < order.length; ) {
-    const node = stack[depth] as number
-    const edge = latest[node] as number
-    if (depth > 0 && edge === NO_EDGE) {
-      state[node] = DONE
-      order[placed++] = node
-      depth--
-      continue
+  // The stack grows down from the end of `order`: no node is both placed and on the stack.
+  for (let placed = 0, top = order.length, root = 0; placed < order.length; ) {
+    let next: number
+    if (top === order.length) {
+      next = root < preferred.length ? (preferred[root] as number) : root - preferred.length
+      root++
+    } else {
+      const node = order[top] as number
+      const edge = latest[node] as number
+      if (edge === NO_EDGE) {
+        state[node] = DONE
+        order[placed++] = node
+        top++
+        continue
+      }
+      latest[node] = earlier[edge] as number
+      next = from[edge] as number
     }
-    if (depth > 0) latest[node] = earlier[edge] as number
-    const next = (
-      depth > 0 ? from[edge] : root < preferred.length ? preferred[root++] : root++ - preferred.length
-    ) as number
     if (state[next] === OPEN) return next
     if (state[next] === DONE) continue
     state[next] = OPEN
-    stack[++depth] = next
+    order[--top] = next
   }
   return undefined
 }

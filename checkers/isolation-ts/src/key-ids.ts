@@ -8,9 +8,9 @@ export class KeyIds {
   readonly #small: Int32Array
   readonly #others = new Map<KeyName, number>()
 
-  /** The natural numbers below `small` are small. */
-  constructor(small: number) {
-    this.#small = new Int32Array(small)
+  /** The natural numbers below the length of `zeros` are small. */
+  constructor(zeros: Int32Array) {
+    this.#small = zeros
   }
 
   /** A new name gets the next id. */

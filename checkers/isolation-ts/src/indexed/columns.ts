@@ -2,6 +2,7 @@
  * Checks the form of a history, and copies it into typed arrays with one row for each operation. The loops of the deciders read
  * these arrays directly: in a new process, V8 needs longer to compile many small accessors than to run a whole check.
  */
+import { Arena } from '../arena.ts'
 import {
   type History,
   isScalar,
@@ -46,8 +47,12 @@ export class Columns {
   /** Transactions by their status, in ascending order. */
   readonly committed: number[] = []
   readonly unknown: number[] = []
+  /** Of the committed transactions. One without a session counts as a session. */
+  sessionCount = 0
   readonly keyIds: KeyIds
-  writeCount = 0
+  /** By key. */
+  readonly writeCounts: Int32Array
+  readonly arena: Arena
   readonly #history: History
   readonly #otherCodes = new Map<ReadValue, number>()
   readonly #latestInSession = new Map<Transaction['session'], number>()
@@ -55,15 +60,18 @@ export class Columns {
   /** Throws MalformedHistory. */
   constructor(history: History) {
     const rows = opCountOf(history) + 1
+    const arena = new Arena(rows + history.length)
+    this.arena = arena
     this.#history = history
     this.kinds = new Uint8Array(rows)
-    this.txns = new Int32Array(rows)
-    this.keys = new Int32Array(rows)
-    this.codes = new Int32Array(rows)
-    this.starts = new Int32Array(history.length + 1).fill(1)
+    this.txns = arena.ints(rows)
+    this.keys = arena.ints(rows)
+    this.codes = arena.ints(rows)
+    this.starts = arena.ints(history.length + 1).fill(1)
     this.statuses = new Uint8Array(history.length)
-    this.previousInSession = new Int32Array(history.length)
-    this.keyIds = new KeyIds(rows)
+    this.previousInSession = arena.ints(history.length)
+    this.keyIds = new KeyIds(arena.ints(rows))
+    this.writeCounts = arena.ints(rows)
     this.statuses.forEach(this.#addTransaction, this)
     history.forEach(this.#addOperations, this)
   }
@@ -85,6 +93,7 @@ export class Columns {
     this.previousInSession[txn] = this.#latestInSession.get(session) ?? -1
     if (status === 'committed') {
       this.committed.push(txn)
+      this.sessionCount += Number(this.previousInSession[txn] === -1)
       if (session !== undefined) this.#latestInSession.set(session, txn)
     } else if (status === 'unknown') {
       this.unknown.push(txn)
@@ -97,7 +106,7 @@ export class Columns {
   }
 
   #addOperations({ ops }: Transaction, txn: number): void {
-    const { kinds, txns, keys, codes, keyIds } = this
+    const { kinds, txns, keys, codes, keyIds, writeCounts } = this
     for (let at = 0, row = this.starts[txn] as number; at < ops.length; at++, row++) {
       const op = ops[at] as Operation
       if (!Array.isArray(op) || op.length > 3) throw this.#noOperation(txn, op)
@@ -108,9 +117,10 @@ export class Columns {
       const kind = f === 'r' ? READ : f === 'w' ? REGISTER : f === 'append' ? LIST : f === 'add' ? SET : COUNTER
       if (kind === COUNTER && (f !== 'inc' || !Number.isSafeInteger(value))) throw this.#noOperation(txn, op)
       kinds[row] = value === undefined ? UNANSWERED : kind
-      if (kind !== READ) this.writeCount++
       txns[row] = txn
-      keys[row] = keyIds.of(key)
+      const id = keyIds.of(key)
+      keys[row] = id
+      if (kind !== READ) writeCounts[id] = (writeCounts[id] as number) + 1
       codes[row] = typeof value === 'number' && (value & 0x7fffffff) === value ? value : this.#otherCode(txn, op)
     }
   }

@@ -34,6 +34,7 @@ export class IndexedHistory {
   readonly columns: Columns
   readonly writes: Writes
   readonly opCount: number
+  readonly readCount: number
   readonly keyCount: number
   /** By key: the code of its initial value. */
   readonly initialCodes: Int32Array
@@ -50,6 +51,7 @@ export class IndexedHistory {
     this.columns = columns
     this.writes = new Writes(columns)
     this.opCount = columns.kinds.length - 1
+    this.readCount = this.opCount - this.writes.count
     this.keyCount = names.length
     this.initialCodes =
       typeof initial === 'object' && initial !== null

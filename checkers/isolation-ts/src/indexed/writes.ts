@@ -1,5 +1,5 @@
-/** All writes of a history, found by key and value in one hash table. A write is its row. */
-import type { Groups } from '../graph.ts'
+/** All writes of a history, found by key and value. A write is its row. */
+import { type Groups, runningSums } from '../graph.ts'
 import type { Scalar } from '../history.ts'
 import { type Columns, READ, SET, UNANSWERED } from './columns.ts'
 
@@ -14,29 +14,32 @@ export class Writes {
   readonly repeats: Int32Array
   /** By transaction: the ids of the keys that it writes. */
   readonly written: Groups
-  /** By key: how many transactions write it. */
-  readonly writerCounts: Int32Array
+  readonly count: number
+  /** By key: the number of writes to it and to the keys with lower ids. */
+  readonly countsUpTo: Int32Array
   /** By key: the kind of its first write; READ if it has none. */
   readonly kinds: Uint8Array
   readonly #columns: Columns
   /** By key. */
   readonly #latest: Int32Array
-  /** Open addressing; at most half full. */
+  /** A hash table for each key, one after the other, each less than half full. A slot is a write and its code. */
   readonly #slots: Int32Array
 
   constructor(columns: Columns) {
     const rows = columns.kinds.length
     const keys = columns.keyIds.names.length
+    const { arena } = columns
     this.#columns = columns
-    this.previous = new Int32Array(rows)
+    this.countsUpTo = runningSums(columns.writeCounts.slice(0, keys))
+    this.count = this.countsUpTo.at(-1) ?? 0
+    this.previous = arena.ints(rows)
     this.isReplaced = new Uint8Array(rows)
-    this.repeats = new Int32Array(rows)
-    this.written = { starts: new Int32Array(columns.starts.length), items: new Int32Array(columns.writeCount) }
-    this.writerCounts = new Int32Array(keys)
+    this.repeats = arena.ints(rows)
+    this.written = { starts: arena.ints(columns.starts.length), items: arena.ints(this.count) }
     this.kinds = new Uint8Array(keys)
-    this.#latest = new Int32Array(keys)
+    this.#latest = arena.ints(keys)
     // A page that is read before it is written takes two page faults, so the table is filled first.
-    this.#slots = new Int32Array(2 ** Math.ceil(Math.log2(2 * columns.writeCount + 1))).fill(NO_WRITE)
+    this.#slots = arena.ints(2 * (2 * this.count + keys)).fill(NO_WRITE)
     columns.statuses.forEach(this.#addTransaction, this)
   }
 
@@ -77,26 +80,25 @@ export class Writes {
       this.#latest[key] = row
       this.isReplaced[previous] = 1
       if (latest === NO_WRITE) this.kinds[key] = kind
-      if (previous === NO_WRITE) {
-        this.written.items[item++] = key
-        this.writerCounts[key] = (this.writerCounts[key] as number) + 1
-      }
+      if (previous === NO_WRITE) this.written.items[item++] = key
       const slot = this.#slotOf(key, codes[row] as number)
       this.repeats[row] = this.#slots[slot] as number
       this.#slots[slot] = row
+      this.#slots[slot + 1] = codes[row] as number
     }
     this.written.starts[txn + 1] = item
   }
 
   #slotOf(key: number, code: number): number {
-    const { keys, codes } = this.#columns
     const slots = this.#slots
-    const mask = slots.length - 1
-    const hash = Math.imul(Math.imul(key, 0x61c88647) ^ code ^ (code >> 16), 0x7a143595)
-    for (let slot = hash ^ (hash >> 15); ; ) {
-      slot = (slot + 1) & mask
-      const write = slots[slot] as number
-      if ((((keys[write] as number) ^ key) | ((codes[write] as number) ^ code)) === 0 || write === NO_WRITE) return slot
+    const size = 2 * (this.#columns.writeCounts[key] as number) + 1
+    const last = 2 * (this.countsUpTo[key] as number) + key
+    const hash = Math.imul(code, 0x61c88647)
+    // The sign bits of both halves cancel, so `at` is not negative.
+    for (let at = hash ^ (hash >> 15); ; at++) {
+      at %= size
+      const slot = 2 * (last - at)
+      if (slots[slot + 1] === code || slots[slot] === NO_WRITE) return slot
     }
   }
 }

@@ -159,7 +159,8 @@ class Observer {
   }
 
   #writersOf(key: Key): Writers {
-    const all = [...this.#indexed.writersOf(key).filter((txn) => this.#takesPart(txn))]
+    const all: number[] = []
+    for (const txn of this.#indexed.writersOf(key)) if (this.#takesPart(txn)) all.push(txn)
     const ordered = this.#lists[key.id]?.writers ?? NONE
     if (ordered.length === 0) return { all, ordered, unordered: all }
     const isOrdered = new Set(ordered)

@@ -17,11 +17,12 @@ export class Reads {
 
   /** It starts with a copy of the `known` reads. */
   constructor(indexed: IndexedHistory, known?: Reads) {
+    const { arena } = indexed.columns
     const rows = indexed.columns.kinds.length
     this.#indexed = indexed
-    this.from = known ? known.from.slice() : new Int32Array(rows).fill(NO_READ)
-    this.earlierCounts = known ? known.earlierCounts.slice() : new Int32Array(rows)
-    this.#listOf = known ? known.#listOf.slice() : new Int32Array(rows)
+    this.from = known ? known.from.slice() : arena.ints(rows).fill(NO_READ)
+    this.earlierCounts = known ? known.earlierCounts.slice() : arena.ints(rows)
+    this.#listOf = known ? known.#listOf.slice() : arena.ints(rows)
     this.#lists = known ? known.#lists.slice() : []
   }
 

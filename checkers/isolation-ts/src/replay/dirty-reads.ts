@@ -8,29 +8,32 @@ import {
   type Scalar,
   type Transaction,
 } from '../history.ts'
-import { RECENT_WRITES, type Store } from './store.ts'
+import { KeyIds } from '../key-ids.ts'
 import { isEmptyValue } from './stored-object.ts'
 
 /** `places`: of a list or set, for each element the place of its writer. `least` and `most`: of a counter. */
 type Written = { readonly f: Operation[0]; places: Map<Scalar, number> | undefined; least: number; most: number }
 
+/** A register with more values than this gets a Set. */
+const SCANNED_MAX = 256
+
 export class DirtyReads {
   readonly #history: History
   readonly #places: Int32Array
   readonly #initial: Initial
-  /** The writes of registers. */
-  readonly #store: Store
-  /** By key: all values of a register that has many. */
-  readonly #values = new Map<number, ReadonlySet<ReadValue | undefined>>()
+  readonly #keyIds: KeyIds
+  /** By key: the values of a register, from its initial one on; empty for the other objects. */
+  readonly #values: ReadValue[][] = []
+  readonly #valueSets = new Map<number, ReadonlySet<ReadValue>>()
   /** By key: the other objects. */
   readonly #written = new Map<number, Written>()
 
-  /** `places`: by transaction; -1 if it did not commit. `store` is empty. */
-  constructor(history: History, places: Int32Array, store: Store, initial: Initial) {
+  /** `places`: by transaction; -1 if it did not commit. */
+  constructor(history: History, places: Int32Array, initial: Initial) {
     this.#history = history
     this.#places = places
     this.#initial = initial
-    this.#store = store
+    this.#keyIds = new KeyIds(new Int32Array(history.length))
     history.forEach(this.#writeAll, this)
   }
 
@@ -43,8 +46,9 @@ export class DirtyReads {
     for (let at = 0; at < ops.length; at++) {
       const op = ops[at] as Operation
       if (op[0] === 'r') continue
-      const key = this.#store.keyIds.of(op[1])
-      if (op[0] === 'w') this.#store.write(this.#places[txn] as number, key, 'w', op[2])
+      const key = this.#keyIds.of(op[1])
+      if (key === this.#values.length) this.#values.push(op[0] === 'w' ? [initialOf(this.#initial, op[1])] : [])
+      if (op[0] === 'w') this.#values[key]?.push(op[2])
       else this.#write(this.#places[txn] as number, key, op[0], op[2])
     }
   }
@@ -58,31 +62,23 @@ export class DirtyReads {
 
   #hasWrongRead({ ops }: Transaction, txn: number): boolean {
     if (this.#places[txn] === -1) return false
-    const { keyIds, latest, earlier, values } = this.#store
     for (let at = 0; at < ops.length; at++) {
       const op = ops[at] as Operation
       const value = op[2]
-      if (op[0] !== 'r' || value === undefined || value === values[0]) continue
-      const key = keyIds.of(op[1])
-      let write = latest[key] as number
-      for (let left = RECENT_WRITES; write !== 0 && values[write] !== value && left > 0; left--)
-        write = earlier[write] as number
-      if (values[write] !== value && !this.#canRead(key, initialOf(this.#initial, op[1]), value)) return true
+      if (op[0] !== 'r' || value === undefined) continue
+      const key = this.#keyIds.of(op[1])
+      const values = this.#values[key] ?? []
+      if (values.length <= SCANNED_MAX && values.includes(value)) continue
+      if (!this.#canRead(key, values, initialOf(this.#initial, op[1]), value)) return true
     }
     return false
   }
 
-  #valuesOf(key: number): ReadonlySet<ReadValue | undefined> {
-    const { latest, earlier, values } = this.#store
-    const all = new Set<Scalar | undefined>()
-    for (let write = latest[key] as number; write !== 0; write = earlier[write] as number) all.add(values[write])
-    this.#values.set(key, all)
-    return all
-  }
-
-  #canRead(key: number, initial: Scalar, value: ReadValue): boolean {
-    if (this.#store.latest[key] !== 0)
-      return value === initial || (this.#values.get(key) ?? this.#valuesOf(key)).has(value)
+  #canRead(key: number, values: readonly ReadValue[], initial: Scalar, value: ReadValue): boolean {
+    if (values.length > 0) {
+      if (!this.#valueSets.has(key)) this.#valueSets.set(key, new Set(values))
+      return this.#valueSets.get(key)?.has(value) === true
+    }
     const written = this.#written.get(key)
     if (written === undefined) return isEmptyValue(value, initial)
     if (written.f !== 'inc') return hasElements(written, value ?? [])

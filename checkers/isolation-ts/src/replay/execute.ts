@@ -1,8 +1,9 @@
 /** Executes the transactions of a witness, from read committed on. A transaction is known by its place in the order. */
+import type { Arena } from '../arena.ts'
 import type { Witness } from '../decision.ts'
 import { type History, isCommitted, type Operation, type ReadValue, type Transaction } from '../history.ts'
 import { isAtLeast, type Level } from '../levels.ts'
-import { type Execution, forbiddenRead } from './stale-reads.ts'
+import { type Execution, forbiddenRead, Sources } from './stale-reads.ts'
 import type { Store } from './store.ts'
 import { WeakReads } from './weak-reads.ts'
 
@@ -18,16 +19,15 @@ export type Schedule = Pick<Execution, 'previous' | 'sessions'> & {
 type EarlyRead = { readonly place: number; readonly key: number; readonly value: ReadValue }
 
 /** The place of a transaction with a wrong read, or -1. */
-export function wrongReader(history: History, level: Level, schedule: Schedule, store: Store): number {
+export function wrongReader(history: History, level: Level, schedule: Schedule, store: Store, arena: Arena): number {
   const { witness, places, snapshots, previous, sessions } = schedule
   const { keyIds, latest, writers, values } = store
-  const firstWrites = new Int32Array(snapshots.length + 1).fill(1)
-  const firstSources = new Int32Array(snapshots.length + 1)
-  const sources: number[] = []
+  const firstWrites = arena.ints(snapshots.length + 1).fill(1)
+  const firstSources = arena.ints(snapshots.length + 1)
+  const sources = new Sources(arena.ints(writers.length))
   const execution = { store, firstWrites, sources, firstSources, previous, sessions }
-  const weak = isAtLeast(level, 'prefix') ? undefined : new WeakReads(execution, witness, places)
-  const judgesStaleReads = weak !== undefined && level !== 'read-committed'
-  const namesSources = witness.readsFrom !== undefined
+  const weak = isAtLeast(level, 'prefix') ? undefined : new WeakReads(execution, level, witness, places)
+  const namesSources = (witness.readsFrom ?? []).length > 0
   const early: EarlyRead[] = []
   const canRead = (place: number, op: number, key: number, value: ReadValue): boolean => {
     if (latest[key] === 0) return early.push({ place, key, value }) > 0
@@ -43,16 +43,18 @@ export function wrongReader(history: History, level: Level, schedule: Schedule, 
       const write = latest[key] as number
       if (op[0] !== 'r') store.write(place, key, op[0], op[2])
       else if (value === undefined) continue
-      else if (values[write] === value && (writers[write] as number) < (snapshots[place] as number) && !namesSources) {
-        if (judgesStaleReads) sources.push(writers[write] as number)
-      } else if (!canRead(place, at, key, value)) return true
+      else if (values[write] === value && (writers[write] as number) < (snapshots[place] as number) && !namesSources)
+        sources.push(writers[write] as number)
+      else if (!canRead(place, at, key, value)) return true
     }
     firstWrites[place + 1] = store.count + 1
-    firstSources[place + 1] = sources.length
+    // Below causal, sources matter only to the stale reads of their reader. Those of all lists would fill the memory.
+    if (level !== 'causal' && weak?.lastStaleReader !== place) sources.count = firstSources[place] as number
+    firstSources[place + 1] = sources.count
     return false
   })
   if (wrong !== -1) return wrong
-  const stale = judgesStaleReads ? forbiddenRead(weak.stale, level, execution) : undefined
+  const stale = weak && forbiddenRead(weak.stale, level, execution)
   return stale?.reader ?? wrongEarlyReader(history, store, early)
 }
 

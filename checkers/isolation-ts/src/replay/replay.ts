@@ -2,6 +2,7 @@
  * Checks a witness against the definition of its level. It executes the history as it was given and uses nothing that the
  * deciders derived, so a bug in a decider cannot make a history pass.
  */
+import { Arena } from '../arena.ts'
 import type { Witness } from '../decision.ts'
 import { type History, type Initial, isCommitted, nameOf, type Transaction } from '../history.ts'
 import type { Guarantee } from '../levels.ts'
@@ -16,15 +17,26 @@ export function replayProblem(
   witness: Witness,
   initial: Initial = null,
 ): string | undefined {
+  return replayIn(new Arena(), history, guarantee, witness, initial)
+}
+
+/** As `replayProblem`. It takes only unused memory from the arena. */
+export function replayIn(
+  arena: Arena,
+  history: History,
+  guarantee: Guarantee,
+  witness: Witness,
+  initial: Initial,
+): string | undefined {
   const { level, sessionOrder, realTime } = guarantee
   // Session order only adds demands, and with it the readers of a session share one search for their ancestors.
   if (
     level === 'causal' &&
     !sessionOrder &&
-    !replayProblem(history, { ...guarantee, sessionOrder: true }, witness, initial)
+    !replayIn(arena, history, { ...guarantee, sessionOrder: true }, witness, initial)
   )
     return undefined
-  const schedule = scheduleOf(history, guarantee, witness)
+  const schedule = scheduleOf(history, guarantee, witness, arena)
   if (typeof schedule === 'string') return schedule
   const { places, snapshots } = schedule
   const name = (place: number) => nameOf(history, witness.order[place] as number)
@@ -34,24 +46,28 @@ export function replayProblem(
   if (ahead !== undefined) return `${nameOf(history, ahead.txn)} reads from a transaction that did not commit before it`
   const stale = realTime ? againstRealTime(history, witness.order, snapshots) : -1
   if (stale !== -1) return `${name(stale)} does not follow a transaction that committed before it began`
-  const store = new Store(history, initial)
-  const wrong =
-    level === 'read-uncommitted'
-      ? new DirtyReads(history, places, store, initial).wrongReader()
-      : wrongReader(history, level, schedule, store)
+  const wrongRead = (place: number) =>
+    place === -1 ? undefined : `${name(place)} read what it cannot read at its place`
+  if (level === 'read-uncommitted') return wrongRead(new DirtyReads(history, places, initial).wrongReader())
+  const store = new Store(history, initial, arena)
+  const wrong = wrongReader(history, level, schedule, store, arena)
   const second = level === 'snapshot-isolation' ? overlappingWriter(store, snapshots) : -1
-  if (second !== -1) return `${name(second)} overlaps another writer of its key`
-  return wrong === -1 ? undefined : `${name(wrong)} read what it cannot read at its place`
+  return second === -1 ? wrongRead(wrong) : `${name(second)} overlaps another writer of its key`
 }
 
 /** Or why the witness is no order of the committed transactions and their sessions. */
-function scheduleOf(history: History, { level, sessionOrder }: Guarantee, witness: Witness): Schedule | string {
+function scheduleOf(
+  history: History,
+  { level, sessionOrder }: Guarantee,
+  witness: Witness,
+  arena: Arena,
+): Schedule | string {
   const { order } = witness
   const given = level === 'prefix' || level === 'snapshot-isolation' ? witness.snapshots : undefined
-  const places = new Int32Array(history.length).fill(-1)
-  const snapshots = new Int32Array(order.length)
-  const previous = new Int32Array(order.length)
-  const sessions = new Int32Array(order.length)
+  const places = arena.ints(history.length).fill(-1)
+  const snapshots = arena.ints(order.length)
+  const previous = arena.ints(order.length)
+  const sessions = arena.ints(order.length)
   for (let place = 0; place < order.length; place++) {
     const txn = order[place] as number
     const snapshot = Math.min(place, given?.[place] ?? place)

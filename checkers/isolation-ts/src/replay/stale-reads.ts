@@ -2,6 +2,7 @@
  * Monotonic read committed up to causal: a read may miss a committed write only if its writer is not visible. The time does
  * not depend on how many writes a read misses, since a session that only reads may stand far behind the others in the order.
  */
+import { doubled } from '../graph.ts'
 import type { Level } from '../levels.ts'
 import type { Store } from './store.ts'
 
@@ -17,13 +18,28 @@ export type StaleRead = {
   readonly sourcesEnd: number
 }
 
+/** A list that grows. */
+export class Sources {
+  count = 0
+  places: Int32Array
+
+  constructor(room: Int32Array) {
+    this.places = room
+  }
+
+  push(place: number): void {
+    if (this.count === this.places.length) this.places = doubled(this.places)
+    this.places[this.count++] = place
+  }
+}
+
 /** What the transactions did, by place. */
 export type Execution = {
   readonly store: Store
   /** Its first write in the store. One more entry ends the last transaction. */
   readonly firstWrites: Int32Array
   /** The writers that reads saw. Those of a transaction begin at `firstSources[place]`. */
-  readonly sources: number[]
+  readonly sources: Sources
   readonly firstSources: Int32Array
   /** The last committed transaction before it in its session, or -1. */
   readonly previous: Int32Array
@@ -75,7 +91,7 @@ class View {
     this.#round++
     return reads.find((read) => {
       const end = this.#level === 'read-atomic' ? (firstSources[reader + 1] as number) : read.sourcesEnd
-      for (; at < end; at++) if ((sources[at] as number) >= oldest) this.#add(sources[at] as number)
+      for (; at < end; at++) if ((sources.places[at] as number) >= oldest) this.#add(sources.places[at] as number)
       return this.#forbids(read)
     })
   }
@@ -100,7 +116,7 @@ class View {
       if ((previous[place] as number) >= oldest) stack.push(previous[place] as number)
       if (this.#level !== 'causal') continue
       for (let at = firstSources[place] as number; at < (firstSources[place + 1] as number); at++)
-        if ((sources[at] as number) >= oldest) stack.push(sources[at] as number)
+        if ((sources.places[at] as number) >= oldest) stack.push(sources.places[at] as number)
     }
   }
 

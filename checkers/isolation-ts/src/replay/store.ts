@@ -2,6 +2,7 @@
  * A log of writes in typed arrays. A write is its number, from 1; 0 stands for the initial value. The end of the log answers most
  * reads of a register, so a register becomes a StoredObject only when a read needs its older versions.
  */
+import type { Arena } from '../arena.ts'
 import {
   type History,
   type Initial,
@@ -16,7 +17,7 @@ import { KeyIds } from '../key-ids.ts'
 import { StoredObject } from './stored-object.ts'
 
 /** A search for a value looks at so many writes of the key, before it takes a Map. */
-export const RECENT_WRITES = 32
+const RECENT_WRITES = 32
 
 export class Store {
   count = 0
@@ -34,17 +35,17 @@ export class Store {
   /** By key: the last write that its object has. */
   readonly #applied: Int32Array
 
-  constructor(history: History, initial: Initial) {
+  constructor(history: History, initial: Initial, arena: Arena) {
     const room = opCountOf(history) + 1
-    this.keyIds = new KeyIds(room)
-    this.latest = new Int32Array(room)
-    this.earlier = new Int32Array(room)
-    this.keys = new Int32Array(room)
-    this.writers = new Int32Array(room).fill(-1, 0, 1)
+    this.keyIds = new KeyIds(arena.ints(room))
+    this.latest = arena.ints(room)
+    this.earlier = arena.ints(room)
+    this.keys = arena.ints(room)
+    this.writers = arena.ints(room).fill(-1, 0, 1)
     // Null is the only initial value that an object of any kind may return.
     this.values = [initial === null ? null : undefined]
     this.#initial = initial
-    this.#applied = new Int32Array(room)
+    this.#applied = arena.ints(room)
   }
 
   write(place: number, key: number, f: Operation[0], value: Scalar): void {

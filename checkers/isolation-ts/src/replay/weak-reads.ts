@@ -1,18 +1,23 @@
 /** Read committed up to causal: a read returns committed writes. It records which writers each read saw and missed. */
 import type { ReadFrom, Witness } from '../decision.ts'
 import type { ReadValue } from '../history.ts'
+import type { Level } from '../levels.ts'
 import type { Execution, StaleRead } from './stale-reads.ts'
 
 export class WeakReads {
+  /** None at read committed, which allows them all. */
   readonly stale: StaleRead[] = []
+  lastStaleReader = -1
+  readonly #level: Level
   readonly #execution: Execution
   /** By transaction. */
   readonly #places: Int32Array
   /** By place: the sources that the witness names. */
   readonly #named: ReadonlyMap<number | undefined, readonly ReadFrom[]>
 
-  constructor(execution: Execution, { readsFrom = [] }: Witness, places: Int32Array) {
+  constructor(execution: Execution, level: Level, { readsFrom = [] }: Witness, places: Int32Array) {
     this.#execution = execution
+    this.#level = level
     this.#places = places
     this.#named = Map.groupBy(readsFrom, ({ txn }) => places[txn])
   }
@@ -51,15 +56,20 @@ export class WeakReads {
     const object = store.object(key)
     const latest = object.versionAt(place)
     const claimed = named ?? (Array.isArray(value) ? value : []).map((element) => object.versionThatAdded(element))
-    const seen = [...new Set(claimed)].filter((version) => version > 0 && version <= latest)
+    const versions = new Set(claimed)
+    const seen = [...versions].filter((version) => version > 0 && version <= latest)
     if (!object.returnsOnly(seen, object.writesOf(place), value)) return false
     const missed = () => object.writersExcept(new Set(seen), latest)
-    if (seen.length < latest) this.#miss(place, key, missed()[0] as number, missed)
+    let first = 1
+    while (versions.has(first)) first++
+    if (first <= latest) this.#miss(place, key, object.writer(first), missed)
     for (const version of seen) sources.push(object.writer(version))
     return true
   }
 
   #miss(reader: number, key: number, firstMissed: number, missed?: StaleRead['missed']): void {
-    this.stale.push({ reader, key, firstMissed, missed, sourcesEnd: this.#execution.sources.length })
+    if (this.#level === 'read-committed') return
+    this.lastStaleReader = reader
+    this.stale.push({ reader, key, firstMissed, missed, sourcesEnd: this.#execution.sources.count })
   }
 }

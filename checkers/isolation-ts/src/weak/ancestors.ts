@@ -3,7 +3,7 @@
  * path a transaction follows. Without sessions there can be thousands of paths, so one pass takes only some of them.
  */
 import type { Meter } from '../budget.ts'
-import { type Graph, type Links, NO_EDGE, type Paths, runningSums } from '../graph.ts'
+import { type Graph, type Links, NO_EDGE, type Paths } from '../graph.ts'
 import type { Observation } from '../reads/observe.ts'
 import { INITIAL } from '../reads/read.ts'
 import { NO_READ } from '../reads/reads.ts'
@@ -22,7 +22,7 @@ export function showAncestors(
   const { starts } = observation.indexed.writes.written
   // The edges that `mustSee` adds order the commits, but make nothing visible.
   const causes = graph.links()
-  const cost = graph.nodes + graph.edges + observation.indexed.opCount
+  const cost = graph.nodes + graph.edges + observation.indexed.readCount
   const paths = graph.paths((txn, isAncestor) => isAncestor && starts[txn] !== starts[txn + 1])
   for (let first = 0; first < paths.length; first += PATHS_PER_PASS) {
     const some = paths.slice(first, first + PATHS_PER_PASS)
@@ -43,7 +43,7 @@ class Pass {
   readonly #pathOf: Uint8Array
   /** By transaction; 0 if it is on none of the paths. */
   readonly #rankOf: Int32Array
-  /** By transaction plus 1, and by path: the highest rank among it and its ancestors. The first clock is that of INITIAL. */
+  /** By transaction plus 1, and by path: the highest rank among its ancestors. The first clock is that of INITIAL. */
   readonly #clocks: Int32Array
   /** The ranks of the writers of each key, descending. Those of a key stand from `#firsts[key]` on and below `#ends[key]`. */
   readonly #ranks: Int32Array
@@ -64,7 +64,7 @@ class Pass {
     this.#clocks = new Int32Array((history.length + 1) * paths.length).fill(0)
     this.#ranks = new Int32Array(writes.written.items.length)
     this.#pathEnds = new Int32Array(writes.written.items.length)
-    this.#ends = runningSums(writes.writerCounts.slice())
+    this.#ends = writes.countsUpTo
     this.#firsts = this.#ends.slice()
     for (const [path, writers] of paths.entries()) {
       this.#pathOf.fill(path, this.#writers.length)
@@ -74,7 +74,7 @@ class Pass {
 
   run(order: Int32Array): void {
     order.forEach(this.#setClock, this)
-    order.forEach(this.#show, this)
+    this.#observation.participants.forEach(this.#show, this)
   }
 
   #addWriter(txn: number, placeOnPath: number): void {
