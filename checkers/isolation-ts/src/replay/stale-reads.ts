@@ -4,6 +4,7 @@
  */
 import { doubled } from '../graph.ts'
 import type { Level } from '../levels.ts'
+import type { Schedule } from './schedule.ts'
 import type { Store } from './store.ts'
 
 /** Transactions are places. */
@@ -35,16 +36,13 @@ export class Sources {
 
 /** What the transactions did, by place. */
 export type Execution = {
+  readonly schedule: Schedule
   readonly store: Store
   /** Its first write in the store. One more entry ends the last transaction. */
   readonly firstWrites: Int32Array
-  /** The writers that reads saw. Those of a transaction begin at `firstSources[place]`. */
+  /** The writers that reads saw; -1 for an initial value. Those of a transaction begin at `firstSources[place]`. */
   readonly sources: Sources
   readonly firstSources: Int32Array
-  /** The last committed transaction before it in its session, or -1. */
-  readonly previous: Int32Array
-  /** Equal for the committed transactions of a session. */
-  readonly sessions: Int32Array
 }
 
 /** A read that missed a visible writer. `reads` are in the order of the execution. */
@@ -56,7 +54,7 @@ export function forbiddenRead(reads: readonly StaleRead[], level: Level, executi
     if (wrong !== undefined) return wrong
   }
   if (level === 'monotonic-read-committed') return undefined
-  for (const ofSession of Map.groupBy(reads, ({ reader }) => execution.sessions[reader]).values()) {
+  for (const ofSession of Map.groupBy(reads, ({ reader }) => execution.schedule.sessions[reader]).values()) {
     const wrong = view.againstAncestors(ofSession)
     if (wrong !== undefined) return wrong
   }
@@ -77,7 +75,7 @@ class View {
   constructor(execution: Execution, level: Level) {
     this.#execution = execution
     this.#level = level
-    this.#roundOf = new Int32Array(execution.previous.length)
+    this.#roundOf = new Int32Array(execution.schedule.previous.length)
     this.#roundOfKey = new Int32Array(execution.store.keyIds.names.length)
     this.#latestWriter = new Int32Array(this.#roundOfKey.length)
   }
@@ -109,7 +107,8 @@ class View {
   }
 
   #addAncestors(reader: number, oldest: number): void {
-    const { sources, firstSources, previous } = this.#execution
+    const { sources, firstSources } = this.#execution
+    const { previous } = this.#execution.schedule
     for (const stack = [reader]; stack.length > 0; ) {
       const place = stack.pop() as number
       if (place !== reader && !this.#add(place)) continue

@@ -8,7 +8,7 @@ const NO_WRITES: readonly Scalar[] = []
 export class StoredObject {
   /** The function that writes it; `r` until somebody does. */
   f: Operation[0] = 'r'
-  lastVersion = 0
+  #lastVersion = 0
   #lastWriter = -1
   /** Two entries for each version: its writer and its state. One array costs half the memory accesses of two. */
   readonly #versions: Scalar[]
@@ -33,26 +33,25 @@ export class StoredObject {
   write(place: number, f: Operation[0], value: Scalar): void {
     if (this.f !== f) this.setKind(f)
     const state = f === 'w' ? value : this.#stateAfter(value)
-    if (this.#lastWriter === place) this.#versions[2 * this.lastVersion + 1] = state
+    if (this.#lastWriter === place) this.#versions[2 * this.#lastVersion + 1] = state
     else {
       this.#versions.push(place, state)
       this.#lastWriter = place
-      this.lastVersion++
+      this.#lastVersion++
     }
-    if (f === 'add') this.#versionOfElement = (this.#versionOfElement ?? new Map()).set(value, this.lastVersion)
+    if (f === 'add') this.#versionOfElement = (this.#versionOfElement ?? new Map()).set(value, this.#lastVersion)
   }
 
   /** Of a counter, list or set. */
   #stateAfter(value: Scalar): number {
-    if (this.f === 'inc') return Number(this.#state(this.lastVersion)) + Number(value)
+    if (this.f === 'inc') return Number(this.#state(this.#lastVersion)) + Number(value)
     this.#elements ??= []
     return this.#elements.push(value)
   }
 
-  /** What the running transaction has written so far: its last value, the sum of its increments, or its elements. */
+  /** What the running transaction has added so far: the sum of its increments, or its elements. */
   writesOf(place: number): readonly Scalar[] {
-    if (this.#lastWriter !== place) return NO_WRITES
-    return this.f === 'w' ? [this.#state(this.lastVersion)] : this.#addedBy(this.lastVersion)
+    return this.#lastWriter === place ? this.#addedBy(this.#lastVersion) : NO_WRITES
   }
 
   writer(version: number): number {
@@ -66,18 +65,18 @@ export class StoredObject {
 
   /** The version after so many commits. */
   versionAt(commits: number): number {
-    return this.#lastWriter < commits ? this.lastVersion : this.#olderVersionAt(commits)
+    return this.#lastWriter < commits ? this.#lastVersion : this.#olderVersionAt(commits)
   }
 
   #olderVersionAt(commits: number): number {
-    return firstIndex(0, this.lastVersion, (version) => this.writer(version + 1) >= commits)
+    return firstIndex(0, this.#lastVersion, (version) => this.writer(version + 1) >= commits)
   }
 
   /** The last version with this state, or -1. The running transaction must not have written the key. */
   versionWith(state: ReadValue): number {
-    if (this.#state(this.lastVersion) === state) return this.lastVersion
+    if (this.#state(this.#lastVersion) === state) return this.#lastVersion
     this.#versionOfState ??= new Map()
-    for (; this.#mapped < this.lastVersion; this.#mapped++)
+    for (; this.#mapped < this.#lastVersion; this.#mapped++)
       this.#versionOfState.set(this.#state(this.#mapped), this.#mapped)
     return this.#versionOfState.get(state) ?? -1
   }
@@ -94,10 +93,10 @@ export class StoredObject {
     return this.#versionOfElement?.get(element) ?? 0
   }
 
-  /** Whether a transaction that wrote `own` on top of a version reads `value`. */
+  /** Whether a transaction that added `own` to a version reads `value`. */
   returns(version: number, own: readonly Scalar[], value: ReadValue): boolean {
     const state = this.#state(version)
-    if (this.f === 'w') return value === (own.length > 0 ? own.at(-1) : state)
+    if (this.f === 'w') return value === state
     if (this.f === 'r') return isEmptyValue(value, state)
     if (this.f === 'inc') return (value ?? 0) === sumOf([state ?? 0, ...own])
     return this.#returnsElements(state as number, own, value)

@@ -1,5 +1,5 @@
 /** Read committed up to causal: a read returns committed writes. It records which writers each read saw and missed. */
-import type { ReadFrom, Witness } from '../decision.ts'
+import type { ReadFrom } from '../decision.ts'
 import type { ReadValue } from '../history.ts'
 import type { Level } from '../levels.ts'
 import type { Execution, StaleRead } from './stale-reads.ts'
@@ -10,22 +10,21 @@ export class WeakReads {
   lastStaleReader = -1
   readonly #level: Level
   readonly #execution: Execution
-  /** By transaction. */
-  readonly #places: Int32Array
   /** By place: the sources that the witness names. */
   readonly #named: ReadonlyMap<number | undefined, readonly ReadFrom[]>
 
-  constructor(execution: Execution, level: Level, { readsFrom = [] }: Witness, places: Int32Array) {
+  constructor(execution: Execution, level: Level) {
+    const { witness, places } = execution.schedule
     this.#execution = execution
     this.#level = level
-    this.#places = places
-    this.#named = Map.groupBy(readsFrom, ({ txn }) => places[txn])
+    this.#named = Map.groupBy(witness.readsFrom ?? [], ({ txn }) => places[txn])
   }
 
+  /** Not for a register that the reader has written. */
   canRead(place: number, op: number, key: number, value: ReadValue): boolean {
     const { store, sources } = this.#execution
-    const isOwn = store.writers[store.latest[key] as number] === place
-    const missed = isOwn || this.#named.size > 0 ? 0 : store.writeAfter(key, value)
+    const isRegister = store.values[store.latest[key] as number] !== undefined
+    const missed = !isRegister || this.#named.size > 0 ? 0 : store.writeAfter(key, value)
     if (missed === 0) return this.#readObject(place, op, key, value)
     this.#miss(place, key, store.writers[missed] as number)
     sources.push(store.writers[store.earlier[missed] as number] as number)
@@ -37,9 +36,8 @@ export class WeakReads {
     const object = store.object(key)
     const { f } = object
     const own = object.writesOf(place)
-    if (f === 'w' && own.length > 0) return object.returns(0, own, value)
     const writers = this.#named.get(place)?.find((read) => read.op === op)?.sources
-    const named = writers?.map((txn) => object.versionAt((this.#places[txn] ?? -1) + 1))
+    const named = writers?.map((txn) => object.versionAt((this.#execution.schedule.places[txn] ?? -1) + 1))
     if (f === 'add' || f === 'inc') return this.#readUnordered(place, key, value, named)
     const latest = object.versionAt(place)
     const state = f === 'w' ? value : Array.isArray(value) ? value.length : 0

@@ -7,7 +7,7 @@ import { type Graph, type Links, NO_EDGE, type Paths } from '../graph.ts'
 import type { Observation } from '../reads/observe.ts'
 import { INITIAL } from '../reads/read.ts'
 import { NO_READ } from '../reads/reads.ts'
-import type { MustSee } from './visibility.ts'
+import type { Demands } from './demands.ts'
 
 const PATHS_PER_PASS = 32
 
@@ -16,18 +16,18 @@ export function showAncestors(
   observation: Observation,
   graph: Graph,
   order: Int32Array,
-  mustSee: MustSee,
+  demands: Demands,
   meter: Meter,
 ): void {
   const { starts } = observation.indexed.writes.written
-  // The edges that `mustSee` adds order the commits, but make nothing visible.
+  // The edges that the demands add order the commits, but make nothing visible.
   const causes = graph.links()
   const cost = graph.nodes + graph.edges + observation.indexed.readCount
   const paths = graph.paths((txn, isAncestor) => isAncestor && starts[txn] !== starts[txn + 1])
   for (let first = 0; first < paths.length; first += PATHS_PER_PASS) {
     const some = paths.slice(first, first + PATHS_PER_PASS)
     meter.spend(some.length * cost)
-    new Pass(observation, causes, some, mustSee, meter).run(order)
+    new Pass(observation, causes, some, demands, meter).run(order)
   }
 }
 
@@ -35,7 +35,7 @@ export function showAncestors(
 class Pass {
   readonly #observation: Observation
   readonly #causes: Links
-  readonly #mustSee: MustSee
+  readonly #demands: Demands
   readonly #meter: Meter
   readonly #width: number
   /** By rank. */
@@ -52,11 +52,11 @@ class Pass {
   /** For each item of `#ranks`: the next one of another path or key. */
   readonly #pathEnds: Int32Array
 
-  constructor(observation: Observation, causes: Links, paths: Paths, mustSee: MustSee, meter: Meter) {
+  constructor(observation: Observation, causes: Links, paths: Paths, demands: Demands, meter: Meter) {
     const { history, writes } = observation.indexed
     this.#observation = observation
     this.#causes = causes
-    this.#mustSee = mustSee
+    this.#demands = demands
     this.#meter = meter
     this.#width = paths.length
     this.#pathOf = new Uint8Array(history.length + 1)
@@ -153,7 +153,7 @@ class Pass {
       else at = middle + 1
     }
     for (; at < end && (ranks[at] as number) > replaced; at++) {
-      this.#mustSee(read, this.#writers[ranks[at] as number] as number)
+      this.#demands.mustSee(read, this.#writers[ranks[at] as number] as number)
       if (!writes.commute(columns.keys[read] as number)) return
       this.#meter.spend(1)
     }

@@ -1,0 +1,91 @@
+/** Executes the transactions of a witness, from read committed on. */
+import type { Arena } from '../arena.ts'
+import { type History, isCommitted, type Operation, type ReadValue, type Transaction } from '../history.ts'
+import { isAtLeast, type Level } from '../levels.ts'
+import type { Schedule } from './schedule.ts'
+import { type Execution, forbiddenRead, Sources } from './stale-reads.ts'
+import type { Store } from './store.ts'
+import { WeakReads } from './weak-reads.ts'
+
+/** A read before the first write of its key, when the kind of the key is not yet known. */
+type EarlyRead = { readonly place: number; readonly key: number; readonly value: ReadValue }
+
+export class Executor {
+  readonly #history: History
+  readonly #level: Level
+  readonly #execution: Execution
+  /** Below prefix. */
+  readonly #weak: WeakReads | undefined
+  readonly #namesSources: boolean
+  readonly #early: EarlyRead[] = []
+
+  constructor(history: History, level: Level, schedule: Schedule, store: Store, arena: Arena) {
+    const { order, readsFrom = [] } = schedule.witness
+    this.#history = history
+    this.#level = level
+    this.#execution = {
+      schedule,
+      store,
+      firstWrites: arena.ints(order.length + 1).fill(1),
+      sources: new Sources(arena.ints(store.writers.length)),
+      firstSources: arena.ints(order.length + 1),
+    }
+    this.#weak = isAtLeast(level, 'prefix') ? undefined : new WeakReads(this.#execution, level)
+    this.#namesSources = readsFrom.length > 0
+  }
+
+  /** The place of a transaction with a wrong read, or -1. */
+  wrongReader(): number {
+    const wrong = this.#execution.schedule.witness.order.findIndex(this.#fails, this)
+    if (wrong !== -1) return wrong
+    const stale = this.#weak && forbiddenRead(this.#weak.stale, this.#level, this.#execution)
+    return stale?.reader ?? this.#wrongEarlyReader()
+  }
+
+  #fails(txn: number, place: number): boolean {
+    const { schedule, store, sources, firstWrites, firstSources } = this.#execution
+    const { keyIds, latest, writers, values } = store
+    const { ops } = this.#history[txn] as Transaction
+    const snapshot = schedule.snapshots[place] as number
+    for (let at = 0; at < ops.length; at++) {
+      const op = ops[at] as Operation
+      const key = keyIds.of(op[1])
+      const value = op[2]
+      const write = latest[key] as number
+      if (op[0] !== 'r') store.write(place, key, op[0], op[2])
+      else if (value === undefined) continue
+      // The usual read returns the last write of a register.
+      else if (values[write] === value && (writers[write] as number) < snapshot && !this.#namesSources)
+        sources.push(writers[write] as number)
+      else if (write === 0) this.#early.push({ place, key, value })
+      else if (!this.#canRead(place, at, key, value)) return true
+    }
+    // Below causal, sources matter only to the stale reads of their reader. Those of all lists would fill the memory.
+    if (this.#level !== 'causal' && this.#weak?.lastStaleReader !== place) sources.count = firstSources[place] as number
+    firstSources[place + 1] = sources.count
+    firstWrites[place + 1] = store.count + 1
+    return false
+  }
+
+  #canRead(place: number, op: number, key: number, value: ReadValue): boolean {
+    const { store, schedule } = this.#execution
+    const write = store.latest[key] as number
+    const isOwnRegister = store.writers[write] === place && store.values[write] !== undefined
+    if (isOwnRegister) return store.values[write] === value
+    if (this.#weak !== undefined) return this.#weak.canRead(place, op, key, value)
+    const object = store.object(key)
+    const own = object.writesOf(place)
+    const version = object.versionAt(schedule.snapshots[place] as number)
+    // A list with the reader's own appends is the beginning of the version that it commits.
+    if (object.f === 'append' && own.length > 0 && version !== object.versionAt(place)) return false
+    return object.returns(version, own, value)
+  }
+
+  #wrongEarlyReader(): number {
+    if (this.#early.length === 0) return -1
+    const { store } = this.#execution
+    for (const { ops } of this.#history.filter((transaction) => !isCommitted(transaction)))
+      for (const op of ops) if (op[0] !== 'r') store.object(store.keyIds.of(op[1])).setKind(op[0])
+    return this.#early.find(({ key, value }) => !store.object(key).returns(0, [], value))?.place ?? -1
+  }
+}

@@ -1,0 +1,34 @@
+/** What follows when a writer is visible to a read of its key. */
+import type { Refutation } from '../decision.ts'
+import type { Graph } from '../graph.ts'
+import type { Observation } from '../reads/observe.ts'
+import { INITIAL } from '../reads/read.ts'
+
+export class Demands {
+  /** A read that missed a visible writer in every order. */
+  refutation: Refutation | undefined
+  readonly #observation: Observation
+  readonly #graph: Graph
+  /** By read of a set or counter. */
+  readonly #sources = new Map<number, ReadonlySet<number>>()
+
+  constructor(observation: Observation, graph: Graph) {
+    this.#observation = observation
+    this.#graph = graph
+  }
+
+  mustSee(read: number, writer: number): void {
+    const { indexed, reads } = this.#observation
+    const from = reads.from[read] as number
+    const txn = indexed.columns.txns[read] as number
+    if (writer === from || writer === txn) return
+    if (from !== INITIAL && !indexed.writes.commute(indexed.columns.keys[read] as number)) this.#graph.add(writer, from)
+    else if (!this.#sourcesOf(read).has(writer)) this.refutation ??= { suspects: [txn, writer] }
+  }
+
+  #sourcesOf(read: number): ReadonlySet<number> {
+    const sources = this.#sources.get(read) ?? new Set(this.#observation.reads.get(read).sources)
+    this.#sources.set(read, sources)
+    return sources
+  }
+}

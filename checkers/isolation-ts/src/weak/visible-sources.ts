@@ -1,0 +1,84 @@
+/** Monotonic read committed and read atomic: a transaction that one read saw is visible to other reads of the same reader. */
+import type { Meter } from '../budget.ts'
+import { firstIndex } from '../first-index.ts'
+import type { Observation } from '../reads/observe.ts'
+import { NO_READ } from '../reads/reads.ts'
+import type { Demands } from './demands.ts'
+
+/** A binary search among the writers of a key costs about as much as looking at this many keys. */
+const SEARCH_COST = 8
+
+export class VisibleSources {
+  readonly #observation: Observation
+  readonly #toAllReads: boolean
+  readonly #demands: Demands
+  readonly #meter: Meter
+  /** By writer: the last transaction that saw it. */
+  readonly #seenBy: Int32Array
+  /** The reads of each key are a linked list, the latest first. */
+  readonly #latestRead: Int32Array
+  readonly #earlierRead: Int32Array
+
+  constructor(observation: Observation, to: 'all reads' | 'later reads', demands: Demands, meter: Meter) {
+    this.#observation = observation
+    this.#toAllReads = to === 'all reads'
+    this.#demands = demands
+    this.#meter = meter
+    this.#seenBy = new Int32Array(observation.indexed.history.length).fill(-1)
+    this.#latestRead = new Int32Array(observation.indexed.keyCount)
+    this.#earlierRead = new Int32Array(observation.reads.from.length)
+  }
+
+  showAll(): void {
+    this.#observation.participants.forEach(this.#showTo, this)
+  }
+
+  #showTo(txn: number): void {
+    const { indexed, reads } = this.#observation
+    const { keys, starts } = indexed.columns
+    const first = starts[txn] as number
+    const end = starts[txn + 1] as number
+    for (let read = first; read < end; read++) {
+      if (reads.from[read] === NO_READ) continue
+      this.#earlierRead[read] = this.#latestRead[keys[read] as number] as number
+      this.#latestRead[keys[read] as number] = read
+    }
+    let shown = 0
+    for (let read = first; read < end; read++) {
+      for (let left = reads.earlierCounts[read] as number; left >= 0; left--) {
+        const writer = left === 0 ? (reads.from[read] as number) : reads.earlierSource(read, left - 1)
+        if (writer < 0 || this.#seenBy[writer] === txn) continue
+        this.#seenBy[writer] = txn
+        shown += this.#show(writer, this.#toAllReads ? first : read, end, read)
+      }
+    }
+    this.#meter.spend(shown)
+  }
+
+  /** To the reads from `first` on and below `end`. The read `except` saw it. Returns the cost. */
+  #show(writer: number, first: number, end: number, except: number): number {
+    const { starts, items } = this.#observation.indexed.writes.written
+    const lastItem = starts[writer + 1] as number
+    const size = lastItem - (starts[writer] as number)
+    // One transaction that fills the whole database must not cost its size for each reader.
+    if (size > SEARCH_COST * (end - first)) return this.#showBySearch(writer, first, end)
+    let cost = size
+    for (let item = lastItem - size; item < lastItem; item++) {
+      let read = this.#latestRead[items[item] as number] as number
+      for (; read >= first; read = this.#earlierRead[read] as number, cost++)
+        if (read !== except) this.#demands.mustSee(read, writer)
+    }
+    return cost
+  }
+
+  #showBySearch(writer: number, first: number, end: number): number {
+    const { indexed, reads, writersOf } = this.#observation
+    for (let read = first; read < end; read++) {
+      if (reads.from[read] === NO_READ) continue
+      const { all } = writersOf(indexed.key(indexed.columns.keys[read] as number))
+      if (all[firstIndex(0, all.length, (at) => (all[at] as number) >= writer)] === writer)
+        this.#demands.mustSee(read, writer)
+    }
+    return end - first
+  }
+}
