@@ -26,6 +26,7 @@ const CASES = {
   ...Object.fromEntries(
     WEAK.map((level) => [level, { shape: BLIND, level, bar: { seconds: 0.1, warmSeconds: 0.1, growth: 13 } }]),
   ),
+  'reading-sessions': { shape: { ...BLIND, keys: 20, readers: 12 }, level: 'causal', bar: { growth: 13 } },
 }
 
 const LINES_PER_WRITE = 10_000
@@ -47,8 +48,8 @@ async function row(name) {
   const { shape, bar } = CASES[name]
   const whole = await median(name, shape.transactions)
   // A tenth of the small history would measure only the compiler.
-  const other = await median(name, shape === BLIND ? shape.transactions * 10 : shape.transactions / 10)
-  const growth = shape === BLIND ? other.seconds / whole.seconds : whole.seconds / other.seconds
+  const other = await median(name, shape.blind ? shape.transactions * 10 : shape.transactions / 10)
+  const growth = shape.blind ? other.seconds / whole.seconds : whole.seconds / other.seconds
   const figures = { name, ...whole, growth: rounded(growth) }
   console.error(JSON.stringify(figures))
   return { ...figures, missed: Object.keys(bar).filter((figure) => figures[figure] > bar[figure]) }

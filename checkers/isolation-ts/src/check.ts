@@ -47,6 +47,18 @@ export function checkIsolation(history: History, options: CheckOptions): Outcome
   return { verdict: 'violated', anomaly: explain(indexed, guarantee, result, meter), steps: meter.steps }
 }
 
+/** Why the witness does not explain the history; undefined if it does. Throws MalformedHistory. */
+export function replayProblem(
+  history: History,
+  guarantee: Guarantee,
+  witness: Witness,
+  initial: Initial = null,
+): string | undefined {
+  // The index checks the form of the history. The replay does not read it.
+  const { arena } = new IndexedHistory(history, initial).columns
+  return replayIn(arena, history, guarantee, witness, initial)
+}
+
 /** Guarantees are a partial order, so several may be the strongest or the weakest. */
 export type Levels = {
   readonly strongestKept: readonly Guarantee[]

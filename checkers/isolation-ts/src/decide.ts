@@ -14,7 +14,7 @@ import { decideWeak } from './weak/weak.ts'
 
 /** The share of the budget for a try at a stronger guarantee. */
 const TRY_SHARE = 0.25
-/** With about so many sessions, causal takes as long as prefix in real-time order. */
+/** With about this many sessions, causal takes as long as prefix in real-time order. */
 const FEW_SESSIONS = 1_000
 /** Reading one operation takes the time of so many steps. */
 const OP_STEPS = 20
@@ -60,7 +60,9 @@ function decideObserved(observation: Observation, guarantee: Guarantee, meter: M
 function decideKnownReads(observation: Observation, guarantee: Guarantee, meter: Meter): Decision {
   if (guarantee.level !== 'causal') return decideWeak(observation, guarantee, meter)
   const { columns, history } = observation.indexed
-  if (columns.sessionCount > FEW_SESSIONS && observation.ambiguous.length === 0 && history.every(hasTimes)) {
+  // A transaction of unknown outcome precedes nothing in its session, so it needs a path of its own.
+  const sessions = columns.sessionCount + observation.participants.length - columns.committed.length
+  if (sessions > FEW_SESSIONS && observation.ambiguous.length === 0 && history.every(hasTimes)) {
     const prefix = { level: 'prefix', sessionOrder: true, realTime: true } as const
     const decision = meter.attempt(TRY_SHARE, () => decideStrong(observation, prefix, meter))
     if (decision !== undefined && !isRefutation(decision)) return { order: decision.order }

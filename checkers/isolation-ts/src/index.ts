@@ -8,6 +8,7 @@ export {
   type Kept,
   type Levels,
   type Outcome,
+  replayProblem,
   type Undecided,
   type Violated,
 } from './check.ts'
@@ -18,4 +19,3 @@ export type { RegisterFile } from './formats/registers.ts'
 export { readAwdit, readPlume, textFormatOf } from './formats/text.ts'
 export { type History, type Initial, MalformedHistory, nameOf, type Operation, type Transaction } from './history.ts'
 export { allowsRealTime, type Guarantee, implies, LEVELS, type Level } from './levels.ts'
-export { replayProblem } from './replay/replay.ts'

@@ -9,6 +9,7 @@ import {
   type Transaction,
 } from 'isolation-ts'
 import { describe, expect, it } from 'vitest'
+import { IndexedHistory } from '../../../checkers/isolation-ts/src/indexed/indexed-history.ts'
 import { type Shape, simulatedHistory } from './simulated-history.ts'
 
 /** Such as 'r x null, w y 1'. */
@@ -153,6 +154,10 @@ it.each<[unknown, object, string]>([
   [[txn('inc x 9007199254740991, inc x 2')], {}, 'below 2^53'],
   [[{ ops: [], status: 'ok' }], {}, 'status must be'],
   [[null], {}, 'needs a list'],
+  [new Array(1), {}, 'needs a list'],
+  ['r x 1', {}, 'a list of transactions'],
+  [[txn('w x')], {}, 'is no operation'],
+  [[txn('r x {}')], {}, 'is no operation'],
 ])('refuses input %#', (history, options, message) => {
   expect(() => checkIsolation(history as History, { ...SERIALIZABLE, ...options })).toThrow(message)
 })
@@ -208,4 +213,30 @@ it('refuses a witness in which a read has a later source', () => {
 it.each(LEVELS)('knows a list whose only append was aborted, at %s', (level) => {
   const history: Transaction[] = [{ ops: [['r', 'x', null]] }, { ops: [['append', 'x', 1]], status: 'aborted' }]
   expect(verdictOf(history, { level, initial: 5 })).toBe('kept')
+})
+
+it.each(LEVELS)('replays neither a list with a hole nor a malformed history, at %s', (level) => {
+  const replay = (second: Transaction) =>
+    replayProblem([txn('append x 1'), second], { level, sessionOrder: false, realTime: false }, { order: [0, 1] })
+  expect(replay({ ops: [['r', 'x', new Array(1)]] })).toContain('T1 read what it cannot read')
+  expect(() => replay(txn('w x 1'))).toThrow('that key is a list')
+})
+
+it('decides causal in linear steps for a history with times and without sessions', () => {
+  const steps = (transactions: number) => {
+    const history = simulatedHistory({ ...SHAPE, transactions, times: true }).map(({ session: _, ...rest }) => rest)
+    const outcome = checkIsolation(history, { level: 'causal' })
+    expect(outcome.verdict).toBe('kept')
+    return outcome.steps
+  }
+  expect(steps(12_000) / steps(1_200)).toBeLessThan(13)
+})
+
+it('judges a history that is large enough to take its arrays from one buffer', () => {
+  const history = simulatedHistory({ ...SHAPE, transactions: 30_000, keys: 1_000, ops: 20 })
+  const { columns, writes } = new IndexedHistory(history, null)
+  expect(columns.keys.buffer === writes.repeats.buffer).toBe(true)
+  const fractured = [txn('w x 1, w y 1'), txn('r x 1, r y null')]
+  expect(verdictOf(history, { level: 'read-atomic' })).toBe('kept')
+  expect(verdictOf([...history, ...fractured], { level: 'read-atomic' })).toBe('violated')
 })

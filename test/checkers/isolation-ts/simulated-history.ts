@@ -13,6 +13,8 @@ export type Shape = {
   /** Each transaction only reads or only writes, as in Cobra's BlindW. */
   readonly blind?: boolean
   readonly readPercent?: number
+  /** With `blind`: this many sessions only read, and the others only write. */
+  readonly readers?: number
   /** Without times the history is sorted by session, so that nothing in it tells the true order. */
   readonly times?: boolean
 }
@@ -29,9 +31,9 @@ export function simulatedHistory(shape: Shape, seed = 1): Transaction[] {
   const keys = Array.from({ length: shape.keys }, (_, key) => key)
   const store = new Map<number, { state: State; time: number }>()
   let unique = 0
-  const execute = (start: number): Running => {
+  const execute = (start: number, session: number): Running => {
     const writes = new Map<number, State>()
-    const onlyReads = below(100) < readPercent
+    const onlyReads = shape.readers === undefined ? below(100) < readPercent : session < shape.readers
     const ops = Array.from({ length: shape.ops }, (): Operation => {
       const slot = below(keys.length)
       const key = keys[slot] as number
@@ -56,9 +58,9 @@ export function simulatedHistory(shape: Shape, seed = 1): Transaction[] {
     const session = below(shape.sessions)
     const current = sessions.get(session)
     sessions.delete(session)
-    if (current === undefined) sessions.set(session, shape.snapshots === true ? execute(time) : time)
+    if (current === undefined) sessions.set(session, shape.snapshots === true ? execute(time, session) : time)
     else if (typeof current === 'number' || 'writes' in current) {
-      const { start, ops, writes } = typeof current === 'number' ? execute(current) : current
+      const { start, ops, writes } = typeof current === 'number' ? execute(current, session) : current
       const conflicts =
         shape.snapshots === true && [...writes.keys()].some((key) => Number(store.get(key)?.time) > start)
       if (conflicts || committed++ >= shape.transactions) continue

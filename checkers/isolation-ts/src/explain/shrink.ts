@@ -43,8 +43,9 @@ export function nearestFirst(whole: IndexedHistory, suspects: readonly number[],
   whole.history.forEach(({ ops, session, status }, txn) => {
     if (status === 'aborted') return
     for (const [f, name, value] of ops) {
-      const write =
-        f === 'r' ? whole.writes.find(whole.keyNamed(name).id, Array.isArray(value) ? value.at(-1) : value) : NO_WRITE
+      const key = whole.keyNamed(name)
+      if (f !== 'r' || key.kind === 'counter') continue
+      const write = whole.writes.find(key.id, Array.isArray(value) ? value.at(-1) : value)
       if (write !== NO_WRITE) graph.add(whole.writes.txn(write), txn)
     }
     graph.add(latest.get(session) ?? txn, txn)

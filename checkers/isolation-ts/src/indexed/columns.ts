@@ -6,6 +6,7 @@ import { Arena } from '../arena.ts'
 import {
   type History,
   isScalar,
+  MalformedHistory,
   malformed,
   type Operation,
   opCountOf,
@@ -15,7 +16,10 @@ import {
 } from '../history.ts'
 import { KeyIds } from '../key-ids.ts'
 
-/** The kinds of operations. A write has the kind of the object that it writes. */
+/**
+ * The kinds of operations. A write has the kind of the object that it writes, and a key without writes has the kind READ.
+ * Their order matters: keys up to REGISTER hold one value, and the writes of keys from SET on commute.
+ */
 export const READ = 0
 export const REGISTER = 1
 export const LIST = 2
@@ -59,6 +63,7 @@ export class Columns {
 
   /** Throws MalformedHistory. */
   constructor(history: History) {
+    if (!Array.isArray(history)) throw new MalformedHistory('a history must be a list of transactions')
     const rows = opCountOf(history) + 1
     const arena = new Arena(rows + history.length)
     this.arena = arena
@@ -72,6 +77,7 @@ export class Columns {
     this.previousInSession = arena.ints(history.length)
     this.keyIds = new KeyIds(arena.ints(rows))
     this.writeCounts = arena.ints(rows)
+    // `history.forEach` would skip a hole in the list.
     this.statuses.forEach(this.#addTransaction, this)
     history.forEach(this.#addOperations, this)
   }

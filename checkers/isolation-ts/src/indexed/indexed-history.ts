@@ -49,7 +49,7 @@ export class IndexedHistory {
     this.history = history
     this.initial = initial
     this.columns = columns
-    this.writes = new Writes(columns)
+    this.writes = new Writes(history, columns)
     this.opCount = columns.kinds.length - 1
     this.readCount = this.opCount - this.writes.count
     this.keyCount = names.length

@@ -1,6 +1,6 @@
 /** All writes of a history, found by key and value. A write is its row. */
 import { type Groups, runningSums } from '../graph.ts'
-import type { Scalar } from '../history.ts'
+import type { History, Scalar, Transaction } from '../history.ts'
 import { type Columns, READ, SET, UNANSWERED } from './columns.ts'
 
 export const NO_WRITE = 0
@@ -25,7 +25,7 @@ export class Writes {
   /** A hash table for each key, one after the other, each less than half full. A slot is a write and its code. */
   readonly #slots: Int32Array
 
-  constructor(columns: Columns) {
+  constructor(history: History, columns: Columns) {
     const rows = columns.kinds.length
     const keys = columns.keyIds.names.length
     const { arena } = columns
@@ -40,7 +40,7 @@ export class Writes {
     this.#latest = arena.ints(keys)
     // A page that is read before it is written takes two page faults, so the table is filled first.
     this.#slots = arena.ints(2 * (2 * this.count + keys)).fill(NO_WRITE)
-    columns.statuses.forEach(this.#addTransaction, this)
+    history.forEach(this.#addTransaction, this)
   }
 
   /** The latest write of a value to a key. */
@@ -66,7 +66,7 @@ export class Writes {
     return (this.kinds[key] as number) >= SET
   }
 
-  #addTransaction(_: number, txn: number): void {
+  #addTransaction(_: Transaction, txn: number): void {
     const { kinds, keys, codes, starts } = this.#columns
     const first = starts[txn] as number
     let item = this.written.starts[txn] as number

@@ -90,7 +90,7 @@ export class DirtyReads {
 function hasElements({ f, places }: Written, list: ReadValue): boolean {
   if (!Array.isArray(list) || new Set(list).size < list.length) return false
   let last = -1
-  return list.every((element) => {
+  return [...list].every((element) => {
     const writer = places?.get(element)
     if (writer === undefined || writer === -1 || f === 'add') return writer !== undefined
     const isInOrder = writer >= last

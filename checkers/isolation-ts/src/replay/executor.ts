@@ -2,8 +2,9 @@
 import type { Arena } from '../arena.ts'
 import { type History, isCommitted, type Operation, type ReadValue, type Transaction } from '../history.ts'
 import { isAtLeast, type Level } from '../levels.ts'
+import { type Execution, Sources } from './execution.ts'
 import type { Schedule } from './schedule.ts'
-import { type Execution, forbiddenRead, Sources } from './stale-reads.ts'
+import { forbiddenRead } from './stale-reads.ts'
 import type { Store } from './store.ts'
 import { WeakReads } from './weak-reads.ts'
 

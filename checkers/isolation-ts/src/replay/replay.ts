@@ -2,7 +2,7 @@
  * Checks a witness against the definition of its level. It executes the history as it was given and uses nothing that the
  * deciders derived, so a bug in a decider cannot make a history pass.
  */
-import { Arena } from '../arena.ts'
+import type { Arena } from '../arena.ts'
 import type { Witness } from '../decision.ts'
 import { type History, type Initial, nameOf } from '../history.ts'
 import type { Guarantee } from '../levels.ts'
@@ -11,17 +11,7 @@ import { Executor } from './executor.ts'
 import { scheduleOf } from './schedule.ts'
 import { Store } from './store.ts'
 
-/** Why the witness does not explain the history; undefined if it does. */
-export function replayProblem(
-  history: History,
-  guarantee: Guarantee,
-  witness: Witness,
-  initial: Initial = null,
-): string | undefined {
-  return replayIn(new Arena(), history, guarantee, witness, initial)
-}
-
-/** As `replayProblem`. It takes only unused memory from the arena. */
+/** Why the witness does not explain the history, which must be well formed. It takes only unused memory from the arena. */
 export function replayIn(
   arena: Arena,
   history: History,

@@ -12,8 +12,10 @@ export type Schedule = {
   readonly snapshots: Int32Array
   /** By place: the last committed transaction before it in its session, or -1. */
   readonly previous: Int32Array
-  /** By place: a number that only the committed transactions of one session share. */
+  /** By place: the first committed transaction of its session. One of unknown outcome is a session of its own. */
   readonly sessions: Int32Array
+  /** By place: 1 if a committed transaction follows it in its session. */
+  readonly isContinued: Uint8Array
 }
 
 /** The schedule, or what is wrong with the order. */
@@ -25,6 +27,7 @@ export function scheduleOf(history: History, guarantee: Guarantee, witness: Witn
     snapshots: arena.ints(witness.order.length),
     previous: arena.ints(witness.order.length),
     sessions: arena.ints(witness.order.length),
+    isContinued: new Uint8Array(witness.order.length),
   }
   const snapshots = level === 'prefix' || level === 'snapshot-isolation' ? witness.snapshots : undefined
   return (
@@ -55,7 +58,7 @@ function setPlaces(
 
 /** Returns a problem, if it meets one. */
 function setSessions(history: History, schedule: Schedule, sessionOrder: boolean): string | undefined {
-  const { places, snapshots, previous, sessions } = schedule
+  const { places, snapshots, previous, sessions, isContinued } = schedule
   const latest = new Map<Transaction['session'], number>()
   for (let txn = 0; txn < history.length; txn++) {
     const { status = 'committed', session } = history[txn] as Transaction
@@ -66,7 +69,9 @@ function setSessions(history: History, schedule: Schedule, sessionOrder: boolean
     const before = latest.get(session) ?? -1
     if (before >= (snapshots[place] as number)) return `${nameOf(history, txn)} does not follow its session`
     previous[place] = before
-    sessions[place] = before !== -1 && status === 'committed' ? (sessions[before] as number) : place
+    const continues = before !== -1 && status === 'committed'
+    if (continues) isContinued[before] = 1
+    sessions[place] = continues ? (sessions[before] as number) : place
     if (sessionOrder && session !== undefined && status === 'committed') latest.set(session, place)
   }
   return undefined

@@ -1,64 +1,47 @@
 /**
- * Monotonic read committed up to causal: a read may miss a committed write only if its writer is not visible. The time does
- * not depend on how many writes a read misses, since a session that only reads may stand far behind the others in the order.
+ * Monotonic read committed up to causal: a read may miss a committed write only if its writer is not visible. A session that
+ * only reads may stand far behind the others in the order, so the missed writes of a register or list are never listed.
  */
-import { doubled } from '../graph.ts'
 import type { Level } from '../levels.ts'
-import type { Schedule } from './schedule.ts'
-import type { Store } from './store.ts'
+import type { Execution, StaleRead } from './execution.ts'
 
-/** Transactions are places. */
-export type StaleRead = {
-  readonly reader: number
-  readonly key: number
-  /** The first writer that it missed. Of a register or list, it missed all later ones too. */
-  readonly firstMissed: number
-  /** Of a set or counter: all writers that it missed. */
-  readonly missed: (() => readonly number[]) | undefined
-  /** The earlier reads of the reader have their sources below this index of `Execution.sources`. */
-  readonly sourcesEnd: number
-}
-
-/** A list that grows. */
-export class Sources {
-  count = 0
-  places: Int32Array
-
-  constructor(room: Int32Array) {
-    this.places = room
-  }
-
-  push(place: number): void {
-    if (this.count === this.places.length) this.places = doubled(this.places)
-    this.places[this.count++] = place
-  }
-}
-
-/** What the transactions did, by place. */
-export type Execution = {
-  readonly schedule: Schedule
-  readonly store: Store
-  /** Its first write in the store. One more entry ends the last transaction. */
-  readonly firstWrites: Int32Array
-  /** The writers that reads saw; -1 for an initial value. Those of a transaction begin at `firstSources[place]`. */
-  readonly sources: Sources
-  readonly firstSources: Int32Array
-}
+/** A look into a Set costs about as much as looking at this many writes. */
+const LOOKUP_COST = 32
 
 /** A read that missed a visible writer. `reads` are in the order of the execution. */
 export function forbiddenRead(reads: readonly StaleRead[], level: Level, execution: Execution): StaleRead | undefined {
   const view = new View(execution, level)
-  const ofReaders = level === 'causal' ? [] : Map.groupBy(reads, ({ reader }) => reader).values()
-  for (const ofReader of ofReaders) {
-    const wrong = view.againstSources(ofReader)
-    if (wrong !== undefined) return wrong
+  let wrong: StaleRead | undefined
+  if (level === 'causal') for (const some of byChain(reads, execution)) wrong ??= view.againstAncestors(some)
+  else for (const some of Map.groupBy(reads, ({ reader }) => reader).values()) wrong ??= view.againstSources(some)
+  if (level === 'read-atomic') for (const some of bySession(reads, execution)) wrong ??= view.againstAncestors(some)
+  return wrong
+}
+
+/** In the order of each session, which a transaction of unknown outcome need not have among the commits. */
+function bySession(
+  reads: readonly StaleRead[],
+  { schedule: { previous, sessions } }: Execution,
+): Iterable<StaleRead[]> {
+  const before = ({ reader }: StaleRead) => previous[reader] as number
+  const groups = Map.groupBy(reads, (read) => sessions[before(read)])
+  return [...groups.values()].map((some) => some.sort((a, b) => before(a) - before(b)))
+}
+
+/** Each transaction of a chain is an ancestor of the next. A session continues the chain whose end its first transaction saw. */
+function byChain(reads: readonly StaleRead[], { schedule, sources, firstSources }: Execution): Iterable<StaleRead[]> {
+  const { previous, sessions } = schedule
+  const isContinued = schedule.isContinued.slice()
+  const joined = new Map<number, number>()
+  const chainOf = (place: number) => joined.get(sessions[place] as number) ?? (sessions[place] as number)
+  for (let first = previous.indexOf(-1); first !== -1; first = previous.indexOf(-1, first + 1)) {
+    const seen = sources.places.subarray(firstSources[first], firstSources[first + 1])
+    const end = seen.reduce((latest, source) => (source > latest && isContinued[source] === 0 ? source : latest), -1)
+    if (end === -1) continue
+    isContinued[end] = 1
+    joined.set(first, chainOf(end))
   }
-  if (level === 'monotonic-read-committed') return undefined
-  for (const ofSession of Map.groupBy(reads, ({ reader }) => execution.schedule.sessions[reader]).values()) {
-    const wrong = view.againstAncestors(ofSession)
-    if (wrong !== undefined) return wrong
-  }
-  return undefined
+  return Map.groupBy(reads, ({ reader }) => chainOf(reader)).values()
 }
 
 /** The visible transactions. It leaves out those that committed before all missed writers. A new round empties it. */
@@ -66,11 +49,14 @@ class View {
   readonly #execution: Execution
   readonly #level: Level
   #round = 0
+  #reads: readonly StaleRead[] = []
   /** By place: the last round in which it was visible. */
   readonly #roundOf: Int32Array
   /** By key: the last round in which it had a visible writer, and the latest of these writers. */
   readonly #roundOfKey: Int32Array
   readonly #latestWriter: Int32Array
+  /** By the place of a transaction with many writes: their keys. */
+  readonly #keysOf = new Map<number, ReadonlySet<number>>()
 
   constructor(execution: Execution, level: Level) {
     this.#execution = execution
@@ -86,7 +72,7 @@ class View {
     const { reader } = reads[0] as StaleRead
     const oldest = reads.reduce((place, { firstMissed }) => Math.min(place, firstMissed), reader)
     let at = firstSources[reader] as number
-    this.#round++
+    this.#startRound(reads)
     return reads.find((read) => {
       const end = this.#level === 'read-atomic' ? (firstSources[reader + 1] as number) : read.sourcesEnd
       for (; at < end; at++) if ((sources.places[at] as number) >= oldest) this.#add(sources.places[at] as number)
@@ -94,16 +80,21 @@ class View {
     })
   }
 
-  /** `reads`: of one session, whose view only grows. At read atomic, the ancestors are those in the session. */
+  /** `reads`: of one session or chain, whose view only grows. At read atomic, the ancestors are those in the session. */
   againstAncestors(reads: readonly StaleRead[]): StaleRead | undefined {
     const oldest = reads.map(({ firstMissed }) => firstMissed)
     for (let at = reads.length - 1; at > 0; at--)
       oldest[at - 1] = Math.min(oldest[at - 1] as number, oldest[at] as number)
-    this.#round++
+    this.#startRound(reads)
     return reads.find((read, at) => {
       if (at === 0 || read.reader !== reads[at - 1]?.reader) this.#addAncestors(read.reader, oldest[at] as number)
       return this.#forbids(read)
     })
+  }
+
+  #startRound(reads: readonly StaleRead[]): void {
+    this.#round++
+    this.#reads = reads
   }
 
   #addAncestors(reader: number, oldest: number): void {
@@ -124,13 +115,24 @@ class View {
     if (this.#roundOf[place] === this.#round) return false
     this.#roundOf[place] = this.#round
     const { store, firstWrites } = this.#execution
-    for (let write = firstWrites[place] as number; write < (firstWrites[place + 1] as number); write++) {
-      const key = store.keys[write] as number
-      if ((this.#latestWriter[key] as number) < place || this.#roundOfKey[key] !== this.#round)
-        this.#latestWriter[key] = place
-      this.#roundOfKey[key] = this.#round
-    }
+    const first = firstWrites[place] as number
+    const end = firstWrites[place + 1] as number
+    if (end - first > LOOKUP_COST * this.#reads.length) this.#addLarge(place, store.keys.subarray(first, end))
+    else for (let write = first; write < end; write++) this.#addWrite(place, store.keys[write] as number)
     return true
+  }
+
+  /** One transaction that fills the whole database must not cost its size for each reader. */
+  #addLarge(place: number, written: Int32Array): void {
+    const keys = this.#keysOf.get(place) ?? new Set(written)
+    this.#keysOf.set(place, keys)
+    for (const { key } of this.#reads) if (keys.has(key)) this.#addWrite(place, key)
+  }
+
+  #addWrite(place: number, key: number): void {
+    if ((this.#latestWriter[key] as number) < place || this.#roundOfKey[key] !== this.#round)
+      this.#latestWriter[key] = place
+    this.#roundOfKey[key] = this.#round
   }
 
   #forbids({ key, firstMissed, missed }: StaleRead): boolean {

@@ -16,7 +16,7 @@ import {
 import { KeyIds } from '../key-ids.ts'
 import { StoredObject } from './stored-object.ts'
 
-/** A search for a value looks at so many writes of the key, before it takes a Map. */
+/** A search for a value looks at this many writes of the key. */
 const RECENT_WRITES = 32
 
 export class Store {

@@ -107,7 +107,9 @@ export class StoredObject {
     if (this.f === 'add') return isSameSet(value, [...elements.slice(0, length), ...own])
     const list = value ?? []
     if (!Array.isArray(list) || list.length !== length + own.length) return false
-    return list.every((element, at) => element === (at < length ? elements[at] : own[at - length]))
+    for (let at = 0; at < list.length; at++)
+      if (list[at] !== (at < length ? elements[at] : own[at - length])) return false
+    return true
   }
 
   /** As `returns`, for a set or counter that has the changes of these versions alone. */

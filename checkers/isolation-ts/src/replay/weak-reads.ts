@@ -2,7 +2,7 @@
 import type { ReadFrom } from '../decision.ts'
 import type { ReadValue } from '../history.ts'
 import type { Level } from '../levels.ts'
-import type { Execution, StaleRead } from './stale-reads.ts'
+import type { Execution, StaleRead } from './execution.ts'
 
 export class WeakReads {
   /** None at read committed, which allows them all. */

@@ -51,6 +51,7 @@ export class Sweep {
     this.#meter = meter
     this.#states = open.indexed.keys().map(({ amounts }) => ({ amounts, last: INITIAL, sum: 0, writing: undefined }))
     this.#reads = [...open.reads, ...open.ambiguous]
+    // These graphs only group reads and keys by transaction.
     const reads = new Graph(open.indexed.history.length, meter)
     const writes = new Graph(open.indexed.history.length, meter)
     const isRead = new Uint8Array(open.indexed.keyCount)

@@ -61,6 +61,7 @@ class Pass {
     this.#width = paths.length
     this.#pathOf = new Uint8Array(history.length + 1)
     this.#rankOf = new Int32Array(history.length)
+    // A page that is read before it is written takes two page faults, so the clocks are filled first.
     this.#clocks = new Int32Array((history.length + 1) * paths.length).fill(0)
     this.#ranks = new Int32Array(writes.written.items.length)
     this.#pathEnds = new Int32Array(writes.written.items.length)

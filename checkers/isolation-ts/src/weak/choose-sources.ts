@@ -76,7 +76,7 @@ export function decideWith(
   const { indexed } = observation
   const reads = new Reads(indexed, observation.reads)
   for (const read of chosen) reads.add(read)
-  meter.spend(READ_STEPS * (indexed.readCount + indexed.history.length))
+  meter.spend(READ_STEPS * (indexed.readCount + indexed.history.length) + indexed.writes.count)
   const decision = decideWeak({ ...observation, reads }, guarantee, meter)
   if (isRefutation(decision)) return decision
   return { ...decision, readsFrom: chosen.map(({ txn, op, sources }) => ({ txn, op, sources })) }

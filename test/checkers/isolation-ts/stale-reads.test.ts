@@ -1,0 +1,118 @@
+/** Histories that are too long for enumeration, against the axioms of Biswas and Enea, computed directly. */
+import { checkIsolation, type Guarantee, type Operation, replayProblem, type Transaction } from 'isolation-ts'
+import { describe, expect, it } from 'vitest'
+import { draws } from './random-history.ts'
+
+const INITIAL = -1
+const SEEDS = Array.from({ length: 150 }, (_, seed) => seed)
+
+type Edge = readonly [before: number, after: number]
+
+const writes = ({ ops }: Transaction, key: Operation[1]) => ops.some((op) => op[0] === 'w' && op[1] === key)
+
+/** Each session has a replica that gets the writes of others late, in causal order. A few reads ignore it. A value is its writer. */
+function staleHistory(seed: number): Transaction[] {
+  const below = draws(seed)
+  const keys = 2 + below(5)
+  const replicas = Array.from({ length: 2 + below(seed % 3 === 0 ? 70 : 6) }, () => new Set<number>())
+  const history: Transaction[] = []
+  for (let txn = 0; txn < 120; txn++) {
+    const session = below(replicas.length)
+    const replica = replicas[session] as Set<number>
+    if (below(3) === 0) for (const other of replicas[below(replicas.length)] ?? []) replica.add(other)
+    const reads = Array.from({ length: below(4) }, (): Operation => {
+      const key = below(keys)
+      const seen = below(60) === 0 ? [...replica].filter(() => below(2) === 0) : [...replica]
+      const source = history.findLastIndex((other, at) => seen.includes(at) && writes(other, key))
+      return ['r', key, source === INITIAL ? null : source]
+    })
+    const written = Array.from({ length: below(30) === 0 ? 100 : keys }, (_, key): Operation => ['w', key, txn])
+    history.push({ ops: [...reads, ...written.filter(() => below(2) === 0)], session })
+    replica.add(txn)
+  }
+  const isRead = (txn: number) => history.some(({ ops }) => ops.some((op) => op[0] === 'r' && op[2] === txn))
+  return history.map((each, txn) => (below(5) === 0 && isRead(txn) ? { ...each, status: 'unknown' } : each))
+}
+
+/** What the order of commits must hold. */
+function edgesOf(history: readonly Transaction[], { level, sessionOrder }: Guarantee): Edge[] {
+  const ancestors: number[][] = []
+  return history.flatMap(({ ops, session }, txn) => {
+    const sources = ops.filter(([f]) => f === 'r').map((op) => Number(op[2] ?? INITIAL))
+    const inSession = [...history.keys()].filter(
+      (other) => sessionOrder && other < txn && history[other]?.session === session && !history[other]?.status,
+    )
+    const direct = [...sources, ...inSession]
+    const all = [...new Set(direct.flatMap((other) => [other, ...(ancestors[other] ?? [])]))]
+    ancestors.push(all)
+    const overwritten = sources.flatMap((source, at) =>
+      (level === 'causal' ? all : level === 'read-atomic' ? direct : sources.slice(0, at))
+        .filter((other) => other !== source && writes(history[other] ?? { ops: [] }, (ops[at] as Operation)[1]))
+        .map((other): Edge => [other, source]),
+    )
+    return [...overwritten, ...[INITIAL, ...direct].map((other): Edge => [other, txn])]
+  })
+}
+
+/** A random order that holds the edges; undefined if they have a cycle. */
+function orderWith(edges: readonly Edge[], below: (bound: number) => number): number[] | undefined {
+  const waiting = Map.groupBy(edges, ([, after]) => after)
+  if (waiting.has(INITIAL)) return undefined
+  const order: number[] = []
+  while (waiting.size > 0) {
+    const ready = [...waiting].filter(([, own]) => own.every(([before]) => !waiting.has(before))).map(([txn]) => txn)
+    if (ready.length === 0) return undefined
+    order.push(ready[below(ready.length)] as number)
+    waiting.delete(order.at(-1) as number)
+  }
+  return order
+}
+
+describe.each(['monotonic-read-committed', 'read-atomic', 'causal'] as const)('stale replicas at %s', (level) => {
+  const guaranteeOf = (seed: number) => ({ level, sessionOrder: seed % 2 === 0, realTime: false })
+
+  it('get the verdict of the axioms', () => {
+    const verdicts = SEEDS.map((seed) => {
+      const history = staleHistory(seed).map(({ status: _, ...committed }) => committed)
+      const verdict = orderWith(edgesOf(history, guaranteeOf(seed)), draws(seed)) ? 'kept' : 'violated'
+      expect(checkIsolation(history, guaranteeOf(seed)).verdict, `seed ${seed}`).toBe(verdict)
+      return verdict
+    })
+    expect(new Set(verdicts).size).toBe(2)
+  })
+
+  it('are replayed in exactly the orders that the axioms allow', () => {
+    const results = SEEDS.flatMap((seed) => {
+      const history = staleHistory(seed)
+      const edges = edgesOf(history, guaranteeOf(seed))
+      const below = draws(seed)
+      const first = orderWith(edges, below) ?? [...history.keys()]
+      return Array.from({ length: 10 }, () => {
+        const at = below(first.length - 1)
+        const order = first.toSpliced(at, 2, ...first.slice(at, at + 2).reverse())
+        const isRight = edges.every(([before, after]) => order.indexOf(before) < order.indexOf(after))
+        expect(replayProblem(history, guaranteeOf(seed), { order }) === undefined, `seed ${seed}`).toBe(isRight)
+        return isRight
+      })
+    })
+    expect(new Set(results).size).toBe(2)
+  })
+})
+
+it.each(['read-uncommitted', 'read-committed'] as const)('replays a read of a very old value at %s', (level) => {
+  const writers = Array.from(
+    { length: 300 },
+    (_, txn): Transaction => ({
+      ops: [
+        ['w', 'x', -txn - 1],
+        ['w', 'x', txn],
+      ],
+    }),
+  )
+  const accepts = (value: number) => {
+    const history: Transaction[] = [...writers, { ops: [['r', 'x', value]] }]
+    return !replayProblem(history, { level, sessionOrder: false, realTime: false }, { order: [...history.keys()] })
+  }
+  const isDirty = level === 'read-uncommitted'
+  expect([3, 298, 300, -3, -298].map(accepts)).toEqual([true, true, false, isDirty, isDirty])
+})
