@@ -116,3 +116,24 @@ it.each(['read-uncommitted', 'read-committed'] as const)('replays a read of a ve
   const isDirty = level === 'read-uncommitted'
   expect([3, 298, 300, -3, -298].map(accepts)).toEqual([true, true, false, isDirty, isDirty])
 })
+
+it('refuses a read that missed the later of two visible writers, whichever its reader saw first', () => {
+  const writers = [0, 1, 2].map(
+    (txn): Transaction => ({
+      ops: [
+        ['w', txn === 0 ? 'y' : 'x', txn],
+        ['w', txn, txn],
+      ],
+    }),
+  )
+  const reads: Operation[] = [
+    ['r', 'y', null],
+    ['r', 2, 2],
+    ['r', 'x', 1],
+  ]
+  const guarantee = { level: 'read-atomic', sessionOrder: false, realTime: false } as const
+  for (const ops of [reads, reads.toReversed()]) {
+    expect(replayProblem([...writers, { ops }], guarantee, { order: [0, 1, 2, 3] })).toContain('T3 read')
+    expect(replayProblem([...writers, { ops }], guarantee, { order: [0, 2, 1, 3] })).toBeUndefined()
+  }
+})
