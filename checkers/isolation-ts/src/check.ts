@@ -14,7 +14,7 @@ import {
 import { IndexedHistory } from './indexed/indexed-history.ts'
 import { allowsRealTime, DISTINCT_LEVELS, type Guarantee, implies, type Level } from './levels.ts'
 import { assertOptions } from './options.ts'
-import { replayIn } from './replay/replay.ts'
+import { replay } from './replay/replay.ts'
 
 export type HistoryOptions = Budget & { readonly initial?: Initial }
 
@@ -38,25 +38,25 @@ export function checkIsolation(history: History, options: CheckOptions): Outcome
   const { level, sessionOrder = false, realTime = false, initial = null } = options
   const guarantee = { level, sessionOrder, realTime }
   const indexed = new IndexedHistory(history, initial)
-  const untimed = realTime ? history.findIndex((transaction) => !hasTimes(transaction)) : -1
-  if (untimed !== -1)
-    throw new MalformedHistory(`${nameOf(history, untimed)} has no start or no end, which real-time order needs`)
+  if (realTime) assertTimes(history)
   const meter = new Meter(options)
   const result = judge(indexed, guarantee, meter)
   if (!isRefutation(result)) return { ...result, steps: meter.steps }
   return { verdict: 'violated', anomaly: explain(indexed, guarantee, result, meter), steps: meter.steps }
 }
 
-/** Why the witness does not explain the history; undefined if it does. Throws MalformedHistory. */
+/** Why the witness does not explain the history; undefined if it does. It throws as `checkIsolation`, and has no budget. */
 export function replayProblem(
   history: History,
   guarantee: Guarantee,
   witness: Witness,
   initial: Initial = null,
 ): string | undefined {
+  assertOptions({ ...guarantee, initial }, true)
   // The index checks the form of the history. The replay does not read it.
   const { arena } = new IndexedHistory(history, initial).columns
-  return replayIn(arena, history, guarantee, witness, initial)
+  if (guarantee.realTime) assertTimes(history)
+  return replay(history, guarantee, witness, initial, { arena, meter: new Meter({ steps: Number.POSITIVE_INFINITY }) })
 }
 
 /** Guarantees are a partial order, so several may be the strongest or the weakest. */
@@ -87,6 +87,12 @@ export function checkAllLevels(history: History, options: HistoryOptions = {}): 
   }
 }
 
+function assertTimes(history: History): void {
+  const untimed = history.findIndex((transaction) => !hasTimes(transaction))
+  if (untimed !== -1)
+    throw new MalformedHistory(`${nameOf(history, untimed)} has no start or no end, which real-time order needs`)
+}
+
 function strongestFirst(history: History): readonly Guarantee[] {
   const hasSessions = history.some(({ session }) => session !== undefined)
   const isTimed = history.every(hasTimes)
@@ -104,7 +110,7 @@ function judge(indexed: IndexedHistory, guarantee: Guarantee, meter: Meter): Kep
   try {
     const decision = decide(indexed, guarantee, meter)
     if (isRefutation(decision)) return decision
-    const problem = replayIn(indexed.columns.arena, history, guarantee, decision, initial)
+    const problem = replay(history, guarantee, decision, initial, { arena: indexed.columns.arena, meter })
     if (problem !== undefined) throw new Error(`a bug in isolation-ts: it found an order in which ${problem}`)
     return { verdict: 'kept', witness: decision }
   } catch (error) {

@@ -16,7 +16,7 @@ import { decideWeak } from './weak/weak.ts'
 const TRY_SHARE = 0.25
 /** With about this many sessions, causal takes as long as prefix in real-time order. */
 const FEW_SESSIONS = 1_000
-/** Reading one operation takes the time of so many steps. */
+/** Reading one operation takes the time of this many steps. */
 const OP_STEPS = 20
 
 /** Throws BudgetSpent. */

@@ -8,7 +8,7 @@ import type { Meter } from './budget.ts'
 /** The items of group `g` are `items[starts[g]]` up to, and without, `items[starts[g + 1]]`. */
 export type Groups = { readonly starts: Int32Array; readonly items: Int32Array }
 
-/** Paths that cover all nodes, the longest first. A node reaches the later nodes of its path. */
+/** Paths that share no node, the longest first. A node reaches the later nodes of its path. */
 export type Paths = readonly (readonly number[])[]
 
 /** The edges to a node are a linked list: `latest[node]`, then `earlier[edge]`, until NO_EDGE. */
@@ -88,27 +88,28 @@ export class Graph {
     return this.#grouped(this.#to, this.#from)
   }
 
-  /** Of a graph without cycles. It prefers the edges that were added first, so that each session stays in one path. */
-  paths(keeps: (node: number, isAncestor: boolean) => boolean = () => true): Paths {
+  /**
+   * Of a graph without cycles. It prefers the edges that were added first, so that each session stays in one path. `covered` has
+   * a 1 for each node that needs a path, and for all their ancestors.
+   */
+  paths(covered: Uint8Array = new Uint8Array(this.nodes).fill(1)): Paths {
     const next = new Int32Array(this.nodes).fill(-1)
-    const follows = new Uint8Array(this.nodes)
-    const isAncestor = new Uint8Array(this.nodes)
-    this.#link(next, follows, isAncestor)
+    const isFirst = covered.slice()
+    this.#link(next, isFirst)
     const paths: number[][] = []
-    for (let first = follows.indexOf(0); first !== -1; first = follows.indexOf(0, first + 1))
-      paths.push(pathFrom(first, next).filter((node) => keeps(node, isAncestor[node] === 1)))
-    return paths.filter((path) => path.length > 0).sort((a, b) => b.length - a.length)
+    for (let first = isFirst.indexOf(1); first !== -1; first = isFirst.indexOf(1, first + 1))
+      paths.push(pathFrom(first, next))
+    return paths.sort((a, b) => b.length - a.length)
   }
 
   /** Takes each edge that leads from the end of one path to the start of another. */
-  #link(next: Int32Array, follows: Uint8Array, isAncestor: Uint8Array): void {
+  #link(next: Int32Array, isFirst: Uint8Array): void {
     for (let edge = 0; edge < this.edges; edge++) {
       const from = this.#from[edge] as number
       const to = this.#to[edge] as number
-      isAncestor[from] = 1
-      if (next[from] !== -1 || follows[to] === 1) continue
+      if (next[from] !== -1 || isFirst[to] === 0) continue
       next[from] = to
-      follows[to] = 1
+      isFirst[to] = 0
     }
   }
 

@@ -240,3 +240,37 @@ it('judges a history that is large enough to take its arrays from one buffer', (
   expect(verdictOf(history, { level: 'read-atomic' })).toBe('kept')
   expect(verdictOf([...history, ...fractured], { level: 'read-atomic' })).toBe('violated')
 })
+
+describe('the steps of a weak level', () => {
+  const values = Array.from({ length: 2_000 }, (_, value) => value)
+  const writers = values.map((value) => txn(`w x ${value}`, { session: 0 }))
+
+  it('are checked within one long reader', () => {
+    const history = [...writers, txn(values.map((value) => `r x ${value}`).join(', '))]
+    expect(checkIsolation(history, { level: 'monotonic-read-committed', steps: 200_000 }).steps).toBeLessThan(210_000)
+  })
+
+  it('include the search for ancestors in the replay', () => {
+    const history = [txn('w y 1'), ...writers, ...values.map((value) => txn(`r x ${value}, r y null`))]
+    expect(verdictOf(history, { level: 'causal', sessionOrder: true, steps: 1e6 })).toBe('undecided')
+    expect(verdictOf(history, { level: 'causal', sessionOrder: true })).toBe('kept')
+  })
+
+  it('stay linear for a chain of writers with a reader after each', () => {
+    const history = values.flatMap((value) => [txn(`r x ${value}`), txn(`r x ${value}, w x ${value + 1}`)])
+    expect(verdictOf(history, { level: 'causal', initial: 0, steps: 1e6 })).toBe('kept')
+  })
+})
+
+it('refuses to replay an unknown level, or real time without times', () => {
+  const replay = (change: object) =>
+    replayProblem(WRITE_SKEW, { ...SERIALIZABLE, sessionOrder: false, realTime: false, ...change }, { order: [0, 1] })
+  expect(() => replay({ level: 'serialisable' })).toThrow('level must be one of')
+  expect(() => replay({ realTime: true })).toThrow('T0 has no start or no end')
+})
+
+it('refuses a witness that names a source which did not write the key', () => {
+  const guarantee = { level: 'causal', sessionOrder: false, realTime: false } as const
+  const witness = { order: [0, 1, 2], readsFrom: [{ txn: 2, op: 0, sources: [1] }] }
+  expect(replayProblem([txn('w x 1'), txn('w y 1'), txn('r x 1')], guarantee, witness)).toContain('T2 read')
+})

@@ -1,4 +1,4 @@
-import { replayProblem } from 'isolation-ts'
+import { allowsRealTime, replayProblem } from 'isolation-ts'
 import { describe, expect, it } from 'vitest'
 import { Meter } from '../../../checkers/isolation-ts/src/budget.ts'
 import { isRefutation } from '../../../checkers/isolation-ts/src/decision.ts'
@@ -38,7 +38,7 @@ describe.each(OBJECTS)('random histories: %s', (object) => {
       const guarantees = DISTINCT_LEVELS.map((level) => ({
         level,
         sessionOrder: seed % 2 === 0,
-        realTime: seed % 3 === 0,
+        realTime: seed % 3 === 0 && allowsRealTime(level),
       }))
       const broken = guarantees.find((guarantee) => !keptByEnumeration(history, guarantee))
       for (let tries = 0; broken !== undefined && tries < 60; tries++) {

@@ -43,8 +43,9 @@ export function nearestFirst(whole: IndexedHistory, suspects: readonly number[],
   whole.history.forEach(({ ops, session, status }, txn) => {
     if (status === 'aborted') return
     for (const [f, name, value] of ops) {
+      if (f !== 'r') continue
       const key = whole.keyNamed(name)
-      if (f !== 'r' || key.kind === 'counter') continue
+      if (key.kind === 'counter') continue
       const write = whole.writes.find(key.id, Array.isArray(value) ? value.at(-1) : value)
       if (write !== NO_WRITE) graph.add(whole.writes.txn(write), txn)
     }

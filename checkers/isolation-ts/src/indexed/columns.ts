@@ -18,7 +18,7 @@ import { KeyIds } from '../key-ids.ts'
 
 /**
  * The kinds of operations. A write has the kind of the object that it writes, and a key without writes has the kind READ.
- * Their order matters: keys up to REGISTER hold one value, and the writes of keys from SET on commute.
+ * Their order matters: the kinds up to REGISTER hold one value, and the writes of the kinds from SET on commute.
  */
 export const READ = 0
 export const REGISTER = 1

@@ -1,7 +1,12 @@
 /** What the replay records about the transactions. A transaction is its place in the order. */
+import type { Arena } from '../arena.ts'
+import type { Meter } from '../budget.ts'
 import { doubled } from '../graph.ts'
 import type { Schedule } from './schedule.ts'
 import type { Store } from './store.ts'
+
+/** The replay takes only unused memory from the arena. It counts steps only where they can outgrow the history. */
+export type Resources = { readonly arena: Arena; readonly meter: Meter }
 
 /** A read that missed a write which committed before its reader. */
 export type StaleRead = {
@@ -33,9 +38,11 @@ export class Sources {
 export type Execution = {
   readonly schedule: Schedule
   readonly store: Store
+  readonly meter: Meter
   /** By place: its first write in the store. One more entry ends the last transaction. */
   readonly firstWrites: Int32Array
-  /** The writers that reads saw; -1 for an initial value. Those of a transaction begin at `firstSources[place]`. */
+  /** The writers that reads saw; -1 for an initial value. Below causal, only stale readers keep theirs. */
   readonly sources: Sources
+  /** By place: where its sources begin. */
   readonly firstSources: Int32Array
 }

@@ -1,8 +1,6 @@
-/** Executes the transactions of a witness, from read committed on. */
-import type { Arena } from '../arena.ts'
 import { type History, isCommitted, type Operation, type ReadValue, type Transaction } from '../history.ts'
 import { isAtLeast, type Level } from '../levels.ts'
-import { type Execution, Sources } from './execution.ts'
+import { type Execution, type Resources, Sources } from './execution.ts'
 import type { Schedule } from './schedule.ts'
 import { forbiddenRead } from './stale-reads.ts'
 import type { Store } from './store.ts'
@@ -20,13 +18,14 @@ export class Executor {
   readonly #namesSources: boolean
   readonly #early: EarlyRead[] = []
 
-  constructor(history: History, level: Level, schedule: Schedule, store: Store, arena: Arena) {
+  constructor(history: History, level: Level, schedule: Schedule, store: Store, { arena, meter }: Resources) {
     const { order, readsFrom = [] } = schedule.witness
     this.#history = history
     this.#level = level
     this.#execution = {
       schedule,
       store,
+      meter,
       firstWrites: arena.ints(order.length + 1).fill(1),
       sources: new Sources(arena.ints(store.writers.length)),
       firstSources: arena.ints(order.length + 1),
@@ -37,13 +36,14 @@ export class Executor {
 
   /** The place of a transaction with a wrong read, or -1. */
   wrongReader(): number {
-    const wrong = this.#execution.schedule.witness.order.findIndex(this.#fails, this)
+    const wrong = this.#execution.schedule.witness.order.findIndex(this.#execute, this)
     if (wrong !== -1) return wrong
     const stale = this.#weak && forbiddenRead(this.#weak.stale, this.#level, this.#execution)
     return stale?.reader ?? this.#wrongEarlyReader()
   }
 
-  #fails(txn: number, place: number): boolean {
+  /** Returns true at a wrong read. */
+  #execute(txn: number, place: number): boolean {
     const { schedule, store, sources, firstWrites, firstSources } = this.#execution
     const { keyIds, latest, writers, values } = store
     const { ops } = this.#history[txn] as Transaction
@@ -71,7 +71,7 @@ export class Executor {
   #canRead(place: number, op: number, key: number, value: ReadValue): boolean {
     const { store, schedule } = this.#execution
     const write = store.latest[key] as number
-    const isOwnRegister = store.writers[write] === place && store.values[write] !== undefined
+    const isOwnRegister = store.writers[write] === place && store.isRegister(key)
     if (isOwnRegister) return store.values[write] === value
     if (this.#weak !== undefined) return this.#weak.canRead(place, op, key, value)
     const object = store.object(key)

@@ -1,41 +1,37 @@
-/**
- * Checks a witness against the definition of its level. It executes the history as it was given and uses nothing that the
- * deciders derived, so a bug in a decider cannot make a history pass.
- */
-import type { Arena } from '../arena.ts'
 import type { Witness } from '../decision.ts'
 import { type History, type Initial, nameOf } from '../history.ts'
 import type { Guarantee } from '../levels.ts'
 import { DirtyReads } from './dirty-reads.ts'
+import type { Resources } from './execution.ts'
 import { Executor } from './executor.ts'
 import { scheduleOf } from './schedule.ts'
 import { Store } from './store.ts'
 
-/** Why the witness does not explain the history, which must be well formed. It takes only unused memory from the arena. */
-export function replayIn(
-  arena: Arena,
+/** Why the witness does not explain the history, which must be well formed. Throws BudgetSpent. */
+export function replay(
   history: History,
   guarantee: Guarantee,
   witness: Witness,
   initial: Initial,
+  resources: Resources,
 ): string | undefined {
   const { level, sessionOrder } = guarantee
   // Session order only adds demands, and with it the readers of a session share one search for their ancestors.
   if (
     level === 'causal' &&
     !sessionOrder &&
-    !replayIn(arena, history, { ...guarantee, sessionOrder: true }, witness, initial)
+    !replay(history, { ...guarantee, sessionOrder: true }, witness, initial, resources)
   )
     return undefined
-  const schedule = scheduleOf(history, guarantee, witness, arena)
+  const schedule = scheduleOf(history, guarantee, witness, resources.arena)
   if (typeof schedule === 'string') return schedule
   const { places, snapshots } = schedule
   const name = (place: number) => nameOf(history, witness.order[place] as number)
   const wrongRead = (place: number) =>
     place === -1 ? undefined : `${name(place)} read what it cannot read at its place`
   if (level === 'read-uncommitted') return wrongRead(new DirtyReads(history, places, initial).wrongReader())
-  const store = new Store(history, initial, arena)
-  const wrong = new Executor(history, level, schedule, store, arena).wrongReader()
+  const store = new Store(history, initial, resources.arena)
+  const wrong = new Executor(history, level, schedule, store, resources).wrongReader()
   const second = level === 'snapshot-isolation' ? overlappingWriter(store, snapshots) : -1
   return second === -1 ? wrongRead(wrong) : `${name(second)} overlaps another writer of its key`
 }

@@ -4,6 +4,7 @@ import type { Witness } from '../decision.ts'
 import { type History, isCommitted, nameOf, type Transaction } from '../history.ts'
 import type { Guarantee } from '../levels.ts'
 
+/** Without session order, each transaction is a session of its own. */
 export type Schedule = {
   readonly witness: Witness
   /** By transaction; -1 if it did not commit. */
@@ -56,7 +57,7 @@ function setPlaces(
   return undefined
 }
 
-/** Returns a problem, if it meets one. */
+/** Returns a problem if the order breaks a session, lacks a committed transaction or holds an aborted one. */
 function setSessions(history: History, schedule: Schedule, sessionOrder: boolean): string | undefined {
   const { places, snapshots, previous, sessions, isContinued } = schedule
   const latest = new Map<Transaction['session'], number>()

@@ -7,9 +7,12 @@ import type { Execution, StaleRead } from './execution.ts'
 
 /** A look into a Set costs about as much as looking at this many writes. */
 const LOOKUP_COST = 32
+/** Adding an ancestor to the view takes the time of this many steps. */
+const ANCESTOR_STEPS = 2
 
 /** A read that missed a visible writer. `reads` are in the order of the execution. */
 export function forbiddenRead(reads: readonly StaleRead[], level: Level, execution: Execution): StaleRead | undefined {
+  if (reads.length === 0) return undefined
   const view = new View(execution, level)
   let wrong: StaleRead | undefined
   if (level === 'causal') for (const some of byChain(reads, execution)) wrong ??= view.againstAncestors(some)
@@ -18,13 +21,16 @@ export function forbiddenRead(reads: readonly StaleRead[], level: Level, executi
   return wrong
 }
 
-/** In the order of each session, which a transaction of unknown outcome need not have among the commits. */
+/** Sorted by position in the session: a transaction of unknown outcome may commit after later ones. */
 function bySession(
   reads: readonly StaleRead[],
   { schedule: { previous, sessions } }: Execution,
 ): Iterable<StaleRead[]> {
   const before = ({ reader }: StaleRead) => previous[reader] as number
-  const groups = Map.groupBy(reads, (read) => sessions[before(read)])
+  const groups = Map.groupBy(
+    reads.filter((read) => before(read) !== -1),
+    (read) => sessions[before(read)],
+  )
   return [...groups.values()].map((some) => some.sort((a, b) => before(a) - before(b)))
 }
 
@@ -100,7 +106,8 @@ class View {
   #addAncestors(reader: number, oldest: number): void {
     const { sources, firstSources } = this.#execution
     const { previous } = this.#execution.schedule
-    for (const stack = [reader]; stack.length > 0; ) {
+    let steps = 0
+    for (const stack = [reader]; stack.length > 0; steps++) {
       const place = stack.pop() as number
       if (place !== reader && !this.#add(place)) continue
       if ((previous[place] as number) >= oldest) stack.push(previous[place] as number)
@@ -108,6 +115,7 @@ class View {
       for (let at = firstSources[place] as number; at < (firstSources[place + 1] as number); at++)
         if ((sources.places[at] as number) >= oldest) stack.push(sources.places[at] as number)
     }
+    this.#execution.meter.spend(ANCESTOR_STEPS * steps)
   }
 
   /** False if it was visible already. */

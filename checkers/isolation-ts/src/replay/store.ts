@@ -60,6 +60,10 @@ export class Store {
     this.object(key).write(place, f, value)
   }
 
+  isRegister(key: number): boolean {
+    return this.latest[key] !== 0 && this.values[this.latest[key] as number] !== undefined
+  }
+
   /** The recent write that replaced this committed value of a register, or 0. */
   writeAfter(key: number, value: ReadValue): number {
     const { earlier, writers, values } = this

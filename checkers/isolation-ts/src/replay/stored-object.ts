@@ -49,7 +49,7 @@ export class StoredObject {
     return this.#elements.push(value)
   }
 
-  /** What the running transaction has added so far: the sum of its increments, or its elements. */
+  /** The sum or the elements that the running transaction has added so far. Not for a register that it has written. */
   writesOf(place: number): readonly Scalar[] {
     return this.#lastWriter === place ? this.#addedBy(this.#lastVersion) : NO_WRITES
   }
@@ -63,7 +63,7 @@ export class StoredObject {
     return this.#versions[2 * version + 1] as Scalar
   }
 
-  /** The version after so many commits. */
+  /** The version after this many commits. */
   versionAt(commits: number): number {
     return this.#lastWriter < commits ? this.#lastVersion : this.#olderVersionAt(commits)
   }

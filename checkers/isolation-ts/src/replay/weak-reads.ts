@@ -23,8 +23,7 @@ export class WeakReads {
   /** Not for a register that the reader has written. */
   canRead(place: number, op: number, key: number, value: ReadValue): boolean {
     const { store, sources } = this.#execution
-    const isRegister = store.values[store.latest[key] as number] !== undefined
-    const missed = !isRegister || this.#named.size > 0 ? 0 : store.writeAfter(key, value)
+    const missed = !store.isRegister(key) || this.#named.size > 0 ? 0 : store.writeAfter(key, value)
     if (missed === 0) return this.#readObject(place, op, key, value)
     this.#miss(place, key, store.writers[missed] as number)
     sources.push(store.writers[store.earlier[missed] as number] as number)
@@ -36,8 +35,10 @@ export class WeakReads {
     const object = store.object(key)
     const { f } = object
     const own = object.writesOf(place)
-    const writers = this.#named.get(place)?.find((read) => read.op === op)?.sources
-    const named = writers?.map((txn) => object.versionAt((this.#execution.schedule.places[txn] ?? -1) + 1))
+    const given = this.#named.get(place)?.find((read) => read.op === op)
+    const writers = given?.sources.map((txn) => this.#execution.schedule.places[txn] as number)
+    const named = writers?.map((writer) => object.versionAt(writer + 1))
+    if (named?.some((version, at) => object.writer(version) !== writers?.[at])) return false
     if (f === 'add' || f === 'inc') return this.#readUnordered(place, key, value, named)
     const latest = object.versionAt(place)
     const state = f === 'w' ? value : Array.isArray(value) ? value.length : 0

@@ -3,7 +3,7 @@
  * path a transaction follows. Without sessions there can be thousands of paths, so one pass takes only some of them.
  */
 import type { Meter } from '../budget.ts'
-import { type Graph, type Links, NO_EDGE, type Paths } from '../graph.ts'
+import { type Graph, type Links, marked, NO_EDGE, type Paths } from '../graph.ts'
 import type { Observation } from '../reads/observe.ts'
 import { INITIAL } from '../reads/read.ts'
 import { NO_READ } from '../reads/reads.ts'
@@ -23,7 +23,12 @@ export function showAncestors(
   // The edges that the demands add order the commits, but make nothing visible.
   const causes = graph.links()
   const cost = graph.nodes + graph.edges + observation.indexed.readCount
-  const paths = graph.paths((txn, isAncestor) => isAncestor && starts[txn] !== starts[txn + 1])
+  const ancestors = marked(causes.from.subarray(0, graph.edges), graph.nodes)
+  const writes = (txn: number) => starts[txn] !== starts[txn + 1]
+  const paths = graph
+    .paths(ancestors)
+    .map((path) => path.filter(writes))
+    .filter((path) => path.length > 0)
   for (let first = 0; first < paths.length; first += PATHS_PER_PASS) {
     const some = paths.slice(first, first + PATHS_PER_PASS)
     meter.spend(some.length * cost)

@@ -43,30 +43,28 @@ export class VisibleSources {
       this.#earlierRead[read] = this.#latestRead[keys[read] as number] as number
       this.#latestRead[keys[read] as number] = read
     }
-    let shown = 0
     for (let read = first; read < end; read++) {
       for (let left = reads.earlierCounts[read] as number; left >= 0; left--) {
         const writer = left === 0 ? (reads.from[read] as number) : reads.earlierSource(read, left - 1)
         if (writer < 0 || this.#seenBy[writer] === txn) continue
         this.#seenBy[writer] = txn
-        shown += this.#show(writer, this.#toAllReads ? first : read, end, read)
+        this.#meter.spend(this.#show(writer, this.#toAllReads ? first : read, end, read))
       }
     }
-    this.#meter.spend(shown)
   }
 
-  /** To the reads from `first` on and below `end`. The read `except` saw it. Returns the cost. */
-  #show(writer: number, first: number, end: number, except: number): number {
+  /** Shows the writer to the reads from `first` on and below `end`. It may skip the read that saw it. Returns the cost. */
+  #show(writer: number, first: number, end: number, seenAt: number): number {
     const { starts, items } = this.#observation.indexed.writes.written
-    const lastItem = starts[writer + 1] as number
-    const size = lastItem - (starts[writer] as number)
+    const itemsEnd = starts[writer + 1] as number
+    const size = itemsEnd - (starts[writer] as number)
     // One transaction that fills the whole database must not cost its size for each reader.
     if (size > SEARCH_COST * (end - first)) return this.#showBySearch(writer, first, end)
     let cost = size
-    for (let item = lastItem - size; item < lastItem; item++) {
+    for (let item = itemsEnd - size; item < itemsEnd; item++) {
       let read = this.#latestRead[items[item] as number] as number
       for (; read >= first; read = this.#earlierRead[read] as number, cost++)
-        if (read !== except) this.#demands.mustSee(read, writer)
+        if (read !== seenAt) this.#demands.mustSee(read, writer)
     }
     return cost
   }
