@@ -10,6 +10,9 @@ const DEFAULT_STEPS = 2_000_000_000
 const DEFAULT_BYTES = 2 ** 30
 const STEPS_BETWEEN_SIGNALS = 100_000
 
+/** The share of the budget for a try at a stronger guarantee. */
+export const TRY_SHARE = 0.25
+
 export type Limit = 'steps' | 'bytes' | 'aborted'
 
 export class BudgetSpent extends Error {

@@ -1,5 +1,5 @@
 /** Chooses the decider for a guarantee. */
-import type { Meter } from './budget.ts'
+import { type Meter, TRY_SHARE } from './budget.ts'
 import { type Decision, isRefutation, type Witness } from './decision.ts'
 import { hasTimes, isAnsweredRead } from './history.ts'
 import { COUNTER, REGISTER } from './indexed/columns.ts'
@@ -12,8 +12,6 @@ import { chooseSources, decideWith, sourcesIn } from './weak/choose-sources.ts'
 import { decideReadUncommitted } from './weak/read-uncommitted.ts'
 import { decideWeak } from './weak/weak.ts'
 
-/** The share of the budget for a try at a stronger guarantee. */
-const TRY_SHARE = 0.25
 /** With about this many sessions, causal takes as long as prefix in real-time order. */
 const FEW_SESSIONS = 1_000
 /** Reading one operation takes the time of this many steps. */

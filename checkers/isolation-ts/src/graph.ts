@@ -8,7 +8,7 @@ import type { Meter } from './budget.ts'
 /** The items of group `g` are `items[starts[g]]` up to, and without, `items[starts[g + 1]]`. */
 export type Groups = { readonly starts: Int32Array; readonly items: Int32Array }
 
-/** Paths that share no node, the longest first. A node reaches the later nodes of its path. */
+/** Paths that share no node. A node reaches the later nodes of its path. */
 export type Paths = readonly (readonly number[])[]
 
 /** The edges to a node are a linked list: `latest[node]`, then `earlier[edge]`, until NO_EDGE. */
@@ -89,7 +89,7 @@ export class Graph {
   }
 
   /**
-   * Of a graph without cycles. It prefers the edges that were added first, so that each session stays in one path. `covered` has
+   * Of a graph without cycles, the longest first. It prefers the edges that were added first, so that each session stays in one path. `covered` has
    * a 1 for each node that needs a path, and for all their ancestors.
    */
   paths(covered: Uint8Array = new Uint8Array(this.nodes).fill(1)): Paths {

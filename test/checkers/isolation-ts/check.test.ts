@@ -254,6 +254,13 @@ describe('the steps of a weak level', () => {
     const history = [txn('w y 1'), ...writers, ...values.map((value) => txn(`r x ${value}, r y null`))]
     expect(verdictOf(history, { level: 'causal', sessionOrder: true, steps: 1e6 })).toBe('undecided')
     expect(verdictOf(history, { level: 'causal', sessionOrder: true })).toBe('kept')
+    expect(verdictOf(history, { level: 'causal', steps: 1e6 })).toBe('kept')
+  })
+
+  it('include the sources of each ancestor', () => {
+    const ancestor = txn([...values.map((key) => `r k${key} null`), 'w x 1'].join(', '))
+    const history = [txn('w y 1'), ancestor, ...values.map(() => txn('r x 1, r y null'))]
+    expect(verdictOf(history, { level: 'causal', steps: 1e6 })).toBe('undecided')
   })
 
   it('stay linear for a chain of writers with a reader after each', () => {

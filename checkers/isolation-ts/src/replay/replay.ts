@@ -1,3 +1,4 @@
+import { TRY_SHARE } from '../budget.ts'
 import type { Witness } from '../decision.ts'
 import { type History, type Initial, nameOf } from '../history.ts'
 import type { Guarantee } from '../levels.ts'
@@ -17,12 +18,9 @@ export function replay(
 ): string | undefined {
   const { level, sessionOrder } = guarantee
   // Session order only adds demands, and with it the readers of a session share one search for their ancestors.
-  if (
-    level === 'causal' &&
-    !sessionOrder &&
-    !replay(history, { ...guarantee, sessionOrder: true }, witness, initial, resources)
-  )
-    return undefined
+  const holdsWithSessions = () =>
+    replay(history, { ...guarantee, sessionOrder: true }, witness, initial, resources) === undefined
+  if (level === 'causal' && !sessionOrder && resources.meter.attempt(TRY_SHARE, holdsWithSessions)) return undefined
   const schedule = scheduleOf(history, guarantee, witness, resources.arena)
   if (typeof schedule === 'string') return schedule
   const { places, snapshots } = schedule

@@ -7,8 +7,6 @@ import type { Execution, StaleRead } from './execution.ts'
 
 /** A look into a Set costs about as much as looking at this many writes. */
 const LOOKUP_COST = 32
-/** Adding an ancestor to the view takes the time of this many steps. */
-const ANCESTOR_STEPS = 2
 
 /** A read that missed a visible writer. `reads` are in the order of the execution. */
 export function forbiddenRead(reads: readonly StaleRead[], level: Level, execution: Execution): StaleRead | undefined {
@@ -112,10 +110,10 @@ class View {
       if (place !== reader && !this.#add(place)) continue
       if ((previous[place] as number) >= oldest) stack.push(previous[place] as number)
       if (this.#level !== 'causal') continue
-      for (let at = firstSources[place] as number; at < (firstSources[place + 1] as number); at++)
+      for (let at = firstSources[place] as number; at < (firstSources[place + 1] as number); at++, steps++)
         if ((sources.places[at] as number) >= oldest) stack.push(sources.places[at] as number)
     }
-    this.#execution.meter.spend(ANCESTOR_STEPS * steps)
+    this.#execution.meter.spend(steps)
   }
 
   /** False if it was visible already. */
@@ -125,6 +123,7 @@ class View {
     const { store, firstWrites } = this.#execution
     const first = firstWrites[place] as number
     const end = firstWrites[place + 1] as number
+    this.#execution.meter.spend(Math.min(end - first, LOOKUP_COST * this.#reads.length))
     if (end - first > LOOKUP_COST * this.#reads.length) this.#addLarge(place, store.keys.subarray(first, end))
     else for (let write = first; write < end; write++) this.#addWrite(place, store.keys[write] as number)
     return true
