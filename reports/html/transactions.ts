@@ -105,7 +105,7 @@ export const TRANSACTION_STYLE: Markup = constantMarkup(`
   :is(.in-a-row, .in-two-rows) .chain { display: flex; }
   :is(.in-a-row, .in-two-rows) .edge { flex: 0 1000000 auto; width: 190px; min-width: 104px; align-self: flex-start; margin: 20px 0 0; padding: 6px 8px; text-align: center; border-width: 2px 0 0; }
   :is(.in-a-row, .in-two-rows) .edge::after { inset: -8px -8px auto auto; border: 7px solid transparent; border-left: 10px solid var(--arrow); }
-  .in-a-row .back { margin: 0 60px; padding: 10px 12px 4px; text-align: center; border-width: 0 2px 2px; border-radius: 0 0 10px 10px; }
+  .in-a-row .back { contain: inline-size; margin: 0 60px; padding: 10px 12px 4px; text-align: center; border-width: 0 2px 2px; border-radius: 0 0 10px 10px; }
   :is(.in-a-row, .in-two-rows) .back::after { inset: -8px auto auto -8px; border: 7px solid transparent; border-bottom: 10px solid var(--arrow); }
   .cycle.in-two-rows { max-width: 100%; display: grid; grid-template-columns: 1fr 1fr; }
   .in-two-rows .chain { grid-column: 1 / -1; }

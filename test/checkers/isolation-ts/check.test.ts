@@ -50,6 +50,19 @@ describe('an anomaly', () => {
     })
   })
 
+  it('says why the other order of a lost update fails, if both writers read the same value', () => {
+    expect(checkIsolation([txn('r x null, w x 1'), txn('r x null, w x 2')], SERIALIZABLE)).toMatchObject({
+      anomaly: { sentence: expect.stringMatching(/of the writes fails too, because T\d also read null from key x\.$/) },
+    })
+  })
+
+  it('says why one read of a list must begin with the other', () => {
+    const history = [txn('append x 1'), txn('append x 2'), txn('r x [1]'), txn('r x [2]')]
+    expect(checkIsolation(history, SERIALIZABLE)).toMatchObject({
+      anomaly: { sentence: expect.stringContaining('A list only grows at its end') },
+    })
+  })
+
   it('is found behind a transaction that fills the whole database', () => {
     const fill = { ops: Array.from({ length: 100 }, (_, key): Operation => ['w', `k${key}`, 1]) }
     expect(verdictOf([fill, txn('r k1 null, r k2 1')], { level: 'read-atomic' })).toBe('violated')

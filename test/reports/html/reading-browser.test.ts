@@ -39,6 +39,15 @@ describe.skipIf(NO_BROWSER !== undefined)('a reader', () => {
     expect(boxes.at(-1)?.x).toBeCloseTo(Number(boxes[0]?.x), 0)
   })
 
+  it('sees the last arrow of a cycle start at a transaction, however long its label is', async () => {
+    const page = await open(cycleRun(2))
+    const arrow = page.locator('.banner .back')
+    await arrow.evaluate((label) => label.append(' and more words'.repeat(5)))
+    const boxes = [await arrow.boundingBox(), await page.locator('.banner .transaction').last().boundingBox()]
+    const [start, edge] = boxes.map((box) => Number(box?.x) + Number(box?.width))
+    expect(start).toBeLessThan(Number(edge))
+  })
+
   it('finds every operation of a key, and filters by process, node and outcome', async () => {
     const run = validRun()
     const page = await open(run)

@@ -3,6 +3,7 @@ import type { BadRead } from '../decision.ts'
 import { type History, type KeyName, nameOf, shown } from '../history.ts'
 import type { IndexedHistory } from '../indexed/indexed-history.ts'
 import type { Level } from '../levels.ts'
+import { patternOf } from './cycle.ts'
 import type { Dependency } from './dependencies.ts'
 import { firstFew, MOST_NAMED } from './first-few.ts'
 import { totalSentence } from './partial-transfer.ts'
@@ -40,7 +41,16 @@ export function cycleSentence(history: History, cycle: readonly Dependency[], le
   const chain = [...others, first].join(', which must come before ')
   const assumes = cycle.some(({ isAssumed }) => isAssumed)
   const noOrder = `No order exists: ${first} must come before ${chain}.`
-  return [...rulesOf(cycle, level), noOrder, ...(assumes ? ['Every other assumption fails too.'] : [])].join(' ')
+  return [...rulesOf(cycle, level), noOrder, ...(assumes ? [otherChoices(history, cycle)] : [])].join(' ')
+}
+
+/** If both writers of a lost update read the same value first, the other order has the same cycle with their parts swapped. */
+function otherChoices(history: History, cycle: readonly Dependency[]): string {
+  const { from, to, key, op = 0, isAssumed } = cycle[0] as Dependency
+  const [f, , value] = history[to]?.ops.find((each) => each[1] === key) ?? []
+  const isSameRead = f === 'r' && JSON.stringify(value) === JSON.stringify(history[from]?.ops[op]?.[2])
+  if (patternOf(cycle) !== 'lost-update' || isAssumed || !isSameRead) return 'Every other assumption fails too.'
+  return `The other order of the writes fails too, because ${nameOf(history, to)} also read ${shown(value)} from key ${key}.`
 }
 
 function rulesOf(cycle: readonly Dependency[], level: Level): readonly string[] {
@@ -75,7 +85,7 @@ export function badReadSentence(indexed: IndexedHistory, badRead: BadRead): stri
       if (valuesWritten(history, txn, key, op).length === 0) return `${read}, and saw its own later write.`
       return `${read}. Before that it had written ${valueWords(valuesWritten(history, txn, key, op))} to that key itself.`
     case 'incompatible-order':
-      return `${read}, and ${readWords(history, other, otherOp)}. Neither list begins with the other: ${difference([whole].flat(), [history[other]?.ops[otherOp]?.[2]].flat())}.`
+      return `${read}, and ${readWords(history, other, otherOp)}. A list only grows at its end, so one read must begin with the other. But ${difference([whole].flat(), [history[other]?.ops[otherOp]?.[2]].flat())}.`
     case 'wrong-total':
       return totalSentence(history, initial, txn)
   }
