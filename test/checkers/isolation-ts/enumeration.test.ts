@@ -1,10 +1,11 @@
-import { allowsRealTime, replayProblem } from 'isolation-ts'
 import { describe, expect, it } from 'vitest'
+import { Arena } from '../../../checkers/isolation-ts/src/arena.ts'
 import { Meter } from '../../../checkers/isolation-ts/src/budget.ts'
 import { isRefutation } from '../../../checkers/isolation-ts/src/decision.ts'
 import { IndexedHistory } from '../../../checkers/isolation-ts/src/indexed/indexed-history.ts'
 import { DISTINCT_LEVELS } from '../../../checkers/isolation-ts/src/levels.ts'
 import { observe } from '../../../checkers/isolation-ts/src/reads/observe.ts'
+import { replay } from '../../../checkers/isolation-ts/src/replay/replay.ts'
 import { decideStrong } from '../../../checkers/isolation-ts/src/strong/strong.ts'
 import { crossCheck } from './cross-check.ts'
 import { keptByEnumeration } from './enumerate.ts'
@@ -38,7 +39,7 @@ describe.each(OBJECTS)('random histories: %s', (object) => {
       const guarantees = DISTINCT_LEVELS.map((level) => ({
         level,
         sessionOrder: seed % 2 === 0,
-        realTime: seed % 3 === 0 && allowsRealTime(level),
+        realTime: seed % 3 === 0,
       }))
       const broken = guarantees.find((guarantee) => !keptByEnumeration(history, guarantee))
       for (let tries = 0; broken !== undefined && tries < 60; tries++) {
@@ -46,8 +47,9 @@ describe.each(OBJECTS)('random histories: %s', (object) => {
         if (tries % 2 === 0) order.sort(() => below(3) - 1)
         const snapshots = order.map((_, place) => below(place + 1))
         const readsFrom = order.map((txn) => ({ txn, op: below(3), sources: order.filter(() => below(3) === 0) }))
+        const witness = { order, snapshots, readsFrom: tries % 3 === 0 ? readsFrom : [] }
         expect(
-          replayProblem(history, broken, { order, snapshots, readsFrom: tries % 3 === 0 ? readsFrom : [] }),
+          replay(history, broken, witness, null, { arena: new Arena(), meter: new Meter() }),
           `${seed}`,
         ).toBeDefined()
       }
