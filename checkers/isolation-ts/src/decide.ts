@@ -61,9 +61,8 @@ function decideKnownReads(observation: Observation, guarantee: Guarantee, meter:
   // A transaction of unknown outcome precedes nothing in its session, so it needs a path of its own.
   const sessions = columns.sessionCount + observation.participants.length - columns.committed.length
   if (sessions > FEW_SESSIONS && observation.ambiguous.length === 0 && history.every(hasTimes)) {
-    const prefix = { level: 'prefix', sessionOrder: true, realTime: true } as const
-    const decision = meter.attempt(TRY_SHARE, () => decideStrong(observation, prefix, meter))
-    if (decision !== undefined && !isRefutation(decision)) return { order: decision.order }
+    const witness = witnessWithinShare(observation, { level: 'prefix', sessionOrder: true, realTime: true }, meter)
+    if (witness !== undefined) return { order: witness.order }
   }
   const inSessionOrder = decideWeak(observation, { ...guarantee, sessionOrder: true }, meter)
   return guarantee.sessionOrder || !isRefutation(inSessionOrder)
@@ -81,10 +80,14 @@ function tryStronger(observation: Observation, asked: Guarantee, meter: Meter): 
   const times = observation.indexed.history.every(hasTimes) ? [true] : []
   for (const realTime of asked.realTime ? times : [...times, false]) {
     if (level === asked.level && asked.sessionOrder && realTime === asked.realTime) break
-    const decision = meter.attempt(TRY_SHARE, () =>
-      decideStrong(observation, { level, sessionOrder: true, realTime }, meter),
-    )
-    if (decision !== undefined && !isRefutation(decision)) return decision
+    const witness = witnessWithinShare(observation, { level, sessionOrder: true, realTime }, meter)
+    if (witness !== undefined) return witness
   }
   return undefined
+}
+
+/** Undefined if the guarantee is violated, or if its share of the budget is spent. */
+function witnessWithinShare(observation: Observation, guarantee: Guarantee, meter: Meter): Witness | undefined {
+  const decision = meter.attempt(TRY_SHARE, () => decideStrong(observation, guarantee, meter))
+  return decision === undefined || isRefutation(decision) ? undefined : decision
 }

@@ -115,6 +115,7 @@ export class Events {
   }
 
   witness(events: Int32Array): Witness {
+    // Then each event is a whole transaction that takes part.
     if (events.length === this.#participants.length) return { order: Array.from(events) }
     const takesPart = marked(this.#participants, this.#history.length)
     const snapshot = new Int32Array(this.#history.length)

@@ -32,7 +32,7 @@ export function dependenciesOf(
   meter: Meter,
 ): readonly Dependency[] {
   meter.spend(part.history.length * part.opCount)
-  const committed = [...part.history.keys()].filter((txn) => isCommitted(part.history[txn] as Transaction))
+  const { committed } = part.columns
   if (witness === undefined) return [...appendOrder(part, committed), ...clientOrder(part, committed, guarantee)]
   const choosesOrder = isAtLeast(guarantee.level, 'monotonic-read-committed')
   const aborted = choosesOrder ? [...part.history.keys()].filter((txn) => !witness.order.includes(txn)) : []
@@ -49,10 +49,8 @@ export function dependenciesOf(
 function chosen(observation: Observation, witness: Witness, known: readonly Dependency[], meter: Meter): Dependency[] {
   const descendants = descendantsIn(known)
   const isOpen = (first: number, second: number) => first !== INITIAL && descendants.get(first)?.has(second) !== true
-  const inOrder = observation.indexed
-    .keys()
-    .map(observation.writersOf)
-    .map(({ all }) => witness.order.filter((txn) => all.includes(txn)))
+  const keys = observation.indexed.keys()
+  const inOrder = keys.map(observation.writersOf).map(({ all }) => witness.order.filter((txn) => all.includes(txn)))
   const missedBy = ({ txn, op, key, sources, from }: Read, isAssumed: boolean): Dependency[] => {
     const writers = inOrder[key.id] ?? []
     const missed = observation.indexed.writes.commute(key.id)
@@ -76,7 +74,7 @@ function chosen(observation: Observation, witness: Witness, known: readonly Depe
   return [
     ...observation.reads.all().flatMap((read) => missedBy(read, false)),
     ...sourcesIn(witness, observation, meter).flatMap((read) => [...seenBy(read, true), ...missedBy(read, true)]),
-    ...observation.indexed.keys().flatMap(overwrites),
+    ...keys.flatMap(overwrites),
   ]
 }
 

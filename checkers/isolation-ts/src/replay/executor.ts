@@ -1,3 +1,4 @@
+/** Executes the transactions of a witness, from read committed on. */
 import { type History, isCommitted, type Operation, type ReadValue, type Transaction } from '../history.ts'
 import { isAtLeast, type Level } from '../levels.ts'
 import { type Execution, type Resources, Sources } from './execution.ts'

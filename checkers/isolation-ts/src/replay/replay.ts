@@ -1,3 +1,7 @@
+/**
+ * Checks a witness against the definition of its level. It executes the history as it was given and uses nothing that the
+ * deciders derived, so a bug in a decider cannot make a history pass.
+ */
 import { TRY_SHARE } from '../budget.ts'
 import type { Witness } from '../decision.ts'
 import { type History, type Initial, nameOf } from '../history.ts'

@@ -49,7 +49,8 @@ export class Sweep {
     this.#order = order
     this.#reachability = reachability
     this.#meter = meter
-    this.#states = open.indexed.keys().map(({ amounts }) => ({ amounts, last: INITIAL, sum: 0, writing: undefined }))
+    const keys = open.indexed.keys()
+    this.#states = keys.map(({ amounts }) => ({ amounts, last: INITIAL, sum: 0, writing: undefined }))
     this.#reads = [...open.reads, ...open.ambiguous]
     // These graphs only group reads and keys by transaction.
     const reads = new Graph(open.indexed.history.length, meter)
@@ -59,13 +60,10 @@ export class Sweep {
       reads.add(read, txn)
       isRead[key.id] = 1
     })
-    open.indexed
-      .keys()
-      .map(open.writersOf)
-      .forEach(({ all, unordered }, key) => {
-        const watched = isRead[key] === 1 ? all : events.excludesWriters ? unordered : NONE
-        for (const txn of watched) writes.add(key, txn)
-      })
+    keys.map(open.writersOf).forEach(({ all, unordered }, key) => {
+      const watched = isRead[key] === 1 ? all : events.excludesWriters ? unordered : NONE
+      for (const txn of watched) writes.add(key, txn)
+    })
     this.#readsOf = reads.predecessors()
     this.#writesOf = writes.predecessors()
     this.#replaced = new Int32Array(writes.edges)

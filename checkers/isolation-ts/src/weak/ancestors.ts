@@ -3,6 +3,7 @@
  * path a transaction follows. Without sessions there can be thousands of paths, so one pass takes only some of them.
  */
 import type { Meter } from '../budget.ts'
+import { firstIndex } from '../first-index.ts'
 import { type Graph, type Links, marked, NO_EDGE, type Paths } from '../graph.ts'
 import type { Observation } from '../reads/observe.ts'
 import { INITIAL } from '../reads/read.ts'
@@ -68,8 +69,8 @@ class Pass {
     this.#rankOf = new Int32Array(history.length)
     // A page that is read before it is written takes two page faults, so the clocks are filled first.
     this.#clocks = new Int32Array((history.length + 1) * paths.length).fill(0)
-    this.#ranks = new Int32Array(writes.written.items.length)
-    this.#pathEnds = new Int32Array(writes.written.items.length)
+    this.#ranks = new Int32Array(writes.count)
+    this.#pathEnds = new Int32Array(writes.count)
     this.#ends = writes.countsUpTo
     this.#firsts = this.#ends.slice()
     for (const [path, writers] of paths.entries()) {
@@ -152,13 +153,8 @@ class Pass {
     const { columns, writes } = this.#observation.indexed
     const ranks = this.#ranks
     const end = this.#pathEnds[first] as number
-    let at = first
-    for (let above = end; at < above; ) {
-      const middle = (at + above) >> 1
-      if ((ranks[middle] as number) <= visible) above = middle
-      else at = middle + 1
-    }
-    for (; at < end && (ranks[at] as number) > replaced; at++) {
+    const highestVisible = firstIndex(first, end, (at) => (ranks[at] as number) <= visible)
+    for (let at = highestVisible; at < end && (ranks[at] as number) > replaced; at++) {
       this.#demands.mustSee(read, this.#writers[ranks[at] as number] as number)
       if (!writes.commute(columns.keys[read] as number)) return
       this.#meter.spend(1)
