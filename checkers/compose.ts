@@ -11,10 +11,10 @@ import {
   WATCH_BUDGET,
   type Watch,
 } from '../harness/contracts/checker.ts'
-import type { History } from '../harness/core/history.ts'
+import type { History } from '../harness/core/history/history.ts'
 import { refuseUnknown } from '../harness/core/nearest.ts'
 import { type CheckResult, mergeVerdicts, type Verdict } from '../harness/core/verdict.ts'
-import { withTwin } from './asked-twin.ts'
+import { withTwin } from './checker-recheck.ts'
 import { checkerNamed } from './index.ts'
 import { withMeanings } from './meanings.ts'
 import { stats } from './stats.ts'

@@ -6,10 +6,10 @@
  */
 
 import type { Checker, RunFacts } from '../harness/contracts/checker.ts'
-import type { FaultPhase } from '../harness/core/fault.ts'
-import { type History, NEMESIS, NO_NAME } from '../harness/core/history.ts'
-import { isFaultOp, isPhaseOp } from '../harness/core/op.ts'
-import type { OpCounts } from '../harness/core/record.ts'
+import type { FaultPhase } from '../harness/core/faults/fault.ts'
+import { type History, NEMESIS, NO_NAME } from '../harness/core/history/history.ts'
+import { isFaultOp, isPhaseOp } from '../harness/core/history/op.ts'
+import type { OpCounts } from '../harness/core/results/record.ts'
 import type { CheckResult } from '../harness/core/verdict.ts'
 
 export const stats: Checker = {

@@ -1,6 +1,6 @@
 /**
  * `import ... from 'ordeal/vitest'`: a run or a directed scenario as a test, and a matcher for histories. Needs vitest, a peer dependency.
- * docs/using-vitest.md tells how to use it.
+ * docs/guide/using-vitest.md tells how to use it.
  */
 import { expect } from 'vitest'
 import { toBeLinearizable } from './vitest/matcher.ts'

@@ -5,8 +5,8 @@
  */
 
 import type { FaultFamily } from '../harness/contracts/nemesis.ts'
-import type { ClientMishap } from '../harness/core/client-links.ts'
-import { TARGETS } from '../harness/core/fault.ts'
+import type { ClientMishap } from '../harness/core/faults/client-links.ts'
+import { TARGETS } from '../harness/core/faults/fault.ts'
 
 export const clientCut = between('client-cut', 'cuts nodes off from clients alone', 'cut')
 

@@ -4,7 +4,7 @@
  */
 
 import type { FaultFamily } from '../harness/contracts/nemesis.ts'
-import { TARGETS } from '../harness/core/fault.ts'
+import { TARGETS } from '../harness/core/faults/fault.ts'
 import { integerParameter } from './parameters.ts'
 
 const JUMPS_US = [10_000, 150_000, 1_000_000, 10_000_000] as const

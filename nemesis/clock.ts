@@ -5,7 +5,7 @@
  */
 
 import type { AppliedFault, FaultFamily } from '../harness/contracts/nemesis.ts'
-import { TARGETS } from '../harness/core/fault.ts'
+import { TARGETS } from '../harness/core/faults/fault.ts'
 import { integerParameter } from './parameters.ts'
 
 const RATES_PPM = [-500_000, -100_000, -10_000, -200, 200, 10_000, 100_000, 1_000_000] as const

@@ -5,8 +5,8 @@
  */
 
 import type { AppliedFault, FaultFamily } from '../harness/contracts/nemesis.ts'
-import { CPU_PERCENT_MIN } from '../harness/core/cpu-squeeze.ts'
-import { TARGETS } from '../harness/core/fault.ts'
+import { CPU_PERCENT_MIN } from '../harness/core/faults/cpu-squeeze.ts'
+import { TARGETS } from '../harness/core/faults/fault.ts'
 import { integerParameter } from './parameters.ts'
 
 /** Enough for elections to end, too little to keep up with clients. */

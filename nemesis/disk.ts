@@ -6,7 +6,7 @@
 
 import type { AppliedFault, FaultFamily } from '../harness/contracts/nemesis.ts'
 import type { PortStep } from '../harness/contracts/ports.ts'
-import { TARGETS } from '../harness/core/fault.ts'
+import { TARGETS } from '../harness/core/faults/fault.ts'
 import { choiceParameter, integerParameter } from './parameters.ts'
 
 const DELAYS_US = [5_000, 50_000, 200_000, 1_000_000] as const

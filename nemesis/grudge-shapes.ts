@@ -7,7 +7,7 @@
  *     bridge            B C - A - D E      the others in halves, which only the first node joins
  *     minority third    A | B C D E        the first ⌊(n-1)/3⌋, always fewer than a third, against the others
  */
-import type { Grudge } from '../harness/core/fault.ts'
+import type { Grudge } from '../harness/core/faults/fault.ts'
 import { separate } from './grudge.ts'
 
 /** The smaller half first, if they differ. At least two nodes. */

@@ -6,7 +6,7 @@
  *     inbound    A x--- B     A, which is hit, drops B's: it speaks and does not hear
  *     outbound   A ---x B     B drops A's: A hears and is not heard
  */
-import type { Grudge } from '../harness/core/fault.ts'
+import type { Grudge } from '../harness/core/faults/fault.ts'
 
 export const DIRECTIONS = ['both', 'inbound', 'outbound'] as const
 export type Direction = (typeof DIRECTIONS)[number]

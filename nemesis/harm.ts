@@ -9,7 +9,7 @@
  */
 
 import type { AppliedFault, FaultFamily } from '../harness/contracts/nemesis.ts'
-import type { Grudge } from '../harness/core/fault.ts'
+import type { Grudge } from '../harness/core/faults/fault.ts'
 
 export type Harm = {
   /** Dead, paused, or with a bad disk. */

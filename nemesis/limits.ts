@@ -8,7 +8,7 @@
 
 import type { FaultFamily } from '../harness/contracts/nemesis.ts'
 import type { PortName } from '../harness/contracts/ports.ts'
-import { isRole, type Target } from '../harness/core/fault.ts'
+import { isRole, type Target } from '../harness/core/faults/fault.ts'
 import { nodeNames } from '../harness/core/node-names.ts'
 import { Random } from '../harness/core/random.ts'
 import { type Harm, harmOf, mostTogether } from './harm.ts'

@@ -1,7 +1,7 @@
 /** Plans faults of a given length, one at a time. A lease of 20 s would outlast every fault of the usual schedules. */
 import { UsageError } from '../harness/core/errors.ts'
-import type { PlannedFault } from '../harness/core/fault.ts'
-import type { Schedule } from '../harness/core/record.ts'
+import type { PlannedFault } from '../harness/core/faults/fault.ts'
+import type { Schedule } from '../harness/core/results/record.ts'
 import { DEFAULT_PACE, draw, possibleTargets, type SchedulePlan } from './schedule.ts'
 
 /**

@@ -5,7 +5,7 @@
  */
 
 import type { FaultFamily } from '../harness/contracts/nemesis.ts'
-import { TARGETS } from '../harness/core/fault.ts'
+import { TARGETS } from '../harness/core/faults/fault.ts'
 
 export const lyingDisk: FaultFamily = {
   type: 'lying-disk',

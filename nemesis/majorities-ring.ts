@@ -9,7 +9,7 @@
  * are one-way: of three nodes each hears only the one before it. Above five a node could no longer be asked for its neighbours
  * alone, and the links that stay are chosen one by one, both ways, between nodes that have fewest.
  */
-import type { Grudge } from '../harness/core/fault.ts'
+import type { Grudge } from '../harness/core/faults/fault.ts'
 import { Random } from '../harness/core/random.ts'
 
 const EXACT_MAX = 5

@@ -5,7 +5,7 @@
  */
 
 import { type Context, DONE, type Generator, type Step } from '../harness/contracts/generator.ts'
-import type { Schedule } from '../harness/core/record.ts'
+import type { Schedule } from '../harness/core/results/record.ts'
 
 type Moment = { readonly atNs: number; readonly f: 'apply' | 'heal'; readonly fault: number }
 

@@ -6,8 +6,8 @@
  */
 
 import type { FaultFamily } from '../harness/contracts/nemesis.ts'
-import { TARGETS } from '../harness/core/fault.ts'
-import type { LinkQuality } from '../harness/core/link-quality.ts'
+import { TARGETS } from '../harness/core/faults/fault.ts'
+import type { LinkQuality } from '../harness/core/faults/link-quality.ts'
 import { GOOD, QUALITY_FAULT } from './quality-fault.ts'
 
 const BEHAVIOURS: readonly Partial<LinkQuality>[] = [

@@ -5,8 +5,8 @@
  */
 
 import type { FaultFamily } from '../harness/contracts/nemesis.ts'
-import { type Fault, TARGETS, type Target } from '../harness/core/fault.ts'
-import type { LinkQuality } from '../harness/core/link-quality.ts'
+import { type Fault, TARGETS, type Target } from '../harness/core/faults/fault.ts'
+import type { LinkQuality } from '../harness/core/faults/link-quality.ts'
 import type { Random } from '../harness/core/random.ts'
 import { GOOD, QUALITY_FAULT } from './quality-fault.ts'
 

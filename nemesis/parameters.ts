@@ -1,6 +1,6 @@
 /** Reads the parameters of a fault, which may come from a file that a person has edited. */
 import { PluginError } from '../harness/core/errors.ts'
-import type { Fault } from '../harness/core/fault.ts'
+import type { Fault } from '../harness/core/faults/fault.ts'
 
 /** Throws PluginError FAULT_PARAMETERS unless it is a whole number within these bounds, both included. */
 export function integerParameter(fault: Fault, name: string, min: number, max: number): number {

@@ -7,7 +7,7 @@
  */
 
 import type { AppliedFault, FaultFamily } from '../harness/contracts/nemesis.ts'
-import { type Grudge, TARGETS } from '../harness/core/fault.ts'
+import { type Grudge, TARGETS } from '../harness/core/faults/fault.ts'
 import { DIRECTIONS, isolate, separate } from './grudge.ts'
 import { choiceParameter } from './parameters.ts'
 

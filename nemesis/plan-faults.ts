@@ -4,7 +4,7 @@
  * Pure.
  */
 import { Random } from '../harness/core/random.ts'
-import type { Schedule } from '../harness/core/record.ts'
+import type { Schedule } from '../harness/core/results/record.ts'
 import type { Scenario } from '../harness/core/scenario.ts'
 import { planLongFaults } from './long-faults.ts'
 import { planRotation } from './rotation.ts'

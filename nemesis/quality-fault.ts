@@ -4,8 +4,8 @@
  */
 
 import type { AppliedFault, FaultFamily } from '../harness/contracts/nemesis.ts'
-import type { Grudge } from '../harness/core/fault.ts'
-import type { LinkQuality } from '../harness/core/link-quality.ts'
+import type { Grudge } from '../harness/core/faults/fault.ts'
+import type { LinkQuality } from '../harness/core/faults/link-quality.ts'
 import { DIRECTIONS, isolate, separate } from './grudge.ts'
 import { choiceParameter, integerParameter } from './parameters.ts'
 

@@ -5,7 +5,7 @@
  */
 
 import type { AppliedFault, FaultFamily } from '../harness/contracts/nemesis.ts'
-import { TARGETS } from '../harness/core/fault.ts'
+import { TARGETS } from '../harness/core/faults/fault.ts'
 import { integerParameter } from './parameters.ts'
 import { linksOf } from './quality-fault.ts'
 

@@ -12,7 +12,7 @@
  */
 
 import type { FaultFamily, FaultStep } from '../harness/contracts/nemesis.ts'
-import { TARGETS } from '../harness/core/fault.ts'
+import { TARGETS } from '../harness/core/faults/fault.ts'
 import { Random } from '../harness/core/random.ts'
 import { integerParameter } from './parameters.ts'
 

@@ -14,9 +14,9 @@
  */
 
 import type { FaultFamily } from '../harness/contracts/nemesis.ts'
-import { isRole, type PlannedFault, type Target } from '../harness/core/fault.ts'
+import { isRole, type PlannedFault, type Target } from '../harness/core/faults/fault.ts'
 import type { Random } from '../harness/core/random.ts'
-import type { Schedule } from '../harness/core/record.ts'
+import type { Schedule } from '../harness/core/results/record.ts'
 import type { Intensity } from '../harness/core/scenario.ts'
 import { type RotationStyle, STYLES } from './intensity.ts'
 import { type Reach, reachOf, takesOut } from './limits.ts'

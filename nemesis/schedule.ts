@@ -9,9 +9,9 @@
 
 import type { FaultFamily } from '../harness/contracts/nemesis.ts'
 import { UsageError } from '../harness/core/errors.ts'
-import type { PlannedFault, Target } from '../harness/core/fault.ts'
+import type { PlannedFault, Target } from '../harness/core/faults/fault.ts'
 import type { Random } from '../harness/core/random.ts'
-import type { Schedule } from '../harness/core/record.ts'
+import type { Schedule } from '../harness/core/results/record.ts'
 import { isPossibleTarget, targetsOf } from './targets.ts'
 
 /** Bounds in ns, both included. */

@@ -15,7 +15,7 @@
  */
 
 import type { AppliedFault, FaultFamily } from '../harness/contracts/nemesis.ts'
-import type { Grudge, Target } from '../harness/core/fault.ts'
+import type { Grudge, Target } from '../harness/core/faults/fault.ts'
 import { Random } from '../harness/core/random.ts'
 import { isolate } from './grudge.ts'
 import { bridge as bridgeOf, halves as halvesOf, minorityThird as minorityThirdOf } from './grudge-shapes.ts'

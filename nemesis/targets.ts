@@ -13,7 +13,7 @@
  * | all      | every node                                                  |                     |
  */
 import { PluginError } from '../harness/core/errors.ts'
-import { EVERY_TARGET, isRole, type Target } from '../harness/core/fault.ts'
+import { EVERY_TARGET, isRole, type Target } from '../harness/core/faults/fault.ts'
 import type { Random } from '../harness/core/random.ts'
 
 /** The nodes hit, in the order of `nodes`; undefined where the target is not possible now, so the fault is skipped. */

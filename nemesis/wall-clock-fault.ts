@@ -1,8 +1,8 @@
 /** What the faults of wall clocks have in common: all but what they ask for. */
 
 import type { FaultFamily } from '../harness/contracts/nemesis.ts'
-import type { Fault } from '../harness/core/fault.ts'
-import type { WallSkew } from '../harness/core/wall-skew.ts'
+import type { Fault } from '../harness/core/faults/fault.ts'
+import type { WallSkew } from '../harness/core/faults/wall-skew.ts'
 
 /** `skewOf` reads a fault's parameters, and throws PluginError FAULT_PARAMETERS for those out of bounds. */
 export function wallClockFault(

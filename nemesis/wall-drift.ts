@@ -5,8 +5,8 @@
  */
 
 import type { FaultFamily } from '../harness/contracts/nemesis.ts'
-import { type Fault, TARGETS } from '../harness/core/fault.ts'
-import { NO_SKEW, type WallSkew } from '../harness/core/wall-skew.ts'
+import { type Fault, TARGETS } from '../harness/core/faults/fault.ts'
+import { NO_SKEW, type WallSkew } from '../harness/core/faults/wall-skew.ts'
 import { integerParameter } from './parameters.ts'
 import { wallClockFault } from './wall-clock-fault.ts'
 

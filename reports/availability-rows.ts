@@ -1,6 +1,6 @@
 /** Availability under faults and errors met, in lines for a terminal: one for each kind of fault, one for all errors. */
-import type { FaultAvailability, Served } from '../harness/core/availability.ts'
-import type { RunRecord } from '../harness/core/record.ts'
+import type { FaultAvailability, Served } from '../harness/core/results/availability.ts'
+import type { RunRecord } from '../harness/core/results/record.ts'
 import { count, counted, duration } from './format.ts'
 
 const ERRORS_SHOWN = 4

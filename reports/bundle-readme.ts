@@ -3,14 +3,14 @@
  * Plain text; what the run itself said is made safe to print.
  */
 import { formatDurationMs } from '../harness/core/duration.ts'
-import type { History } from '../harness/core/history.ts'
-import type { RunRecord } from '../harness/core/record.ts'
-import type { ScriptRecord } from '../harness/core/script-record.ts'
-import { confirmationRows } from './confirmation-words.ts'
+import type { History } from '../harness/core/history/history.ts'
+import type { RunRecord } from '../harness/core/results/record.ts'
+import type { ScriptRecord } from '../harness/core/results/script-record.ts'
+import { confirmationRows } from './confirmation-sentences.ts'
 import { faultTotals } from './fault-view.ts'
 import { count, counted } from './format.ts'
-import { anomaliesOf, reasonsOf, runFacts } from './run-words.ts'
-import { witnessLines } from './text-witness.ts'
+import { anomaliesOf, reasonsOf, runFacts } from './run-sentences.ts'
+import { witnessLines } from './text/witness.ts'
 import { visibleLine } from './visible.ts'
 
 type Section = { readonly title: string; readonly lines: readonly string[] }

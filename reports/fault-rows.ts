@@ -4,7 +4,7 @@
  * What a measurement tells is a fault family's business; here it is read as any JSON.
  */
 import type { Json } from '../harness/core/json.ts'
-import type { RunRecord } from '../harness/core/record.ts'
+import type { RunRecord } from '../harness/core/results/record.ts'
 import { type FaultView, faultsByKind } from './fault-view.ts'
 import { tally } from './format.ts'
 

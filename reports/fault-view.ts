@@ -1,8 +1,8 @@
 /**
  * Faults as a reader sees them: from when to when each was in force, and whether that was measured.
- * Only a fault that was verified and not impugned (the history's word for: not confirmed) counts as in force (harness/core/fault.ts).
+ * Only a fault that was verified and not impugned (the history's word for: not confirmed) counts as in force (harness/core/faults/fault.ts).
  */
-import type { FaultSummary, RunRecord } from '../harness/core/record.ts'
+import type { FaultSummary, RunRecord } from '../harness/core/results/record.ts'
 import { listed } from './format.ts'
 
 /** `starting`: its time has come and it is not yet applied, see begunFaults. */

@@ -2,11 +2,11 @@
  * The anomalies of a run as findings: what one cause broke on many keys is one of them, and what monitors saw inside the nodes
  * belongs to what clients saw.
  */
-import { severityOf } from '../harness/core/anomaly-kinds.ts'
-import type { RunRecord } from '../harness/core/record.ts'
+import { severityOf } from '../harness/core/results/anomaly-kinds.ts'
+import type { RunRecord } from '../harness/core/results/record.ts'
 import { count, counted } from './format.ts'
-import { fieldsOf } from './life-lines/told.ts'
-import { type DistinctAnomaly, distinctAnomalies } from './run-words.ts'
+import { fieldsOf } from './life-lines/operation.ts'
+import { type DistinctAnomaly, distinctAnomalies } from './run-sentences.ts'
 
 export type Finding = {
   readonly lead: DistinctAnomaly

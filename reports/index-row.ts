@@ -3,7 +3,7 @@
  * be half written, of another version, or not a run at all.
  * Pure.
  */
-import { headlineOf, severityOf } from '../harness/core/anomaly-kinds.ts'
+import { headlineOf, severityOf } from '../harness/core/results/anomaly-kinds.ts'
 import { chosenSettings } from './chosen-settings.ts'
 
 export type IndexRow = {

@@ -2,7 +2,7 @@
  * The record as JSON: the text of record.json and of `--json`. The same record gives the same bytes: the record's own
  * fields come in the order of its type, all others by name.
  */
-import type { RunRecord } from '../harness/core/record.ts'
+import type { RunRecord } from '../harness/core/results/record.ts'
 
 const ORDER: readonly (keyof RunRecord)[] = [
   'format',

@@ -6,13 +6,13 @@
  * the class names the run; Jenkins takes what is before its last dot for a package. GitLab shows the text of a skip, not its
  * message. Control characters that XML 1.0 (section 2.2) forbids are written out as \uXXXX.
  */
-import type { RunRecord } from '../harness/core/record.ts'
+import type { RunRecord } from '../harness/core/results/record.ts'
 import type { Scenario } from '../harness/core/scenario.ts'
 import { type CheckResult, mergeVerdicts } from '../harness/core/verdict.ts'
 import { chosenSettings } from './chosen-settings.ts'
 import { counted } from './format.ts'
-import { livenessRow } from './liveness-words.ts'
-import { expectationWords, reasonsOf } from './run-words.ts'
+import { livenessRow } from './liveness-sentences.ts'
+import { expectationWords, reasonsOf } from './run-sentences.ts'
 import { clipped, visible } from './visible.ts'
 
 export type Case = {

@@ -3,11 +3,11 @@
  * Pure. A line of a node's log begins with the engine's time stamp (RFC 3339, to the nanosecond); JSON lines,
  * as etcd writes, are told as 'warn · message · name=value'.
  */
-import type { History } from '../harness/core/history.ts'
-import type { RunRecord } from '../harness/core/record.ts'
+import type { History } from '../harness/core/history/history.ts'
+import type { RunRecord } from '../harness/core/results/record.ts'
 import type { Anomaly } from '../harness/core/verdict.ts'
 import { operationsOf } from './operation-view.ts'
-import { distinctAnomalies } from './run-words.ts'
+import { distinctAnomalies } from './run-sentences.ts'
 import { clipped, visibleLine } from './visible.ts'
 
 /** As many moments as the page shows witnesses in full. */

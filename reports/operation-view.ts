@@ -2,9 +2,9 @@
  * Operations as a reader sees them: an invocation and its completion as one thing, with one line that says it all.
  * Knows only the history, never what a workload's values mean.
  */
-import type { History } from '../harness/core/history.ts'
-import { NEMESIS, NO_NAME, NO_PAIR } from '../harness/core/history.ts'
-import type { ClientOp } from '../harness/core/op.ts'
+import type { History } from '../harness/core/history/history.ts'
+import { NEMESIS, NO_NAME, NO_PAIR } from '../harness/core/history/history.ts'
+import type { ClientOp } from '../harness/core/history/op.ts'
 import { value } from './format.ts'
 import { clipped, visibleLine } from './visible.ts'
 

@@ -5,8 +5,8 @@
  */
 import { closeSync, fstatSync, openSync, readdirSync, readSync } from 'node:fs'
 import { join } from 'node:path'
-import type { History } from '../harness/core/history.ts'
-import type { RunRecord } from '../harness/core/record.ts'
+import type { History } from '../harness/core/history/history.ts'
+import type { RunRecord } from '../harness/core/results/record.ts'
 import { type LogWindow, linesAround, logMoments, stampOf } from './log-window.ts'
 
 const MOST_NODES = 16

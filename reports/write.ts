@@ -4,9 +4,9 @@
  * runs unknown): what works is written, what failed is returned.
  */
 import { join, relative } from 'node:path'
-import type { History } from '../harness/core/history.ts'
-import type { RunRecord } from '../harness/core/record.ts'
-import type { ScriptRecord } from '../harness/core/script-record.ts'
+import type { History } from '../harness/core/history/history.ts'
+import type { RunRecord } from '../harness/core/results/record.ts'
+import type { ScriptRecord } from '../harness/core/results/script-record.ts'
 import { htmlReport } from './html/page.ts'
 import { scriptReport } from './html/script/page.ts'
 import { jsonReport } from './json.ts'

@@ -13,7 +13,7 @@ registerHooks({
   resolve: (specifier, context, nextResolve) =>
     nextResolve(specifier, { ...context, conditions: [...context.conditions, 'ordeal-source'] }),
 })
-const { referencePages } = await import('../harness/cli/reference-pages.ts')
+const { referencePages } = await import('./docs/reference-pages.ts')
 
 mkdirSync(FOLDER, { recursive: true })
 const pages = referencePages()

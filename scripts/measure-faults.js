@@ -8,8 +8,8 @@
 
 import { resolveSettings } from '../harness/contracts/options.ts'
 import { startCluster } from '../harness/runtime/docker/cluster.ts'
-import { connectEngine } from '../harness/runtime/docker/engine.ts'
-import { imageTag } from '../harness/runtime/docker/image-tag.ts'
+import { connectEngine } from '../harness/runtime/docker/engine/engine.ts'
+import { imageTag } from '../harness/runtime/docker/images/image-tag.ts'
 import { CONTAINER_PORTS } from '../harness/runtime/docker/port-names.ts'
 import { etcd } from '../systems/etcd/system.ts'
 

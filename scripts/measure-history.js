@@ -12,7 +12,7 @@ const WORKERS = 10
 /** Writes operations of a register workload as a recorder would: 1 in 50 ends info. */
 async function generate(path, operations) {
   const { Random } = await import('../harness/core/random.ts')
-  const { encodeOp } = await import('../harness/core/history-file.ts')
+  const { encodeOp } = await import('../harness/core/history/history-file.ts')
   const random = Random.stream(1, 'measure')
   const workers = Array.from({ length: WORKERS }, (_, process) => ({ process, node: `n${1 + (process % 5)}` }))
   const file = openSync(path, 'w')

@@ -12,9 +12,9 @@
 import { setTimeout as later } from 'node:timers/promises'
 import { resolveSettings } from '../harness/contracts/options.ts'
 import { startCluster } from '../harness/runtime/docker/cluster.ts'
-import { connectEngine } from '../harness/runtime/docker/engine.ts'
+import { connectEngine } from '../harness/runtime/docker/engine/engine.ts'
 import { execIn } from '../harness/runtime/docker/exec.ts'
-import { imageTag } from '../harness/runtime/docker/image-tag.ts'
+import { imageTag } from '../harness/runtime/docker/images/image-tag.ts'
 import { etcd } from '../systems/etcd/system.ts'
 
 const GOOD = { lossPpm: 0, duplicatePpm: 0, reorderPpm: 0, reorderUs: 0, delayUs: 0, clogged: false }

@@ -9,7 +9,7 @@
 
 import { resolveSettings } from '../harness/contracts/options.ts'
 import { startCluster } from '../harness/runtime/docker/cluster.ts'
-import { imageTag } from '../harness/runtime/docker/image-tag.ts'
+import { imageTag } from '../harness/runtime/docker/images/image-tag.ts'
 import { etcd } from '../systems/etcd/system.ts'
 
 const ROUNDS = 21

@@ -7,7 +7,7 @@
 import { execFileSync } from 'node:child_process'
 import { resolveSettings } from '../harness/contracts/options.ts'
 import { startCluster } from '../harness/runtime/docker/cluster.ts'
-import { imageTag } from '../harness/runtime/docker/image-tag.ts'
+import { imageTag } from '../harness/runtime/docker/images/image-tag.ts'
 import { rabbitmq } from '../systems/rabbitmq/system.ts'
 
 const CONTROL = '/usr/lib/rabbitmq/bin/rabbitmqctl'

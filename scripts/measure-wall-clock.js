@@ -8,8 +8,8 @@
 import { setTimeout as later } from 'node:timers/promises'
 import { resolveSettings } from '../harness/contracts/options.ts'
 import { startCluster } from '../harness/runtime/docker/cluster.ts'
-import { connectEngine } from '../harness/runtime/docker/engine.ts'
-import { imageTag } from '../harness/runtime/docker/image-tag.ts'
+import { connectEngine } from '../harness/runtime/docker/engine/engine.ts'
+import { imageTag } from '../harness/runtime/docker/images/image-tag.ts'
 import { etcd } from '../systems/etcd/system.ts'
 
 /** Members look at one another's clocks every half a minute; the first look after the fault may come that late. */

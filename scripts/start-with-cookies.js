@@ -6,8 +6,8 @@
 
 import { resolveSettings } from '../harness/contracts/options.ts'
 import { startCluster } from '../harness/runtime/docker/cluster.ts'
-import { connectEngine } from '../harness/runtime/docker/engine.ts'
-import { imageTag } from '../harness/runtime/docker/image-tag.ts'
+import { connectEngine } from '../harness/runtime/docker/engine/engine.ts'
+import { imageTag } from '../harness/runtime/docker/images/image-tag.ts'
 import { rabbitmq } from '../systems/rabbitmq/system.ts'
 
 const [version = ''] = rabbitmq.versions

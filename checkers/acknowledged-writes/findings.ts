@@ -3,9 +3,9 @@
  * the register without it, or if nothing that began later shows it or a later one; else the operation was stale.
  */
 
-import type { KnownAnomaly } from '../../harness/core/anomaly-kinds.ts'
-import { type History, NO_NAME } from '../../harness/core/history.ts'
-import { opsOf, whoWhen } from '../operation-words.ts'
+import { type History, NO_NAME } from '../../harness/core/history/history.ts'
+import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
+import { opsOf, whoWhen } from '../operation-text.ts'
 import { type Ghost, type Miss, type Observation, observationsOf, type Sweep } from './sweep.ts'
 
 /** Of one kind only so many are told; all are counted. */

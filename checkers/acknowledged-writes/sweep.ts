@@ -3,7 +3,7 @@
  * time an operation began, whether it saw that or a later version, and whether somebody can have written what it saw.
  * O(ops), and quick: it looks at every op of every run.
  */
-import { type History, NEMESIS, NO_PAIR } from '../../harness/core/history.ts'
+import { type History, NEMESIS, NO_PAIR } from '../../harness/core/history/history.ts'
 import type { Json } from '../../harness/core/json.ts'
 
 /** The highest revision of a key that was acknowledged so far, and the invocation of the operation that made it. */
@@ -128,7 +128,7 @@ function failedTries({ columns }: History, end: number, content: Json): readonly
   return tries
 }
 
-/** Codes of the type column: harness/core/history.ts, OP_TYPES. */
+/** Codes of the type column: harness/core/history/history.ts, OP_TYPES. */
 const INVOKE = 0
 const OK = 1
 const FAIL = 2

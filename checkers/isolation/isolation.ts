@@ -1,7 +1,7 @@
 /** Checks the transactions of a run against the isolation level that the system promises. isolation-ts decides. */
 import { type Anomaly as Found, MalformedHistory, type Transaction } from 'isolation-ts'
 import type { Checker } from '../../harness/contracts/checker.ts'
-import type { History, Operation } from '../../harness/core/history.ts'
+import type { History, Operation } from '../../harness/core/history/history.ts'
 import { guaranteeNamed, isolationName, TRANSACTION } from '../../harness/core/isolation.ts'
 import type { Anomaly, CheckResult } from '../../harness/core/verdict.ts'
 import { ANOMALIES, anomalyName } from './anomalies.ts'

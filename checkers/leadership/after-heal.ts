@@ -1,6 +1,6 @@
 /** Whether exactly one node leads after the last heal. */
 import type { Claim } from '../../harness/core/election.ts'
-import type { History } from '../../harness/core/history.ts'
+import type { History } from '../../harness/core/history/history.ts'
 import type { Answer } from '../../harness/core/tenures.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { finalPhaseStart } from '../stats.ts'

@@ -1,6 +1,6 @@
 /** Contradictions between commits, which come in the order of their completion. Each function returns the first that it finds. */
 import type { Commit, Proposal } from '../../harness/core/election.ts'
-import type { History } from '../../harness/core/history.ts'
+import type { History } from '../../harness/core/history/history.ts'
 import type { Answer } from '../../harness/core/tenures.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { at, finding } from './finding.ts'

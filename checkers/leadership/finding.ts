@@ -1,5 +1,5 @@
 /** Builds the anomalies of the leadership and lease checkers. */
-import { type History, NEMESIS } from '../../harness/core/history.ts'
+import { type History, NEMESIS } from '../../harness/core/history/history.ts'
 import type { Answer } from '../../harness/core/tenures.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 

@@ -1,7 +1,7 @@
 /** The times and messages of LeadershipFigures. */
 import type { Claim, Commit } from '../../harness/core/election.ts'
-import { type History, NEMESIS } from '../../harness/core/history.ts'
-import { isFaultOp, isPhaseOp } from '../../harness/core/op.ts'
+import { type History, NEMESIS } from '../../harness/core/history/history.ts'
+import { isFaultOp, isPhaseOp } from '../../harness/core/history/op.ts'
 import { type Answer, claimsAfterStops, type Period, periodsOf, type Tenure } from '../../harness/core/tenures.ts'
 
 export function measures(

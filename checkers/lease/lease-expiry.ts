@@ -3,8 +3,8 @@
  * invocation of that call, and the key's absence from the completion of the read, so no delay can cause a false alarm. O(ops).
  */
 import type { Checker, SampleOperation, TwinFinding } from '../../harness/contracts/checker.ts'
-import type { History } from '../../harness/core/history.ts'
-import { isClientOp } from '../../harness/core/op.ts'
+import type { History } from '../../harness/core/history/history.ts'
+import { isClientOp } from '../../harness/core/history/op.ts'
 import { type Answer, answersOf } from '../../harness/core/tenures.ts'
 import type { Anomaly, CheckResult } from '../../harness/core/verdict.ts'
 import { at, finding, firstClockFault } from '../leadership/finding.ts'

@@ -4,11 +4,11 @@
  */
 import { explainViolation, type Violation } from 'porcupine-ts'
 import type { Budget } from '../../harness/contracts/checker.ts'
-import type { KnownAnomaly } from '../../harness/core/anomaly-kinds.ts'
-import type { History } from '../../harness/core/history.ts'
+import type { History } from '../../harness/core/history/history.ts'
 import type { Json } from '../../harness/core/json.ts'
-import { opsOf, whoWhen } from '../operation-words.ts'
-import { subject } from './anomalies/words.ts'
+import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
+import { opsOf, whoWhen } from '../operation-text.ts'
+import { subject } from './anomalies/sentences.ts'
 import type { HistoryModel, KeyHistory, KeyOperation } from './history-model.ts'
 
 /** Of more operations only the last ones are in the sentence; the witness has all. */
@@ -60,5 +60,5 @@ function excerpt(value: Json): string {
   return text.length > VALUE_MAX ? `${text.slice(0, VALUE_MAX)}...` : text
 }
 
-/** Code of the type column: harness/core/history.ts, OP_TYPES. */
+/** Code of the type column: harness/core/history/history.ts, OP_TYPES. */
 const OK = 1

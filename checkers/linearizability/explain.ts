@@ -3,12 +3,12 @@
  */
 import type { Violation } from 'porcupine-ts'
 import type { Budget } from '../../harness/contracts/checker.ts'
-import type { KnownAnomaly } from '../../harness/core/anomaly-kinds.ts'
-import { type History, NO_PAIR } from '../../harness/core/history.ts'
+import { type History, NO_PAIR } from '../../harness/core/history/history.ts'
+import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import type { Finding, Suspect } from './anomalies/finding.ts'
 import { garbageRead } from './anomalies/garbage-read.ts'
+import { subject, tell } from './anomalies/sentences.ts'
 import { lostUpdate, staleRead } from './anomalies/stale-read.ts'
-import { subject, tell } from './anomalies/words.ts'
 import type { KeyHistory, KeyOperation, RegisterModel } from './history-model.ts'
 import { cutAfter, minimize } from './witness.ts'
 

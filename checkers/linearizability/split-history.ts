@@ -4,7 +4,7 @@
  */
 
 import type { Scalar } from 'porcupine-ts'
-import { type History, NO_NAME, type Operation as RecordedOperation } from '../../harness/core/history.ts'
+import { type History, NO_NAME, type Operation as RecordedOperation } from '../../harness/core/history/history.ts'
 import type { Json } from '../../harness/core/json.ts'
 import type { HistoryModel, KeyHistory, KeyOperation } from './history-model.ts'
 

@@ -4,10 +4,10 @@
  */
 import { type Asked, createMonitor, type Monitor } from 'porcupine-ts'
 import type { Budget, RunFacts, Watch } from '../../harness/contracts/checker.ts'
+import { type ClientOp, isClientOp, type Op } from '../../harness/core/history/op.ts'
 import type { Json } from '../../harness/core/json.ts'
-import { type ClientOp, isClientOp, type Op } from '../../harness/core/op.ts'
-import type { Sighting } from '../../harness/core/record.ts'
-import { subject } from './anomalies/words.ts'
+import type { Sighting } from '../../harness/core/results/record.ts'
+import { subject } from './anomalies/sentences.ts'
 import type { HistoryModel } from './history-model.ts'
 import { findModel } from './models/index.ts'
 

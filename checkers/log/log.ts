@@ -5,20 +5,20 @@
  * O(sends + offsets polled); what it would need beyond its budget makes it unknown.
  */
 import type { Budget, Checker, RunFacts } from '../../harness/contracts/checker.ts'
-import type { KnownAnomaly } from '../../harness/core/anomaly-kinds.ts'
-import { type History, NEMESIS } from '../../harness/core/history.ts'
+import { type History, NEMESIS } from '../../harness/core/history/history.ts'
+import { isPhaseOp } from '../../harness/core/history/op.ts'
 import type { Json } from '../../harness/core/json.ts'
-import { isPhaseOp } from '../../harness/core/op.ts'
+import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import type { CheckResult } from '../../harness/core/verdict.ts'
-import { opsOf } from '../operation-words.ts'
+import { opsOf } from '../operation-text.ts'
 import { unknown } from '../unknown.ts'
 import { missedRecords, overwrittenRecords, unsentReads } from './contents.ts'
 import { LOG_ANOMALIES } from './declared.ts'
 import { type LogHistory, logHistories, POLL, type Poll, SEND } from './log-history.ts'
 import { type Claim, type LogTable, logTable } from './log-table.ts'
-import { logTwin } from './log-twin.ts'
 import { ODDITY_NAMES, type Oddity } from './oddity.ts'
 import { pollOrder, sendOrder } from './order.ts'
+import { logTwin } from './recheck.ts'
 
 const NAME = 'log'
 /** Entries of maps, of each record that is there. */

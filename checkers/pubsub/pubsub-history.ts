@@ -2,7 +2,7 @@
  * From the columns of a history to what was emitted, who was bound since when, and what each subscriber's queue gave out, with
  * the values of harness/workloads/pubsub/schema.ts. They are checked once more, since a stored history may come from anywhere.
  */
-import type { History } from '../../harness/core/history.ts'
+import type { History } from '../../harness/core/history/history.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { type QueueHistory, queueHistories } from '../total-queue/queue-history.ts'
 import { fits } from './topic-pattern.ts'

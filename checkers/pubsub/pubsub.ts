@@ -9,16 +9,16 @@
  */
 
 import type { Budget, Checker, RunFacts } from '../../harness/contracts/checker.ts'
-import type { AnomalyName, KnownAnomaly } from '../../harness/core/anomaly-kinds.ts'
-import { type History, NO_NAME } from '../../harness/core/history.ts'
+import { type History, NO_NAME } from '../../harness/core/history/history.ts'
+import type { AnomalyName, KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import type { CheckResult } from '../../harness/core/verdict.ts'
 import { added, type Figures } from '../figures.ts'
-import { opsOf, whoWhen } from '../operation-words.ts'
+import { opsOf, whoWhen } from '../operation-text.ts'
 import { doubtOf } from '../total-queue/settled.ts'
 import { unknown } from '../unknown.ts'
 import { PUBSUB_ANOMALIES } from './declared.ts'
 import { type Binding, type Emit, pubsubHistory, type Subscriber } from './pubsub-history.ts'
-import { pubsubTwin } from './pubsub-twin.ts'
+import { pubsubTwin } from './recheck.ts'
 
 const NAME = 'pubsub'
 const BYTES_PER_RECORD = 64

@@ -5,7 +5,7 @@ import type {
   InsideEvidence,
   SampleHistory,
 } from '../../harness/contracts/checker.ts'
-import type { RaftLogEvent } from '../../harness/core/raft-log.ts'
+import type { RaftLogEvent } from '../../harness/core/raft/log.ts'
 import { LINEARIZABILITY_ANOMALIES } from '../linearizability/declared.ts'
 
 type Log = readonly RaftLogEvent[]

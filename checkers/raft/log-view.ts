@@ -3,9 +3,9 @@
  * scenarios and by the oracle of whole runs.
  * A log has no clock: "before" and "after" are positions in one log.
  */
-import type { MemberLog } from '../../harness/core/raft-evidence.ts'
-import type { HardState, LogEntry, RaftLogEvent, Truncation } from '../../harness/core/raft-log.ts'
-import type { EntryId } from '../../harness/core/raft-message.ts'
+import type { MemberLog } from '../../harness/core/raft/evidence.ts'
+import type { HardState, LogEntry, RaftLogEvent, Truncation } from '../../harness/core/raft/log.ts'
+import type { EntryId } from '../../harness/core/raft/message.ts'
 
 /** A log as it stands after some of its events. */
 export class LogReplay {

@@ -1,11 +1,11 @@
 /** Summarizes the members' Raft logs for a report: how each log ends, and what became of the writes of a witness. */
 import type { InsideEvidence } from '../../harness/contracts/checker.ts'
-import type { FinalLog, FinalLogs, WriteInLogs } from '../../harness/core/final-logs.ts'
-import type { History } from '../../harness/core/history.ts'
-import type { InsideEntry } from '../../harness/core/inside-record.ts'
-import { isClientOp } from '../../harness/core/op.ts'
-import type { MemberLog } from '../../harness/core/raft-evidence.ts'
-import { type LogEntry, type RaftLogEvent, writeText } from '../../harness/core/raft-log.ts'
+import type { History } from '../../harness/core/history/history.ts'
+import { isClientOp } from '../../harness/core/history/op.ts'
+import type { MemberLog } from '../../harness/core/raft/evidence.ts'
+import { type LogEntry, type RaftLogEvent, writeText } from '../../harness/core/raft/log.ts'
+import type { FinalLog, FinalLogs, WriteInLogs } from '../../harness/core/results/final-logs.ts'
+import type { InsideEntry } from '../../harness/core/results/inside-record.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { finalLog, type LogReplay, truncationsOf, whyUnreadable } from './log-view.ts'
 

@@ -1,7 +1,7 @@
 /**
  * A run's sets in figures: how many elements met which fate, and how long after they were known they were still missed.
  */
-import type { History } from '../../harness/core/history.ts'
+import type { History } from '../../harness/core/history/history.ts'
 import type { Json } from '../../harness/core/json.ts'
 import type { ElementTable } from './element-table.ts'
 import type { Fate, FateName } from './fates.ts'

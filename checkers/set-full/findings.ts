@@ -2,9 +2,9 @@
  * From fates and oddities to anomalies that a person can read: a name, one sentence, and the operations that prove it.
  */
 
-import type { AnomalyName, KnownAnomaly } from '../../harness/core/anomaly-kinds.ts'
-import type { History } from '../../harness/core/history.ts'
-import { opsOf, whoWhen } from '../operation-words.ts'
+import type { History } from '../../harness/core/history/history.ts'
+import type { AnomalyName, KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
+import { opsOf, whoWhen } from '../operation-text.ts'
 import type { ElementTable, Oddity } from './element-table.ts'
 import type { Fate } from './fates.ts'
 import { ADD, type Read, type SetHistory } from './set-history.ts'

@@ -6,8 +6,8 @@
  */
 
 import type { Checker, RunFacts } from '../../harness/contracts/checker.ts'
-import { type History, NEMESIS } from '../../harness/core/history.ts'
-import { isPhaseOp } from '../../harness/core/op.ts'
+import { type History, NEMESIS } from '../../harness/core/history/history.ts'
+import { isPhaseOp } from '../../harness/core/history/op.ts'
 import { unknown } from '../unknown.ts'
 import { SET_ANOMALIES } from './declared.ts'
 import { elementTable } from './element-table.ts'

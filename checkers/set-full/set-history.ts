@@ -2,7 +2,7 @@
  * From the columns of a history to the adds and whole reads of each set, with the values that
  * harness/workloads/set-schema.ts gives. They are checked once more, since a stored history may come from anywhere.
  */
-import { type History, NO_NAME } from '../../harness/core/history.ts'
+import { type History, NO_NAME } from '../../harness/core/history/history.ts'
 import type { Json } from '../../harness/core/json.ts'
 
 export const ADD = 'append'

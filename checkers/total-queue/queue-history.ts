@@ -2,9 +2,9 @@
  * From the columns of a history to what was published to and delivered from each queue, with the values that
  * harness/workloads/queue/schema.ts gives. They are checked once more, since a stored history may come from anywhere.
  */
-import { type History, NO_NAME } from '../../harness/core/history.ts'
+import { type History, NO_NAME } from '../../harness/core/history/history.ts'
+import { MADE_BY_HARNESS } from '../../harness/core/history/op.ts'
 import type { Json } from '../../harness/core/json.ts'
-import { MADE_BY_HARNESS } from '../../harness/core/op.ts'
 
 /** Of ops, by their index. */
 export type Publish = {

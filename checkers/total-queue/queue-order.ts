@@ -5,9 +5,9 @@
  */
 
 import type { Checker } from '../../harness/contracts/checker.ts'
-import type { KnownAnomaly } from '../../harness/core/anomaly-kinds.ts'
-import type { History } from '../../harness/core/history.ts'
-import { opsOf, whoWhen } from '../operation-words.ts'
+import type { History } from '../../harness/core/history/history.ts'
+import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
+import { opsOf, whoWhen } from '../operation-text.ts'
 import { unknown } from '../unknown.ts'
 import { ORDER_ANOMALIES } from './declared.ts'
 import type { Publish, QueueHistory } from './queue-history.ts'

@@ -3,7 +3,7 @@
  * or taken by an operation that did not say what it took.
  * Pure.
  */
-import { type History, NO_NAME } from '../../harness/core/history.ts'
+import { type History, NO_NAME } from '../../harness/core/history/history.ts'
 import type { QueueHistory, Report } from './queue-history.ts'
 
 /** Why a message may still be there; undefined where every node's last word is that the queue is empty. O(operations). */

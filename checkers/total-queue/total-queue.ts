@@ -9,14 +9,14 @@
  */
 
 import type { Checker } from '../../harness/contracts/checker.ts'
-import type { AnomalyName, KnownAnomaly } from '../../harness/core/anomaly-kinds.ts'
-import type { History } from '../../harness/core/history.ts'
+import type { History } from '../../harness/core/history/history.ts'
+import type { AnomalyName, KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { added, type Figures } from '../figures.ts'
-import { opsOf, whoWhen } from '../operation-words.ts'
+import { opsOf, whoWhen } from '../operation-text.ts'
 import { unknown } from '../unknown.ts'
 import { QUEUE_ANOMALIES } from './declared.ts'
 import type { Delivery, Publish, QueueHistory } from './queue-history.ts'
-import { queueTwin } from './queue-twin.ts'
+import { queueTwin } from './recheck.ts'
 import { doubtOf } from './settled.ts'
 import { applies, queuesWithin } from './within-budget.ts'
 

@@ -1,7 +1,7 @@
 /** The queues of a history for the checkers of queues, as far as the budget allows. O(operations). */
 
 import type { Budget, Checker } from '../../harness/contracts/checker.ts'
-import type { History } from '../../harness/core/history.ts'
+import type { History } from '../../harness/core/history/history.ts'
 import { type QueueHistory, queueHistories } from './queue-history.ts'
 
 const BYTES_PER_MESSAGE = 64

@@ -1,8 +1,8 @@
 /** Checks that the acknowledged changes form one history of revisions. If they do not, no watch can be compared with it. */
-import type { KnownAnomaly } from '../../harness/core/anomaly-kinds.ts'
+import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { canReplace, type Revisions } from './revisions.ts'
+import { beforeText, eventText, versionText } from './sentences.ts'
 import { type ChangeCall, opsOf } from './watch-history.ts'
-import { beforeText, eventText, versionText } from './words.ts'
 
 /** Each change that makes an event needs a revision of its own, above all that were acknowledged before its invocation. */
 export function* revisionConflicts(changes: readonly ChangeCall[], revisions: Revisions): Generator<KnownAnomaly> {

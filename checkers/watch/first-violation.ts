@@ -1,10 +1,11 @@
 /** Compares one watch with the history of revisions, in one pass. It stops at the first violation, since later ones may follow from it. */
-import type { AnomalyName } from '../../harness/core/anomaly-kinds.ts'
+
 import { lowerBound } from '../../harness/core/lower-bound.ts'
+import type { AnomalyName } from '../../harness/core/results/anomaly-kinds.ts'
 import { selects, type Version, type WatchEvent, type WatchMessage } from '../../harness/core/watch.ts'
 import { canReplace, type KnownEvent, type Revisions } from './revisions.ts'
+import { beforeText, eventText, versionText } from './sentences.ts'
 import { eventsOf, type WatchCall } from './watch-history.ts'
-import { beforeText, eventText, versionText } from './words.ts'
 
 type Problem = {
   readonly name: AnomalyName

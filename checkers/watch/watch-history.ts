@@ -1,6 +1,6 @@
 /** Reads the changes, watches and compactions of a history. Operations that failed had no effect and are left out. */
-import type { History } from '../../harness/core/history.ts'
-import type { ClientOp } from '../../harness/core/op.ts'
+import type { History } from '../../harness/core/history/history.ts'
+import type { ClientOp } from '../../harness/core/history/op.ts'
 import {
   CHANGE,
   type Change,

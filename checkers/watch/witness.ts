@@ -1,10 +1,10 @@
 /** Turns a violation into an anomaly, with the lines of the watch around it. */
-import type { KnownAnomaly } from '../../harness/core/anomaly-kinds.ts'
+import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import type { WatchEvent, WatchMessage, WatchWitness } from '../../harness/core/watch.ts'
 import type { Violation } from './first-violation.ts'
 import type { Revisions } from './revisions.ts'
+import { versionText, watchText, writeText } from './sentences.ts'
 import { opsOf, type WatchCall } from './watch-history.ts'
-import { versionText, watchText, writeText } from './words.ts'
 
 const LINES_BEFORE = 3
 const LINES_AFTER = 2

@@ -3,7 +3,7 @@
  * The scenario is for reading: its operations and faults are those of the case, not what its seed would draw.
  */
 import type { Case } from '../core/case.ts'
-import type { RunRecord } from '../core/record.ts'
+import type { RunRecord } from '../core/results/record.ts'
 import { SCENARIO_FORMAT, type Scenario } from '../core/scenario.ts'
 import { judge } from '../run/judge.ts'
 import type { CaseRun } from './run-case.ts'

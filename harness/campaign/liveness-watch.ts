@@ -5,8 +5,8 @@
 import type { LivenessRecord } from '../../checkers/raft/monitor/liveness.ts'
 import type { SimRaft } from '../contracts/sim-system.ts'
 import type { Case } from '../core/case.ts'
-import type { History } from '../core/history.ts'
-import type { RaftView } from '../core/raft-view.ts'
+import type { History } from '../core/history/history.ts'
+import type { RaftView } from '../core/raft/view.ts'
 import type { LeaderWatch } from './leader-watch.ts'
 
 export class LivenessWatch {

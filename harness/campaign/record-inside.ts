@@ -1,12 +1,12 @@
 /** What happened inside, for the page of a run that is invalid: the case is run once more with a recorder looking on. */
 import type { Finding } from '../../checkers/raft/monitor/monitor.ts'
 import type { Case } from '../core/case.ts'
-import type { InsideRecord } from '../core/inside-record.ts'
-import type { RunRecord } from '../core/record.ts'
+import type { InsideRecord } from '../core/results/inside-record.ts'
+import type { RunRecord } from '../core/results/record.ts'
+import type { FocusFinding } from '../trace/focus.ts'
+import { focusOfRecord } from '../trace/focus-of-record.ts'
+import { InsideRecorder } from '../trace/inside-recorder.ts'
 import type { CaseParts } from './case-parts.ts'
-import type { FocusFinding } from './inside/focus.ts'
-import { focusOfRecord } from './inside/focus-of-record.ts'
-import { InsideRecorder } from './inside/inside-recorder.ts'
 import { type CaseRun, runCase } from './run-case.ts'
 
 /** Undefined where nothing was found, and of a system that is not Raft. */

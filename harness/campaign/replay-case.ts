@@ -4,12 +4,12 @@
  * Pure but for what a system does that is not deterministic, which is what it is there to find.
  */
 import type { Case } from '../core/case.ts'
-import type { CaseResult } from '../core/case-result.ts'
-import type { History } from '../core/history.ts'
-import { encodeOp } from '../core/history-file.ts'
+import type { History } from '../core/history/history.ts'
+import { encodeOp } from '../core/history/history-file.ts'
+import type { CaseResult } from '../core/results/case-result.ts'
 import type { CaseParts } from './case-parts.ts'
 import { printOf } from './event-prints.ts'
-import { EventWords } from './event-words.ts'
+import { EventWords } from './event-text.ts'
 import { type CaseRun, runCase } from './run-case.ts'
 
 /** What was kept of the first run. */

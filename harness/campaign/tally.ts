@@ -1,7 +1,7 @@
 /** Adds up a campaign, case by case in the order of seeds. O(1) a case, whatever their number. */
-import { type CampaignRecord, FAILING_MAX, type FailingSeed } from '../core/campaign-record.ts'
-import { anomaliesOf, type CaseResult } from '../core/case-result.ts'
-import type { OpCounts } from '../core/record.ts'
+import { type CampaignRecord, FAILING_MAX, type FailingSeed } from '../core/results/campaign-record.ts'
+import { anomaliesOf, type CaseResult } from '../core/results/case-result.ts'
+import type { OpCounts } from '../core/results/record.ts'
 import { mergeVerdicts, type Verdict } from '../core/verdict.ts'
 import { EventHash } from '../runtime/sim/event-hash.ts'
 

@@ -1,7 +1,7 @@
 /**
  * What the command ends with. Errors of the harness bring their own code: 2 usage, 3 environment, 4 plugin, 70 internal.
  */
-import type { RunRecord } from '../core/record.ts'
+import type { RunRecord } from '../core/results/record.ts'
 
 export const EXIT = { valid: 0, invalid: 1, usage: 2, environment: 3, unknown: 5, internal: 70 } as const
 

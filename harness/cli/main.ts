@@ -3,11 +3,11 @@
  */
 import { CommanderError } from 'commander'
 import { undoAll, unlessEnding } from '../runtime/docker/cleanup.ts'
-import { closeEngineConnections } from '../runtime/docker/engine-connections.ts'
+import { closeEngineConnections } from '../runtime/docker/engine/engine-connections.ts'
 import { EXIT, exitCodeOfError } from './exit-codes.ts'
-import { endOnErrors, ignoreSignals, sayLeft } from './interruptible.ts'
-import { sayError, tolerateClosedOutput } from './output.ts'
 import { createProgram } from './program/program.ts'
+import { endOnErrors, ignoreSignals, sayLeft } from './terminal/interruptible.ts'
+import { sayError, tolerateClosedOutput } from './terminal/output.ts'
 
 /** Runs the command and resolves with its exit code; never rejects. */
 export async function main(argv: readonly string[]): Promise<number> {

@@ -7,9 +7,9 @@
 import type { Completion } from '../contracts/client.ts'
 import type { Generator, GeneratorEvent, OpRequest, Step, Worker } from '../contracts/generator.ts'
 import { HarnessError, invariant, PluginError } from '../core/errors.ts'
+import type { ClientOp, FaultOp, Op, OpError, PhaseOp } from '../core/history/op.ts'
+import { schemaProblem } from '../core/history/op-schema.ts'
 import type { Json } from '../core/json.ts'
-import type { ClientOp, FaultOp, Op, OpError, PhaseOp } from '../core/op.ts'
-import { schemaProblem } from '../core/op-schema.ts'
 import type { Command, ConductorEvent, NemesisAction, Program, Reaction } from './protocol.ts'
 
 /** Breaches beyond these are counted, not kept. */

@@ -5,10 +5,10 @@
 import type { FaultFamily, FaultStep } from '../contracts/nemesis.ts'
 import type { Measurement, PortCheck, PortStep } from '../contracts/ports.ts'
 import { InternalError } from '../core/errors.ts'
-import { type Fault, isRole, type PlannedFault } from '../core/fault.ts'
+import { type Fault, isRole, type PlannedFault } from '../core/faults/fault.ts'
+import type { FaultPhaseValue } from '../core/history/op.ts'
 import type { Json } from '../core/json.ts'
-import type { Liveness, StuckNode } from '../core/liveness.ts'
-import type { FaultPhaseValue } from '../core/op.ts'
+import type { Liveness, StuckNode } from '../core/results/liveness.ts'
 import type { NemesisAction } from './protocol.ts'
 import { type Recovered, recoverySteps } from './recovery-script.ts'
 

@@ -4,8 +4,8 @@
  */
 import type { ClientRequest, Completion } from '../contracts/client.ts'
 import type { Generator } from '../contracts/generator.ts'
-import type { FaultPhaseValue, Op, RunPhase } from '../core/op.ts'
-import type { OpSchema } from '../core/op-schema.ts'
+import type { FaultPhaseValue, Op, RunPhase } from '../core/history/op.ts'
+import type { OpSchema } from '../core/history/op-schema.ts'
 
 /** What a run does, phase after phase; a phase begins when the one before has ended and every worker is free. */
 export type Program = {

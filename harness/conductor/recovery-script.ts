@@ -3,7 +3,7 @@
  * at a time and each at most once, and it is waited for again. A script of the nemesis, in the same form as its others.
  * After what operators do about a broker that hangs after a pause.
  */
-import type { Liveness, RecoveryStep, StuckNode } from '../core/liveness.ts'
+import type { Liveness, RecoveryStep, StuckNode } from '../core/results/liveness.ts'
 import type { Answer, Ask } from './nemesis-script.ts'
 
 /** `failure`: why it did not come back. `liveness` is absent where nobody can tell who hangs. */

@@ -3,7 +3,7 @@
 import type { ClientRequest } from '../contracts/client.ts'
 import type { Condition, ScriptAnswer } from '../contracts/script.ts'
 import { type Awaitable, after, type ScriptRuntime, type Steps, settled } from '../contracts/script-runtime.ts'
-import type { NodeStatus } from '../core/raft-evidence.ts'
+import type { NodeStatus } from '../core/raft/evidence.ts'
 
 /** `seen`: what the cluster looked like, if the condition does not hold. */
 type Look = Pick<ScriptAnswer, 'met' | 'seen'>

@@ -6,9 +6,9 @@
 import type { PortCheck, PortStep } from '../contracts/ports.ts'
 import type { ScriptAnswer, ScriptCommand } from '../contracts/script.ts'
 import { type ScriptRuntime, type Steps, settled } from '../contracts/script-runtime.ts'
-import type { Grudge } from '../core/fault.ts'
+import type { Grudge } from '../core/faults/fault.ts'
+import type { FaultPhaseValue } from '../core/history/op.ts'
 import type { Json } from '../core/json.ts'
-import type { FaultPhaseValue } from '../core/op.ts'
 
 /** The fault under which the one cut of a script is known to the ports. */
 const CUT = 0

@@ -5,10 +5,10 @@
  */
 import { describe, expect, it } from 'vitest'
 import { type Budget, type Checker, DEFAULT_BUDGET, type RunFacts } from '../contracts/checker.ts'
-import type { History } from '../core/history.ts'
-import { HistoryBuilder } from '../core/history-builder.ts'
-import { encodeOp, HistoryParser } from '../core/history-file.ts'
-import { isClientOp, type Op } from '../core/op.ts'
+import type { History } from '../core/history/history.ts'
+import { HistoryBuilder } from '../core/history/history-builder.ts'
+import { encodeOp, HistoryParser } from '../core/history/history-file.ts'
+import { isClientOp, type Op } from '../core/history/op.ts'
 import type { CheckResult } from '../core/verdict.ts'
 import { type DeclaredSample, declaredSamples } from './declared-samples.ts'
 

@@ -1,8 +1,8 @@
 /** Makes histories of the samples that a checker declares. */
 import * as v from 'valibot'
 import type { Checker, RunFacts, SampleHistory } from '../contracts/checker.ts'
-import type { History } from '../core/history.ts'
-import type { OpSchema } from '../core/op-schema.ts'
+import type { History } from '../core/history/history.ts'
+import type { OpSchema } from '../core/history/op-schema.ts'
 import { historyFrom } from '../vitest/given-ops.ts'
 
 export type DeclaredSample = {

@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest'
 import { resolveTarget } from '../../nemesis/targets.ts'
 import type { AppliedFault, FaultFamily, FaultStep } from '../contracts/nemesis.ts'
 import type { AsyncPorts, PortCheck, PortName, PortStep, SimPorts } from '../contracts/ports.ts'
-import type { Fault, Target } from '../core/fault.ts'
+import type { Fault, Target } from '../core/faults/fault.ts'
 import type { Json } from '../core/json.ts'
 import { Random } from '../core/random.ts'
 

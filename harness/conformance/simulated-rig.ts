@@ -4,7 +4,7 @@
  */
 
 import type { SimEffect, SimSystem } from '../contracts/sim-system.ts'
-import { CLIENT_MISHAPS } from '../core/client-links.ts'
+import { CLIENT_MISHAPS } from '../core/faults/client-links.ts'
 import { portTargets } from '../runtime/sim/port-targets.ts'
 import { createSimPorts, type PortTargets } from '../runtime/sim/ports.ts'
 import { World } from '../runtime/sim/world.ts'

@@ -6,9 +6,9 @@ import { expect } from 'vitest'
 import { isolate } from '../../nemesis/grudge.ts'
 import type { AsyncClient, Completion } from '../contracts/client.ts'
 import type { AsyncCluster } from '../contracts/cluster.ts'
-import type { Grudge } from '../core/fault.ts'
+import type { Grudge } from '../core/faults/fault.ts'
+import { schemaProblem } from '../core/history/op-schema.ts'
 import type { Json } from '../core/json.ts'
-import { schemaProblem } from '../core/op-schema.ts'
 import { REGISTER_SCHEMA } from '../workloads/register-schema.ts'
 
 /** A cluster of at least three nodes that answers and that only one law uses at a time. */

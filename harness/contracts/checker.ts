@@ -4,13 +4,13 @@
  * verdict is the same on every machine.
  */
 import type { ElectionFacts } from '../core/election.ts'
-import type { History } from '../core/history.ts'
+import type { History } from '../core/history/history.ts'
+import type { CompletionType, Op, OpError } from '../core/history/op.ts'
+import type { OpSchema } from '../core/history/op-schema.ts'
 import type { Json } from '../core/json.ts'
-import type { CompletionType, Op, OpError } from '../core/op.ts'
-import type { OpSchema } from '../core/op-schema.ts'
-import type { RaftEvidence } from '../core/raft-evidence.ts'
-import type { LoggedWrite } from '../core/raft-log.ts'
-import type { Sighting } from '../core/record.ts'
+import type { RaftEvidence } from '../core/raft/evidence.ts'
+import type { LoggedWrite } from '../core/raft/log.ts'
+import type { Sighting } from '../core/results/record.ts'
 import type { Anomaly, CheckResult } from '../core/verdict.ts'
 import type { ClientRequest } from './client.ts'
 

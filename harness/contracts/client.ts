@@ -3,8 +3,9 @@
  * A client never retries, never reconnects to another node, and never throws for what the system did:
  * outcomes.ts of its system decides, and what is not proved to have failed is `info`.
  */
+
+import type { CompletionType, OpError } from '../core/history/op.ts'
 import type { Json } from '../core/json.ts'
-import type { CompletionType, OpError } from '../core/op.ts'
 
 export type ClientRequest = {
   readonly f: string

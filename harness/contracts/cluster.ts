@@ -3,10 +3,10 @@
  * knows neither engine nor event heap.
  */
 
-import type { StuckNode } from '../core/liveness.ts'
-import type { NodeStatus, RaftEvidence, StateHash } from '../core/raft-evidence.ts'
-import type { MessagePattern, Trace, TraceRecord } from '../core/raft-message.ts'
-import type { SystemFailure } from '../core/system-failure.ts'
+import type { NodeStatus, RaftEvidence, StateHash } from '../core/raft/evidence.ts'
+import type { MessagePattern, Trace, TraceRecord } from '../core/raft/message.ts'
+import type { StuckNode } from '../core/results/liveness.ts'
+import type { SystemFailure } from '../core/results/system-failure.ts'
 import type { AsyncClient, ClientRequest, Completion } from './client.ts'
 import type { AsyncPorts, SimPorts } from './ports.ts'
 

@@ -2,8 +2,9 @@
  * The contract of systems in containers: how a cluster of servers is built, started, asked and spoken to.
  * What a system cannot do is absent, not a method that throws.
  */
-import type { StuckNode } from '../core/liveness.ts'
-import type { NodeStatus, StateHash } from '../core/raft-evidence.ts'
+
+import type { NodeStatus, StateHash } from '../core/raft/evidence.ts'
+import type { StuckNode } from '../core/results/liveness.ts'
 import type { NodeRole } from '../core/roles.ts'
 import type { Membership, Versioning } from './administration.ts'
 import type { AsyncClient } from './client.ts'

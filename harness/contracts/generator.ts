@@ -6,8 +6,8 @@
  * operation lies in the future is pending until then. So no answer needs to be remembered or thrown away.
  */
 
+import type { CompletionType } from '../core/history/op.ts'
 import type { Json } from '../core/json.ts'
-import type { CompletionType } from '../core/op.ts'
 
 /** A worker runs one operation at a time. Clients are numbered from 0; faults are the nemesis worker's operations. */
 export type Worker = number | 'nemesis'

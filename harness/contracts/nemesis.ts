@@ -2,7 +2,7 @@
  * The contract of fault families. A family is data and pure functions: it plans a fault, and translates it into steps and
  * checks for the ports of a runtime. It knows neither engine nor simulator, so it runs on both unchanged.
  */
-import type { Fault, Target } from '../core/fault.ts'
+import type { Fault, Target } from '../core/faults/fault.ts'
 import type { Random } from '../core/random.ts'
 import type { PortCheck, PortName, PortStep } from './ports.ts'
 

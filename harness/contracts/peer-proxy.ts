@@ -4,9 +4,9 @@
  * Requests are answered in the order in which they were made; each rejects with EnvironmentError
  * PEER_PROXY if the process is gone.
  */
-import type { Grudge } from '../core/fault.ts'
-import type { MessageRule } from '../core/message-rule.ts'
-import type { MessagePattern, Trace, TraceRecord } from '../core/raft-message.ts'
+import type { Grudge } from '../core/faults/fault.ts'
+import type { MessageRule } from '../core/faults/message-rule.ts'
+import type { MessagePattern, Trace, TraceRecord } from '../core/raft/message.ts'
 import type { NodeAddress } from './container-system.ts'
 
 export type PeerProxyPlan = {

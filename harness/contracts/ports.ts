@@ -2,14 +2,15 @@
  * The contract between fault families and runtimes: what can be done to nodes and links, as data. Each runtime performs
  * the same steps and measures the same checks, the container runtime by promises, the simulator at once.
  */
-import type { ClientLinksCheck, ClientLinksStep } from '../core/client-links.ts'
-import type { CpuCheck, CpuStep } from '../core/cpu-squeeze.ts'
+
 import { UsageError } from '../core/errors.ts'
-import type { Grudge } from '../core/fault.ts'
+import type { ClientLinksCheck, ClientLinksStep } from '../core/faults/client-links.ts'
+import type { CpuCheck, CpuStep } from '../core/faults/cpu-squeeze.ts'
+import type { Grudge } from '../core/faults/fault.ts'
+import type { QualityCheck, QualityStep, RateCheck, RateStep } from '../core/faults/link-quality.ts'
+import type { MessageRule } from '../core/faults/message-rule.ts'
+import type { WallClockCheck, WallClockStep } from '../core/faults/wall-skew.ts'
 import type { Json } from '../core/json.ts'
-import type { QualityCheck, QualityStep, RateCheck, RateStep } from '../core/link-quality.ts'
-import type { MessageRule } from '../core/message-rule.ts'
-import type { WallClockCheck, WallClockStep } from '../core/wall-skew.ts'
 
 /**
  * `messages` is there only where something between the nodes understands what they say. `disk` is the simulator's so far,

@@ -2,7 +2,7 @@
  * The contract of readers of Raft logs: a copy of a member's log in, the events in the order in which they were written
  * out. What a system does not write (votes, identity, ...) is absent from the events.
  */
-import type { LoggedWrite, RaftLogEvent } from '../core/raft-log.ts'
+import type { LoggedWrite, RaftLogEvent } from '../core/raft/log.ts'
 import type { ClientRequest } from './client.ts'
 
 export type RaftLogReader = {

@@ -4,7 +4,7 @@
  * an async function resumes them, in the simulator they run to their end without a pause.
  */
 
-import type { MessagePattern, TraceRecord } from '../core/raft-message.ts'
+import type { MessagePattern, TraceRecord } from '../core/raft/message.ts'
 import type { ClientRequest, Completion } from './client.ts'
 import type { AsyncCluster, SimCluster } from './cluster.ts'
 import type { ScriptCommand } from './script.ts'

@@ -1,8 +1,8 @@
 /** The steps that scripts are written with: each yields one command and gives its answer, or throws NotReached. */
-import type { Grudge } from '../core/fault.ts'
-import type { MessageRule } from '../core/message-rule.ts'
-import type { NodeStatus } from '../core/raft-evidence.ts'
-import type { MessagePattern, TraceRecord } from '../core/raft-message.ts'
+import type { Grudge } from '../core/faults/fault.ts'
+import type { MessageRule } from '../core/faults/message-rule.ts'
+import type { NodeStatus } from '../core/raft/evidence.ts'
+import type { MessagePattern, TraceRecord } from '../core/raft/message.ts'
 import type { ClientRequest, Completion } from './client.ts'
 import { type Condition, NotReached, type ScriptAnswer, type ScriptCommand } from './script.ts'
 

@@ -4,13 +4,13 @@
  * knows neither engine nor simulator, so it runs on both unchanged. Scripts are written with the steps of script-steps.ts.
  */
 import type { Fact } from '../core/fact.ts'
-import type { Grudge } from '../core/fault.ts'
-import type { History } from '../core/history.ts'
-import type { MessageRule } from '../core/message-rule.ts'
-import type { OpSchema } from '../core/op-schema.ts'
-import type { NodeStatus, RaftEvidence } from '../core/raft-evidence.ts'
-import type { LoggedWrite } from '../core/raft-log.ts'
-import type { MessagePattern, TraceRecord } from '../core/raft-message.ts'
+import type { Grudge } from '../core/faults/fault.ts'
+import type { MessageRule } from '../core/faults/message-rule.ts'
+import type { History } from '../core/history/history.ts'
+import type { OpSchema } from '../core/history/op-schema.ts'
+import type { NodeStatus, RaftEvidence } from '../core/raft/evidence.ts'
+import type { LoggedWrite } from '../core/raft/log.ts'
+import type { MessagePattern, TraceRecord } from '../core/raft/message.ts'
 import type { ScriptNotes } from '../core/script-notes.ts'
 import type { ClientRequest, Completion } from './client.ts'
 

@@ -3,10 +3,10 @@
  * What a system cannot do is absent, not a method that throws.
  */
 import type { Json } from '../core/json.ts'
-import type { NodeStatus, StateHash } from '../core/raft-evidence.ts'
-import type { LoggedWrite, RaftLogEvent } from '../core/raft-log.ts'
-import type { MessageType, RaftMessage } from '../core/raft-message.ts'
-import type { RaftView } from '../core/raft-view.ts'
+import type { NodeStatus, StateHash } from '../core/raft/evidence.ts'
+import type { LoggedWrite, RaftLogEvent } from '../core/raft/log.ts'
+import type { MessageType, RaftMessage } from '../core/raft/message.ts'
+import type { RaftView } from '../core/raft/view.ts'
 import type { Random } from '../core/random.ts'
 import type { ClientRequest, Completion } from './client.ts'
 import type { Settings } from './options.ts'

@@ -48,7 +48,7 @@ export type SystemFacts = {
   readonly functions: readonly string[]
   /** Nobody said what its client can do: it is asked for whatever a workload needs, beyond `functions`. */
   readonly doesWhatIsAsked?: true
-  /** The client answers with the values of an ordinary client, without revisions; see docs/plain-objects.md. */
+  /** The client answers with the values of an ordinary client, without revisions; see docs/reference/plain-objects.md. */
   readonly plainValues?: true
   readonly options: OptionTable
   readonly promises: readonly PromiseRow[]

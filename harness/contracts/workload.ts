@@ -3,7 +3,7 @@
  * which functions its client can carry out, and the runner matches the two.
  */
 import type { ElectionFacts } from '../core/election.ts'
-import type { OpSchema } from '../core/op-schema.ts'
+import type { OpSchema } from '../core/history/op-schema.ts'
 import type { Random } from '../core/random.ts'
 import type { Generator } from './generator.ts'
 import type { OptionTable, Settings } from './options.ts'

@@ -6,7 +6,7 @@
  * losses, elections) and whom a target such as 'one' means.
  */
 import * as v from 'valibot'
-import { EVERY_TARGET, type PlannedFault } from './fault.ts'
+import { EVERY_TARGET, type PlannedFault } from './faults/fault.ts'
 import { parseFile } from './file-schema.ts'
 import type { Json } from './json.ts'
 

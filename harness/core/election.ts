@@ -1,4 +1,4 @@
-/** The values of the workload `leadership`, and what a system declares about its election. See docs/elections.md. */
+/** The values of the workload `leadership`, and what a system declares about its election. See docs/reference/elections.md. */
 import * as v from 'valibot'
 import type { CheckResult } from './verdict.ts'
 

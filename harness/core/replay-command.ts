@@ -1,7 +1,7 @@
 /**
  * The command line that runs a scenario again: every choice spelled out, so that a later change of a default does not
  * change what it means.
- * Pure; its inverse is harness/cli/scenario-options.ts, and a test makes the round trip.
+ * Pure; its inverse is harness/scenario/scenario-options.ts, and a test makes the round trip.
  */
 import { formatDurationMs } from './duration.ts'
 import { formatBytes, LIMIT_OPTIONS, type NodeLimits } from './node-limits.ts'

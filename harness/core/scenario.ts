@@ -5,7 +5,7 @@
  */
 import * as v from 'valibot'
 import { electionSchema } from './election.ts'
-import { EVERY_TARGET } from './fault.ts'
+import { EVERY_TARGET } from './faults/fault.ts'
 import { parseFile } from './file-schema.ts'
 import { nodeLimitsSchema } from './node-limits.ts'
 import { nodeRoleSchema } from './roles.ts'

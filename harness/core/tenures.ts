@@ -1,7 +1,7 @@
 /** Reads from a history of the workload `leadership` when each node believed that it led. Checker and report both use it. */
 import type { Claim } from './election.ts'
-import { type History, NEMESIS } from './history.ts'
-import { isFaultOp } from './op.ts'
+import { type History, NEMESIS } from './history/history.ts'
+import { isFaultOp } from './history/op.ts'
 
 /** An operation that ended ok. `invoked` and `completed` are indices of ops. */
 export type Answer<Value> = {

@@ -6,7 +6,7 @@
 import { NotReached, type ScriptContext } from '../contracts/script.ts'
 import { localReads, NEW, opening, RIVAL, write } from '../contracts/script-opening.ts'
 import { invoke, kill, messages, now, rules, type Step, sleep, start } from '../contracts/script-steps.ts'
-import { type MessageRule, onlyMayCampaign } from '../core/message-rule.ts'
+import { type MessageRule, onlyMayCampaign } from '../core/faults/message-rule.ts'
 import { keepFrom, upToTerm } from './kept-from.ts'
 
 export type Figure8 = {

@@ -2,7 +2,7 @@
  * Message rules that keep entries from nodes.
  * Pure.
  */
-import type { MessageRule } from '../core/message-rule.ts'
+import type { MessageRule } from '../core/faults/message-rule.ts'
 
 /** What `from` appends at `to` ends with this index. */
 export function keepFrom(from: string, to: readonly string[], afterIndex: number): MessageRule {

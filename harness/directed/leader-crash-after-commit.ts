@@ -21,7 +21,7 @@ import {
   sleep,
   succeed,
 } from '../contracts/script-steps.ts'
-import { type MessageRule, onlyMayCampaign } from '../core/message-rule.ts'
+import { type MessageRule, onlyMayCampaign } from '../core/faults/message-rule.ts'
 import { facts } from './facts/leader-crash-after-commit.ts'
 
 export const leaderCrashAfterCommit: DirectedScenario = {

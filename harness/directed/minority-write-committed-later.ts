@@ -7,7 +7,7 @@
 import { type DirectedScenario, NotReached, type Script, type ScriptContext } from '../contracts/script.ts'
 import { localReads, READ } from '../contracts/script-opening.ts'
 import { cut, leaderAmong, messages, now, rules, sleep, start, succeed } from '../contracts/script-steps.ts'
-import { onlyMayCampaign } from '../core/message-rule.ts'
+import { onlyMayCampaign } from '../core/faults/message-rule.ts'
 import { facts } from './facts/minority-write-committed-later.ts'
 import { keepFrom } from './kept-from.ts'
 import { apart, keptFromRest, minorityWrite, minorityWriteByPackets } from './minority.ts'

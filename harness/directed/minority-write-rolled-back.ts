@@ -6,7 +6,7 @@
 import { type DirectedScenario, NotReached, type Script, type ScriptContext } from '../contracts/script.ts'
 import { localReads, READ } from '../contracts/script-opening.ts'
 import { invoke, leaderAmong, messages, now, rules, type Step } from '../contracts/script-steps.ts'
-import { onlyMayCampaign } from '../core/message-rule.ts'
+import { onlyMayCampaign } from '../core/faults/message-rule.ts'
 import { facts } from './facts/minority-write-rolled-back.ts'
 import { keptFromRest, minorityWrite, minorityWriteByPackets } from './minority.ts'
 

@@ -6,8 +6,8 @@
 import type { ScriptContext } from '../contracts/script.ts'
 import { localReads, NEW, type Opening, opening, READ, write } from '../contracts/script-opening.ts'
 import { cut, invoke, kill, now, rules, type Step, succeed } from '../contracts/script-steps.ts'
-import type { Grudge } from '../core/fault.ts'
-import type { MessageRule } from '../core/message-rule.ts'
+import type { Grudge } from '../core/faults/fault.ts'
+import type { MessageRule } from '../core/faults/message-rule.ts'
 import { keepFrom, upToTerm } from './kept-from.ts'
 
 export type Minority = Opening & {

@@ -6,7 +6,7 @@
 import { type DirectedScenario, NotReached, type Script, type ScriptContext } from '../contracts/script.ts'
 import { READ } from '../contracts/script-opening.ts'
 import { kill, messages, now, rules, sleep, start, succeed } from '../contracts/script-steps.ts'
-import { onlyMayCampaign } from '../core/message-rule.ts'
+import { onlyMayCampaign } from '../core/faults/message-rule.ts'
 import { facts } from './facts/old-term-entry-committed-indirectly.ts'
 import { figure8 } from './figure-8.ts'
 import { keepFrom } from './kept-from.ts'

@@ -6,7 +6,7 @@
 import type { DirectedScenario, Script, ScriptContext } from '../contracts/script.ts'
 import { READ } from '../contracts/script-opening.ts'
 import { kill, now, ready, rules, start, succeed } from '../contracts/script-steps.ts'
-import { onlyMayCampaign } from '../core/message-rule.ts'
+import { onlyMayCampaign } from '../core/faults/message-rule.ts'
 import { facts } from './facts/old-term-entry-overwritten.ts'
 import { electedTerm, figure8 } from './figure-8.ts'
 

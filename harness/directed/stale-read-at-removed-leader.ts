@@ -1,6 +1,6 @@
 /**
  * etcd-io/etcd#22652: a leader skips the quorum check of a read when one voter is left, even if that voter is another node.
- * A removed member stops after one second, so the election must be faster than that. See docs/etcd-22652.md.
+ * A removed member stops after one second, so the election must be faster than that. See docs/findings/etcd-22652.md.
  */
 import type { DirectedScenario, Script, ScriptContext } from '../contracts/script.ts'
 import { NEW, opening, READ, write } from '../contracts/script-opening.ts'

@@ -1,5 +1,5 @@
 /**
- * All generators by name; a table of them is in docs/generators.md.
+ * All generators by name; a table of them is in docs/extend/generators.md.
  * Holds no code.
  */
 export { any } from './any.ts'

@@ -1,5 +1,5 @@
 /**
- * Clients of a user's system that are a command in any language (docs/test-your-own-system.md). A client is replaced
+ * Clients of a user's system that are a command in any language (docs/guide/test-your-own-system.md). A client is replaced
  * whenever an operation ends with an unknown outcome, and a program may take longer to start than an operation may. A fault often
  * ends the operations of all clients of a node together, so for each of them another one is started in advance.
  */

@@ -10,7 +10,7 @@ import type { ClientRequest } from '../contracts/client.ts'
 import type { ContainerSystem, ImageSource, NodeAddress } from '../contracts/container-system.ts'
 import { electionSchema, USUAL_ELECTION } from '../core/election.ts'
 import { HarnessError, messageOf, PluginError } from '../core/errors.ts'
-import { EVERY_TARGET } from '../core/fault.ts'
+import { EVERY_TARGET } from '../core/faults/fault.ts'
 import { ISOLATION_NAMES } from '../core/isolation.ts'
 import { serverAt } from '../core/server-address.ts'
 import { takesConnections } from '../runtime/takes-connections.ts'
@@ -135,7 +135,7 @@ function answerOf<Answer>(what: string, schema: v.GenericSchema, ask: () => Answ
     if (cause instanceof HarnessError) throw cause
     throw new PluginError('SYSTEM_THREW', `${what} threw: ${messageOf(cause)}`, { cause })
   }
-  requireShape(schema, answer, { code: 'SYSTEM_SHAPE', what, hint: 'See docs/test-your-own-system.md.' })
+  requireShape(schema, answer, { code: 'SYSTEM_SHAPE', what, hint: 'See docs/guide/test-your-own-system.md.' })
   return answer
 }
 
@@ -164,7 +164,7 @@ export function defineSystem(definition: SystemDefinition | LocalSystemDefinitio
   requireShape(definitionSchema(definition?.local === true), definition, {
     code: 'SYSTEM_SHAPE',
     what: 'defineSystem()',
-    hint: 'See docs/test-your-own-system.md.',
+    hint: 'See docs/guide/test-your-own-system.md.',
   })
   const home = folder ?? process.cwd()
   const { name, client, functions, leader, roles = {} } = definition

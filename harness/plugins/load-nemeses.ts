@@ -10,7 +10,7 @@ import { FAULT_FAMILIES } from '../../nemesis/index.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'
 import type { PortName } from '../contracts/ports.ts'
 import { PluginError, UsageError } from '../core/errors.ts'
-import { EVERY_TARGET } from '../core/fault.ts'
+import { EVERY_TARGET } from '../core/faults/fault.ts'
 import { nearestName } from '../core/nearest.ts'
 import { importPlugin, isScript } from './import-plugin.ts'
 import { requireShape } from './shape.ts'
@@ -73,7 +73,7 @@ function refuseTwice(fresh: readonly FaultFamily[]): void {
 function requireScript(path: string, file: string): void {
   if (!isScript(path))
     throw new UsageError('NEMESIS_FILE', `'${path}' is no file of JavaScript or TypeScript`, {
-      hint: 'A nemesis of your own is a .ts, .mts, .js or .mjs file; see docs/adding-a-nemesis.md.',
+      hint: 'A nemesis of your own is a .ts, .mts, .js or .mjs file; see docs/extend/adding-a-nemesis.md.',
     })
   if (!existsSync(file)) throw new UsageError('NEMESIS_FILE_MISSING', `there is no file ${file}`, { facts: { file } })
 }
@@ -182,6 +182,6 @@ function guarded(family: FaultFamily, path: string): FaultFamily {
 }
 
 function check(schema: v.GenericSchema, value: unknown, what: string): void {
-  const hint = 'The contract is FaultFamily of ordeal; see docs/adding-a-nemesis.md.'
+  const hint = 'The contract is FaultFamily of ordeal; see docs/extend/adding-a-nemesis.md.'
   requireShape(schema, value, { code: 'NEMESIS_SHAPE', what, hint })
 }

@@ -128,7 +128,10 @@ const KINDS: readonly Kind[] = [
 ]
 
 /** Where a kind's page has another name. */
-const PAGES: { readonly [what: string]: string } = { model: 'adding-a-workload', scenario: 'directed-scenarios' }
+const PAGES: { readonly [what: string]: string } = {
+  model: 'extend/adding-a-workload',
+  scenario: 'guide/directed-scenarios',
+}
 
 /** What was loaded once is there for the whole process. */
 const loaded = new Map<string, LoadedPlugin>()
@@ -199,7 +202,7 @@ function kindOf(part: unknown, where: string): Kind {
         hint: 'export default defineSystem({ ... }); `ordeal new` writes an example of each kind',
       },
     )
-  const hint = `See docs/${PAGES[kind.what] ?? `adding-a-${kind.what}`}.md.`
+  const hint = `See docs/${PAGES[kind.what] ?? `extend/adding-a-${kind.what}`}.md.`
   requireShape(kind.schema, part, { code: 'PLUGIN_SHAPE', what: `${where}: ${kind.what}`, hint })
   return kind
 }

@@ -1,4 +1,4 @@
-/** What a user writes to have a system of their own tested: docs/test-your-own-system.md. */
+/** What a user writes to have a system of their own tested: docs/guide/test-your-own-system.md. */
 
 import type { AsyncClient } from '../contracts/client.ts'
 import type {
@@ -46,7 +46,7 @@ export type SystemDefinition = {
   readonly options?: OptionTable
   /** The level that its transactions promise. Absent: serializable. */
   readonly isolation?: IsolationName | ((settings: Settings) => IsolationName)
-  /** What its election promises, for the workload `leadership`; see docs/elections.md. */
+  /** What its election promises, for the workload `leadership`; see docs/reference/elections.md. */
   readonly election?: Partial<ElectionFacts>
   readonly promises?: readonly PromiseRow[]
   readonly outcomes?: readonly OutcomeRow[]

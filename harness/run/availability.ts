@@ -3,10 +3,10 @@
  * passes over the history, and one over the part of it that each fault covers.
  */
 
-import type { ErrorClass, FaultAvailability, Served } from '../core/availability.ts'
-import { type History, NEMESIS, OP_TYPES } from '../core/history.ts'
+import { type History, NEMESIS, OP_TYPES } from '../core/history/history.ts'
 import { lowerBound } from '../core/lower-bound.ts'
-import type { FaultSummary } from '../core/record.ts'
+import type { ErrorClass, FaultAvailability, Served } from '../core/results/availability.ts'
+import type { FaultSummary } from '../core/results/record.ts'
 
 const OK = OP_TYPES.indexOf('ok')
 const INVOKE = OP_TYPES.indexOf('invoke')

@@ -9,7 +9,7 @@ import type { Command, ConductorEvent } from '../conductor/protocol.ts'
 import type { AsyncClient, Completion } from '../contracts/client.ts'
 import type { AsyncCluster } from '../contracts/cluster.ts'
 import { PluginError } from '../core/errors.ts'
-import type { Op } from '../core/op.ts'
+import type { Op } from '../core/history/op.ts'
 import { awaitAvailable } from './await-available.ts'
 import { LeaderLog, SAMPLE_INTERVAL_NS } from './leader-log.ts'
 

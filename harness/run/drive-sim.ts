@@ -7,7 +7,7 @@ import type { Answer, Ask, Nemesis } from '../conductor/nemesis-script.ts'
 import type { Command, ConductorEvent } from '../conductor/protocol.ts'
 import type { SimCluster } from '../contracts/cluster.ts'
 import { InternalError } from '../core/errors.ts'
-import type { Op } from '../core/op.ts'
+import type { Op } from '../core/history/op.ts'
 import { LeaderLog, SAMPLE_INTERVAL_NS } from './leader-log.ts'
 
 const READY_POLL_NS = 50_000_000

@@ -1,6 +1,6 @@
 /** What a person is shown while a run continues. Counts ops as they are recorded; costs O(1) an op. */
 import type { Nemesis } from '../conductor/nemesis-script.ts'
-import { isClientOp, isPhaseOp, type Op, type RunPhase } from '../core/op.ts'
+import { isClientOp, isPhaseOp, type Op, type RunPhase } from '../core/history/op.ts'
 
 export type RunStatus = {
   readonly phase: RunPhase | 'starting' | 'checking'

@@ -1,5 +1,5 @@
 /** Keeps where a simulated system's own code threw, for its author: `failures.txt`, each failure with its stack. */
-import type { SystemFailure } from '../core/system-failure.ts'
+import type { SystemFailure } from '../core/results/system-failure.ts'
 import type { RunStore } from './store.ts'
 
 const FILE = 'failures.txt'

@@ -8,7 +8,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { EnvironmentError } from '../core/errors.ts'
-import type { RaftLogEvent } from '../core/raft-log.ts'
+import type { RaftLogEvent } from '../core/raft/log.ts'
 import type { RunStore } from './store.ts'
 
 const FILE = 'log.jsonl'

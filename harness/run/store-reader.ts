@@ -2,8 +2,8 @@
 import { closeSync, existsSync, openSync, readFileSync, readSync } from 'node:fs'
 import { join } from 'node:path'
 import { EnvironmentError, UsageError } from '../core/errors.ts'
-import { HistoryParser, type ParsedHistory } from '../core/history-file.ts'
-import { RECORD_FORMAT, type RunRecord, type Schedule } from '../core/record.ts'
+import { HistoryParser, type ParsedHistory } from '../core/history/history-file.ts'
+import { RECORD_FORMAT, type RunRecord, type Schedule } from '../core/results/record.ts'
 import { parseScenario, type Scenario } from '../core/scenario.ts'
 import { HISTORY_FILE, RECORD_FILE, SCENARIO_FILE, SCHEDULE_FILE } from './store.ts'
 

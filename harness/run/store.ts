@@ -19,9 +19,9 @@ import {
   writeSync,
 } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { encodeOp } from '../core/history-file.ts'
+import { encodeOp } from '../core/history/history-file.ts'
+import type { Op } from '../core/history/op.ts'
 import type { Json } from '../core/json.ts'
-import type { Op } from '../core/op.ts'
 import type { Scenario } from '../core/scenario.ts'
 import { storeError } from './store-error.ts'
 

@@ -1,9 +1,9 @@
 /** A run's history in figures: outcomes by function, and the life of every fault. Pure; one pass. */
-import type { FaultPhase } from '../core/fault.ts'
-import { type History, NEMESIS } from '../core/history.ts'
+import type { FaultPhase } from '../core/faults/fault.ts'
+import { type History, NEMESIS } from '../core/history/history.ts'
+import { isFaultOp } from '../core/history/op.ts'
 import type { Json } from '../core/json.ts'
-import { isFaultOp } from '../core/op.ts'
-import type { FaultSummary, OpCounts } from '../core/record.ts'
+import type { FaultSummary, OpCounts } from '../core/results/record.ts'
 
 export type HistorySummary = {
   readonly counts: { readonly all: OpCounts; readonly byFunction: { readonly [f: string]: OpCounts } }

@@ -31,7 +31,10 @@ export async function removeDeadRuns(
   onProgress: (text: string) => void,
   onFailure: (line: string) => void = onProgress,
 ): Promise<void> {
-  const [{ connectEngine }, { reap }] = await Promise.all([import('./docker/engine.ts'), import('./docker/reaper.ts')])
+  const [{ connectEngine }, { reap }] = await Promise.all([
+    import('./docker/engine/engine.ts'),
+    import('./docker/reaper.ts'),
+  ])
   const { docker } = await connectEngine()
   const { containers, failures } = await reap(docker)
   if (containers.length > 0) onProgress(`removed ${containers.length} containers that dead runs left`)
@@ -71,8 +74,8 @@ export async function startContainers(
   }
   const [{ startCluster }, { imageTag }, { ownImage, roleImages }] = await Promise.all([
     import('./docker/cluster.ts'),
-    import('./docker/image-tag.ts'),
-    import('./docker/own-image.ts'),
+    import('./docker/images/image-tag.ts'),
+    import('./docker/images/own-image.ts'),
   ])
   const own = scenario.image === undefined ? await ownImage(system, onProgress) : undefined
   const version = scenario.version ?? scenario.image ?? own?.name ?? system.versions[0] ?? 'unknown'

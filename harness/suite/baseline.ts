@@ -1,7 +1,7 @@
 /** What changed since an earlier result. Failures are compared by cell and kind, not by seed, since drawn seeds differ each time. */
 import * as v from 'valibot'
 import { parseFile } from '../core/file-schema.ts'
-import { type Change, STATUSES, type Status, SUITE_FORMAT, type SuiteResult } from '../core/suite-result.ts'
+import { type Change, STATUSES, type Status, SUITE_FORMAT, type SuiteResult } from '../core/results/suite-result.ts'
 
 type ComparedCell = {
   readonly name: string

@@ -11,7 +11,7 @@ import {
   shardText,
   type TimedRun,
   worstStatus,
-} from '../core/suite-result.ts'
+} from '../core/results/suite-result.ts'
 import type { Attempt, CutOff, Journal, Plan } from './journal.ts'
 import { type RequiredRun, requiredRuns } from './shard.ts'
 

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import * as v from 'valibot'
 import { UsageError } from '../core/errors.ts'
 import { parseFile } from '../core/file-schema.ts'
-import { type Shard, SUITE_FORMAT, type TimedRun } from '../core/suite-result.ts'
+import { type Shard, SUITE_FORMAT, type TimedRun } from '../core/results/suite-result.ts'
 import { storeError } from '../run/store-error.ts'
 import { SHARDS_MAX } from './shard.ts'
 

@@ -2,7 +2,7 @@
  * Decides which run of a shard comes next. Required runs come before further drawn seeds. Among them, the cell that has used the
  * least time goes first. It has no clock: times are milliseconds since the start of the suite.
  */
-import type { Shard } from '../core/suite-result.ts'
+import type { Shard } from '../core/results/suite-result.ts'
 import { drawnSeed, RUNS_MAX } from './seeds.ts'
 import { requiredRuns } from './shard.ts'
 

@@ -1,6 +1,6 @@
 /** Seeds as people write them, and the seeds that a shard draws. */
 import { UsageError } from '../core/errors.ts'
-import type { Shard } from '../core/suite-result.ts'
+import type { Shard } from '../core/results/suite-result.ts'
 
 export const SEED_COUNT = 2 ** 32
 /** Of a whole suite: a result holds every run in memory. */

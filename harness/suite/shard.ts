@@ -1,6 +1,6 @@
 /** Which shard this process is, and which runs belong to it. */
 import { UsageError } from '../core/errors.ts'
-import type { Shard } from '../core/suite-result.ts'
+import type { Shard } from '../core/results/suite-result.ts'
 
 export const UNSHARDED: Shard = { index: 1, total: 1 }
 export const SHARDS_MAX = 10_000

@@ -46,7 +46,9 @@ export async function readSuiteFile(path: string): Promise<SuiteFile> {
 function textIn(path: string): string {
   const stats = statSync(path, { throwIfNoEntry: false })
   if (stats?.isFile() !== true)
-    throw new UsageError('NO_SUITE', `there is no file ${path}`, { hint: 'docs/suites.md shows how to write one.' })
+    throw new UsageError('NO_SUITE', `there is no file ${path}`, {
+      hint: 'docs/guide/suites.md shows how to write one.',
+    })
   if (stats.size > BYTES_MAX) throw new UsageError('BAD_SUITE', `${path} is larger than 1 MiB`)
   return orBadSuite(path, () => readHistoryText(path))
     .replace(/^\uFEFF/, '')

@@ -2,11 +2,11 @@
  * What a failed test says: the witness, and how to run it again, in at most 15 lines.
  * Pure.
  */
-import { anomaliesOf, expectationWords, reasonsOf, runFacts, VERDICT_SYMBOL } from '../../reports/run-words.ts'
-import { witnessLines } from '../../reports/text-witness.ts'
+import { anomaliesOf, expectationWords, reasonsOf, runFacts, VERDICT_SYMBOL } from '../../reports/run-sentences.ts'
+import { witnessLines } from '../../reports/text/witness.ts'
 import { clipped, visibleLine } from '../../reports/visible.ts'
-import type { History } from '../core/history.ts'
-import type { RunRecord } from '../core/record.ts'
+import type { History } from '../core/history/history.ts'
+import type { RunRecord } from '../core/results/record.ts'
 
 const SENTENCE_LENGTH = 400
 const REPLAY_LENGTH = 1_000

@@ -1,8 +1,8 @@
 /** Histories as a test writes them down. */
-import { History } from '../core/history.ts'
-import { HistoryBuilder, malformedHistory } from '../core/history-builder.ts'
-import { opOfLine } from '../core/history-line.ts'
-import type { ClientOp } from '../core/op.ts'
+import { History } from '../core/history/history.ts'
+import { HistoryBuilder, malformedHistory } from '../core/history/history-builder.ts'
+import { opOfLine } from '../core/history/history-line.ts'
+import type { ClientOp } from '../core/history/op.ts'
 
 /** An op of a client; without `index` and `time` it comes right after the one before. Time in ns. */
 export type GivenOp = Omit<ClientOp, 'index' | 'time'> & { readonly index?: number; readonly time?: number }

@@ -1,9 +1,9 @@
 /** A directed scenario as a test of vitest: passes when every form of it is reached and holds. */
 
-import { formText } from '../../reports/guarantees-text.ts'
-import { formsPlayed } from '../cli/guarantees.ts'
-import { planScripts } from '../cli/script-plans.ts'
+import { formText } from '../../reports/text/guarantees.ts'
+import { formsPlayed } from '../cli/commands/guarantees.ts'
 import { refuseUnknown } from '../core/nearest.ts'
+import { planScripts } from '../execute/directed/plan-attempts.ts'
 import { loadNamedScripts } from '../plugins/plugins-of-options.ts'
 import { settingWords } from '../suite/cell-options.ts'
 import { declareAtCaller } from './declare.ts'

@@ -1,6 +1,7 @@
 /** The matcher `toBeLinearizable`. */
-import { foreignRecord } from '../cli/foreign-history.ts'
-import type { History } from '../core/history.ts'
+
+import type { History } from '../core/history/history.ts'
+import { foreignRecord } from '../execute/foreign-history.ts'
 import { historyText } from './failure-text.ts'
 import { type GivenOp, historyFrom } from './given-ops.ts'
 

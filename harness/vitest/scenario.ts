@@ -3,16 +3,16 @@
  * The words are those of `ordeal run`.
  */
 import { systemNamed } from '../../systems/index.ts'
-import { runPlanner } from '../cli/cell-runner.ts'
-import { DEFAULTS } from '../cli/defaults.ts'
 import { exitCodeOf } from '../cli/exit-codes.ts'
-import { shown } from '../cli/output.ts'
-import { playQuietly } from '../cli/play-scenario.ts'
-import { writeAll } from '../cli/write-all.ts'
 import { refuseUnknown } from '../core/nearest.ts'
+import { displayPath } from '../execute/display-path.ts'
+import { playQuietly } from '../execute/execute-run.ts'
+import { writeAll } from '../execute/write-reports.ts'
 import { configFile } from '../plugins/config.ts'
 import { isPluginPath } from '../plugins/import-plugin.ts'
+import { DEFAULTS } from '../scenario/defaults.ts'
 import { cellOptions } from '../suite/cell-options.ts'
+import { runPlanner } from '../suite/cell-runner.ts'
 import { RUN_OPTIONS, type RunDefinition } from '../suite/definition.ts'
 import { declareAtCaller } from './declare.ts'
 import { scenarioText } from './failure-text.ts'
@@ -46,7 +46,7 @@ export function scenario(name: string, given: ScenarioTest = {}): void {
         onTestFinished,
       )
       writeAll(directory, record, history)
-      if (exitCodeOf(record) !== 0) throw failure(scenarioText(record, history, shown(directory)))
+      if (exitCodeOf(record) !== 0) throw failure(scenarioText(record, history, displayPath(directory)))
     })
   })
 }

@@ -1,9 +1,9 @@
 /** A suite as tests of vitest: one for each cell and seed. */
 import { failureText } from '../../reports/suite/rows.ts'
-import { cellRunner } from '../cli/cell-runner.ts'
-import { shown } from '../cli/output.ts'
-import { indexRuns } from '../cli/write-all.ts'
 import { visible } from '../core/visible.ts'
+import { displayPath } from '../execute/display-path.ts'
+import { indexRuns } from '../execute/write-reports.ts'
+import { cellRunner } from '../suite/cell-runner.ts'
 import { expandSuite } from '../suite/cells.ts'
 import type { SuiteDefinition } from '../suite/definition.ts'
 import { requiredRuns, shardOf } from '../suite/shard.ts'
@@ -31,7 +31,7 @@ export function scenarios(name: string, { out = 'runs', ...definition }: SuiteTe
           const run = await removedInTheEnd(runner.run(seed, { out, signal }), onTestFinished)
           if (run.folder !== undefined) indexRuns(out)
           if (run.failure !== undefined)
-            throw failure(visible(`${failureText(run.failure)}\nReport: ${shown(run.folder ?? out)}/report.html`))
+            throw failure(visible(`${failureText(run.failure)}\nReport: ${displayPath(run.folder ?? out)}/report.html`))
         })
       }
   })

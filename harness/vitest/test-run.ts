@@ -1,8 +1,9 @@
 /** What a test does around a run: it is skipped without an engine, and waits until the cluster is removed. */
-import { DEFAULTS } from '../cli/defaults.ts'
-import { duration } from '../cli/scenario-options.ts'
+
 import { isLocal, type System } from '../contracts/system.ts'
 import { EnvironmentError } from '../core/errors.ts'
+import { DEFAULTS } from '../scenario/defaults.ts'
+import { duration } from '../scenario/scenario-options.ts'
 import type { CellOptions } from '../suite/cell-options.ts'
 
 export const SEED = 1
@@ -21,7 +22,7 @@ export function timeoutOf({ scenario, time = DEFAULTS.time }: CellOptions): numb
 /** Skips, with the reason, where there are no containers to be had. With ORDEAL_CONTAINERS=required it rejects instead. */
 export async function skipWithoutEngine(system: System, skip: (why: string) => void): Promise<void> {
   if (system.runtime !== 'containers' || isLocal(system)) return
-  const { connectEngine } = await import('../runtime/docker/engine.ts')
+  const { connectEngine } = await import('../runtime/docker/engine/engine.ts')
   try {
     await connectEngine()
   } catch (error) {

@@ -3,7 +3,7 @@
  * they saw is judged as the register workload is.
  */
 import type { DirectedScenario } from '../contracts/script.ts'
-import type { OpSchema } from '../core/op-schema.ts'
+import type { OpSchema } from '../core/history/op-schema.ts'
 import { workloadNamed } from './index.ts'
 import { REGISTER_SCHEMA } from './register-schema.ts'
 

@@ -8,8 +8,8 @@
  * | watch   | { prefix, start, until }: revisions      | { created, canceled, events: [[revision, key, ms]], progress: [[revision, ms]] } |
  */
 import * as v from 'valibot'
+import type { OpSchema } from '../core/history/op-schema.ts'
 import type { Json } from '../core/json.ts'
-import type { OpSchema } from '../core/op-schema.ts'
 
 const revision = v.pipe(v.number(), v.integer(), v.minValue(0))
 const ms = v.pipe(v.number(), v.minValue(0))

@@ -13,7 +13,7 @@
  * if it then fails; `after-crash` does too, on new connections.
  */
 import * as v from 'valibot'
-import type { OpSchema } from '../core/op-schema.ts'
+import type { OpSchema } from '../core/history/op-schema.ts'
 
 const value = v.pipe(v.number(), v.integer(), v.minValue(1))
 const natural = v.pipe(v.number(), v.integer(), v.minValue(0))

@@ -14,7 +14,7 @@
  * A refused compare-and-set is ok: it observed the register (Jepsen's `fail` would drop that observation).
  */
 import * as v from 'valibot'
-import type { OpSchema } from '../core/op-schema.ts'
+import type { OpSchema } from '../core/history/op-schema.ts'
 
 const written = v.pipe(v.number(), v.integer(), v.minValue(1))
 const revision = v.pipe(v.number(), v.integer(), v.minValue(1))

@@ -13,7 +13,7 @@
  * A client that adds by compare-and-set, and is refused, says `fail`: the element was definitely not added.
  */
 import * as v from 'valibot'
-import type { OpSchema } from '../core/op-schema.ts'
+import type { OpSchema } from '../core/history/op-schema.ts'
 
 const element = v.pipe(v.number(), v.integer(), v.minValue(1))
 const revision = v.pipe(v.number(), v.integer(), v.minValue(1))

@@ -2,8 +2,8 @@
  * Two operations on a register that contradict each other: one shows what the value had become, and one that began later shows
  * something older. Most violations of linearizability on registers come down to such a pair, and a reader needs no more.
  */
-import type { History } from '../../harness/core/history.ts'
-import { NO_PAIR } from '../../harness/core/history.ts'
+import type { History } from '../../harness/core/history/history.ts'
+import { NO_PAIR } from '../../harness/core/history/history.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { invocationOf, isInvocation, keyNumber } from '../operation-view.ts'
 import { type RegisterOperation, type RegisterValue, registerOperation } from './register-values.ts'

@@ -3,16 +3,16 @@
  * a verdict and never changes one.
  */
 
-import { headlineOf, severityOf } from '../../harness/core/anomaly-kinds.ts'
-import type { History } from '../../harness/core/history.ts'
-import { leadAnomaly } from '../../harness/core/lead-anomaly.ts'
-import type { RunRecord } from '../../harness/core/record.ts'
+import type { History } from '../../harness/core/history/history.ts'
+import { headlineOf, severityOf } from '../../harness/core/results/anomaly-kinds.ts'
+import { leadAnomaly } from '../../harness/core/results/lead-anomaly.ts'
+import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { IsolationWitness } from '../../harness/core/verdict.ts'
 import { type FaultView, faultViews, fromItsBeginning } from '../fault-view.ts'
 import { seconds, value } from '../format.ts'
-import { isolationHeadline, levelSentences } from '../isolation-words.ts'
+import { isolationHeadline, levelSentences } from '../isolation-sentences.ts'
 import { type OperationView, operationsOf } from '../operation-view.ts'
-import { type DistinctAnomaly, distinctAnomalies } from '../run-words.ts'
+import { type DistinctAnomaly, distinctAnomalies } from '../run-sentences.ts'
 import { clipped } from '../visible.ts'
 import { type Contradiction, contradictionOf } from './contradiction.ts'
 import { type EntryCopies, entryCopies } from './entry-copies.ts'

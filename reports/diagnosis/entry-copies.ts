@@ -1,5 +1,5 @@
 /** How the nodes lost the log entry of a client's write. */
-import type { CopyChange, InsideRecord } from '../../harness/core/inside-record.ts'
+import type { CopyChange, InsideRecord } from '../../harness/core/results/inside-record.ts'
 
 export type EntryCopies = {
   readonly index: number

@@ -1,7 +1,7 @@
 /** What the evidence shows between the fault and the wrong answer. */
-import type { History } from '../../harness/core/history.ts'
-import type { InsideRecord } from '../../harness/core/inside-record.ts'
-import type { RunRecord } from '../../harness/core/record.ts'
+import type { History } from '../../harness/core/history/history.ts'
+import type { InsideRecord } from '../../harness/core/results/inside-record.ts'
+import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { listed, seconds } from '../format.ts'
 import { lifeLines } from '../life-lines/life-lines.ts'

@@ -2,7 +2,7 @@
  * The faults that most likely caused a violation. A witness of two operations may lie seconds apart, with dozens of
  * faults between: the one to show is the last that hit the nodes concerned before things went wrong.
  */
-import type { RunRecord } from '../../harness/core/record.ts'
+import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { FaultView } from '../fault-view.ts'
 import type { OperationView } from '../operation-view.ts'
 import type { Contradiction } from './contradiction.ts'

@@ -1,5 +1,5 @@
 /** What the logs of real nodes show about one write, in a sentence. */
-import type { FinalLogs, WriteInLogs } from '../../harness/core/final-logs.ts'
+import type { FinalLogs, WriteInLogs } from '../../harness/core/results/final-logs.ts'
 import { listed } from '../format.ts'
 
 export function loggedWriteSentence({ write, entry, keptBy, overwrittenBy }: WriteInLogs, { logs }: FinalLogs): string {

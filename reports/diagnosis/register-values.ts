@@ -2,10 +2,10 @@
  * What an operation on a register shows its value to be. Knows both forms of answers: with the system's own revision,
  * `[revision, value]`, and the bare value.
  */
-import type { History } from '../../harness/core/history.ts'
-import { NO_PAIR } from '../../harness/core/history.ts'
+import type { History } from '../../harness/core/history/history.ts'
+import { NO_PAIR } from '../../harness/core/history/history.ts'
+import type { ClientOp } from '../../harness/core/history/op.ts'
 import type { Json } from '../../harness/core/json.ts'
-import type { ClientOp } from '../../harness/core/op.ts'
 
 export type RegisterValue = { readonly value: Json; readonly revision?: number }
 

@@ -1,6 +1,6 @@
 /** The figures of the election table, the same on a terminal, in Markdown and on the page. */
 import type { LeadershipFigures } from '../../harness/core/election.ts'
-import { type ElectionRow, verdictOfRow } from '../../harness/core/election-table.ts'
+import { type ElectionRow, verdictOfRow } from '../../harness/core/results/election-table.ts'
 import { count } from '../format.ts'
 
 type Column = {

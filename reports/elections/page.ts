@@ -5,12 +5,12 @@ import {
   type ElectionTable,
   type Example,
   verdictOfRow,
-} from '../../harness/core/election-table.ts'
+} from '../../harness/core/results/election-table.ts'
 import { counted, listed } from '../format.ts'
 import { htmlDocument } from '../html/document.ts'
 import { type Content, constantMarkup, html, type Markup } from '../html/markup.ts'
 import { STYLE } from '../html/style.ts'
-import { VERDICT_SYMBOL } from '../run-words.ts'
+import { VERDICT_SYMBOL } from '../run-sentences.ts'
 import { COLUMNS, cellsOf, faultWords, problemsOf } from './columns.ts'
 
 const ELECTION_STYLE = constantMarkup(`

@@ -1,6 +1,6 @@
 /** The election table for a terminal and as Markdown. */
-import { type ElectionRow, type ElectionTable, verdictOfRow } from '../../harness/core/election-table.ts'
-import { VERDICT_SYMBOL } from '../run-words.ts'
+import { type ElectionRow, type ElectionTable, verdictOfRow } from '../../harness/core/results/election-table.ts'
+import { VERDICT_SYMBOL } from '../run-sentences.ts'
 import { visibleLine } from '../visible.ts'
 import { COLUMNS, cellsOf, faultWords, problemsOf } from './columns.ts'
 

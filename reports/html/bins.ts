@@ -2,8 +2,8 @@
  * A whole history in bins of equal length: how many operations ended in each and how, and how long those that ended ok had
  * taken. Reads the columns once; exact quantiles, no sampling.
  */
-import type { History } from '../../harness/core/history.ts'
-import { NEMESIS, NO_PAIR } from '../../harness/core/history.ts'
+import type { History } from '../../harness/core/history/history.ts'
+import { NEMESIS, NO_PAIR } from '../../harness/core/history/history.ts'
 import { niceAtLeast } from './axis.ts'
 
 /** Of the picture that shows the whole run at once. */

@@ -2,9 +2,10 @@
  * The first screen of a broken run: what broke, why, and the picture that shows it, with the fault that explains it however long
  * before it acted.
  */
-import { headlineOf } from '../../harness/core/anomaly-kinds.ts'
-import type { History } from '../../harness/core/history.ts'
-import type { RunRecord } from '../../harness/core/record.ts'
+
+import type { History } from '../../harness/core/history/history.ts'
+import { headlineOf } from '../../harness/core/results/anomaly-kinds.ts'
+import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { Diagnosis } from '../diagnosis/diagnosis.ts'
 import { registerOperation } from '../diagnosis/register-values.ts'
 import { findingsOf } from '../findings.ts'

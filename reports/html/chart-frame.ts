@@ -2,9 +2,9 @@
  * What the charts over the whole run have in common: the time axis, a row with the faults of each kind and their tint
  * below it, and marks where recovery and the final reads begin.
  */
-import type { History } from '../../harness/core/history.ts'
-import { NEMESIS } from '../../harness/core/history.ts'
-import { isPhaseOp } from '../../harness/core/op.ts'
+import type { History } from '../../harness/core/history/history.ts'
+import { NEMESIS } from '../../harness/core/history/history.ts'
+import { isPhaseOp } from '../../harness/core/history/op.ts'
 import type { FaultView } from '../fault-view.ts'
 import { seconds } from '../format.ts'
 import { clipped } from '../visible.ts'

@@ -1,6 +1,6 @@
 /** The table of faults: when each went through its phases, whom it hit, and what was measured. */
-import type { FaultPhase } from '../../harness/core/fault.ts'
-import type { RunRecord } from '../../harness/core/record.ts'
+import type { FaultPhase } from '../../harness/core/faults/fault.ts'
+import type { RunRecord } from '../../harness/core/results/record.ts'
 import { availabilityRows } from '../availability-rows.ts'
 import { faultRows } from '../fault-rows.ts'
 import type { FaultState, FaultView } from '../fault-view.ts'

@@ -4,13 +4,13 @@
  */
 
 import { meaningOf } from '../../checkers/meanings.ts'
-import type { History } from '../../harness/core/history.ts'
-import type { RunRecord } from '../../harness/core/record.ts'
+import type { History } from '../../harness/core/history/history.ts'
+import type { RunRecord } from '../../harness/core/results/record.ts'
 import { actingBetween, begunFaults, type FaultView } from '../fault-view.ts'
 import { brokenKeySentences, findingsOf } from '../findings.ts'
 import { count, counted, listed } from '../format.ts'
 import { caughtAt, type LogWindow } from '../log-window.ts'
-import type { DistinctAnomaly } from '../run-words.ts'
+import type { DistinctAnomaly } from '../run-sentences.ts'
 import { clipped } from '../visible.ts'
 import { keyLink } from './keys/section.ts'
 import { LANES_END, LANES_START } from './lane-labels.ts'

@@ -5,7 +5,7 @@
  */
 import { count, counted } from '../format.ts'
 import { COMPARED, type IndexRow } from '../index-row.ts'
-import { VERDICT_SYMBOL } from '../run-words.ts'
+import { VERDICT_SYMBOL } from '../run-sentences.ts'
 import { clipped } from '../visible.ts'
 import { onCompared } from './browser/compare.ts'
 import { onFilters } from './browser/filter.ts'

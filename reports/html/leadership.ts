@@ -1,10 +1,10 @@
 /** The section "Who led" of a run of the workload `leadership`: one lane for each node, below the faults. */
-import type { History } from '../../harness/core/history.ts'
-import type { RunRecord } from '../../harness/core/record.ts'
+import type { History } from '../../harness/core/history/history.ts'
+import type { RunRecord } from '../../harness/core/results/record.ts'
 import { type Period, periodsOf, tenuresOf } from '../../harness/core/tenures.ts'
 import type { FaultView } from '../fault-view.ts'
 import { count, seconds } from '../format.ts'
-import { leadershipRows } from '../leadership-words.ts'
+import { leadershipRows } from '../leadership-sentences.ts'
 import { clipped } from '../visible.ts'
 import { px } from './axis.ts'
 import { framed, frameOf, phasesOf } from './chart-frame.ts'

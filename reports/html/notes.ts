@@ -2,8 +2,8 @@
  * The end of the page: what was left out of the run, and where its files lie beside the page.
  * Links are relative, so a folder of a run can be moved or sent as a whole.
  */
-import type { History } from '../../harness/core/history.ts'
-import type { RunRecord } from '../../harness/core/record.ts'
+import type { History } from '../../harness/core/history/history.ts'
+import type { RunRecord } from '../../harness/core/results/record.ts'
 import { clipped } from '../visible.ts'
 import type { Content, Markup } from './markup.ts'
 import { html } from './markup.ts'

@@ -3,8 +3,8 @@
  * it, the witness's first. Where two say differently, or one value stands at two offsets, the cells are marked.
  * Pure and bounded; knows the shape of the log workload's values (harness/workloads/log-schema.ts) and nothing else of it.
  */
-import { type History, NO_PAIR } from '../../harness/core/history.ts'
-import type { ClientOp } from '../../harness/core/op.ts'
+import { type History, NO_PAIR } from '../../harness/core/history/history.ts'
+import type { ClientOp } from '../../harness/core/history/op.ts'
 import type { OperationView } from '../operation-view.ts'
 import { isInvocation, keyNumber, operationView } from '../operation-view.ts'
 

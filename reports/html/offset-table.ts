@@ -2,7 +2,7 @@
  * The offsets around an anomaly of a log as a table: what each operation said stands there.
  * Marks are words, too: colour is never alone.
  */
-import type { History } from '../../harness/core/history.ts'
+import type { History } from '../../harness/core/history/history.ts'
 import { seconds } from '../format.ts'
 import { clipped } from '../visible.ts'
 import { html, type Markup, NOTHING } from './markup.ts'

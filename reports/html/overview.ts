@@ -3,12 +3,12 @@
  * operations per second by outcome, and latency, both over the faults.
  * Drawn from bins, so their size does not depend on the history's.
  */
-import type { History } from '../../harness/core/history.ts'
-import type { RunRecord } from '../../harness/core/record.ts'
+import type { History } from '../../harness/core/history/history.ts'
+import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { FaultView } from '../fault-view.ts'
 import { count, duration, seconds } from '../format.ts'
 import { caughtAt } from '../log-window.ts'
-import { anomaliesOf, distinctAnomalies } from '../run-words.ts'
+import { anomaliesOf, distinctAnomalies } from '../run-sentences.ts'
 import { px, scaleTop, ticks } from './axis.ts'
 import type { Bins, Latency } from './bins.ts'
 import { binsOf } from './bins.ts'

@@ -5,11 +5,11 @@
  */
 
 import { figuresOf } from '../../harness/core/election.ts'
-import type { History } from '../../harness/core/history.ts'
-import type { RunRecord } from '../../harness/core/record.ts'
+import type { History } from '../../harness/core/history/history.ts'
+import type { RunRecord } from '../../harness/core/results/record.ts'
 import { faultViews } from '../fault-view.ts'
 import type { LogWindow } from '../log-window.ts'
-import { anomaliesOf, runFacts, VERDICT_SYMBOL } from '../run-words.ts'
+import { anomaliesOf, runFacts, VERDICT_SYMBOL } from '../run-sentences.ts'
 import { banner } from './banner.ts'
 import { SCRIPT } from './browser/script-text.ts'
 import { CHART_STYLE } from './charts/chart-style.ts'

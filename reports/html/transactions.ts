@@ -1,10 +1,10 @@
 /** The witness of an isolation anomaly: each transaction with its statements and times, and the cycle between them. */
-import type { History } from '../../harness/core/history.ts'
+import type { History } from '../../harness/core/history/history.ts'
 import type { Statement } from '../../harness/core/isolation.ts'
-import type { RunRecord } from '../../harness/core/record.ts'
+import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { Anomaly, CycleEdge, IsolationWitness } from '../../harness/core/verdict.ts'
 import { counted, seconds } from '../format.ts'
-import { anomalyWords, levelWords, statementWords } from '../isolation-words.ts'
+import { anomalyWords, levelWords, statementWords } from '../isolation-sentences.ts'
 import { decimalsFor, type OperationView, operationsOf } from '../operation-view.ts'
 import { clipped } from '../visible.ts'
 import { type Content, constantMarkup, html, type Markup } from './markup.ts'

@@ -2,8 +2,8 @@
  * What a picture of a witness shows: its operations, those that ran beside them, and one lane per process.
  * Bounded whatever the history's size; what does not fit is counted, never silently dropped.
  */
-import type { History } from '../../harness/core/history.ts'
-import { NO_PAIR } from '../../harness/core/history.ts'
+import type { History } from '../../harness/core/history/history.ts'
+import { NO_PAIR } from '../../harness/core/history/history.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import type { OperationView } from '../operation-view.ts'
 import { isInvocation, keyNumber, operationsOf, operationView } from '../operation-view.ts'

@@ -1,7 +1,7 @@
 /**
  * Life lines: what the operations of a run tell of one message or record, in order of time. They explain an anomaly, and
  * decide nothing.
- * Plain values, made by life-lines.ts, shown by the page (html/life-lines/) and on a terminal (../text-witness.ts).
+ * Plain values, made by life-lines.ts, shown by the page (html/life-lines/) and on a terminal (../text/witness.ts).
  */
 
 /** `beside`: of another message that helps to see where this one was; `end`: of a consumer; `empty`: of what was left. */

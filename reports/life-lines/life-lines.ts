@@ -3,16 +3,16 @@
  * Pure and bounded, whatever the history; one pass over it for all its anomalies (of logs, of each key), O(operations +
  * deliveries + records polled).
  */
-import type { History } from '../../harness/core/history.ts'
-import type { ClientOp } from '../../harness/core/op.ts'
-import type { RunRecord } from '../../harness/core/record.ts'
+import type { History } from '../../harness/core/history/history.ts'
+import type { ClientOp } from '../../harness/core/history/op.ts'
+import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { invocationOf } from '../operation-view.ts'
 import { type LifeLines, MOST_LINES } from './life-line.ts'
 import { messageLine } from './messages.ts'
+import { fieldsOf } from './operation.ts'
 import { type QueueEvents, queueEvents } from './queue-events.ts'
 import { type LogStory, logStory, recordLine } from './records.ts'
-import { fieldsOf } from './told.ts'
 
 /** Anomalies that are a message that did not come out. */
 const LOSSES = new Set(['lost', 'lost-sent', 'missed'])

@@ -6,8 +6,8 @@
 import type { Json } from '../../harness/core/json.ts'
 import { fewest, type LifeLine, type LifeStep, type Tone } from './life-line.ts'
 import { neighbourSteps } from './neighbours.ts'
+import { fieldsOf, named, outcomeWords, type Told, whoOf } from './operation.ts'
 import { endWords, type Handed, nounOf, type QueueEvents } from './queue-events.ts'
-import { fieldsOf, named, outcomeWords, type Told, whoOf } from './told.ts'
 
 /** What a witness is about: its queue, and its operations by their invocations. */
 export type Question = {

@@ -4,8 +4,8 @@
  * Pure.
  */
 import type { LifeStep } from './life-line.ts'
+import { whoOf } from './operation.ts'
 import { endWords, type Handed, nounOf, type QueueEvents } from './queue-events.ts'
-import { whoOf } from './told.ts'
 
 export function neighbourSteps(story: QueueEvents, message: number, key: string | undefined): readonly LifeStep[] {
   const { sent, handed } = story

@@ -3,8 +3,8 @@
  * Pure. Knows the shapes of values of the workloads queue and pubsub (harness/workloads/queue/schema.ts,
  * pubsub/schema.ts) and nothing else of them. O(operations + deliveries).
  */
-import type { History } from '../../harness/core/history.ts'
-import { fieldsOf, listIn, type Told, toldBy } from './told.ts'
+import type { History } from '../../harness/core/history/history.ts'
+import { fieldsOf, listIn, type Told, toldBy } from './operation.ts'
 
 /** One message handed to one consumer. */
 export type Handed = {

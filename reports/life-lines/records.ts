@@ -4,11 +4,11 @@
  * Pure. Knows the shapes of the log workload's values (harness/workloads/log-schema.ts) and nothing else of it.
  * O(operations + records polled).
  */
-import type { History } from '../../harness/core/history.ts'
+import type { History } from '../../harness/core/history/history.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { counted, seconds } from '../format.ts'
 import { fewest, type LifeLine, type LifeStep, type Tone } from './life-line.ts'
-import { fieldsOf, listIn, named, outcomeWords, type Told, toldBy, whoOf } from './told.ts'
+import { fieldsOf, listIn, named, outcomeWords, type Told, toldBy, whoOf } from './operation.ts'
 
 export type Poll = {
   readonly by: Told

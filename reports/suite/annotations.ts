@@ -1,5 +1,5 @@
 /** What did not pass, at its line in the file of the suite. */
-import type { SuiteResult } from '../../harness/core/suite-result.ts'
+import type { SuiteResult } from '../../harness/core/results/suite-result.ts'
 import { counted } from '../format.ts'
 import { failureRows, failureText, failureTitle, firstOf, notRunRows } from './rows.ts'
 

@@ -2,7 +2,7 @@
  * The result of a suite as JUnit XML: each cell is a class, each seed a test case. A run that did not happen is an error, not a
  * skip, since CI systems count skips as green.
  */
-import type { CellResult, SuiteResult, TimedRun } from '../../harness/core/suite-result.ts'
+import type { CellResult, SuiteResult, TimedRun } from '../../harness/core/results/suite-result.ts'
 import { attribute, type Case, caseLines, countAttributes } from '../junit.ts'
 import { failureText, firstOf, secondsOf, seedWords, suiteTitle } from './rows.ts'
 

@@ -1,5 +1,5 @@
 /** The page of a suite: what needs attention first, then every cell. Links are relative, so the folder can be moved. */
-import type { CellResult, Status, SuiteResult } from '../../harness/core/suite-result.ts'
+import type { CellResult, Status, SuiteResult } from '../../harness/core/results/suite-result.ts'
 import { count, counted } from '../format.ts'
 import { htmlDocument } from '../html/document.ts'
 import { type Content, constantMarkup, html, type Markup } from '../html/markup.ts'

@@ -9,7 +9,7 @@ import {
   type SuiteResult,
   seedsText,
   shardText,
-} from '../../harness/core/suite-result.ts'
+} from '../../harness/core/results/suite-result.ts'
 import { count, counted } from '../format.ts'
 import { clipped } from '../visible.ts'
 

@@ -1,5 +1,5 @@
 /** The result of a suite in Markdown, for the step summary of a GitHub job. */
-import type { SuiteResult } from '../../harness/core/suite-result.ts'
+import type { SuiteResult } from '../../harness/core/results/suite-result.ts'
 import { counted } from '../format.ts'
 import { clipped, visible } from '../visible.ts'
 import {

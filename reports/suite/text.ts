@@ -1,5 +1,5 @@
 /** The result of a suite on a terminal. The verdict comes last, where a CI log is read first. */
-import type { SuiteResult } from '../../harness/core/suite-result.ts'
+import type { SuiteResult } from '../../harness/core/results/suite-result.ts'
 import { counted, wrapped } from '../format.ts'
 import {
   countWords,

@@ -1,6 +1,6 @@
 /**
  * A store of three nodes in a compose project, tested from an empty folder by a client in Python: what
- * docs/test-your-own-system.md promises, with compose itself, built from its Go module. The store is wrong on purpose; with
+ * docs/guide/test-your-own-system.md promises, with compose itself, built from its Go module. The store is wrong on purpose; with
  * QUORUM=yes it is right. Needs Go, Python and a container engine.
  */
 import { execFileSync, spawnSync } from 'node:child_process'
@@ -40,7 +40,7 @@ function composeProgram() {
 
 /** The client of the page, word for word. */
 function clientOfPage() {
-  const page = readFileSync(join(ROOT, 'docs/test-your-own-system.md'), 'utf8')
+  const page = readFileSync(join(ROOT, 'docs/guide/test-your-own-system.md'), 'utf8')
   return /^```py\n(.*?)^```$/ms.exec(page)[1]
 }
 

@@ -1,4 +1,4 @@
-/** The table of docs/etcd-bugs.md: each scenario ten times on a release that has its bug, and ten times on one that has the fix. */
+/** The table of docs/findings/etcd-bugs.md: each scenario ten times on a release that has its bug, and ten times on one that has the fix. */
 import { ordeal } from './ordeal.js'
 
 const RUNS = 10

@@ -1,6 +1,6 @@
 /**
  * The package as its users get it: from a tarball or a git URL, in an empty folder outside the project, on each Node that we
- * support. What docs/using-vitest.md and docs/adding-a-nemesis.md tell a reader to do is done, line by line. Needs an engine and npm's
+ * support. What docs/guide/using-vitest.md and docs/extend/adding-a-nemesis.md tell a reader to do is done, line by line. Needs an engine and npm's
  * registry, from which each Node comes, too.
  */
 import { execFileSync, spawnSync } from 'node:child_process'

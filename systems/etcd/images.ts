@@ -22,7 +22,7 @@ const FROM_DEBIAN: ImageRecipe = {
   base: DEBIAN_BASE,
 }
 
-/** Releases that have a known bug, or its fix: docs/etcd-bugs.md. */
+/** Releases that have a known bug, or its fix: docs/findings/etcd-bugs.md. */
 const OTHERS: readonly string[] = [
   '3.7.5',
   '3.7.4',

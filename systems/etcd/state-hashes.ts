@@ -4,7 +4,7 @@
  */
 
 import type { NodeAddress } from '../../harness/contracts/container-system.ts'
-import type { StateHash } from '../../harness/core/raft-evidence.ts'
+import type { StateHash } from '../../harness/core/raft/evidence.ts'
 import { Connection } from './connection.ts'
 import { CLIENT_PORT } from './container.ts'
 import { HASH_KV, type HashKvResponse } from './messages.ts'

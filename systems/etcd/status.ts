@@ -5,7 +5,7 @@
 
 import type { NodeAddress } from '../../harness/contracts/container-system.ts'
 import { EnvironmentError } from '../../harness/core/errors.ts'
-import type { NodeStatus } from '../../harness/core/raft-evidence.ts'
+import type { NodeStatus } from '../../harness/core/raft/evidence.ts'
 import { Connection } from './connection.ts'
 import { CLIENT_PORT } from './container.ts'
 import { RANGE, STATUS, type StatusResponse } from './messages.ts'

@@ -4,7 +4,7 @@
  * between those writes itself.
  */
 import type { Statement } from '../../harness/core/isolation.ts'
-import type { LoggedWrite } from '../../harness/core/raft-log.ts'
+import type { LoggedWrite } from '../../harness/core/raft/log.ts'
 import { isWrite, type Value, valueAfter } from '../statement-values.ts'
 import type { RequestOp } from './messages.ts'
 

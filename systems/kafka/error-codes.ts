@@ -2,7 +2,7 @@
  * What is in an error of the client libraries: the codes of brokers, and one line of text.
  * Pure.
  */
-import type { OpError } from '../../harness/core/op.ts'
+import type { OpError } from '../../harness/core/history/op.ts'
 import { ERROR_ROWS } from './outcomes.ts'
 
 /** Shapes of both libraries: @platformatic/kafka has `apiCode` in nested errors, kafkajs `code` and `type` of KafkaJSProtocolError. */

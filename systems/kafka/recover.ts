@@ -6,7 +6,7 @@
  */
 
 import type { NodeAddress, Recover } from '../../harness/contracts/container-system.ts'
-import type { StuckNode } from '../../harness/core/liveness.ts'
+import type { StuckNode } from '../../harness/core/results/liveness.ts'
 import { openClient } from './client.ts'
 import { CLIENT_PORT, inSyncNeeded } from './container.ts'
 import { errorOf } from './error-codes.ts'

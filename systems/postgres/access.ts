@@ -1,4 +1,4 @@
-/** Access paths of PostgreSQL. Each of its own two has shown a missing predicate lock: docs/postgres.md. */
+/** Access paths of PostgreSQL. Each of its own two has shown a missing predicate lock: docs/systems/postgres.md. */
 import { type Access, byIndex } from '../sql/access.ts'
 import { COLUMNS, ON_CONFLICT, select, TABLES, tableOf, textOf, upsert } from '../sql/tables.ts'
 

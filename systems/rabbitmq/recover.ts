@@ -8,7 +8,7 @@
 
 import type { NodeAddress, Recover } from '../../harness/contracts/container-system.ts'
 import type { Settings } from '../../harness/contracts/options.ts'
-import type { StuckNode } from '../../harness/core/liveness.ts'
+import type { StuckNode } from '../../harness/core/results/liveness.ts'
 import { openClient } from './client.ts'
 import { Connection, messageOf } from './connection.ts'
 import { CLIENT_PORT, erlangName } from './container.ts'

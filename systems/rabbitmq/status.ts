@@ -5,7 +5,7 @@
 
 import type { NodeAddress } from '../../harness/contracts/container-system.ts'
 import { EnvironmentError } from '../../harness/core/errors.ts'
-import type { NodeStatus } from '../../harness/core/raft-evidence.ts'
+import type { NodeStatus } from '../../harness/core/raft/evidence.ts'
 import { Connection, messageOf } from './connection.ts'
 import { CLIENT_PORT, erlangName } from './container.ts'
 import { type MemberReport, members, type QueueReport, queues } from './management.ts'

@@ -4,10 +4,10 @@
  */
 
 import type { SimRaft } from '../../harness/contracts/sim-system.ts'
-import type { NodeStatus, StateHash } from '../../harness/core/raft-evidence.ts'
-import { writeText } from '../../harness/core/raft-log.ts'
-import type { MessageType, RaftMessage } from '../../harness/core/raft-message.ts'
-import type { RaftView } from '../../harness/core/raft-view.ts'
+import type { NodeStatus, StateHash } from '../../harness/core/raft/evidence.ts'
+import { writeText } from '../../harness/core/raft/log.ts'
+import type { MessageType, RaftMessage } from '../../harness/core/raft/message.ts'
+import type { RaftView } from '../../harness/core/raft/view.ts'
 import { logged, logRequestOf } from './machine/logged.ts'
 import { digestOf } from './machine/machine.ts'
 import { featuresOf } from './options.ts'

@@ -4,7 +4,7 @@
  */
 
 import type { DiskImage, StoredRecord } from '../../harness/contracts/sim-system.ts'
-import type { LogEntry, LogPlace, RaftLogEvent } from '../../harness/core/raft-log.ts'
+import type { LogEntry, LogPlace, RaftLogEvent } from '../../harness/core/raft/log.ts'
 import { logRequestOf } from './machine/logged.ts'
 import type { Entry } from './raft/log.ts'
 import { generationOf, plainRecords } from './raft/recovery.ts'

@@ -2,7 +2,7 @@
 import { connect } from 'node:net'
 import { text } from 'node:stream/consumers'
 import type { NodeAddress } from '../../harness/contracts/container-system.ts'
-import type { NodeStatus } from '../../harness/core/raft-evidence.ts'
+import type { NodeStatus } from '../../harness/core/raft/evidence.ts'
 import { CLIENT_PORT } from './container.ts'
 import { Session } from './session.ts'
 

@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest'
 import { logChecker } from '../../checkers/log/log.ts'
 import { DEFAULT_BUDGET } from '../../harness/contracts/checker.ts'
-import type { History } from '../../harness/core/history.ts'
-import { HistoryBuilder } from '../../harness/core/history-builder.ts'
+import type { History } from '../../harness/core/history/history.ts'
+import { HistoryBuilder } from '../../harness/core/history/history-builder.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { LOG_SCHEMA } from '../../harness/workloads/log-schema.ts'
 

@@ -8,7 +8,7 @@ import { EMPTY_LOG } from '../../checkers/raft/monitor/node-seen.ts'
 import { createRaftMonitor } from '../../checkers/raft/monitor/raft-monitor.ts'
 import { watchCluster } from '../../checkers/raft/monitor/watch.ts'
 import { resolveSettings } from '../../harness/contracts/options.ts'
-import type { RaftView } from '../../harness/core/raft-view.ts'
+import type { RaftView } from '../../harness/core/raft/view.ts'
 import { startSimCluster } from '../../harness/runtime/sim/cluster.ts'
 import { raftKv } from '../../systems/raft-kv/system.ts'
 

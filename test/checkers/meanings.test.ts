@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { CHECKERS } from '../../checkers/index.ts'
 import { meaningOf } from '../../checkers/meanings.ts'
-import { ANOMALY_KINDS } from '../../harness/core/anomaly-kinds.ts'
+import { ANOMALY_KINDS } from '../../harness/core/results/anomaly-kinds.ts'
 
 const RANKED = ANOMALY_KINDS.flatMap(({ names }) => names)
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { stats } from '../../checkers/stats.ts'
 import { DEFAULT_BUDGET } from '../../harness/contracts/checker.ts'
-import { HistoryBuilder } from '../../harness/core/history-builder.ts'
+import { HistoryBuilder } from '../../harness/core/history/history-builder.ts'
 
 /** Two operations; the second ends as `code` says. */
 function verdictOf(code: string): { verdict: string; reason?: string } {

@@ -4,10 +4,10 @@
 import { describe, expect, it } from 'vitest'
 import { stats } from '../../checkers/stats.ts'
 import { DEFAULT_BUDGET, type RunFacts } from '../../harness/contracts/checker.ts'
-import type { FaultPhase } from '../../harness/core/fault.ts'
-import type { History } from '../../harness/core/history.ts'
-import { HistoryBuilder } from '../../harness/core/history-builder.ts'
-import type { CompletionType, Op, RunPhase } from '../../harness/core/op.ts'
+import type { FaultPhase } from '../../harness/core/faults/fault.ts'
+import type { History } from '../../harness/core/history/history.ts'
+import { HistoryBuilder } from '../../harness/core/history/history-builder.ts'
+import type { CompletionType, Op, RunPhase } from '../../harness/core/history/op.ts'
 import { REGISTER_SCHEMA } from '../../harness/workloads/register-schema.ts'
 
 type Event =

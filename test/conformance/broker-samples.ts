@@ -2,7 +2,7 @@
 
 import type { Sample } from '../../harness/conformance/checker-laws.ts'
 import type { RunFacts } from '../../harness/contracts/checker.ts'
-import type { History } from '../../harness/core/history.ts'
+import type { History } from '../../harness/core/history/history.ts'
 import { LOG_SCHEMA } from '../../harness/workloads/log-schema.ts'
 import { PUBSUB_SCHEMA } from '../../harness/workloads/pubsub/schema.ts'
 import { QUEUE_SCHEMA } from '../../harness/workloads/queue/schema.ts'

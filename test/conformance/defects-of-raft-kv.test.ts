@@ -1,9 +1,9 @@
 /** Deliberate defects of raft-kv, each shown to clients as the anomaly that it is, by one of a few seeds. */
 import { describe, expect, it } from 'vitest'
 import { resolveSettings } from '../../harness/contracts/options.ts'
-import type { Target } from '../../harness/core/fault.ts'
+import type { Target } from '../../harness/core/faults/fault.ts'
 import { raftKv } from '../../systems/raft-kv/system.ts'
-import { play } from '../support/play.ts'
+import { play } from '../support/simulate.ts'
 
 const SEEDS = [4, 5, 6, 7]
 

@@ -5,9 +5,9 @@
 import { describe, expect, it } from 'vitest'
 import type { ClientRequest, Completion } from '../../harness/contracts/client.ts'
 import type { SimCluster } from '../../harness/contracts/cluster.ts'
-import type { Op } from '../../harness/core/op.ts'
-import { isClientOp } from '../../harness/core/op.ts'
-import { play, type Sabotage } from '../support/play.ts'
+import type { Op } from '../../harness/core/history/op.ts'
+import { isClientOp } from '../../harness/core/history/op.ts'
+import { play, type Sabotage } from '../support/simulate.ts'
 
 /** A client that does `change` to each completion. */
 function client(change: (completion: Completion, request: ClientRequest, node: string) => Completion): Sabotage {

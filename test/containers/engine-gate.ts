@@ -4,7 +4,7 @@
  */
 import { describe, it } from 'vitest'
 import { EnvironmentError } from '../../harness/core/errors.ts'
-import { connectEngine } from '../../harness/runtime/docker/engine.ts'
+import { connectEngine } from '../../harness/runtime/docker/engine/engine.ts'
 
 const missing = await connectEngine().then(
   () => undefined,

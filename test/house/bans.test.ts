@@ -10,6 +10,7 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
     pattern: /\b(Date\.now|new Date\(\)|performance\.now|hrtime)\b/,
     but: [
       'harness/cli/',
+      'harness/execute/',
       'harness/runtime/readiness.ts',
       'harness/runtime/docker/',
       'harness/runtime/holders/',
@@ -32,9 +33,9 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
       'harness/runtime/readiness.ts',
       'harness/run/run.ts',
       'harness/run/evidence.ts',
-      'harness/run/script/container-runtime.ts',
-      'harness/cli/simulated-plays.ts',
-      'harness/cli/shrink.ts',
+      'harness/run/directed/container-runtime.ts',
+      'harness/execute/directed/simulated-attempts.ts',
+      'harness/cli/commands/shrink.ts',
       'harness/runtime/docker/',
       'harness/runtime/servers/',
       'systems/etcd/',
@@ -47,13 +48,21 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
   {
     what: 'global randomness',
     pattern: /\bMath\.random|\bcrypto\.random|randomBytes\(/,
-    but: ['harness/cli/run.ts', 'harness/cli/guarantees.ts', 'harness/runtime/start.ts', 'harness/plugins/trust.ts'],
+    but: [
+      'harness/cli/commands/run.ts',
+      'harness/cli/commands/guarantees.ts',
+      'harness/runtime/start.ts',
+      'harness/plugins/trust.ts',
+    ],
   },
   {
     what: 'the environment',
     pattern: /\bprocess\.env\b/,
     but: [
       'harness/cli/',
+      'harness/execute/',
+      'harness/scenario/',
+      'harness/suite/',
       'harness/vitest/',
       'harness/runtime/docker/',
       'harness/runtime/local/',
@@ -65,7 +74,7 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
   {
     what: 'printing',
     pattern: /\bconsole\.\w+\(|\bprocess\.std(out|err)\.write\(/,
-    but: ['harness/cli/output.ts'],
+    but: ['harness/cli/terminal/output.ts'],
   },
   { what: 'promises in simulated code', pattern: /\basync\b|\bawait [\w(]|\bPromise\b/, but: [] },
 ]

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join, normalize } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { ANOMALY_KINDS } from '../../harness/core/anomaly-kinds.ts'
+import { ANOMALY_KINDS } from '../../harness/core/results/anomaly-kinds.ts'
 import { commandLines, commandProblem } from '../support/command-line.ts'
 import { anchors, codeBlocks, inlineCode, links, type Page, pages, prose } from '../support/markdown.ts'
 import { ROOT, sourceFiles } from '../support/source-files.ts'
@@ -108,7 +108,7 @@ describe('the reader of docs', () => {
 
   it('sees a dead link, a dead anchor and a missing path', () => {
     const dead = page(
-      '# A b: c\n\n[x](y.md) [a](#a-b-c) [b](#b) [t](tour.md) `test/none.ts` `test/house/docs.test.ts`\n',
+      '# A b: c\n\n[x](y.md) [a](#a-b-c) [b](#b) [t](internals/tour.md) `test/none.ts` `test/house/docs.test.ts`\n',
     )
     expect(brokenLinks(dead, [dead])).toEqual(['docs/x.md: y.md does not exist', 'docs/x.md: #b has no such heading'])
     expect(missingPaths(dead)).toEqual(['docs/x.md: test/none.ts'])

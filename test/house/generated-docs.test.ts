@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { referencePages } from '../../harness/cli/reference-pages.ts'
+import { referencePages } from '../../scripts/docs/reference-pages.ts'
 import { ROOT } from '../support/source-files.ts'
 
 const FOLDER = join(ROOT, 'docs/generated')

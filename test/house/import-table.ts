@@ -150,9 +150,9 @@ export const IMPORT_TABLE: readonly ImportRow[] = [
     of: 'harness/run/evidence.ts',
     may: [CORE, CONTRACTS, 'harness/run/', 'node:'],
   },
-  { of: 'harness/run/script/script-files.ts', may: [CORE, 'harness/run/', 'node:'] },
+  { of: 'harness/run/directed/attempt-files.ts', may: [CORE, 'harness/run/', 'node:'] },
   {
-    of: 'harness/run/script/',
+    of: 'harness/run/directed/',
     may: [
       CORE,
       'harness/conductor/',
@@ -173,6 +173,7 @@ export const IMPORT_TABLE: readonly ImportRow[] = [
       'harness/run/',
       CONTRACTS,
       'harness/runtime/sim/',
+      'harness/trace/',
       'systems/',
       'nemesis/',
       'checkers/',
@@ -180,7 +181,10 @@ export const IMPORT_TABLE: readonly ImportRow[] = [
       'node:worker_threads',
     ],
   },
-  { of: 'harness/campaign/inside/', may: [CORE, 'harness/runtime/sim/observer.ts', CONTRACTS] },
+  { of: 'reports/text/bisect.ts', may: [CORE, 'reports/', 'harness/suite/bisection.ts'] },
+  { of: 'harness/scenario/', may: ['harness/', 'systems/', 'nemesis/', 'checkers/', 'node:'] },
+  { of: 'harness/execute/', may: ['harness/', 'systems/', 'nemesis/', 'checkers/', 'reports/', 'node:'] },
+  { of: 'harness/trace/', may: [CORE, 'harness/runtime/sim/observer.ts', CONTRACTS] },
   {
     of: 'harness/suite/',
     may: [

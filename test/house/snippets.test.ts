@@ -52,8 +52,8 @@ describe('the README of porcupine-ts', () => {
   })
 })
 
-describe('the history in docs/checking-a-history.md', () => {
-  const page = PAGES.find(({ path }) => path === 'docs/checking-a-history.md') as Page
+describe('the history in docs/guide/checking-a-history.md', () => {
+  const page = PAGES.find(({ path }) => path === 'docs/guide/checking-a-history.md') as Page
   const [history] = codeBlocks(page).filter(({ language }) => language === 'jsonl')
 
   it('is judged as the page says', async () => {

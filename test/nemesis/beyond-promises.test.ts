@@ -1,6 +1,6 @@
 /** A positive control of power losses and of the faults that no system bears: seen where they must be, and only there. */
 import { describe, expect, it } from 'vitest'
-import { play } from '../support/play.ts'
+import { play } from '../support/simulate.ts'
 
 const base = { nodes: 3, timeMs: 15_000, rate: 50, concurrency: 6 }
 const all = (...families: readonly string[]) => families.map((family) => ({ family, target: 'all' as const }))

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { Grudge } from '../../harness/core/fault.ts'
+import type { Grudge } from '../../harness/core/faults/fault.ts'
 import { Random } from '../../harness/core/random.ts'
 import { bridge, halves, minorityThird } from '../../nemesis/grudge-shapes.ts'
 import { harmOf, mostTogether } from '../../nemesis/harm.ts'

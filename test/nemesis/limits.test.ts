@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { Target } from '../../harness/core/fault.ts'
+import type { Target } from '../../harness/core/faults/fault.ts'
 import { Random } from '../../harness/core/random.ts'
 import { resolveAmongUsable, resolveWithinMinority } from '../../nemesis/limits.ts'
 import { resolveTarget } from '../../nemesis/targets.ts'

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { scenarioFromOptions } from '../../harness/cli/scenario-options.ts'
+import { scenarioFromOptions } from '../../harness/scenario/scenario-options.ts'
 import { kill } from '../../nemesis/kill.ts'
 import { pause } from '../../nemesis/pause.ts'
 import { planFaults } from '../../nemesis/plan-faults.ts'

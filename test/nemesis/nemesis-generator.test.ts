@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { PlannedFault } from '../../harness/core/fault.ts'
+import type { PlannedFault } from '../../harness/core/faults/fault.ts'
 import { nemesisGenerator } from '../../nemesis/nemesis-generator.ts'
 import { workersAndNemesis } from '../support/generators.ts'
 import { schedule, simulate } from '../support/simulate-generator.ts'

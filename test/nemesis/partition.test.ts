@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { AppliedFault } from '../../harness/contracts/nemesis.ts'
-import { TARGETS } from '../../harness/core/fault.ts'
+import { TARGETS } from '../../harness/core/faults/fault.ts'
 import { Random } from '../../harness/core/random.ts'
 import { partition } from '../../nemesis/partition.ts'
 

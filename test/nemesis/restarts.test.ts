@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest'
 import { type Answer, type Ask, Nemesis } from '../../harness/conductor/nemesis-script.ts'
 import type { FaultFamily } from '../../harness/contracts/nemesis.ts'
 import type { Measurement } from '../../harness/contracts/ports.ts'
-import type { Fault } from '../../harness/core/fault.ts'
+import type { Fault } from '../../harness/core/faults/fault.ts'
 import { restartStorm, rollingRestart } from '../../nemesis/restarts.ts'
-import { play } from '../support/play.ts'
+import { play } from '../support/simulate.ts'
 
 const NODES = ['n1', 'n2', 'n3']
 

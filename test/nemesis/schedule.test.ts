@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { FaultFamily } from '../../harness/contracts/nemesis.ts'
-import { TARGETS } from '../../harness/core/fault.ts'
+import { TARGETS } from '../../harness/core/faults/fault.ts'
 import { Random } from '../../harness/core/random.ts'
 import { FAULT_FAMILIES } from '../../nemesis/index.ts'
 import { kill } from '../../nemesis/kill.ts'

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { FaultFamily } from '../../harness/contracts/nemesis.ts'
-import type { Grudge, Target } from '../../harness/core/fault.ts'
+import type { Grudge, Target } from '../../harness/core/faults/fault.ts'
 import { Random } from '../../harness/core/random.ts'
 import { bridge, halves, majoritiesRing, minorityThird, oneWay } from '../../nemesis/shaped-partitions.ts'
 

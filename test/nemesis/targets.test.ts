@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { EVERY_TARGET, TARGETS, type Target } from '../../harness/core/fault.ts'
+import { EVERY_TARGET, TARGETS, type Target } from '../../harness/core/faults/fault.ts'
 import { Random } from '../../harness/core/random.ts'
 import { isPossibleTarget, resolveTarget, targetsOf } from '../../nemesis/targets.ts'
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { FaultAvailability } from '../../harness/core/availability.ts'
-import type { RunRecord } from '../../harness/core/record.ts'
+import type { FaultAvailability } from '../../harness/core/results/availability.ts'
+import type { RunRecord } from '../../harness/core/results/record.ts'
 import { availabilityRows, errorExample, errorRow } from '../../reports/availability-rows.ts'
 
 const record = (part: Partial<RunRecord>) => part as RunRecord

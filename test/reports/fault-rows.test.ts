@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import type { FaultPhase } from '../../harness/core/fault.ts'
+import type { FaultPhase } from '../../harness/core/faults/fault.ts'
 import type { Json } from '../../harness/core/json.ts'
-import type { FaultSummary, RunRecord } from '../../harness/core/record.ts'
+import type { FaultSummary, RunRecord } from '../../harness/core/results/record.ts'
 import { faultRows } from '../../reports/fault-rows.ts'
 import { validRun } from '../support/sample-run.ts'
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { RunRecord } from '../../harness/core/record.ts'
+import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { findingsOf } from '../../reports/findings.ts'
 import { invalidRun } from '../support/sample-run.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { RunRecord } from '../../harness/core/record.ts'
+import type { RunRecord } from '../../harness/core/results/record.ts'
 import { junitReport } from '../../reports/junit.ts'
 import { HOSTILE, hostileRun } from '../support/sample-hostile.ts'
 import { emptyRun, invalidRun, unknownRun, validRun } from '../support/sample-run.ts'

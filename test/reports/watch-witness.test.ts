@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
 import { htmlReport } from '../../reports/html/page.ts'
 import { watchTable } from '../../reports/html/watch-table.ts'
-import { play } from '../support/play.ts'
 import { watchScenario } from '../support/sample-watches.ts'
+import { play } from '../support/simulate.ts'
 
 it('the first screen shows where the event was due, and names the defect', () => {
   const { record, history } = play(watchScenario('watch-tears-transaction', { nemeses: [], timeMs: 4_000 }))

@@ -1,6 +1,6 @@
 /** How long it took after a kill until everything was served again, from the ops of a run. */
 import { expect, it } from 'vitest'
-import type { Op } from '../../harness/core/op.ts'
+import type { Op } from '../../harness/core/history/op.ts'
 import { recoveries } from '../../scripts/acceptance/brokers.js'
 
 /** 'kill @5' or 'send k0 1-2 ok': times in seconds. Each operation has a process of its own. */

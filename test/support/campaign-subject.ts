@@ -1,5 +1,5 @@
 /** What cases are drawn for in tests that run nothing: a table of settings and promises as a system has them. */
-import type { CampaignSubject } from '../../harness/campaign/draw/wishes.ts'
+import type { CampaignSubject } from '../../harness/campaign/draw/draw-options.ts'
 
 const HEALTHY = 'bug=none'
 const FAULTS = ['none', 'kill', 'partition']

@@ -2,10 +2,10 @@
 import type { Command } from 'commander'
 import { assertNames } from '../../checkers/history-file.ts'
 import { checkerNamed } from '../../checkers/index.ts'
-import type { CheckOptions } from '../../harness/cli/check.ts'
+import type { CheckOptions } from '../../harness/cli/commands/check.ts'
 import { createProgram } from '../../harness/cli/program/program.ts'
-import { type ScenarioOptions, scenarioFromOptions } from '../../harness/cli/scenario-options.ts'
 import { isPluginPath } from '../../harness/plugins/import-plugin.ts'
+import { type ScenarioOptions, scenarioFromOptions } from '../../harness/scenario/scenario-options.ts'
 
 /** Commands in the text, one a line: `ordeal ...`, whatever runs it; comments and the prompt are left out. */
 export function commandLines(code: string): readonly string[] {

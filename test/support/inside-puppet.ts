@@ -1,11 +1,11 @@
 /**
  * A Raft cluster of puppets: a test says what each node does, and whoever looks on is told as by the simulator. Nothing
- * is computed, so puppets can also break every rule. States are views, messages are those of harness/core/raft-message.ts.
+ * is computed, so puppets can also break every rule. States are views, messages are those of harness/core/raft/message.ts.
  */
 
 import type { SimEvent, SimRaft } from '../../harness/contracts/sim-system.ts'
-import type { RaftMessage } from '../../harness/core/raft-message.ts'
-import type { LogView, RaftView } from '../../harness/core/raft-view.ts'
+import type { RaftMessage } from '../../harness/core/raft/message.ts'
+import type { LogView, RaftView } from '../../harness/core/raft/view.ts'
 import type { SimObserver } from '../../harness/runtime/sim/observer.ts'
 
 type Command = { readonly what: string }

@@ -10,9 +10,9 @@ import {
   type PortStep,
   type SimPorts,
 } from '../../harness/contracts/ports.ts'
-import type { Grudge } from '../../harness/core/fault.ts'
+import type { Grudge } from '../../harness/core/faults/fault.ts'
+import type { WallSkew } from '../../harness/core/faults/wall-skew.ts'
 import type { Json } from '../../harness/core/json.ts'
-import type { WallSkew } from '../../harness/core/wall-skew.ts'
 import { cutPairs } from '../../nemesis/grudge.ts'
 
 /** `picture`: everything a fault can have done to it. */

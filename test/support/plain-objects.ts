@@ -4,10 +4,10 @@
  */
 import type { OpRequest } from '../../harness/contracts/generator.ts'
 import type { Workload } from '../../harness/contracts/workload.ts'
-import type { History } from '../../harness/core/history.ts'
-import { HistoryBuilder } from '../../harness/core/history-builder.ts'
+import type { History } from '../../harness/core/history/history.ts'
+import { HistoryBuilder } from '../../harness/core/history/history-builder.ts'
+import type { Op } from '../../harness/core/history/op.ts'
 import type { Json } from '../../harness/core/json.ts'
-import type { Op } from '../../harness/core/op.ts'
 import { Random } from '../../harness/core/random.ts'
 import { phases } from '../../harness/generator/phases.ts'
 import { clients } from '../../harness/generator/route.ts'

@@ -11,7 +11,7 @@ import {
   type ScriptCommand,
   type ScriptContext,
 } from '../../harness/contracts/script.ts'
-import type { MessagePattern, TraceRecord } from '../../harness/core/raft-message.ts'
+import type { MessagePattern, TraceRecord } from '../../harness/core/raft/message.ts'
 
 /** What became of the script, and the story it told until then. */
 export type Performance = {

@@ -10,12 +10,12 @@
 import type { ClientRequest } from '../../harness/contracts/client.ts'
 import type { ScriptEvidence } from '../../harness/contracts/script.ts'
 import { SCRIPT_KEY } from '../../harness/contracts/script-steps.ts'
-import { HistoryBuilder } from '../../harness/core/history-builder.ts'
+import { HistoryBuilder } from '../../harness/core/history/history-builder.ts'
+import type { ClientOp, OpError } from '../../harness/core/history/op.ts'
 import type { Json } from '../../harness/core/json.ts'
-import type { ClientOp, OpError } from '../../harness/core/op.ts'
-import type { MemberLog, RaftEvidence } from '../../harness/core/raft-evidence.ts'
-import type { LoggedWrite, LogRequest, RaftLogEvent } from '../../harness/core/raft-log.ts'
-import type { MessageFate, MessageType, TraceRecord } from '../../harness/core/raft-message.ts'
+import type { MemberLog, RaftEvidence } from '../../harness/core/raft/evidence.ts'
+import type { LoggedWrite, LogRequest, RaftLogEvent } from '../../harness/core/raft/log.ts'
+import type { MessageFate, MessageType, TraceRecord } from '../../harness/core/raft/message.ts'
 import type { ScriptNotes } from '../../harness/core/script-notes.ts'
 
 export function memberLog(node: string, notation: string, end: 'clean' | 'torn' = 'clean'): MemberLog {

@@ -2,13 +2,13 @@
  * A made-up but plausible history of the register workload: workers, keys, slow and unknown operations while a fault acts,
  * and operations planted by hand whose indices are told. For the tests of reports; no system made it.
  */
-import type { FaultPhase } from '../../harness/core/fault.ts'
-import type { History } from '../../harness/core/history.ts'
-import { HistoryBuilder } from '../../harness/core/history-builder.ts'
+import type { FaultPhase } from '../../harness/core/faults/fault.ts'
+import type { History } from '../../harness/core/history/history.ts'
+import { HistoryBuilder } from '../../harness/core/history/history-builder.ts'
+import type { Op, OpError } from '../../harness/core/history/op.ts'
 import type { Json } from '../../harness/core/json.ts'
-import type { Op, OpError } from '../../harness/core/op.ts'
 import { Random } from '../../harness/core/random.ts'
-import type { FaultSummary } from '../../harness/core/record.ts'
+import type { FaultSummary } from '../../harness/core/results/record.ts'
 
 export const MS = 1e6
 export const SECOND = 1e9

@@ -1,5 +1,5 @@
 /** A story from inside in which every string tries to do harm, and numbers are what no cluster has. */
-import type { InsideMessage, InsideRecord, InsideSpan } from '../../harness/core/inside-record.ts'
+import type { InsideMessage, InsideRecord, InsideSpan } from '../../harness/core/results/inside-record.ts'
 
 export function hostileInside(hostile: string): InsideRecord {
   const span = (role: InsideSpan['role'], fromNs: number, toNs: number, paused = false): InsideSpan => ({

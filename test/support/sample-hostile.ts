@@ -2,7 +2,7 @@
  * A run in which every string that comes from outside tries to do harm: markup, quotes, template and XML syntax, terminal
  * escapes, bidirectional overrides, half surrogates, names of Object.prototype, and values of a megabyte.
  */
-import type { FaultSummary } from '../../harness/core/record.ts'
+import type { FaultSummary } from '../../harness/core/results/record.ts'
 import type { CheckResult } from '../../harness/core/verdict.ts'
 import type { Planted } from './sample-history.ts'
 import { SECOND, sampleHistory } from './sample-history.ts'

@@ -2,11 +2,12 @@
  * Violations seen from inside: puppets play them before the recorder, and a history goes with each. Used by all tests of
  * what the page shows of a simulated run, and a picture book for whoever changes it.
  */
-import type { InsideFocus } from '../../harness/campaign/inside/focus.ts'
-import { focusOfRecord } from '../../harness/campaign/inside/focus-of-record.ts'
-import { InsideRecorder } from '../../harness/campaign/inside/inside-recorder.ts'
-import type { InsideRecord } from '../../harness/core/inside-record.ts'
-import type { FaultSummary } from '../../harness/core/record.ts'
+
+import type { InsideRecord } from '../../harness/core/results/inside-record.ts'
+import type { FaultSummary } from '../../harness/core/results/record.ts'
+import type { InsideFocus } from '../../harness/trace/focus.ts'
+import { focusOfRecord } from '../../harness/trace/focus-of-record.ts'
+import { InsideRecorder } from '../../harness/trace/inside-recorder.ts'
 import { PUPPET_RAFT, PuppetCluster } from './inside-puppet.ts'
 import { type Planted, SECOND, sampleHistory } from './sample-history.ts'
 import { recordOf, type SampleRun } from './sample-run.ts'

@@ -2,10 +2,10 @@
  * Sample runs with every kind of content a report can meet: used by all tests of reports, and a picture book for whoever
  * changes one. A record here agrees with its history.
  */
-import type { Fault, FaultPhase, Target } from '../../harness/core/fault.ts'
-import type { History } from '../../harness/core/history.ts'
+import type { Fault, FaultPhase, Target } from '../../harness/core/faults/fault.ts'
+import type { History } from '../../harness/core/history/history.ts'
 import type { Json } from '../../harness/core/json.ts'
-import type { FaultSummary, OpCounts, RunRecord } from '../../harness/core/record.ts'
+import type { FaultSummary, OpCounts, RunRecord } from '../../harness/core/results/record.ts'
 import type { Anomaly, CheckResult } from '../../harness/core/verdict.ts'
 import type { HistoryPlan, SampleHistory } from './sample-history.ts'
 import { MS, SECOND, sampleHistory } from './sample-history.ts'

@@ -8,8 +8,8 @@ import type { Scenario } from '../../harness/core/scenario.ts'
 import { runFacts } from '../../harness/run/judge.ts'
 import { workloadNamed } from '../../harness/workloads/index.ts'
 import { txnKv } from '../../systems/txn-kv/system.ts'
-import { play } from './play.ts'
 import type { SampleRun } from './sample-run.ts'
+import { play } from './simulate.ts'
 
 export function transactionRun(workload: string, given: Settings, more: Partial<Scenario> = {}): SampleRun {
   const settings = resolveSettings(optionsOfRun(txnKv, workloadNamed(workload)), given)

@@ -5,9 +5,9 @@
 
 import type { ClientRequest, Completion } from '../../harness/contracts/client.ts'
 import type { SimCluster } from '../../harness/contracts/cluster.ts'
-import type { NodeStatus } from '../../harness/core/raft-evidence.ts'
-import type { TraceRecord } from '../../harness/core/raft-message.ts'
-import { matchesPattern } from '../../harness/core/raft-message.ts'
+import type { NodeStatus } from '../../harness/core/raft/evidence.ts'
+import type { TraceRecord } from '../../harness/core/raft/message.ts'
+import { matchesPattern } from '../../harness/core/raft/message.ts'
 import { modelPorts } from './model-ports.ts'
 import { memberLog } from './raft-evidence.ts'
 

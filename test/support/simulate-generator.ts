@@ -5,8 +5,8 @@
 
 import type { Context, Generator, OpRequest, Step, Worker } from '../../harness/contracts/generator.ts'
 import { InternalError } from '../../harness/core/errors.ts'
+import type { CompletionType } from '../../harness/core/history/op.ts'
 import type { Json } from '../../harness/core/json.ts'
-import type { CompletionType } from '../../harness/core/op.ts'
 
 /** One operation as it went. */
 export type Played = {

@@ -4,8 +4,8 @@
  */
 
 import type { Scalar } from 'porcupine-ts'
-import type { AnomalyName } from '../../../harness/core/anomaly-kinds.ts'
-import type { History } from '../../../harness/core/history.ts'
+import type { History } from '../../../harness/core/history/history.ts'
+import type { AnomalyName } from '../../../harness/core/results/anomaly-kinds.ts'
 import type { KeyHistory, KeyOperation, RegisterEffect, RegisterModel, Version } from '../history-model.ts'
 
 /** An operation with what it did. */

@@ -3,7 +3,7 @@
  * only operations write it that definitely did not happen (G1a of Adya, "Weak consistency", 1999, section 4.2.2).
  */
 import type { Finding, Suspect } from './finding.ts'
-import { subject, tell } from './words.ts'
+import { subject, tell } from './sentences.ts'
 
 export function garbageRead(suspect: Suspect): Finding | undefined {
   const { history, historyModel, keyHistory, failed } = suspect

@@ -6,7 +6,7 @@
  * written once give part of that order by real time.
  */
 import { type Deed, type Finding, isBefore, onlyWriter, type Suspect, shown } from './finding.ts'
-import { actor, place, subject, tell, version } from './words.ts'
+import { actor, place, subject, tell, version } from './sentences.ts'
 
 export function staleRead(suspect: Suspect): Finding | undefined {
   const { failed, deeds } = suspect

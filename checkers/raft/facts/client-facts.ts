@@ -1,8 +1,8 @@
 /** Facts about what clients saw. */
-import type { History } from '../../../harness/core/history.ts'
-import { type ClientOp, isClientOp } from '../../../harness/core/op.ts'
+import type { History } from '../../../harness/core/history/history.ts'
+import { type ClientOp, isClientOp } from '../../../harness/core/history/op.ts'
 import type { ScriptNotes } from '../../../harness/core/script-notes.ts'
-import { all, type Finding, proved, refuted, unknown } from './fact-words.ts'
+import { all, type Finding, proved, refuted, unknown } from './sentences.ts'
 
 type Told = { readonly invocation: ClientOp; readonly completion: ClientOp | undefined }
 

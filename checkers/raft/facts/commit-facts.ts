@@ -1,8 +1,8 @@
 /** Facts about who took an entry for committed, when and how. */
-import type { MemberLog, RaftEvidence } from '../../../harness/core/raft-evidence.ts'
-import type { EntryId } from '../../../harness/core/raft-message.ts'
+import type { MemberLog, RaftEvidence } from '../../../harness/core/raft/evidence.ts'
+import type { EntryId } from '../../../harness/core/raft/message.ts'
 import { committedHere, firstStateAfterTerm, hardStatesOf } from '../log-view.ts'
-import { all, type Finding, fromLogs, idText, inLog, proved, refuted, unknown } from './fact-words.ts'
+import { all, type Finding, fromLogs, idText, inLog, proved, refuted, unknown } from './sentences.ts'
 
 /**
  * While in the entry's term, none of these members knew it to be committed. The first hard state of a later term counts

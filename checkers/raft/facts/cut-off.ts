@@ -1,7 +1,7 @@
 /** Whether packets from some nodes to another were dropped for a whole while, by what was measured of each cut. */
-import type { Grudge } from '../../../harness/core/fault.ts'
-import type { History } from '../../../harness/core/history.ts'
-import { isFaultOp } from '../../../harness/core/op.ts'
+import type { Grudge } from '../../../harness/core/faults/fault.ts'
+import type { History } from '../../../harness/core/history/history.ts'
+import { isFaultOp } from '../../../harness/core/history/op.ts'
 
 type Cut = { readonly grudge: Grudge; verifiedNs?: number; healedNs: number }
 

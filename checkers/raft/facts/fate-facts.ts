@@ -1,11 +1,11 @@
 /** Facts about what became of an entry in the end. */
 import type { Proof } from '../../../harness/core/fact.ts'
-import type { RaftEvidence } from '../../../harness/core/raft-evidence.ts'
-import type { LoggedWrite } from '../../../harness/core/raft-log.ts'
-import type { EntryId } from '../../../harness/core/raft-message.ts'
+import type { RaftEvidence } from '../../../harness/core/raft/evidence.ts'
+import type { LoggedWrite } from '../../../harness/core/raft/log.ts'
+import type { EntryId } from '../../../harness/core/raft/message.ts'
 import { finalLog, truncationsOf } from '../log-view.ts'
-import { all, type Finding, fromLogs, idText, inLog, proved, refuted } from './fact-words.ts'
 import { isWrite } from './is-write.ts'
+import { all, type Finding, fromLogs, idText, inLog, proved, refuted } from './sentences.ts'
 
 /** The entry is in the final logs of a majority, and at its index no final log has another. */
 export function survives(evidence: RaftEvidence, nodes: readonly string[], id: EntryId): Finding {

@@ -1,11 +1,11 @@
 /** Facts about who had an entry, when, and whose write it is. */
-import type { RaftEvidence } from '../../../harness/core/raft-evidence.ts'
-import type { LoggedWrite } from '../../../harness/core/raft-log.ts'
-import type { EntryId } from '../../../harness/core/raft-message.ts'
+import type { RaftEvidence } from '../../../harness/core/raft/evidence.ts'
+import type { LoggedWrite } from '../../../harness/core/raft/log.ts'
+import type { EntryId } from '../../../harness/core/raft/message.ts'
 import { entryWritten, firstStateAfterTerm } from '../log-view.ts'
-import { all, type Finding, fromLogs, idText, inLog, proved, refuted, unknown } from './fact-words.ts'
 import { holdingInTerm } from './holding.ts'
 import { isWrite } from './is-write.ts'
+import { all, type Finding, fromLogs, idText, inLog, proved, refuted, unknown } from './sentences.ts'
 
 /**
  * Each of these members held the entry in the entry's own term, and it is the client's write: something of the system's own

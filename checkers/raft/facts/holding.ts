@@ -10,9 +10,9 @@
  *   - a vote given in the later term: that term came to it by a candidate, before any leader of that term;
  *   - that nobody who stood for a later term ever had the entry: then no later leader can have sent it.
  */
-import type { MemberLog, RaftEvidence } from '../../../harness/core/raft-evidence.ts'
-import type { LogEntry, RaftLogEvent } from '../../../harness/core/raft-log.ts'
-import { arrived, type EntryId, type TraceRecord } from '../../../harness/core/raft-message.ts'
+import type { MemberLog, RaftEvidence } from '../../../harness/core/raft/evidence.ts'
+import type { LogEntry, RaftLogEvent } from '../../../harness/core/raft/log.ts'
+import { arrived, type EntryId, type TraceRecord } from '../../../harness/core/raft/message.ts'
 
 export type Holding =
   | { readonly held: 'yes' | 'unclear'; readonly entry: LogEntry }

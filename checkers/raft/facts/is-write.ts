@@ -1,5 +1,5 @@
 /** Whether an entry of a log is this client's write. Pure. */
-import type { LogEntry, LoggedWrite } from '../../../harness/core/raft-log.ts'
+import type { LogEntry, LoggedWrite } from '../../../harness/core/raft/log.ts'
 
 export function isWrite({ request }: LogEntry, write: LoggedWrite | undefined): boolean {
   if (request === undefined || write === undefined) return false

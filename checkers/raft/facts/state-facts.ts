@@ -1,6 +1,6 @@
 /** Facts about the members' own states. */
-import type { RaftEvidence } from '../../../harness/core/raft-evidence.ts'
-import { type Finding, proved, refuted, unknown } from './fact-words.ts'
+import type { RaftEvidence } from '../../../harness/core/raft/evidence.ts'
+import { type Finding, proved, refuted, unknown } from './sentences.ts'
 
 /**
  * Members at rest that have applied the same log are at the same revision, and their digests are equal. Digests are compared

@@ -2,15 +2,15 @@
  * Facts about what members said to one another. That something was said is shown by one record; that it
  * was not, only by a trace that kept everything and understood everything.
  */
-import type { RaftEvidence } from '../../../harness/core/raft-evidence.ts'
+import type { RaftEvidence } from '../../../harness/core/raft/evidence.ts'
 import {
   arrived,
   type MessagePattern,
   matchesPattern,
   type Trace,
   type TraceRecord,
-} from '../../../harness/core/raft-message.ts'
-import { type Finding, inTrace, proved, refuted, unknown } from './fact-words.ts'
+} from '../../../harness/core/raft/message.ts'
+import { type Finding, inTrace, proved, refuted, unknown } from './sentences.ts'
 
 /** No message that arrived from this node told of this commit index. `until`: only records before this one count. */
 export function commitNeverLeft(

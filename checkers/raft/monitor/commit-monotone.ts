@@ -3,8 +3,8 @@
  * last index, and what a node knows to be committed stays in its log.
  * Over a restart both may begin anew.
  */
-import type { EntryId } from '../../../harness/core/raft-message.ts'
-import type { LogView, RaftView } from '../../../harness/core/raft-view.ts'
+import type { EntryId } from '../../../harness/core/raft/message.ts'
+import type { LogView, RaftView } from '../../../harness/core/raft/view.ts'
 import { type CommandWords, entryText, Findings, timeText } from './findings.ts'
 import { holds } from './log-change.ts'
 import type { FindingPlace, Property } from './monitor.ts'

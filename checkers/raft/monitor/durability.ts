@@ -10,8 +10,8 @@
  * earlier one does, and one that reaches less far leaves it standing. Nearly always it is one.
  * Pre-votes bind nobody (dissertation, section 9.6). O(1) a message and a step.
  */
-import type { EntryId, RaftMessage } from '../../../harness/core/raft-message.ts'
-import type { LogView, RaftView } from '../../../harness/core/raft-view.ts'
+import type { EntryId, RaftMessage } from '../../../harness/core/raft/message.ts'
+import type { LogView, RaftView } from '../../../harness/core/raft/view.ts'
 import { entryText, Findings, timeText } from './findings.ts'
 import { commonIndex, holds } from './log-change.ts'
 import type { Ending, FindingPlace, Property } from './monitor.ts'

@@ -2,8 +2,8 @@
  * Election Safety: at most one leader can be elected in a given term (Raft paper, Figure 3; section 5.2). A node claims a
  * term by its role, and by what only a leader sends: entries, heartbeats, snapshots.
  */
-import type { RaftMessage } from '../../../harness/core/raft-message.ts'
-import type { RaftView } from '../../../harness/core/raft-view.ts'
+import type { RaftMessage } from '../../../harness/core/raft/message.ts'
+import type { RaftView } from '../../../harness/core/raft/view.ts'
 import { Findings, timeText } from './findings.ts'
 import type { Property } from './monitor.ts'
 import { becameLeader, type NodeSeen } from './node-seen.ts'

@@ -2,8 +2,9 @@
  * What one property found: the first few are kept with all they say, the rest is counted, since one defect is found again at
  * every later entry.
  */
-import type { AnomalyName } from '../../../harness/core/anomaly-kinds.ts'
-import type { EntryId } from '../../../harness/core/raft-message.ts'
+
+import type { EntryId } from '../../../harness/core/raft/message.ts'
+import type { AnomalyName } from '../../../harness/core/results/anomaly-kinds.ts'
 import type { Finding, FindingPlace, MonitorName } from './monitor.ts'
 
 const KEPT_MAX = 4

@@ -7,8 +7,8 @@
  * what is kept both rise, so a new leader is held against one entry, the last of a lower term; and a commit against those
  * leaders alone that were elected to a higher term before it was made.
  */
-import type { EntryId } from '../../../harness/core/raft-message.ts'
-import type { LogView, RaftView } from '../../../harness/core/raft-view.ts'
+import type { EntryId } from '../../../harness/core/raft/message.ts'
+import type { LogView, RaftView } from '../../../harness/core/raft/view.ts'
 import { type CommandWords, entryText, Findings, timeText } from './findings.ts'
 import { holds } from './log-change.ts'
 import type { Property } from './monitor.ts'

@@ -4,7 +4,7 @@
  * Judges a record of what was seen; whoever made it has healed the core. A row of its own, beside the
  * monitors': that something never came says nothing about what did.
  */
-import type { AnomalyName, KnownAnomaly } from '../../../harness/core/anomaly-kinds.ts'
+import type { AnomalyName, KnownAnomaly } from '../../../harness/core/results/anomaly-kinds.ts'
 import type { CheckResult } from '../../../harness/core/verdict.ts'
 import { timeText } from './findings.ts'
 import type { LivenessBounds } from './liveness-bounds.ts'

@@ -2,8 +2,8 @@
  * How one log came from another, given that a log changes only by cutting its end and appending: O(1) where it grew,
  * O(what was cut) else.
  */
-import type { EntryId } from '../../../harness/core/raft-message.ts'
-import type { LogView } from '../../../harness/core/raft-view.ts'
+import type { EntryId } from '../../../harness/core/raft/message.ts'
+import type { LogView } from '../../../harness/core/raft/view.ts'
 
 /** The highest index up to which both are the same; what either has compacted away counts as the same. */
 export function commonIndex(before: LogView, after: LogView): number {

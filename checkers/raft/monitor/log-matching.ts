@@ -4,7 +4,7 @@
  * before it wherever it is; so each entry is looked at once in each log, when it comes in.
  * After a restart the whole log is looked at, since a disk may have lost what lay in the middle.
  */
-import type { LogView, RaftView } from '../../../harness/core/raft-view.ts'
+import type { LogView, RaftView } from '../../../harness/core/raft/view.ts'
 import { type CommandWords, entryText, Findings, timeText } from './findings.ts'
 import { IndexTable } from './index-table.ts'
 import { commonIndex } from './log-change.ts'

@@ -4,9 +4,10 @@
  * White-box. Pure: fed with views and messages, they know no simulator; hearing them changes nothing.
  * Times are simulated microseconds.
  */
-import type { AnomalyName } from '../../../harness/core/anomaly-kinds.ts'
-import type { RaftMessage } from '../../../harness/core/raft-message.ts'
-import type { RaftView } from '../../../harness/core/raft-view.ts'
+
+import type { RaftMessage } from '../../../harness/core/raft/message.ts'
+import type { RaftView } from '../../../harness/core/raft/view.ts'
+import type { AnomalyName } from '../../../harness/core/results/anomaly-kinds.ts'
 import type { CheckResult } from '../../../harness/core/verdict.ts'
 import type { Findings } from './findings.ts'
 import type { NodeSeen } from './node-seen.ts'
@@ -32,7 +33,7 @@ export type FindingPlace = {
 
 export type Finding = {
   readonly checker: MonitorName
-  /** As in docs/reading-a-report.md. */
+  /** As in docs/guide/reading-a-report.md. */
   readonly anomaly: AnomalyName
   /** For a person: nodes, term, index, entry, simulated time. */
   readonly sentence: string

@@ -2,7 +2,7 @@
  * What was seen of a node at its last step: what every property compares a new view with.
  * Mutable, and changed by raft-monitor.ts alone, after all properties have looked.
  */
-import type { LogView, RaftView } from '../../../harness/core/raft-view.ts'
+import type { LogView, RaftView } from '../../../harness/core/raft/view.ts'
 
 export const EMPTY_LOG: LogView = {
   snapshot: { term: 0, index: 0 },

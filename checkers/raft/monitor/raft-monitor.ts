@@ -3,9 +3,9 @@
  * A step that changes nothing that is looked at costs one comparison of values.
  */
 
-import type { KnownAnomaly } from '../../../harness/core/anomaly-kinds.ts'
-import type { RaftMessage } from '../../../harness/core/raft-message.ts'
-import type { RaftView } from '../../../harness/core/raft-view.ts'
+import type { RaftMessage } from '../../../harness/core/raft/message.ts'
+import type { RaftView } from '../../../harness/core/raft/view.ts'
+import type { KnownAnomaly } from '../../../harness/core/results/anomaly-kinds.ts'
 import type { CheckResult } from '../../../harness/core/verdict.ts'
 import { CommitMonotone } from './commit-monotone.ts'
 import { Durability } from './durability.ts'

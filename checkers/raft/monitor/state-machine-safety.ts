@@ -4,7 +4,7 @@
  * A node that applied several entries in one step is held to each of them. Entries that came in a
  * snapshot are not seen one by one: the state is, by its digest.
  */
-import type { RaftView } from '../../../harness/core/raft-view.ts'
+import type { RaftView } from '../../../harness/core/raft/view.ts'
 import { type CommandWords, entryText, Findings, timeText } from './findings.ts'
 import { IndexTable } from './index-table.ts'
 import type { Property } from './monitor.ts'

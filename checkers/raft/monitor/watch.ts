@@ -2,8 +2,8 @@
  * A monitor as an observer of a simulated cluster: it gets views of the states, and of the messages those that matter.
  * Knows the simulator by the shape of its hook alone.
  */
-import type { MessageType, RaftMessage } from '../../../harness/core/raft-message.ts'
-import type { RaftView } from '../../../harness/core/raft-view.ts'
+import type { MessageType, RaftMessage } from '../../../harness/core/raft/message.ts'
+import type { RaftView } from '../../../harness/core/raft/view.ts'
 import type { Ending, RaftMonitor } from './monitor.ts'
 
 /** What a system that speaks Raft lets others understand, as far as monitors need it. */

@@ -4,8 +4,8 @@
  * commitIndex). It may be written late, never early, so what is not proved may still be committed.
  * Cost: O(events) time, O(entries) memory.
  */
-import type { MemberLog } from '../../../harness/core/raft-evidence.ts'
-import type { LogEntry, LogPlace } from '../../../harness/core/raft-log.ts'
+import type { MemberLog } from '../../../harness/core/raft/evidence.ts'
+import type { LogEntry, LogPlace } from '../../../harness/core/raft/log.ts'
 import { LogReplay } from '../log-view.ts'
 
 export type CommittedEntry = {

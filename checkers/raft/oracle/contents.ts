@@ -1,6 +1,6 @@
 /** Where a client's write is in the logs: by its content, which the workloads make unique. */
-import type { MemberLog } from '../../../harness/core/raft-evidence.ts'
-import type { LogEntry, LoggedWrite } from '../../../harness/core/raft-log.ts'
+import type { MemberLog } from '../../../harness/core/raft/evidence.ts'
+import type { LogEntry, LoggedWrite } from '../../../harness/core/raft/log.ts'
 
 export function contentOf({ key, value }: LoggedWrite): string {
   return `${key}\n${value ?? ''}`

@@ -5,11 +5,11 @@
  * is not synced; but a majority has it.
  */
 
-import type { KnownAnomaly } from '../../../harness/core/anomaly-kinds.ts'
-import type { History } from '../../../harness/core/history.ts'
-import type { ClientOp } from '../../../harness/core/op.ts'
-import type { RaftEvidence } from '../../../harness/core/raft-evidence.ts'
-import type { LogEntry } from '../../../harness/core/raft-log.ts'
+import type { History } from '../../../harness/core/history/history.ts'
+import type { ClientOp } from '../../../harness/core/history/op.ts'
+import type { RaftEvidence } from '../../../harness/core/raft/evidence.ts'
+import type { LogEntry } from '../../../harness/core/raft/log.ts'
+import type { KnownAnomaly } from '../../../harness/core/results/anomaly-kinds.ts'
 import { finalLog, type LogReplay } from '../log-view.ts'
 import { type CommittedLog, committedLog } from './committed-log.ts'
 import { contentOf, contentsOf } from './contents.ts'

@@ -4,9 +4,9 @@
  * White-box. Cost: O(entries of all logs).
  */
 
-import type { KnownAnomaly } from '../../../harness/core/anomaly-kinds.ts'
-import type { MemberLog } from '../../../harness/core/raft-evidence.ts'
-import type { LogEntry } from '../../../harness/core/raft-log.ts'
+import type { MemberLog } from '../../../harness/core/raft/evidence.ts'
+import type { LogEntry } from '../../../harness/core/raft/log.ts'
+import type { KnownAnomaly } from '../../../harness/core/results/anomaly-kinds.ts'
 import { LogReplay } from '../log-view.ts'
 import { whiteBox } from './member-promises.ts'
 

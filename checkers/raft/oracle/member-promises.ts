@@ -5,9 +5,9 @@
  * White-box.
  */
 
-import type { AnomalyName, KnownAnomaly } from '../../../harness/core/anomaly-kinds.ts'
-import type { MemberLog } from '../../../harness/core/raft-evidence.ts'
-import type { LogPlace } from '../../../harness/core/raft-log.ts'
+import type { MemberLog } from '../../../harness/core/raft/evidence.ts'
+import type { LogPlace } from '../../../harness/core/raft/log.ts'
+import type { AnomalyName, KnownAnomaly } from '../../../harness/core/results/anomaly-kinds.ts'
 
 /** The first breach of each kind; one is enough to act on. */
 export function brokenPromises({ node, events }: MemberLog): readonly KnownAnomaly[] {

@@ -15,11 +15,11 @@
  */
 
 import type { ClientRequest } from '../../../harness/contracts/client.ts'
-import type { History } from '../../../harness/core/history.ts'
-import { HistoryBuilder } from '../../../harness/core/history-builder.ts'
-import { type ClientOp, isClientOp } from '../../../harness/core/op.ts'
-import type { RaftEvidence } from '../../../harness/core/raft-evidence.ts'
-import type { LoggedWrite, LogPlace } from '../../../harness/core/raft-log.ts'
+import type { History } from '../../../harness/core/history/history.ts'
+import { HistoryBuilder } from '../../../harness/core/history/history-builder.ts'
+import { type ClientOp, isClientOp } from '../../../harness/core/history/op.ts'
+import type { RaftEvidence } from '../../../harness/core/raft/evidence.ts'
+import type { LoggedWrite, LogPlace } from '../../../harness/core/raft/log.ts'
 import { whyUnreadable } from '../log-view.ts'
 import { type CommittedLog, committedLog } from './committed-log.ts'
 import { type Contents, contentOf, contentsOf } from './contents.ts'

@@ -1,4 +1,4 @@
-// The client of docs/test-your-own-system.md in Java. Compile it with `javac Client.java` and test with --client 'java Client'
+// The client of docs/guide/test-your-own-system.md in Java. Compile it with `javac Client.java` and test with --client 'java Client'
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import java.io.*;

@@ -1,4 +1,4 @@
-// The client of docs/test-your-own-system.md in Go. Build it with `go build client.go` and test with --client ./client
+// The client of docs/guide/test-your-own-system.md in Go. Build it with `go build client.go` and test with --client ./client
 package main
 
 import (

@@ -5,13 +5,13 @@
  */
 import type { Settings } from '../../contracts/options.ts'
 import { CASE_FORMAT, type Case } from '../../core/case.ts'
-import type { PlannedFault } from '../../core/fault.ts'
+import type { PlannedFault } from '../../core/faults/fault.ts'
 import { nodeNames } from '../../core/node-names.ts'
 import { Random } from '../../core/random.ts'
 import { chance, weighted } from './chances.ts'
 import { drawFaults, drawStyle, type FaultStyle } from './draw-faults.ts'
 import { drawOperations } from './draw-operations.ts'
-import { arePromised, BUG_SETTING, type CampaignSubject, promisedFaults, type Wishes } from './wishes.ts'
+import { arePromised, BUG_SETTING, type CampaignSubject, promisedFaults, type Wishes } from './draw-options.ts'
 
 const NS_PER_S = 1_000_000_000
 

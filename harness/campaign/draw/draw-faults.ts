@@ -16,7 +16,7 @@
 
 import { isPossibleTarget } from '../../../nemesis/targets.ts'
 import type { FaultFamily } from '../../contracts/nemesis.ts'
-import type { PlannedFault, Target } from '../../core/fault.ts'
+import type { PlannedFault, Target } from '../../core/faults/fault.ts'
 import type { Random } from '../../core/random.ts'
 import { chance, someOf, weighted } from './chances.ts'
 

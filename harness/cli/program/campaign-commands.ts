@@ -1,6 +1,6 @@
 /** The words of the commands that run, repeat and shrink simulated cases: explore, replay, shrink, bugs. */
 import type { Command } from 'commander'
-import { DEFAULTS } from '../defaults.ts'
+import { DEFAULTS } from '../../scenario/defaults.ts'
 import { collect } from './collect.ts'
 import type { Ended } from './ended.ts'
 
@@ -24,7 +24,7 @@ export function addCampaigns(program: Command, ended: Ended): void {
     .option('--expect <verdict>', 'valid, unknown, invalid or invalid:ANOMALY; exit 0 if and only if it is met')
     .option('--out <folder>', 'where runs are kept', 'runs')
     .option('--json', 'print the record of the campaign as JSON')
-    .action(async (options) => ended(await (await import('../explore.ts')).explore(options)))
+    .action(async (options) => ended(await (await import('../commands/explore.ts')).explore(options)))
   program
     .command('replay')
     .summary('repeat a stored case, and check that it is identical')
@@ -33,7 +33,7 @@ export function addCampaigns(program: Command, ended: Ended): void {
     )
     .argument('<run>', 'folder of a run that `ordeal explore` or `ordeal shrink` kept')
     .option('--json', 'print the comparison as JSON')
-    .action(async (run, options) => ended((await import('../replay.ts')).replay(run, options)))
+    .action(async (run, options) => ended((await import('../commands/replay.ts')).replay(run, options)))
   program
     .command('shrink')
     .summary('reduce an invalid case to a minimal one')
@@ -45,7 +45,7 @@ export function addCampaigns(program: Command, ended: Ended): void {
     .option('--time <duration>', 'stop after this time, with the smallest case so far (default: 60s)')
     .option('--out <folder>', 'where the run is kept', 'runs')
     .option('--json', 'print the record of the smallest run as JSON')
-    .action(async (run, options) => ended(await (await import('../shrink.ts')).shrink(run, options)))
+    .action(async (run, options) => ended(await (await import('../commands/shrink.ts')).shrink(run, options)))
   program
     .command('bugs')
     .summary('show which test catches each deliberate defect of raft-kv')
@@ -58,5 +58,5 @@ export function addCampaigns(program: Command, ended: Ended): void {
     .option('--budget <seeds>', 'seeds to search for each defect (default: 20000)')
     .option('--workers <count>', 'threads of the search (default: one per core)')
     .option('--json', 'print the table as JSON')
-    .action(async (names, options) => ended(await (await import('../bugs.ts')).bugs(names, options)))
+    .action(async (names, options) => ended(await (await import('../commands/bugs.ts')).bugs(names, options)))
 }

@@ -21,5 +21,7 @@ export function addClientCheck(program: Command, ended: Ended): void {
     .option('--functions <names>', 'functions to test: read, write, cas', 'read,write')
     .option('--deadline <duration>', 'deadline of each operation', '1s')
     .option('--json', 'print the report as JSON')
-    .action(async (command, words) => ended(await (await import('../client-check.ts')).clientCheck(command, words)))
+    .action(async (command, words) =>
+      ended(await (await import('../commands/client-check.ts')).clientCheck(command, words)),
+    )
 }

@@ -24,6 +24,6 @@ export function addElections(program: Command, ended: Ended): void {
     .option('--out <folder>', 'where the table, the page and the runs are kept', 'runs')
     .option('--json', 'print the table as JSON')
     .action(async (systems, options) =>
-      ended(await (await import('../elections/elections.ts')).elections(systems, options)),
+      ended(await (await import('../commands/elections.ts')).elections(systems, options)),
     )
 }

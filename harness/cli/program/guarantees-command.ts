@@ -1,6 +1,6 @@
 /** The words of `ordeal guarantees`; what it does is in ../guarantees.ts. */
 import type { Command } from 'commander'
-import { LIMITS_HELP } from '../defaults.ts'
+import { LIMITS_HELP } from '../../scenario/defaults.ts'
 import { collect } from './collect.ts'
 import type { Ended } from './ended.ts'
 
@@ -34,6 +34,6 @@ export function addGuarantees(program: Command, ended: Ended): void {
     .option('--node-processes <count>', LIMITS_HELP.processes)
     .option('--node-log <size>', LIMITS_HELP.log)
     .action(async (scenarios, options) =>
-      ended(await (await import('../guarantees.ts')).guarantees(scenarios, options)),
+      ended(await (await import('../commands/guarantees.ts')).guarantees(scenarios, options)),
     )
 }

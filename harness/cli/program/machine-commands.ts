@@ -10,7 +10,9 @@ export function addList(program: Command, ended: Ended): void {
     .argument('<kind>', 'systems, workloads, scenarios, nemeses, checkers or models')
     .argument('[name]')
     .option('--all', 'with NAME: everything, such as the sources of promises')
-    .action(async (kind, name, options) => ended(await (await import('../list.ts')).listAll(kind, name, options)))
+    .action(async (kind, name, options) =>
+      ended(await (await import('../commands/list.ts')).listAll(kind, name, options)),
+    )
 }
 
 export function addNew(program: Command, ended: Ended): void {
@@ -20,7 +22,7 @@ export function addNew(program: Command, ended: Ended): void {
     .description('Writes NAME.ts, a working and commented plugin, and its test.')
     .argument('<kind>', 'system, workload, checker, model, nemesis or scenario')
     .argument('<name>')
-    .action(async (kind, name) => ended((await import('../new.ts')).makeNew(kind, name)))
+    .action(async (kind, name) => ended((await import('../commands/new.ts')).makeNew(kind, name)))
 }
 
 export function addImages(program: Command, ended: Ended): void {
@@ -33,11 +35,11 @@ export function addImages(program: Command, ended: Ended): void {
     .description('Builds the images that the container engine lacks.')
     .argument('[names...]', 'such as etcd or etcd:3.5.16 (default: the default version of every system)')
     .option('--fresh', 'also rebuild images that are there, with the newest packages, and list what changed')
-    .action(async (names, options) => ended(await (await import('../images.ts')).buildImages(names, options)))
+    .action(async (names, options) => ended(await (await import('../commands/images.ts')).buildImages(names, options)))
   images
     .command('list')
     .description('Lists the images, and whether the container engine has them.')
-    .action(async () => ended(await (await import('../images.ts')).listImages()))
+    .action(async () => ended(await (await import('../commands/images.ts')).listImages()))
 }
 
 export function addMachine(program: Command, ended: Ended): void {
@@ -45,7 +47,7 @@ export function addMachine(program: Command, ended: Ended): void {
     .command('doctor')
     .summary('check the prerequisites on this machine')
     .description('Checks what this machine has and lacks, and which features need it.')
-    .action(async () => ended(await (await import('../doctor.ts')).doctor()))
+    .action(async () => ended(await (await import('../commands/doctor.ts')).doctor()))
   program
     .command('clean')
     .summary('remove what killed runs left')
@@ -54,5 +56,5 @@ export function addMachine(program: Command, ended: Ended): void {
     .option('--older-than <time>', 'remove killed runs of any host that started longer ago than this, such as 2h')
     .addOption(new Option('--all', 'remove every run of any host, even if in use'))
     .option('--images', 'also remove images and build stages of ordeal that no container uses')
-    .action(async (runs, options) => ended(await (await import('../clean.ts')).clean(runs, options)))
+    .action(async (runs, options) => ended(await (await import('../commands/clean.ts')).clean(runs, options)))
 }

@@ -3,8 +3,8 @@
  * it is called, so that help is quick.
  */
 import { Command } from 'commander'
-import { print, say } from '../output.ts'
-import { ordealVersion } from '../version.ts'
+import { ordealVersion } from '../../execute/version.ts'
+import { print, say } from '../terminal/output.ts'
 import { addCampaigns } from './campaign-commands.ts'
 import { addClientCheck } from './client-check-command.ts'
 import { addElections } from './elections-command.ts'

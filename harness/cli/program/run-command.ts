@@ -1,6 +1,6 @@
 /** The words of `ordeal run`; what it does is in ../run.ts. */
 import { type Command, Help } from 'commander'
-import { DEFAULTS, LIMITS_HELP } from '../defaults.ts'
+import { DEFAULTS, LIMITS_HELP } from '../../scenario/defaults.ts'
 import { collect } from './collect.ts'
 import type { Ended } from './ended.ts'
 
@@ -17,7 +17,9 @@ export function addRun(program: Command, ended: Ended): void {
   addOutcome(command)
   addNodeLimits(command)
   shortenHelp(command)
-  command.action(async (scenarios, options) => ended(await (await import('../run.ts')).run(scenarios, options)))
+  command.action(async (scenarios, options) =>
+    ended(await (await import('../commands/run.ts')).run(scenarios, options)),
+  )
 }
 
 function addTested(command: Command): void {

@@ -29,7 +29,7 @@ export function addCheck(program: Command, ended: Ended): void {
     .option('--trust-plugins', 'execute plugins in the folder of a run that another machine made')
     .option('--verbose', 'for a run, also print the witness and all figures')
     .option('--json', 'print the record as JSON')
-    .action(async (history, options) => ended(await (await import('../check.ts')).check(history, options)))
+    .action(async (history, options) => ended(await (await import('../commands/check.ts')).check(history, options)))
 }
 
 export function addReports(program: Command, ended: Ended): void {
@@ -39,7 +39,7 @@ export function addReports(program: Command, ended: Ended): void {
     .description('Writes the reports of a run again, from its record and history.')
     .argument('[run]', 'folder of a run (default: runs/latest); with --index the folder of all runs (default: runs)')
     .option('--index', 'write a page with a table of all runs instead')
-    .action(async (run, options) => ended(await (await import('../report.ts')).report(run, options)))
+    .action(async (run, options) => ended(await (await import('../commands/report.ts')).report(run, options)))
   program
     .command('bundle')
     .summary('pack a run into one file, to send it')
@@ -48,5 +48,5 @@ export function addReports(program: Command, ended: Ended): void {
     )
     .argument('<run>', 'folder of a run, such as runs/latest')
     .option('--out <file>', 'name of the file (default: RUN.tar.gz, beside the folder)')
-    .action(async (run, options) => ended(await (await import('../bundle.ts')).bundle(run, options)))
+    .action(async (run, options) => ended(await (await import('../commands/bundle.ts')).bundle(run, options)))
 }

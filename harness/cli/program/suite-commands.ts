@@ -21,7 +21,7 @@ export function addSuite(program: Command, ended: Ended): void {
     .option('--retries <count>', 'of a run, after an error of the environment', '2')
     .option('--list', 'check the file, and print the cells and seeds of this shard')
     .option('--exit-zero', 'exit 0 whatever the result, so that no scheduler repeats a verdict; `ordeal merge` decides')
-    .action(async (file, options) => ended(await (await import('../suite.ts')).suite(file, options)))
+    .action(async (file, options) => ended(await (await import('../commands/suite.ts')).suite(file, options)))
   const merge = program
     .command('merge')
     .summary('combine the shards of a suite into one result')
@@ -29,7 +29,7 @@ export function addSuite(program: Command, ended: Ended): void {
       'Combines the shards of one suite. Names missing shards and seeds, and attempts that disagree. Exits as `ordeal suite` does.',
     )
     .argument('<folders...>', 'the --out folders of the shards, or folders above them')
-    .action(async (folders, options) => ended((await import('../merge.ts')).merge(folders, options)))
+    .action(async (folders, options) => ended((await import('../commands/merge.ts')).merge(folders, options)))
   for (const command of [suite, merge])
     command
       .option('--baseline <folder>', 'say what is new since the result in this folder')
@@ -63,7 +63,7 @@ export function addBisect(program: Command, ended: Ended): void {
     .option('--trust-plugins', 'execute plugins in the folder of a run that another machine made')
     .option('--out <folder>', 'where runs are kept', 'runs')
     .option('--json', 'print the searches as JSON')
-    .action(async (subjects, options) => ended(await (await import('../bisect.ts')).bisect(subjects, options)))
+    .action(async (subjects, options) => ended(await (await import('../commands/bisect.ts')).bisect(subjects, options)))
   addFaults(command)
   addLoad(
     command,
@@ -91,6 +91,6 @@ export function addBeside(program: Command, ended: Ended): void {
     )
     .passThroughOptions()
     .action(async (words, options) =>
-      ended(await (await import('../beside.ts')).beside(words, options, program.commands)),
+      ended(await (await import('../commands/beside.ts')).beside(words, options, program.commands)),
     )
 }

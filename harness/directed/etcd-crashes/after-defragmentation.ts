@@ -3,7 +3,7 @@
  * crashes before its next commit applies them a second time.
  */
 import { acknowledged } from '../../../checkers/raft/facts/client-facts.ts'
-import { fact } from '../../../checkers/raft/facts/fact-words.ts'
+import { fact } from '../../../checkers/raft/facts/sentences.ts'
 import type { DirectedScenario, Script, ScriptContext } from '../../contracts/script.ts'
 import { now, ready, SCRIPT_KEY, succeed } from '../../contracts/script-steps.ts'
 import { ETCD_FUNCTIONS, revisionIn } from '../../workloads/etcd-functions.ts'

@@ -3,10 +3,10 @@
  * it applied (the consistent index). After a crash it applies the log from that index on, so both must be stored together.
  */
 import { operationOf } from '../../../checkers/raft/facts/client-facts.ts'
-import { type Finding, proved, refuted, unknown } from '../../../checkers/raft/facts/fact-words.ts'
+import { type Finding, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
 import type { Script, StoryTeller } from '../../contracts/script.ts'
 import { kill, now, ready, SCRIPT_KEY, start, succeed } from '../../contracts/script-steps.ts'
-import type { History } from '../../core/history.ts'
+import type { History } from '../../core/history/history.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 import { revisionIn } from '../../workloads/etcd-functions.ts'
 

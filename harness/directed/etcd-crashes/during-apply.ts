@@ -3,7 +3,7 @@
  * index without the write, and after a crash the member skips the entry. Slow transactions put nearly every commit there.
  */
 import { named, operationOf } from '../../../checkers/raft/facts/client-facts.ts'
-import { type Finding, fact, proved, refuted, unknown } from '../../../checkers/raft/facts/fact-words.ts'
+import { type Finding, fact, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
 import type { Completion } from '../../contracts/client.ts'
 import {
   type DirectedScenario,
@@ -13,7 +13,7 @@ import {
   type StoryTeller,
 } from '../../contracts/script.ts'
 import { begin, finish, now, ready, type Step, succeed } from '../../contracts/script-steps.ts'
-import type { History } from '../../core/history.ts'
+import type { History } from '../../core/history/history.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 import { CHANGE } from '../../core/watch.ts'
 import { ETCD_FUNCTIONS, revisionIn } from '../../workloads/etcd-functions.ts'

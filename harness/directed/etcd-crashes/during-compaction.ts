@@ -3,7 +3,7 @@
  * before it has stored the end of the compaction gives the same revision to another write.
  */
 import { acknowledged } from '../../../checkers/raft/facts/client-facts.ts'
-import { fact } from '../../../checkers/raft/facts/fact-words.ts'
+import { fact } from '../../../checkers/raft/facts/sentences.ts'
 import type { DirectedScenario, Script, ScriptContext } from '../../contracts/script.ts'
 import { now, ready, sleep, succeed } from '../../contracts/script-steps.ts'
 import { ETCD_FUNCTIONS, revisionIn } from '../../workloads/etcd-functions.ts'

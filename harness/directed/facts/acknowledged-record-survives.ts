@@ -1,9 +1,9 @@
 /** Facts of S1 on a replicated log: what clients were told of the record, and of leaders and epochs before and after. */
 import { acknowledgedBefore, named, operationOf } from '../../../checkers/raft/facts/client-facts.ts'
-import { all, type Finding, fact, proved, refuted, unknown } from '../../../checkers/raft/facts/fact-words.ts'
+import { all, type Finding, fact, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'
 import type { Fact, Proof } from '../../core/fact.ts'
-import type { History } from '../../core/history.ts'
+import type { History } from '../../core/history/history.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 
 export function facts(story: ScriptNotes, { history }: ScriptEvidence): readonly Fact[] {

@@ -1,10 +1,10 @@
 /** Facts about rabbitmq/ra#508: what clients were told, and of leaders and terms before and after. */
 import { named, operationOf } from '../../../checkers/raft/facts/client-facts.ts'
-import { type Finding, fact, proved, refuted, unknown } from '../../../checkers/raft/facts/fact-words.ts'
+import { type Finding, fact, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'
 import type { Fact } from '../../core/fact.ts'
-import type { History } from '../../core/history.ts'
-import { isClientOp } from '../../core/op.ts'
+import type { History } from '../../core/history/history.ts'
+import { isClientOp } from '../../core/history/op.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 import { messagesIn } from '../queue-steps.ts'
 

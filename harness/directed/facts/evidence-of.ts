@@ -1,8 +1,8 @@
 /** What every scenario's facts begin with: the entry whose fate they are about, and the nodes by their roles. */
 import { operationOf } from '../../../checkers/raft/facts/client-facts.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'
-import type { LoggedWrite } from '../../core/raft-log.ts'
-import type { EntryId } from '../../core/raft-message.ts'
+import type { LoggedWrite } from '../../core/raft/log.ts'
+import type { EntryId } from '../../core/raft/message.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 
 export type Subject = {

@@ -1,8 +1,8 @@
 /** Facts that both S2 scenarios share: the entry was on its leader and one follower alone, so nobody is told it is done. */
 import { endedBy, operationOf, unacknowledged } from '../../../checkers/raft/facts/client-facts.ts'
 import { commitUnknownTo } from '../../../checkers/raft/facts/commit-facts.ts'
-import { fact } from '../../../checkers/raft/facts/fact-words.ts'
 import { heldBy } from '../../../checkers/raft/facts/holding-facts.ts'
+import { fact } from '../../../checkers/raft/facts/sentences.ts'
 import { commitNeverLeft } from '../../../checkers/raft/facts/trace-facts.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'
 import type { Fact } from '../../core/fact.ts'

@@ -1,8 +1,8 @@
 /** Facts of Figure 8 (e). */
 import { named, readsSaw, writtenValue } from '../../../checkers/raft/facts/client-facts.ts'
 import { committedIndirectly } from '../../../checkers/raft/facts/commit-facts.ts'
-import { fact } from '../../../checkers/raft/facts/fact-words.ts'
 import { finalLogsAgree, overwrittenOn, survives } from '../../../checkers/raft/facts/fate-facts.ts'
+import { fact } from '../../../checkers/raft/facts/sentences.ts'
 import { committedAfterAcknowledgement, refusedBy } from '../../../checkers/raft/facts/trace-facts.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'
 import type { Fact } from '../../core/fact.ts'

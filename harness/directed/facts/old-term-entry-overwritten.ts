@@ -1,8 +1,8 @@
 /** Facts of Figure 8 (d). */
 import { named, neverSeen, readsSaw, writtenValue } from '../../../checkers/raft/facts/client-facts.ts'
 import { neverCommitted } from '../../../checkers/raft/facts/commit-facts.ts'
-import { fact } from '../../../checkers/raft/facts/fact-words.ts'
 import { finalLogsAgree, overwrittenOn } from '../../../checkers/raft/facts/fate-facts.ts'
+import { fact } from '../../../checkers/raft/facts/sentences.ts'
 import { commitNeverLeft } from '../../../checkers/raft/facts/trace-facts.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'
 import type { Fact } from '../../core/fact.ts'

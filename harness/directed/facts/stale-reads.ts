@@ -13,12 +13,12 @@ import {
   proved,
   refuted,
   unknown,
-} from '../../../checkers/raft/facts/fact-words.ts'
+} from '../../../checkers/raft/facts/sentences.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'
 import type { Fact } from '../../core/fact.ts'
-import type { ClientOp } from '../../core/op.ts'
-import type { RaftEvidence } from '../../core/raft-evidence.ts'
-import { type MessagePattern, matchesPattern, type TraceRecord } from '../../core/raft-message.ts'
+import type { ClientOp } from '../../core/history/op.ts'
+import type { RaftEvidence } from '../../core/raft/evidence.ts'
+import { type MessagePattern, matchesPattern, type TraceRecord } from '../../core/raft/message.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 import { subjectOf } from './evidence-of.ts'
 

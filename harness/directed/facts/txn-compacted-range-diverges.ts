@@ -1,10 +1,10 @@
 /** Facts about etcd-io/etcd#18667. */
 import { acknowledged, named, operationOf } from '../../../checkers/raft/facts/client-facts.ts'
-import { type Finding, fact, proved, refuted, unknown } from '../../../checkers/raft/facts/fact-words.ts'
+import { type Finding, fact, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
 import { statesAgree } from '../../../checkers/raft/facts/state-facts.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'
 import type { Fact } from '../../core/fact.ts'
-import type { History } from '../../core/history.ts'
+import type { History } from '../../core/history/history.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 
 export function facts(story: ScriptNotes, { history, raft }: ScriptEvidence): readonly Fact[] {

@@ -1,11 +1,11 @@
 /** Facts about etcd-io/etcd#20221. */
 import { operationOf } from '../../../checkers/raft/facts/client-facts.ts'
-import { type Finding, fact, inTrace, proved, refuted, unknown } from '../../../checkers/raft/facts/fact-words.ts'
+import { type Finding, fact, inTrace, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'
 import type { Fact } from '../../core/fact.ts'
-import type { History } from '../../core/history.ts'
-import { type ClientOp, isClientOp } from '../../core/op.ts'
-import { matchesPattern } from '../../core/raft-message.ts'
+import type { History } from '../../core/history/history.ts'
+import { type ClientOp, isClientOp } from '../../core/history/op.ts'
+import { matchesPattern } from '../../core/raft/message.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 
 type Watched = {

@@ -1,8 +1,8 @@
 /** The facts of write-skew-after-many-commits, from what its clients saw. */
 import type { ScriptEvidence } from '../../contracts/script.ts'
 import type { Fact } from '../../core/fact.ts'
+import type { ClientOp } from '../../core/history/op.ts'
 import type { Statement } from '../../core/isolation.ts'
-import type { ClientOp } from '../../core/op.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 
 const SERIALIZATION_FAILURE = '40001'

@@ -1,6 +1,6 @@
 /** etcd-io/etcd#15271: when a member installs a snapshot, its watches start again from their first revision. */
 import { operationOf } from '../../../checkers/raft/facts/client-facts.ts'
-import { fact } from '../../../checkers/raft/facts/fact-words.ts'
+import { fact } from '../../../checkers/raft/facts/sentences.ts'
 import type { DirectedScenario, Script, ScriptContext } from '../../contracts/script.ts'
 import {
   begin,

@@ -15,7 +15,7 @@ export const watchCreationRace: DirectedScenario = {
   ...ON_WATCHES,
   name: 'watch-creation-race',
   summary: 'a watch that asks for previous values gets them unless they are compacted (rpc.proto, prev_kv)',
-  upstream: 'a race in etcd that has no known issue (docs/watches.md)',
+  upstream: 'a race in etcd that has no known issue (docs/reference/watches.md)',
   forms: [
     {
       name: 'many',

@@ -1,10 +1,10 @@
 /** Facts that the scenarios about watches share. Each script notes its main stream as the operation `watch`. */
 import { operationOf } from '../../../checkers/raft/facts/client-facts.ts'
-import { type Finding, fact, proved, refuted, unknown } from '../../../checkers/raft/facts/fact-words.ts'
+import { type Finding, fact, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
 import { watchChecker } from '../../../checkers/watch/watch.ts'
 import { DEFAULT_BUDGET } from '../../contracts/checker.ts'
 import type { Fact } from '../../core/fact.ts'
-import type { History } from '../../core/history.ts'
+import type { History } from '../../core/history/history.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 import {
   deliveredThrough,

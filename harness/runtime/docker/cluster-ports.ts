@@ -8,16 +8,16 @@ import {
   type PortCheck,
   type PortStep,
 } from '../../contracts/ports.ts'
-import type { Grudge } from '../../core/fault.ts'
+import type { Grudge } from '../../core/faults/fault.ts'
 import { ClientLinksPort } from './client-links/client-links-port.ts'
 import type { ClientWay } from './client-links/rules.ts'
-import { type CpuNode, CpuPort } from './cpu-port.ts'
-import { ExecPort } from './exec-port.ts'
-import { type LinkNode, LinksPort } from './links-port.ts'
 import type { DockerNode } from './node.ts'
 import { CONTAINER_PORTS, PROXIED_PORTS } from './port-names.ts'
-import type { ProcessPort } from './process-port.ts'
-import { ProxiedLinksPort } from './proxied-links-port.ts'
+import { type CpuNode, CpuPort } from './ports/cpu-port.ts'
+import { ExecPort } from './ports/exec-port.ts'
+import { type LinkNode, LinksPort } from './ports/links-port.ts'
+import type { ProcessPort } from './ports/process-port.ts'
+import { ProxiedLinksPort } from './ports/proxied-links-port.ts'
 import { BadLinks } from './quality/bad-links.ts'
 import type { WallClockPort } from './wall-clock/wall-clock-port.ts'
 

@@ -5,7 +5,7 @@
  */
 import type Docker from 'dockerode'
 import { messageOf } from '../../core/errors.ts'
-import { statusOf } from './engine-errors.ts'
+import { statusOf } from './engine/engine-errors.ts'
 import {
   type EngineObject,
   type FoundCluster,

@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto'
 import type Docker from 'dockerode'
 import { undoLater } from './cleanup.ts'
-import { tolerating } from './engine-errors.ts'
+import { tolerating } from './engine/engine-errors.ts'
 import { type Labels, RUN_LABEL } from './labels.ts'
 
 export type ShortLived = Omit<Docker.ContainerCreateOptions, 'name' | 'Labels'> & { readonly Labels: Labels }

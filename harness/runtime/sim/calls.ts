@@ -3,7 +3,7 @@
  * The connection is the client's own and no grudge between nodes cuts it.
  */
 import type { ClientRequest, Completion } from '../../contracts/client.ts'
-import type { CompletionType } from '../../core/op.ts'
+import type { CompletionType } from '../../core/history/op.ts'
 import type { Process } from './process.ts'
 
 /** One request of a client. `isCompleted` once `done` was called: whatever comes later is ignored. */

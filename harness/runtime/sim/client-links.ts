@@ -2,7 +2,7 @@
  * The ways from clients to the nodes of the simulated world: what of clients' requests arrives. Draws nothing, and costs
  * nothing while no fault bears on one.
  */
-import type { ClientMishap } from '../../core/client-links.ts'
+import type { ClientMishap } from '../../core/faults/client-links.ts'
 import type { Call } from './calls.ts'
 import type { Process } from './process.ts'
 

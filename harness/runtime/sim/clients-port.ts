@@ -1,7 +1,7 @@
 /** The port of client links of the simulator. A measurement asks what the next request will meet. */
 
 import type { Measurement } from '../../contracts/ports.ts'
-import type { ClientMishap, ClientsCheck, ClientsStep } from '../../core/client-links.ts'
+import type { ClientMishap, ClientsCheck, ClientsStep } from '../../core/faults/client-links.ts'
 import { requireNodes } from './port-names.ts'
 
 export type ClientWays = {

@@ -2,7 +2,7 @@
  * One directed link of the simulated network: its latency, who cuts it, and how well it carries messages.
  * Faults are kept by number; of their qualities the worst of each field counts.
  */
-import { type LinkQuality, worst } from '../../core/link-quality.ts'
+import { type LinkQuality, worst } from '../../core/faults/link-quality.ts'
 import type { Random } from '../../core/random.ts'
 import type { MessageEvent } from './events.ts'
 import { drawLatencyUs, type Latency } from './latency.ts'

@@ -11,7 +11,7 @@ import {
   type RaftMessage,
   type Trace,
   type TraceRecord,
-} from '../../core/raft-message.ts'
+} from '../../core/raft/message.ts'
 
 /** Records and the entries in them, together: some 200 MB. */
 const SIZE_MAX = 1_000_000

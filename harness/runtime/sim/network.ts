@@ -4,7 +4,7 @@
  * Knows neither nodes' states nor clients; who is alive is the world's business.
  */
 import { InternalError } from '../../core/errors.ts'
-import type { LinkQuality } from '../../core/link-quality.ts'
+import type { LinkQuality } from '../../core/faults/link-quality.ts'
 import type { Random } from '../../core/random.ts'
 import { Link } from './link.ts'
 import type { NetworkOptions } from './options.ts'

@@ -1,6 +1,6 @@
 /** A simulated node whose own code threw, and what people are told of it. */
 import type { SimEvent } from '../../contracts/sim-system.ts'
-import type { SystemFailure } from '../../core/system-failure.ts'
+import type { SystemFailure } from '../../core/results/system-failure.ts'
 
 /** Thrown by Process.step; `cause` is what the system threw. */
 export class NodeThrew extends Error {}

@@ -1,6 +1,6 @@
 /** Nodes and links by name, as steps and checks of ports have them. */
 import { PluginError } from '../../core/errors.ts'
-import type { Grudge } from '../../core/fault.ts'
+import type { Grudge } from '../../core/faults/fault.ts'
 
 /** From the sender, to the receiver. */
 export type DirectedPair = readonly [from: string, to: string]

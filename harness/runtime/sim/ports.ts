@@ -12,7 +12,7 @@ import {
   type SimPorts,
 } from '../../contracts/ports.ts'
 import type { SimSystem } from '../../contracts/sim-system.ts'
-import type { MessageRule } from '../../core/message-rule.ts'
+import type { MessageRule } from '../../core/faults/message-rule.ts'
 import { AdminPort, type Operator } from './admin-port.ts'
 import { ClientsPort, type ClientWays } from './clients-port.ts'
 import { ClockPort, type Clocks } from './clock-port.ts'

@@ -1,7 +1,7 @@
 /** The port of link qualities of the simulator. A measurement asks what the next message will meet. */
 
 import type { Measurement } from '../../contracts/ports.ts'
-import { isAsBad, type LinkQuality, type QualityCheck, type QualityStep } from '../../core/link-quality.ts'
+import { isAsBad, type LinkQuality, type QualityCheck, type QualityStep } from '../../core/faults/link-quality.ts'
 import { pairName, pairsOf } from './port-names.ts'
 
 /** Links by sender and receiver. `changed`: after all links that a step is about. */

@@ -4,7 +4,7 @@
  * Knows no network: whoever has a message brings the ways on.
  */
 import type { SimRaft } from '../../contracts/sim-system.ts'
-import { decide, type MessageAction, type MessageRule, rulesForHeld } from '../../core/message-rule.ts'
+import { decide, type MessageAction, type MessageRule, rulesForHeld } from '../../core/faults/message-rule.ts'
 import type { MessageEvent } from './events.ts'
 import type { MessageTrace } from './message-trace.ts'
 

@@ -4,14 +4,14 @@
  */
 
 import type { Measurement } from '../../contracts/ports.ts'
-import type { Json } from '../../core/json.ts'
 import {
   offsetAt,
   type SkewSince,
   type WallClockCheck,
   type WallClockStep,
   type WallSkew,
-} from '../../core/wall-skew.ts'
+} from '../../core/faults/wall-skew.ts'
+import type { Json } from '../../core/json.ts'
 import { requireNodes } from './port-names.ts'
 
 /** Times are the world's, in microseconds. */

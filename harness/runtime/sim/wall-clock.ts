@@ -3,7 +3,7 @@
  * the process is dead. Nothing waits by it, so a change of it is no event.
  * Integers only; it draws nothing.
  */
-import { isSameSkew, offsetAt, type SkewSince, type WallSkew } from '../../core/wall-skew.ts'
+import { isSameSkew, offsetAt, type SkewSince, type WallSkew } from '../../core/faults/wall-skew.ts'
 
 /** 2026-01-01T00:00:00Z: the true time at which a simulated world begins. */
 export const EPOCH_US = 1_767_225_600_000_000

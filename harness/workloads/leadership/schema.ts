@@ -10,7 +10,7 @@
  * Ordeal is the outside resource: the answer to `act` is the write, and it arrives when the history records it.
  */
 import * as v from 'valibot'
-import type { OpSchema } from '../../core/op-schema.ts'
+import type { OpSchema } from '../../core/history/op-schema.ts'
 
 const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0))
 

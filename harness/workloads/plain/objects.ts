@@ -1,6 +1,6 @@
 /**
  * Workloads on ordinary objects, with the values that an ordinary client of such an object has: no revisions, no wrappers.
- * docs/plain-objects.md has the table for people. How many operations an object serves for is what keeps its history decidable
+ * docs/reference/plain-objects.md has the table for people. How many operations an object serves for is what keeps its history decidable
  * when operations crash.
  */
 import * as v from 'valibot'

@@ -13,7 +13,7 @@
  * number of words. Consume and drain are those of the queue workload.
  */
 import * as v from 'valibot'
-import type { OpSchema } from '../../core/op-schema.ts'
+import type { OpSchema } from '../../core/history/op-schema.ts'
 import { QUEUE_SCHEMA } from '../queue/schema.ts'
 
 const words = v.pipe(v.string(), v.regex(/^([a-z*#]+(\.[a-z*#]+)*)?$/))

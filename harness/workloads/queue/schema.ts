@@ -20,7 +20,7 @@
  * A publish that is info with the code UNCONFIRMED was sent, and no confirm was asked for.
  */
 import * as v from 'valibot'
-import type { OpSchema } from '../../core/op-schema.ts'
+import type { OpSchema } from '../../core/history/op-schema.ts'
 
 const message = v.pipe(v.number(), v.integer(), v.minValue(1))
 const count = v.pipe(v.number(), v.integer(), v.minValue(0))

@@ -1,6 +1,6 @@
 /** Functions for directed scenarios that keep a transaction open. systems/postgres/holding.ts says what they do. */
 import * as v from 'valibot'
-import type { OpSchema } from '../../core/op-schema.ts'
+import type { OpSchema } from '../../core/history/op-schema.ts'
 
 export const HOLDING_FUNCTIONS: OpSchema = {
   'count-held': { invoke: v.null(), ok: v.number(), keyed: false },

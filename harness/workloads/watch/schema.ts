@@ -1,6 +1,6 @@
 /** The op schema of the watch workload. harness/core/watch.ts explains the fields. */
 import * as v from 'valibot'
-import type { OpSchema } from '../../core/op-schema.ts'
+import type { OpSchema } from '../../core/history/op-schema.ts'
 import { CHANGE, WATCH_STREAM } from '../../core/watch.ts'
 import { ETCD_FUNCTIONS } from '../etcd-functions.ts'
 

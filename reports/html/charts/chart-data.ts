@@ -3,11 +3,11 @@
  * length, exact where it is binned, and thinned where there are more points than an eye can tell apart.
  * Pure.
  */
-import type { History } from '../../../harness/core/history.ts'
-import type { RunRecord } from '../../../harness/core/record.ts'
+import type { History } from '../../../harness/core/history/history.ts'
+import type { RunRecord } from '../../../harness/core/results/record.ts'
 import type { FaultView } from '../../fault-view.ts'
 import { caughtAt } from '../../log-window.ts'
-import { distinctAnomalies } from '../../run-words.ts'
+import { distinctAnomalies } from '../../run-sentences.ts'
 import { clipped, visibleLine } from '../../visible.ts'
 import { kindsOf, phasesOf } from '../chart-frame.ts'
 import type { BandColour } from '../lanes.ts'

@@ -4,7 +4,7 @@
  * Pure. The measurements are the details of the fault families clock, clock-jump and wall-*.
  */
 import type { Json } from '../../../harness/core/json.ts'
-import type { FaultSummary, RunRecord } from '../../../harness/core/record.ts'
+import type { FaultSummary, RunRecord } from '../../../harness/core/results/record.ts'
 
 const MOST_FAULTS = 300
 const MOST_LINES = 32

@@ -3,7 +3,7 @@
  * ended ok and every j-th of the others: no point is invented, and none is moved.
  * Pure.
  */
-import type { History } from '../../../harness/core/history.ts'
+import type { History } from '../../../harness/core/history/history.ts'
 import { forEachEnded } from '../bins.ts'
 import { base64, latencyCode, timeCode } from './encoding.ts'
 

@@ -3,7 +3,7 @@
  * was asked at a steady pace while it ran.
  * Pure.
  */
-import type { RunRecord } from '../../../harness/core/record.ts'
+import type { RunRecord } from '../../../harness/core/results/record.ts'
 
 const MOST_NODES = 16
 const MOST_SPANS = 400

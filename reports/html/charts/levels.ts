@@ -3,7 +3,7 @@
  * quantiles of wide bins cannot be had from those of narrow ones.
  * Pure.
  */
-import type { History } from '../../../harness/core/history.ts'
+import type { History } from '../../../harness/core/history/history.ts'
 import { type Bins, binsOf } from '../bins.ts'
 import { base64, latencyCode } from './encoding.ts'
 

@@ -1,5 +1,5 @@
 /** What happened inside real nodes, as far as their Raft logs show it. */
-import type { FinalLog, FinalLogs } from '../../../harness/core/final-logs.ts'
+import type { FinalLog, FinalLogs } from '../../../harness/core/results/final-logs.ts'
 import { loggedWriteSentence } from '../../diagnosis/logged-write.ts'
 import { count } from '../../format.ts'
 import { clipped } from '../../visible.ts'

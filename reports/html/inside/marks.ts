@@ -2,12 +2,12 @@
  * What the events of a story are called on the page: operations of the witness keep the number that they have there, all
  * others get letters, in order of time. So one sign means one thing in the list, the picture and the diagram.
  */
-import type { History } from '../../../harness/core/history.ts'
-import type { InsideRecord } from '../../../harness/core/inside-record.ts'
-import { leadAnomaly } from '../../../harness/core/lead-anomaly.ts'
-import type { RunRecord } from '../../../harness/core/record.ts'
+import type { History } from '../../../harness/core/history/history.ts'
+import type { InsideRecord } from '../../../harness/core/results/inside-record.ts'
+import { leadAnomaly } from '../../../harness/core/results/lead-anomaly.ts'
+import type { RunRecord } from '../../../harness/core/results/record.ts'
 import { operationsOf } from '../../operation-view.ts'
-import { anomaliesOf } from '../../run-words.ts'
+import { anomaliesOf } from '../../run-sentences.ts'
 import { html, type Markup } from '../markup.ts'
 import type { MarkedEvent } from '../raft/diagram-rows.ts'
 import { MOST_WITNESS_OPERATIONS } from '../witness-window.ts'

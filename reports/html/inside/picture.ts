@@ -3,7 +3,7 @@
  * that they were sent to, faults behind the nodes they hit, and the events of the list as letters where they happened.
  * The list beside it says the same in words.
  */
-import type { InsideNode, InsideRecord } from '../../../harness/core/inside-record.ts'
+import type { InsideNode, InsideRecord } from '../../../harness/core/results/inside-record.ts'
 import type { FaultView } from '../../fault-view.ts'
 import { actingBetween } from '../../fault-view.ts'
 import { counted, seconds } from '../../format.ts'

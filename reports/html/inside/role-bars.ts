@@ -2,7 +2,7 @@
  * A node's life as bars: the height says the role, the shade the term, as in the logs. Never by these alone: where there
  * is room the bar says both, and everywhere its title does.
  */
-import type { InsideSpan } from '../../../harness/core/inside-record.ts'
+import type { InsideSpan } from '../../../harness/core/results/inside-record.ts'
 import { seconds } from '../../format.ts'
 import { px } from '../axis.ts'
 import { type Content, html, type Markup } from '../markup.ts'

@@ -2,10 +2,10 @@
  * What happened inside the nodes. A simulated violation has a sentence, a picture, a list of events, logs and messages. Other
  * simulated runs have the roles of the nodes, and real runs have their final logs.
  */
-import type { History } from '../../../harness/core/history.ts'
-import type { InsideEventKind, InsideMoment, InsideRecord } from '../../../harness/core/inside-record.ts'
-import { leadAnomaly } from '../../../harness/core/lead-anomaly.ts'
-import type { RunRecord } from '../../../harness/core/record.ts'
+import type { History } from '../../../harness/core/history/history.ts'
+import type { InsideEventKind, InsideMoment, InsideRecord } from '../../../harness/core/results/inside-record.ts'
+import { leadAnomaly } from '../../../harness/core/results/lead-anomaly.ts'
+import type { RunRecord } from '../../../harness/core/results/record.ts'
 import { actingBetween, type FaultView } from '../../fault-view.ts'
 import { seconds } from '../../format.ts'
 import { operationLabel } from '../../operation-view.ts'

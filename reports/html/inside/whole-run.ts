@@ -1,6 +1,6 @@
 /** The roles and terms of all nodes over the whole run, with its faults. */
-import type { History } from '../../../harness/core/history.ts'
-import type { InsideNode } from '../../../harness/core/inside-record.ts'
+import type { History } from '../../../harness/core/history/history.ts'
+import type { InsideNode } from '../../../harness/core/results/inside-record.ts'
 import type { FaultView } from '../../fault-view.ts'
 import { counted, seconds } from '../../format.ts'
 import { clipped } from '../../visible.ts'

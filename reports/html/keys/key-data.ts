@@ -1,6 +1,6 @@
 /** The operations of each key, queue or log, compressed for the page. Keys with an anomaly get their room first. */
 import { gzipSync } from 'node:zlib'
-import type { History } from '../../../harness/core/history.ts'
+import type { History } from '../../../harness/core/history/history.ts'
 import type { Anomaly } from '../../../harness/core/verdict.ts'
 import { invocationOf, isInvocation } from '../../operation-view.ts'
 import { type KeyRows, keyRows } from './key-rows.ts'

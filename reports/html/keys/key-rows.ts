@@ -1,5 +1,5 @@
 /** The operations of one key as the page's script reads them: in columns of small numbers, which compress well. */
-import type { History } from '../../../harness/core/history.ts'
+import type { History } from '../../../harness/core/history/history.ts'
 import type { Anomaly } from '../../../harness/core/verdict.ts'
 import { registerOperation } from '../../diagnosis/register-values.ts'
 import { type OperationView, operationsOf, operationView } from '../../operation-view.ts'

@@ -1,6 +1,6 @@
 /** A view of every operation on one key, queue or log. The page's script fills it (browser/key-view.ts). */
-import type { History } from '../../../harness/core/history.ts'
-import type { RunRecord } from '../../../harness/core/record.ts'
+import type { History } from '../../../harness/core/history/history.ts'
+import type { RunRecord } from '../../../harness/core/results/record.ts'
 import { findingsOf } from '../../findings.ts'
 import { count, counted } from '../../format.ts'
 import { clipped } from '../../visible.ts'

@@ -3,7 +3,7 @@
  * full and folds the rest, and a block for each line, a row for its marks and one below for the words of each step.
  * Pure and bounded.
  */
-import type { LeaderSeen } from '../../../harness/core/record.ts'
+import type { LeaderSeen } from '../../../harness/core/results/record.ts'
 import { actingBetween, type FaultView } from '../../fault-view.ts'
 import type { LifeLine, LifeLines } from '../../life-lines/life-line.ts'
 import { LANES_END, LANES_START } from '../lane-labels.ts'

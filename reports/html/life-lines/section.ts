@@ -1,6 +1,6 @@
 /** The life lines of an anomaly on the page: the picture with its legend, and the same as a list for who cannot see it. */
-import type { History } from '../../../harness/core/history.ts'
-import type { RunRecord } from '../../../harness/core/record.ts'
+import type { History } from '../../../harness/core/history/history.ts'
+import type { RunRecord } from '../../../harness/core/results/record.ts'
 import type { Anomaly } from '../../../harness/core/verdict.ts'
 import type { FaultView } from '../../fault-view.ts'
 import { counted, listed, seconds } from '../../format.ts'

@@ -4,7 +4,7 @@
  * its arrival if nothing else happens in between. No two messages end in one row at one node.
  * Pure.
  */
-import type { InsideEvent, InsideMessage } from '../../../harness/core/inside-record.ts'
+import type { InsideEvent, InsideMessage } from '../../../harness/core/results/inside-record.ts'
 import type { OperationView } from '../../operation-view.ts'
 
 export type MarkedEvent = {

@@ -2,7 +2,7 @@
  * The nodes' logs side by side at the moments that matter, as Figure 8 of the Raft paper draws them: a row a node, a cell an
  * entry with its term. Shades stand for terms and never alone; every mark is also a word for those who do not see it.
  */
-import type { InsideEntry } from '../../../harness/core/inside-record.ts'
+import type { InsideEntry } from '../../../harness/core/results/inside-record.ts'
 import { clipped } from '../../visible.ts'
 import { type Content, html, type Markup } from '../markup.ts'
 import { TERM_COLOURS } from './raft-style.ts'

@@ -3,8 +3,9 @@
  * in which it was sent to that in which it arrived. A lane is thick in its term's colour while the node leads, and broken
  * while it is down or paused.
  */
-import type { InsideNode, InsideSpan } from '../../../harness/core/inside-record.ts'
-import type { EntryId, RaftMessage } from '../../../harness/core/raft-message.ts'
+
+import type { EntryId, RaftMessage } from '../../../harness/core/raft/message.ts'
+import type { InsideNode, InsideSpan } from '../../../harness/core/results/inside-record.ts'
 import { count, counted } from '../../format.ts'
 import { clipped } from '../../visible.ts'
 import { px } from '../axis.ts'

@@ -1,6 +1,6 @@
 /** The nodes' logs and messages of a play, from its record to the diagrams. */
-import { arrived, type MessageFate, type TraceRecord } from '../../../harness/core/raft-message.ts'
-import type { LogMoment, ScriptRecord } from '../../../harness/core/script-record.ts'
+import { arrived, type MessageFate, type TraceRecord } from '../../../harness/core/raft/message.ts'
+import type { LogMoment, ScriptRecord } from '../../../harness/core/results/script-record.ts'
 import type { Content } from '../markup.ts'
 import type { ShownMessage } from '../raft/diagram-rows.ts'
 import { logSection, type ShownLog, type ShownLogs } from '../raft/logs.ts'

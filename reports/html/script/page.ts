@@ -4,12 +4,12 @@
  */
 
 import type { Fact, FactKind, FactStatus, Proof } from '../../../harness/core/fact.ts'
-import type { History } from '../../../harness/core/history.ts'
-import { type ClientOp, isClientOp } from '../../../harness/core/op.ts'
-import type { ScriptRecord } from '../../../harness/core/script-record.ts'
+import type { History } from '../../../harness/core/history/history.ts'
+import { type ClientOp, isClientOp } from '../../../harness/core/history/op.ts'
+import type { ScriptRecord } from '../../../harness/core/results/script-record.ts'
 import type { CheckResult } from '../../../harness/core/verdict.ts'
 import { value } from '../../format.ts'
-import { VERDICT_SYMBOL } from '../../run-words.ts'
+import { VERDICT_SYMBOL } from '../../run-sentences.ts'
 import { clipped } from '../../visible.ts'
 import { htmlDocument } from '../document.ts'
 import { type Content, constantMarkup, html, type Markup } from '../markup.ts'

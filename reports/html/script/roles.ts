@@ -1,5 +1,5 @@
 /** Members by the part they play in a script. */
-import type { ScriptRecord } from '../../../harness/core/script-record.ts'
+import type { ScriptRecord } from '../../../harness/core/results/script-record.ts'
 
 /** 'L n3', or the node alone where it plays none. `W`, who won, is told beside its own part. */
 export function memberLabel({ story }: ScriptRecord, node: string): string {

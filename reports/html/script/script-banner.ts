@@ -1,11 +1,11 @@
 /** The top of the page: what was brought about, and what became of it. */
 
 import type { ScenarioOutcome } from '../../../harness/core/fact.ts'
-import type { ScriptRecord } from '../../../harness/core/script-record.ts'
+import type { ScriptRecord } from '../../../harness/core/results/script-record.ts'
 import { chosenSettings } from '../../chosen-settings.ts'
 import { settingSentences } from '../../diagnosis/setting-sentences.ts'
 import { counted } from '../../format.ts'
-import { VERDICT_SYMBOL } from '../../run-words.ts'
+import { VERDICT_SYMBOL } from '../../run-sentences.ts'
 import { clipped } from '../../visible.ts'
 import { html, type Markup } from '../markup.ts'
 import { watchTable } from '../watch-table.ts'

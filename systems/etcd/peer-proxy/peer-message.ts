@@ -5,7 +5,7 @@
  * 5 logTerm, 6 index, 7 entries, 8 commit, 9 snapshot, 10 reject, ... }, Entry { 1 type, 2 term, 3 index, 4 data }.
  */
 import { BinaryReader, BinaryWriter, WireType } from '@bufbuild/protobuf/wire'
-import type { EntryId, MessageType, RaftMessage } from '../../../harness/core/raft-message.ts'
+import type { EntryId, MessageType, RaftMessage } from '../../../harness/core/raft/message.ts'
 
 /** By raftpb.MessageType. What is missing here never travels between members. */
 const TYPES: Readonly<Record<number, MessageType>> = {

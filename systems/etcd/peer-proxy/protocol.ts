@@ -1,9 +1,9 @@
 /** What the harness and the proxy's process say to one another, one value a message. */
 
 import type { PeerProxyPlan } from '../../../harness/contracts/peer-proxy.ts'
-import type { Grudge } from '../../../harness/core/fault.ts'
-import type { MessageRule } from '../../../harness/core/message-rule.ts'
-import type { MessagePattern } from '../../../harness/core/raft-message.ts'
+import type { Grudge } from '../../../harness/core/faults/fault.ts'
+import type { MessageRule } from '../../../harness/core/faults/message-rule.ts'
+import type { MessagePattern } from '../../../harness/core/raft/message.ts'
 
 export type ProxyRequest =
   /** The first. Answer: the port of each node's server, in order. */

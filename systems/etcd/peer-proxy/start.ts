@@ -6,7 +6,7 @@ import { type ChildProcess, fork } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import type { LinkCount, PeerProxy, PeerProxyPlan } from '../../../harness/contracts/peer-proxy.ts'
 import { EnvironmentError } from '../../../harness/core/errors.ts'
-import type { Trace, TraceRecord } from '../../../harness/core/raft-message.ts'
+import type { Trace, TraceRecord } from '../../../harness/core/raft/message.ts'
 import { PROBE_PATH } from './member-server.ts'
 import type { Answered, ProxyRequest } from './protocol.ts'
 

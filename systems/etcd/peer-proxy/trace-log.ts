@@ -7,7 +7,7 @@ import {
   type RaftMessage,
   type Trace,
   type TraceRecord,
-} from '../../../harness/core/raft-message.ts'
+} from '../../../harness/core/raft/message.ts'
 
 /** About 200 MB. A script leaves some thousands; an ordinary run of a minute some hundred thousand. */
 const RECORDS_MAX = 400_000

@@ -4,15 +4,15 @@
  */
 
 import type { LinkCount } from '../../../harness/contracts/peer-proxy.ts'
-import type { Grudge } from '../../../harness/core/fault.ts'
+import type { Grudge } from '../../../harness/core/faults/fault.ts'
 import {
   decide,
   dropsConnection,
   type MessageAction,
   type MessageRule,
   rulesForHeld,
-} from '../../../harness/core/message-rule.ts'
-import type { EntryId, RaftMessage } from '../../../harness/core/raft-message.ts'
+} from '../../../harness/core/faults/message-rule.ts'
+import type { EntryId, RaftMessage } from '../../../harness/core/raft/message.ts'
 import { cutMessage, inRaftTerms, type PeerMessage } from './peer-message.ts'
 import type { TraceLog } from './trace-log.ts'
 

@@ -2,7 +2,7 @@
  * Where each entry of a member's current log was written, so that what overwrites it can tell what it overwrote. 8 bytes an
  * entry and some for each term.
  */
-import type { LogPlace } from '../../../harness/core/raft-log.ts'
+import type { LogPlace } from '../../../harness/core/raft/log.ts'
 
 export type Overwritten = { readonly index: number; readonly term: number; readonly place: LogPlace }
 

@@ -6,7 +6,7 @@
  * beyond 2^53 is no term or index, an entry has one of three types.
  */
 import { BinaryReader } from '@bufbuild/protobuf/wire'
-import type { LogEntry } from '../../../harness/core/raft-log.ts'
+import type { LogEntry } from '../../../harness/core/raft/log.ts'
 import { decodeRequest } from './request.ts'
 
 /** Thrown for data that cannot be what the record's type says. */

@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto'
 import { BinaryReader, WireType } from '@bufbuild/protobuf/wire'
-import type { LoggedWrite, LogRequest } from '../../../harness/core/raft-log.ts'
+import type { LoggedWrite, LogRequest } from '../../../harness/core/raft/log.ts'
 
 /** Only an InternalRaftRequest has a header; one without is a request of the v2 API (3.4 and 3.5: members' attributes). */
 const HEADER = 100

@@ -4,7 +4,7 @@
  */
 
 import type { ClientRequest } from '../../../harness/contracts/client.ts'
-import type { LoggedWrite, LogRequest } from '../../../harness/core/raft-log.ts'
+import type { LoggedWrite, LogRequest } from '../../../harness/core/raft/log.ts'
 import { WATCHED_KEYS } from './changes.ts'
 import type { Command } from './command.ts'
 import { parseRequest } from './request.ts'

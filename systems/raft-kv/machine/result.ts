@@ -1,6 +1,7 @@
 /** What became of a command: what its client is told, or why the machine refused to look at it. */
+
+import type { OpError } from '../../../harness/core/history/op.ts'
 import type { Json } from '../../../harness/core/json.ts'
-import type { OpError } from '../../../harness/core/op.ts'
 
 /**
  * `ok`: applied, or refused by a condition of its own; `value` as execute.ts tells. `info`: this entry was not applied, but

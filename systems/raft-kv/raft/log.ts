@@ -7,8 +7,8 @@
  * Seen from outside no log ever changes.
  */
 import { invariant } from '../../../harness/core/errors.ts'
-import type { EntryId } from '../../../harness/core/raft-message.ts'
-import type { LogView } from '../../../harness/core/raft-view.ts'
+import type { EntryId } from '../../../harness/core/raft/message.ts'
+import type { LogView } from '../../../harness/core/raft/view.ts'
 import type { Command, Session } from '../machine/command.ts'
 import type { Configuration } from './configuration.ts'
 

@@ -5,7 +5,7 @@
 
 import { invariant } from '../../../harness/core/errors.ts'
 import type { Json } from '../../../harness/core/json.ts'
-import type { EntryId } from '../../../harness/core/raft-message.ts'
+import type { EntryId } from '../../../harness/core/raft/message.ts'
 import type { Command, Session } from '../machine/command.ts'
 import { emptyMachine, type Machine } from '../machine/machine.ts'
 import type { Query } from '../machine/query.ts'

@@ -11,7 +11,7 @@
 
 import type { DiskRecord, SimEffect } from '../../../harness/contracts/sim-system.ts'
 import { internalized } from '../../../harness/core/node-names.ts'
-import type { EntryId } from '../../../harness/core/raft-message.ts'
+import type { EntryId } from '../../../harness/core/raft/message.ts'
 import { bytesOf } from '../machine/command.ts'
 import { bytesOfMachine } from '../machine/machine.ts'
 import { type Entry, firstDifference } from './log.ts'

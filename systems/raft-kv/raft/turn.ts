@@ -4,8 +4,8 @@
  */
 
 import type { SimEffect, SimNodeContext } from '../../../harness/contracts/sim-system.ts'
+import type { CompletionType } from '../../../harness/core/history/op.ts'
 import type { Json } from '../../../harness/core/json.ts'
-import type { CompletionType } from '../../../harness/core/op.ts'
 import type { Features } from '../options.ts'
 import type { Mark } from './marks.ts'
 import type { Message } from './messages.ts'

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { crossCheck } from '../../../checkers/leadership/cross-check.ts'
 import { leadership } from '../../../checkers/leadership/leadership.ts'
+import { crossCheck } from '../../../checkers/leadership/recheck.ts'
 import { leaseExpiry } from '../../../checkers/lease/lease-expiry.ts'
 import { DEFAULT_BUDGET, type RunFacts } from '../../../harness/contracts/checker.ts'
 import { type ElectionFacts, USUAL_ELECTION } from '../../../harness/core/election.ts'

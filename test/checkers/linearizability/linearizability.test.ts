@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { linearizability } from '../../../checkers/linearizability/linearizability.ts'
 import { DEFAULT_BUDGET, type RunFacts } from '../../../harness/contracts/checker.ts'
-import type { History } from '../../../harness/core/history.ts'
-import { HistoryBuilder } from '../../../harness/core/history-builder.ts'
+import type { History } from '../../../harness/core/history/history.ts'
+import { HistoryBuilder } from '../../../harness/core/history/history-builder.ts'
 import { REGISTER_SCHEMA } from '../../../harness/workloads/register-schema.ts'
 import { jepsenHistory, versionedHistory } from '../support/register-history.ts'
 

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { modelNamed } from '../../../checkers/index.ts'
 import { linearizability } from '../../../checkers/linearizability/linearizability.ts'
 import { DEFAULT_BUDGET } from '../../../harness/contracts/checker.ts'
-import { HistoryBuilder } from '../../../harness/core/history-builder.ts'
+import { HistoryBuilder } from '../../../harness/core/history/history-builder.ts'
 import type { Json } from '../../../harness/core/json.ts'
 
 type Said = readonly [f: string, asked: Json, answered: Json]

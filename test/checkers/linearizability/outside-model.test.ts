@@ -1,9 +1,9 @@
 import * as v from 'valibot'
 import { describe, expect, it } from 'vitest'
 import { compose } from '../../../checkers/compose.ts'
-import { HistoryBuilder } from '../../../harness/core/history-builder.ts'
+import { HistoryBuilder } from '../../../harness/core/history/history-builder.ts'
+import type { OpSchema } from '../../../harness/core/history/op-schema.ts'
 import type { Json } from '../../../harness/core/json.ts'
-import type { OpSchema } from '../../../harness/core/op-schema.ts'
 import { DIRECTED_SCHEMA } from '../../../harness/workloads/directed.ts'
 
 /** Operations one after the other: f, argument, what came back. */

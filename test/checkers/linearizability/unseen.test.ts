@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { modelNamed } from '../../../checkers/index.ts'
 import { splitHistory } from '../../../checkers/linearizability/split-history.ts'
 import { withoutUnseen } from '../../../checkers/linearizability/unseen.ts'
-import { HistoryBuilder } from '../../../harness/core/history-builder.ts'
+import { HistoryBuilder } from '../../../harness/core/history/history-builder.ts'
 import type { Json } from '../../../harness/core/json.ts'
 import { Random } from '../../../harness/core/random.ts'
 

@@ -5,7 +5,7 @@
 import { describe, expect, it } from 'vitest'
 import { compose } from '../../../checkers/compose.ts'
 import { pubsub } from '../../../checkers/pubsub/pubsub.ts'
-import { pubsubTwin } from '../../../checkers/pubsub/pubsub-twin.ts'
+import { pubsubTwin } from '../../../checkers/pubsub/recheck.ts'
 import { DEFAULT_BUDGET, type RunFacts } from '../../../harness/contracts/checker.ts'
 import { PUBSUB_SCHEMA } from '../../../harness/workloads/pubsub/schema.ts'
 import { pubsubHistory } from '../support/pubsub-history.ts'

@@ -3,7 +3,7 @@ import { raftLog } from '../../../checkers/raft/raft-log.ts'
 import { settledLinearizability } from '../../../checkers/raft/settled-linearizability.ts'
 import { stateHash } from '../../../checkers/raft/state-hash.ts'
 import { DEFAULT_BUDGET, type RunFacts } from '../../../harness/contracts/checker.ts'
-import type { StateHash } from '../../../harness/core/raft-evidence.ts'
+import type { StateHash } from '../../../harness/core/raft/evidence.ts'
 import { DIRECTED_SCHEMA } from '../../../harness/workloads/directed.ts'
 import { type ForgedOp, type Forgery, forged, logged } from '../../support/raft-evidence.ts'
 

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { countFates } from '../../../checkers/raft/oracle/fate-counts.ts'
 import { settle } from '../../../checkers/raft/oracle/settle.ts'
-import type { ClientOp } from '../../../harness/core/op.ts'
+import type { ClientOp } from '../../../harness/core/history/op.ts'
 import { type ForgedOp, type Forgery, forged, logged } from '../../support/raft-evidence.ts'
 
 const unknownWrite = (name: string, value: number): ForgedOp => ({ name, node: 'n1', f: 'write', value, type: 'info' })

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { summarizeLogs } from '../../../checkers/raft/summarize-logs.ts'
-import { HistoryBuilder } from '../../../harness/core/history-builder.ts'
+import { HistoryBuilder } from '../../../harness/core/history/history-builder.ts'
 import { logged, memberLog } from '../../support/raft-evidence.ts'
 
 const LOGS = [memberLog('n1', 'E1:1 E1:2=7 E2:2=8 H2,2'), memberLog('n2', 'E1:1 E1:2=7 H1,2')]

@@ -10,10 +10,10 @@
  *     1 seek fail        a poll from the beginning that fails
  *     final              the final phase begins
  */
-import type { History } from '../../../harness/core/history.ts'
-import { HistoryBuilder } from '../../../harness/core/history-builder.ts'
+import type { History } from '../../../harness/core/history/history.ts'
+import { HistoryBuilder } from '../../../harness/core/history/history-builder.ts'
+import type { ClientOp, Op } from '../../../harness/core/history/op.ts'
 import type { Json } from '../../../harness/core/json.ts'
-import type { ClientOp, Op } from '../../../harness/core/op.ts'
 
 export function logHistory(text: string): History {
   const builder = new HistoryBuilder()

@@ -13,10 +13,10 @@
  * A row that begins with `(` begins its operation, and one with `)` of the same worker ends it. Worker n is process n, and 10
  * more after each info. All are on node n0, but `1@n2 e3 fanout` is sent to n2.
  */
-import type { History } from '../../../harness/core/history.ts'
-import { HistoryBuilder } from '../../../harness/core/history-builder.ts'
+import type { History } from '../../../harness/core/history/history.ts'
+import { HistoryBuilder } from '../../../harness/core/history/history-builder.ts'
+import type { CompletionType } from '../../../harness/core/history/op.ts'
 import type { Json } from '../../../harness/core/json.ts'
-import type { CompletionType } from '../../../harness/core/op.ts'
 
 const STEP_NS = 1e9
 

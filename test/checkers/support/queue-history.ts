@@ -12,10 +12,10 @@
  *
  * Worker 0 is on node n0, worker 1 on n1, and so on by twos. Its process is its number, and 10 more after each info.
  */
-import type { History } from '../../../harness/core/history.ts'
-import { HistoryBuilder } from '../../../harness/core/history-builder.ts'
+import type { History } from '../../../harness/core/history/history.ts'
+import { HistoryBuilder } from '../../../harness/core/history/history-builder.ts'
+import type { CompletionType, OpError } from '../../../harness/core/history/op.ts'
 import type { Json } from '../../../harness/core/json.ts'
-import type { CompletionType, OpError } from '../../../harness/core/op.ts'
 
 const STEP_NS = 1e9
 

@@ -2,8 +2,8 @@
  * Whole histories from timelines in the notation of register-notation.ts. A text may begin with its key (`a/w1@3`) and end
  * with `x` if the operation failed. Row A is process 0 on node n0, row B process 1 on n1, ...; a column is 0.1 s.
  */
-import type { History } from '../../../harness/core/history.ts'
-import { HistoryBuilder } from '../../../harness/core/history-builder.ts'
+import type { History } from '../../../harness/core/history/history.ts'
+import { HistoryBuilder } from '../../../harness/core/history/history-builder.ts'
 import type { Json } from '../../../harness/core/json.ts'
 import { parseTimeline } from '../../support/timeline.ts'
 import { parseRegisterText, versionedOutput } from './register-notation.ts'

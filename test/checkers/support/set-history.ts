@@ -12,9 +12,9 @@
  *
  * A text may begin with the key of its set: `x/a3`.
  */
-import type { History } from '../../../harness/core/history.ts'
-import { HistoryBuilder } from '../../../harness/core/history-builder.ts'
-import type { Op } from '../../../harness/core/op.ts'
+import type { History } from '../../../harness/core/history/history.ts'
+import { HistoryBuilder } from '../../../harness/core/history/history-builder.ts'
+import type { Op } from '../../../harness/core/history/op.ts'
 import { parseTimeline } from '../../support/timeline.ts'
 import { timelineEvents } from './timeline-events.ts'
 

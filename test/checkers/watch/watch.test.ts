@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { crossCheck } from '../../../checkers/watch/cross-check.ts'
 import { changeOf, streamOf } from '../../../checkers/watch/declared.ts'
+import { crossCheck } from '../../../checkers/watch/recheck.ts'
 import { watchChecker } from '../../../checkers/watch/watch.ts'
 import { historyOf } from '../../../harness/conformance/declared-samples.ts'
 import { DEFAULT_BUDGET, type SampleHistory, type SampleOperation } from '../../../harness/contracts/checker.ts'

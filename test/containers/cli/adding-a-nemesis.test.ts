@@ -1,15 +1,17 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import type { RunRecord } from '../../../harness/core/record.ts'
+import type { RunRecord } from '../../../harness/core/results/record.ts'
 import { codeBlocks, pages } from '../../support/markdown.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 import { typeLine } from '../../support/typed-lines.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 
-const BLOCKS = codeBlocks(pages().find(({ path }) => path === 'docs/adding-a-nemesis.md') ?? { path: '', text: '' })
+const BLOCKS = codeBlocks(
+  pages().find(({ path }) => path === 'docs/extend/adding-a-nemesis.md') ?? { path: '', text: '' },
+)
 
-describeWithEngine('docs/adding-a-nemesis.md', () => {
+describeWithEngine('docs/extend/adding-a-nemesis.md', () => {
   it('followed to the letter in an empty folder, makes a fault family that is in force, and one that is not', () => {
     const folder = temporaryFolder()
     const said: string[] = []

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { scenarioFromOptions } from '../../../harness/cli/scenario-options.ts'
+import { scenarioFromOptions } from '../../../harness/scenario/scenario-options.ts'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 

@@ -2,7 +2,7 @@
 import { readFileSync, realpathSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import type { RunRecord } from '../../../harness/core/record.ts'
+import type { RunRecord } from '../../../harness/core/results/record.ts'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 import { unpacked } from '../../support/unpacked.ts'
 import { describeWithEngine } from '../engine-gate.ts'

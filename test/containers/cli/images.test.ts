@@ -1,8 +1,8 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { delimiter, dirname, join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { imageTag } from '../../../harness/runtime/docker/image-tag.ts'
-import { LINKS_IMAGE } from '../../../harness/runtime/docker/links-image.ts'
+import { imageTag } from '../../../harness/runtime/docker/images/image-tag.ts'
+import { LINKS_IMAGE } from '../../../harness/runtime/docker/images/links-image.ts'
 import { FakeEngine } from '../../support/fake-engine.ts'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 

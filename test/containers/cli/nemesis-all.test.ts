@@ -1,6 +1,6 @@
 /** The same command on every system: all families of faults that fit take turns, and nothing is found. */
 import { expect, it } from 'vitest'
-import type { RunRecord } from '../../../harness/core/record.ts'
+import type { RunRecord } from '../../../harness/core/results/record.ts'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 

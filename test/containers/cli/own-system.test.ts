@@ -3,11 +3,11 @@ import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from '
 import { tmpdir } from 'node:os'
 import { basename, dirname, join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import type { RunRecord } from '../../../harness/core/record.ts'
+import type { RunRecord } from '../../../harness/core/results/record.ts'
 import { commandClient } from '../../../harness/plugins/command-system-client.ts'
 import { defineSystem } from '../../../harness/plugins/define-system.ts'
-import { buildFolder } from '../../../harness/runtime/docker/build-image.ts'
-import { connectEngine } from '../../../harness/runtime/docker/engine.ts'
+import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
+import { buildFolder } from '../../../harness/runtime/docker/images/build-image.ts'
 import { scenario } from '../../../harness/vitest/scenario.ts'
 import { codeBlocks, pages } from '../../support/markdown.ts'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
@@ -15,7 +15,7 @@ import { ROOT } from '../../support/source-files.ts'
 import { installFromHere, typeLine } from '../../support/typed-lines.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 
-const PAGE = pages().find(({ path }) => path === 'docs/test-your-own-system.md') ?? { path: '', text: '' }
+const PAGE = pages().find(({ path }) => path === 'docs/guide/test-your-own-system.md') ?? { path: '', text: '' }
 const BLOCKS = codeBlocks(PAGE)
 const EXAMPLE = join(ROOT, 'docs/examples/kv')
 const IMAGE = 'ordeal-test/kv:latest'
@@ -79,7 +79,7 @@ export default {
   ],
 }`
 
-describeWithEngine('docs/test-your-own-system.md', () => {
+describeWithEngine('docs/guide/test-your-own-system.md', () => {
   let server = ''
   beforeAll(async () => {
     server = join(OUT, 'server')

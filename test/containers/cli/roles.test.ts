@@ -4,11 +4,11 @@ import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import type { RunRecord } from '../../../harness/core/record.ts'
-import { buildFolder } from '../../../harness/runtime/docker/build-image.ts'
-import { connectEngine } from '../../../harness/runtime/docker/engine.ts'
-import { imageTag } from '../../../harness/runtime/docker/image-tag.ts'
-import { LINKS_IMAGE } from '../../../harness/runtime/docker/links-image.ts'
+import type { RunRecord } from '../../../harness/core/results/record.ts'
+import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
+import { buildFolder } from '../../../harness/runtime/docker/images/build-image.ts'
+import { imageTag } from '../../../harness/runtime/docker/images/image-tag.ts'
+import { LINKS_IMAGE } from '../../../harness/runtime/docker/images/links-image.ts'
 import { codeBlocks, pages } from '../../support/markdown.ts'
 import { ordeal } from '../../support/ordeal-command.ts'
 import { ROOT } from '../../support/source-files.ts'
@@ -96,7 +96,7 @@ describeWithEngine('nodes with roles', () => {
     copyFileSync(join(ROOT, 'docs/examples/kv/Dockerfile'), join(FOLDER, 'Dockerfile'))
     const { docker: engine } = await connectEngine()
     await buildFolder(engine, IMAGE, { folder: FOLDER, dockerfile: 'Dockerfile', name: 'roles' })
-    const page = pages().find(({ path }) => path === 'docs/test-your-own-system.md') ?? { path: '', text: '' }
+    const page = pages().find(({ path }) => path === 'docs/guide/test-your-own-system.md') ?? { path: '', text: '' }
     const client = codeBlocks(page).find(({ language }) => language === 'py')
     mkdirSync(join(FOLDER, 'worker'))
     for (const [name, text = ''] of [

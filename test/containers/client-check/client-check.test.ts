@@ -3,7 +3,7 @@ import { symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { checkClient, expectHonest } from '../../../harness/client-check.ts'
-import { connectEngine } from '../../../harness/runtime/docker/engine.ts'
+import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
 import { openClient } from '../../../systems/etcd/client.ts'
 import { codeBlocks, pages } from '../../support/markdown.ts'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
@@ -11,10 +11,10 @@ import { ROOT } from '../../support/source-files.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 import { etcd3Client } from './careless-clients.ts'
 
-/** A folder with the program of docs/checking-a-client.md in it, and what it imports in reach. */
+/** A folder with the program of docs/guide/checking-a-client.md in it, and what it imports in reach. */
 function folderOfThePage(): string {
   const folder = temporaryFolder()
-  const page = pages().find(({ path }) => path === 'docs/checking-a-client.md')
+  const page = pages().find(({ path }) => path === 'docs/guide/checking-a-client.md')
   const [program] = page === undefined ? [] : codeBlocks(page).filter(({ language }) => language === 'js')
   writeFileSync(join(folder, 'my-client.js'), program?.code ?? '')
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }')

@@ -4,10 +4,10 @@ import { addressed } from '../../../harness/client-check/addressed.ts'
 import type { AsyncCluster } from '../../../harness/contracts/cluster.ts'
 import type { ContainerSystem } from '../../../harness/contracts/container-system.ts'
 import { resolveSettings } from '../../../harness/contracts/options.ts'
-import { buildImage } from '../../../harness/runtime/docker/build-image.ts'
 import { startCluster } from '../../../harness/runtime/docker/cluster.ts'
-import { connectEngine } from '../../../harness/runtime/docker/engine.ts'
-import { LINKS_IMAGE } from '../../../harness/runtime/docker/links-image.ts'
+import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
+import { buildImage } from '../../../harness/runtime/docker/images/build-image.ts'
+import { LINKS_IMAGE } from '../../../harness/runtime/docker/images/links-image.ts'
 
 let started = 0
 

@@ -8,7 +8,7 @@ import { type FaultRig, faultFamilyLaws } from '../../../harness/conformance/fau
 import type { AsyncCluster } from '../../../harness/contracts/cluster.ts'
 import type { FaultFamily } from '../../../harness/contracts/nemesis.ts'
 import { startCluster } from '../../../harness/runtime/docker/cluster.ts'
-import { connectEngine } from '../../../harness/runtime/docker/engine.ts'
+import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
 import { ProcessClock } from '../../../harness/runtime/docker/wall-clock/process-clock.ts'
 import { clock } from '../../../nemesis/clock.ts'
 import { clockJump } from '../../../nemesis/clock-jump.ts'

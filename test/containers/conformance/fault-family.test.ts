@@ -4,7 +4,7 @@
  */
 import { afterAll, beforeAll } from 'vitest'
 import { type FaultRig, faultFamilyLaws } from '../../../harness/conformance/fault-family-laws.ts'
-import { connectEngine } from '../../../harness/runtime/docker/engine.ts'
+import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
 import { execIn } from '../../../harness/runtime/docker/exec.ts'
 import { CONTAINER_PORTS } from '../../../harness/runtime/docker/port-names.ts'
 import { FAULT_FAMILIES } from '../../../nemesis/index.ts'

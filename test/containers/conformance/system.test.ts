@@ -8,10 +8,10 @@ import { hasRegisters, systemLaws } from '../../../harness/conformance/system-la
 import type { AsyncCluster } from '../../../harness/contracts/cluster.ts'
 import type { ContainerSystem } from '../../../harness/contracts/container-system.ts'
 import { resolveSettings } from '../../../harness/contracts/options.ts'
-import { buildImage } from '../../../harness/runtime/docker/build-image.ts'
 import { startCluster } from '../../../harness/runtime/docker/cluster.ts'
-import { connectEngine } from '../../../harness/runtime/docker/engine.ts'
-import { LINKS_IMAGE } from '../../../harness/runtime/docker/links-image.ts'
+import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
+import { buildImage } from '../../../harness/runtime/docker/images/build-image.ts'
+import { LINKS_IMAGE } from '../../../harness/runtime/docker/images/links-image.ts'
 import { SYSTEMS } from '../../../systems/index.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 

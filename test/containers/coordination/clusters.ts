@@ -5,9 +5,9 @@ import type { AsyncCluster } from '../../../harness/contracts/cluster.ts'
 import type { ContainerSystem } from '../../../harness/contracts/container-system.ts'
 import { resolveSettings, type Settings } from '../../../harness/contracts/options.ts'
 import type { Json } from '../../../harness/core/json.ts'
-import { buildImage } from '../../../harness/runtime/docker/build-image.ts'
 import { startCluster } from '../../../harness/runtime/docker/cluster.ts'
-import { connectEngine } from '../../../harness/runtime/docker/engine.ts'
+import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
+import { buildImage } from '../../../harness/runtime/docker/images/build-image.ts'
 
 export async function start(system: ContainerSystem, nodes: number, given: Settings = {}): Promise<AsyncCluster> {
   const [version = ''] = system.versions

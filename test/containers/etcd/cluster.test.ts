@@ -9,10 +9,10 @@ import type { AsyncClient, ClientRequest } from '../../../harness/contracts/clie
 import type { AsyncCluster } from '../../../harness/contracts/cluster.ts'
 import { resolveSettings, type Settings } from '../../../harness/contracts/options.ts'
 import type { Json } from '../../../harness/core/json.ts'
-import { buildImage } from '../../../harness/runtime/docker/build-image.ts'
 import { startCluster } from '../../../harness/runtime/docker/cluster.ts'
-import { connectEngine } from '../../../harness/runtime/docker/engine.ts'
-import { LINKS_IMAGE } from '../../../harness/runtime/docker/links-image.ts'
+import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
+import { buildImage } from '../../../harness/runtime/docker/images/build-image.ts'
+import { LINKS_IMAGE } from '../../../harness/runtime/docker/images/links-image.ts'
 import { etcd } from '../../../systems/etcd/system.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 

@@ -1,6 +1,6 @@
 import { beforeAll, expect, it } from 'vitest'
-import { buildImage } from '../../../harness/runtime/docker/build-image.ts'
-import { connectEngine } from '../../../harness/runtime/docker/engine.ts'
+import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
+import { buildImage } from '../../../harness/runtime/docker/images/build-image.ts'
 import { image } from '../../../systems/etcd/images.ts'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 import { describeWithEngine } from '../engine-gate.ts'

@@ -5,9 +5,9 @@ import type { LockAnswer } from '../../../harness/contracts/lock-client.ts'
 import { resolveSettings } from '../../../harness/contracts/options.ts'
 import { figuresOf } from '../../../harness/core/election.ts'
 import type { Json } from '../../../harness/core/json.ts'
-import type { RunRecord } from '../../../harness/core/record.ts'
+import type { RunRecord } from '../../../harness/core/results/record.ts'
 import { startCluster } from '../../../harness/runtime/docker/cluster.ts'
-import { imageTag } from '../../../harness/runtime/docker/image-tag.ts'
+import { imageTag } from '../../../harness/runtime/docker/images/image-tag.ts'
 import { etcd } from '../../../systems/etcd/system.ts'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 import { describeWithEngine } from '../engine-gate.ts'
@@ -68,7 +68,7 @@ describeWithEngine('a run on etcd', () => {
     const { results, errors } = await run('--workload leadership --nemesis pause:all --time 14s')
     expect(JSON.stringify(errors)).toContain('HOLDER_PAUSED')
     expect(figuresOf(results)?.elections).toBeGreaterThan(0)
-    // After a pause etcd may revoke leases early; see docs/elections.md.
+    // After a pause etcd may revoke leases early; see docs/reference/elections.md.
     expect(results[0]?.anomalies.filter(({ name }) => name !== 'lease-ended-early')).toEqual([])
   })
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { RunRecord } from '../../../harness/core/record.ts'
+import type { RunRecord } from '../../../harness/core/results/record.ts'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 
@@ -13,7 +13,7 @@ describeWithEngine('watches of etcd', () => {
     expect(stdout, stderr).not.toBe('')
     const { results } = JSON.parse(stdout) as RunRecord
     const watch = results.find(({ checker }) => checker === 'watch')
-    // etcd can omit the previous values of a first response (docs/watches.md).
+    // etcd can omit the previous values of a first response (docs/reference/watches.md).
     expect(watch?.anomalies.filter(({ sentence }) => !sentence.includes('with the previous value none'))).toEqual([])
     expect(watch?.stats['previousValues']).toBeGreaterThan(0)
     expect(results.filter(({ verdict }) => verdict === 'unknown')).toEqual([])

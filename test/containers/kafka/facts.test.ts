@@ -2,10 +2,10 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import type { AsyncCluster } from '../../../harness/contracts/cluster.ts'
 import { resolveSettings } from '../../../harness/contracts/options.ts'
-import { buildImage } from '../../../harness/runtime/docker/build-image.ts'
 import { startCluster } from '../../../harness/runtime/docker/cluster.ts'
-import { connectEngine } from '../../../harness/runtime/docker/engine.ts'
-import { LINKS_IMAGE } from '../../../harness/runtime/docker/links-image.ts'
+import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
+import { buildImage } from '../../../harness/runtime/docker/images/build-image.ts'
+import { LINKS_IMAGE } from '../../../harness/runtime/docker/images/links-image.ts'
 import { kafka } from '../../../systems/kafka/system.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 

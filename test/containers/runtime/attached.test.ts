@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import type { AsyncCluster } from '../../../harness/contracts/cluster.ts'
-import type { Grudge } from '../../../harness/core/fault.ts'
+import type { Grudge } from '../../../harness/core/faults/fault.ts'
 import { attachCluster } from '../../../harness/runtime/docker/attached/attach-cluster.ts'
 import { CONTAINER_KINDS, hostRights } from '../../../harness/runtime/docker/rights.ts'
 import { describeWithEngine } from '../engine-gate.ts'

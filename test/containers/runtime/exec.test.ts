@@ -1,6 +1,6 @@
 import { setTimeout as later } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { connectEngine } from '../../../harness/runtime/docker/engine.ts'
+import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
 import { RUN_LABEL } from '../../../harness/runtime/docker/labels.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 import { startListeners } from './listener-system.ts'

@@ -5,7 +5,7 @@ import { afterEach, expect, it } from 'vitest'
 import type { AsyncCluster } from '../../../harness/contracts/cluster.ts'
 import type { NodeLimits } from '../../../harness/core/node-limits.ts'
 import { startCluster } from '../../../harness/runtime/docker/cluster.ts'
-import { connectEngine } from '../../../harness/runtime/docker/engine.ts'
+import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 import { optionsOf, withCommand } from './listener-system.ts'
 

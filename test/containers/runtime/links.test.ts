@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import type { Grudge } from '../../../harness/core/fault.ts'
+import type { Grudge } from '../../../harness/core/faults/fault.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 import { startListeners } from './listener-system.ts'
 

@@ -5,11 +5,11 @@
  */
 import { setTimeout as later } from 'node:timers/promises'
 import type { ContainerSystem } from '../../../harness/contracts/container-system.ts'
-import { buildImage } from '../../../harness/runtime/docker/build-image.ts'
 import { type ClusterOptions, startCluster } from '../../../harness/runtime/docker/cluster.ts'
-import { connectEngine } from '../../../harness/runtime/docker/engine.ts'
+import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
 import { execIn } from '../../../harness/runtime/docker/exec.ts'
-import { LINKS_IMAGE } from '../../../harness/runtime/docker/links-image.ts'
+import { buildImage } from '../../../harness/runtime/docker/images/build-image.ts'
+import { LINKS_IMAGE } from '../../../harness/runtime/docker/images/links-image.ts'
 
 const PORT = 7000
 

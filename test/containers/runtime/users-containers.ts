@@ -4,10 +4,10 @@
  */
 import { setTimeout as later } from 'node:timers/promises'
 import type Docker from 'dockerode'
-import { buildImage } from '../../../harness/runtime/docker/build-image.ts'
-import { connectEngine } from '../../../harness/runtime/docker/engine.ts'
+import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
 import { execIn } from '../../../harness/runtime/docker/exec.ts'
-import { LINKS_IMAGE } from '../../../harness/runtime/docker/links-image.ts'
+import { buildImage } from '../../../harness/runtime/docker/images/build-image.ts'
+import { LINKS_IMAGE } from '../../../harness/runtime/docker/images/links-image.ts'
 import { LISTENER, nextRun } from './listener-system.ts'
 
 type ContainerOptions = {

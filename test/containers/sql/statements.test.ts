@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { resolveSettings, type Settings } from '../../../harness/contracts/options.ts'
 import type { Statement } from '../../../harness/core/isolation.ts'
-import type { RunRecord } from '../../../harness/core/record.ts'
+import type { RunRecord } from '../../../harness/core/results/record.ts'
 import { cockroachdbParts } from '../../../systems/cockroachdb/system.ts'
 import { mariadb, mariadbParts } from '../../../systems/mariadb/system.ts'
 import { connect, perform } from '../../../systems/postgres/client.ts'

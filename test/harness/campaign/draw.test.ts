@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { drawCase } from '../../../harness/campaign/draw/draw-case.ts'
-import { arePromised, promisedFaults } from '../../../harness/campaign/draw/wishes.ts'
+import { arePromised, promisedFaults } from '../../../harness/campaign/draw/draw-options.ts'
 import { parseCase } from '../../../harness/core/case.ts'
 import { bitFlip } from '../../../nemesis/bit-flip.ts'
 import { kill } from '../../../nemesis/kill.ts'

@@ -1,9 +1,9 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import type { CampaignRecord } from '../../../harness/core/campaign-record.ts'
 import type { Case } from '../../../harness/core/case.ts'
-import type { CaseResult } from '../../../harness/core/case-result.ts'
+import type { CampaignRecord } from '../../../harness/core/results/campaign-record.ts'
+import type { CaseResult } from '../../../harness/core/results/case-result.ts'
 import { ordealHere, SHIM, temporaryFolder } from '../../support/ordeal-command.ts'
 import { type Patch, patchedOrdeal, runCommand } from '../../support/patched-ordeal.ts'
 

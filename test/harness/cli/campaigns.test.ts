@@ -1,8 +1,8 @@
 import { existsSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import type { CampaignRecord } from '../../../harness/core/campaign-record.ts'
 import type { Case } from '../../../harness/core/case.ts'
+import type { CampaignRecord } from '../../../harness/core/results/campaign-record.ts'
 import { BUGS } from '../../../systems/raft-kv/bugs/index.ts'
 import { ordeal, ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 

@@ -1,18 +1,18 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, vi } from 'vitest'
-import { sumOfRows } from '../../../harness/cli/elections/rows.ts'
-import { runObserved } from '../../../harness/cli/run-observed.ts'
 import { figuresOf } from '../../../harness/core/election.ts'
-import type { ElectionRow, ElectionTable } from '../../../harness/core/election-table.ts'
 import { EnvironmentError } from '../../../harness/core/errors.ts'
+import type { ElectionRow, ElectionTable } from '../../../harness/core/results/election-table.ts'
+import { sumOfRows } from '../../../harness/execute/elections/rows.ts'
+import { runObserved } from '../../../harness/execute/trace-run.ts'
 import { defineSystem } from '../../../harness/plugins/define-system.ts'
 import { cellsOf } from '../../../reports/elections/columns.ts'
 import { electionsPage } from '../../../reports/elections/page.ts'
 import { electionsMarkdown, electionsText } from '../../../reports/elections/tables.ts'
 import { ordeal, ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 
-vi.mock('../../../harness/cli/run-observed.ts', { spy: true })
+vi.mock('../../../harness/execute/trace-run.ts', { spy: true })
 
 describe('ordeal elections', { timeout: 180_000 }, () => {
   it('writes a table whose commands repeat its figures and findings', async () => {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import type { RunRecord } from '../../../harness/core/record.ts'
+import type { RunRecord } from '../../../harness/core/results/record.ts'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 
 const POWER_FAILS = 'run --set bug=log-before-fsync --nemesis power:all --rate 50 --time 10s --seed 1'

@@ -6,7 +6,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { lookAt } from '../../../harness/runtime/docker/process-identity.ts'
 import { SHIM, temporaryFolder } from '../../support/ordeal-command.ts'
 
-const SOURCE = new URL('../../../harness/cli/interruptible.ts', import.meta.url).href
+const SOURCE = new URL('../../../harness/cli/terminal/interruptible.ts', import.meta.url).href
 const BUSY_MS = 1_500
 
 /** Sends SIGTERM to a program that has `killable` and `interruptible`, when it says 'busy'. */

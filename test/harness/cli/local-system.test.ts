@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import type { RunRecord } from '../../../harness/core/record.ts'
+import type { RunRecord } from '../../../harness/core/results/record.ts'
 import { lookAt } from '../../../harness/runtime/docker/process-identity.ts'
 import { ordeal, SHIM, temporaryFolder } from '../../support/ordeal-command.ts'
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { scenarioFromOptions } from '../../../harness/cli/scenario-options.ts'
+import { scenarioFromOptions } from '../../../harness/scenario/scenario-options.ts'
 import { ordeal, ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 
 const snapshots = (options: Parameters<typeof scenarioFromOptions>[0]) =>

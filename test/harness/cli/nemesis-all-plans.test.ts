@@ -1,10 +1,10 @@
 /** `--nemesis all` is a plan of faults for every system, version, workload and size of a cluster. */
 import { describe, expect, it } from 'vitest'
-import { allFamilies } from '../../../harness/cli/all-families.ts'
-import { type ScenarioOptions, scenarioFromOptions } from '../../../harness/cli/scenario-options.ts'
 import { resolveSettings } from '../../../harness/contracts/options.ts'
 import { isLocal } from '../../../harness/contracts/system.ts'
 import { unsupported } from '../../../harness/contracts/workload.ts'
+import { allFamilies } from '../../../harness/scenario/all-families.ts'
+import { type ScenarioOptions, scenarioFromOptions } from '../../../harness/scenario/scenario-options.ts'
 import { WORKLOADS } from '../../../harness/workloads/index.ts'
 import { faultFamily } from '../../../nemesis/index.ts'
 import { planFaults } from '../../../nemesis/plan-faults.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { RunRecord } from '../../../harness/core/record.ts'
+import type { RunRecord } from '../../../harness/core/results/record.ts'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 
 async function recordOf(...words: readonly string[]): Promise<RunRecord> {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { scenarioFromOptions } from '../../../harness/cli/scenario-options.ts'
+import { scenarioFromOptions } from '../../../harness/scenario/scenario-options.ts'
 import { SYSTEMS } from '../../../systems/index.ts'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 

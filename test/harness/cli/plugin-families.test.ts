@@ -2,7 +2,7 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { allFamilies } from '../../../harness/cli/all-families.ts'
+import { allFamilies } from '../../../harness/scenario/all-families.ts'
 import { raftKv } from '../../../systems/raft-kv/system.ts'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { scenarioAt } from '../../../harness/cli/run.ts'
+import { scenarioAt } from '../../../harness/cli/commands/run.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 
 /** As release 0.1.0 stored it. */

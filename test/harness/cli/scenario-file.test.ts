@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { scenarioFromOptions } from '../../../harness/cli/scenario-options.ts'
+import { scenarioFromOptions } from '../../../harness/scenario/scenario-options.ts'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 
 const SCENARIO = scenarioFromOptions({ time: '1s', rate: '50', nemesis: 'none', seed: '1' }, 1)

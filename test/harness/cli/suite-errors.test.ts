@@ -1,16 +1,16 @@
 import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
-import { runObserved } from '../../../harness/cli/run-observed.ts'
 import { EnvironmentError, PluginError } from '../../../harness/core/errors.ts'
-import type { SuiteResult } from '../../../harness/core/suite-result.ts'
+import type { SuiteResult } from '../../../harness/core/results/suite-result.ts'
+import { runObserved } from '../../../harness/execute/trace-run.ts'
+import { playScript } from '../../../harness/run/directed/container-attempt.ts'
 import { runScenario } from '../../../harness/run/run.ts'
-import { playScript } from '../../../harness/run/script/play-script.ts'
 import { removeDeadRuns } from '../../../harness/runtime/start.ts'
 import { ordeal, ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 
-vi.mock('../../../harness/cli/run-observed.ts', { spy: true })
-vi.mock('../../../harness/run/script/play-script.ts', { spy: true })
+vi.mock('../../../harness/execute/trace-run.ts', { spy: true })
+vi.mock('../../../harness/run/directed/container-attempt.ts', { spy: true })
 vi.mock('../../../harness/runtime/start.ts', { spy: true })
 
 const QUICK = 'time: 2s\nrate: 100\nnemesis: none\n'

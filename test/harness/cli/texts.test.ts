@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
-import { errorText } from '../../../harness/cli/error-text.ts'
 import { exitCodeOf, worstExitCode } from '../../../harness/cli/exit-codes.ts'
-import { table } from '../../../harness/cli/output.ts'
-import { fitted, StatusLine, statusText } from '../../../harness/cli/status-line.ts'
+import { errorText } from '../../../harness/cli/terminal/error-text.ts'
+import { fitted, StatusLine, statusText } from '../../../harness/cli/terminal/status-line.ts'
 import { formatDurationMs, parseDurationMs } from '../../../harness/core/duration.ts'
 import { EnvironmentError, InternalError, PluginError, UsageError } from '../../../harness/core/errors.ts'
 import type { RunStatus } from '../../../harness/run/progress.ts'
+import { table } from '../../../reports/text/table.ts'
 
 describe('lengths of time', () => {
   it.each([

@@ -2,9 +2,9 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { scenarioFromOptions } from '../../../harness/cli/scenario-options.ts'
-import type { RunRecord } from '../../../harness/core/record.ts'
+import type { RunRecord } from '../../../harness/core/results/record.ts'
 import { addParts } from '../../../harness/plugins/load-plugins.ts'
+import { scenarioFromOptions } from '../../../harness/scenario/scenario-options.ts'
 import { workloadNamed } from '../../../harness/workloads/index.ts'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 

@@ -1,4 +1,4 @@
-/** The example clients of docs/test-your-own-system.md in three languages, each with the example server on the loopback. */
+/** The example clients of docs/guide/test-your-own-system.md in three languages, each with the example server on the loopback. */
 import { execFileSync, spawn, spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -16,7 +16,7 @@ const DEADLINE_MS = 20_000
 const OUT = mkdtempSync(join(tmpdir(), 'ordeal-test-'))
 
 const PYTHON = pages()
-  .filter(({ path }) => path === 'docs/test-your-own-system.md')
+  .filter(({ path }) => path === 'docs/guide/test-your-own-system.md')
   .flatMap(codeBlocks)
   .find(({ language }) => language === 'py')
 

@@ -10,8 +10,8 @@ import {
   type Step,
 } from '../../../harness/contracts/generator.ts'
 import { PluginError } from '../../../harness/core/errors.ts'
+import type { OpSchema } from '../../../harness/core/history/op-schema.ts'
 import type { Json } from '../../../harness/core/json.ts'
-import type { OpSchema } from '../../../harness/core/op-schema.ts'
 
 const SCHEMA: OpSchema = { put: { invoke: v.number(), ok: v.string(), keyed: false } }
 

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import type { Answer, Ask } from '../../../harness/conductor/nemesis-script.ts'
 import { recoverySteps } from '../../../harness/conductor/recovery-script.ts'
-import type { StuckNode } from '../../../harness/core/liveness.ts'
+import type { StuckNode } from '../../../harness/core/results/liveness.ts'
 
 const WITHIN_MS = 30_000
 const HANGS = (node: string): StuckNode => ({ node, reason: `${node} hangs` })

@@ -19,8 +19,8 @@ import {
   start,
   succeed,
 } from '../../../harness/contracts/script-steps.ts'
-import { HistoryBuilder } from '../../../harness/core/history-builder.ts'
-import type { Op } from '../../../harness/core/op.ts'
+import { HistoryBuilder } from '../../../harness/core/history/history-builder.ts'
+import type { Op } from '../../../harness/core/history/op.ts'
 import { DIRECTED_SCHEMA } from '../../../harness/workloads/directed.ts'
 
 const WRITE = { f: 'write', key: 'k', value: 2 }

@@ -7,7 +7,7 @@ import {
   PluginError,
   UsageError,
 } from '../../../harness/core/errors.ts'
-import { isClientOp, isFaultOp, isPhaseOp, type Op } from '../../../harness/core/op.ts'
+import { isClientOp, isFaultOp, isPhaseOp, type Op } from '../../../harness/core/history/op.ts'
 import { mergeVerdicts, type Verdict } from '../../../harness/core/verdict.ts'
 
 describe('errors', () => {

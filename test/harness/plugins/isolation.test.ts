@@ -1,6 +1,5 @@
 /** The isolation level that a user's system promises. */
 import { expect, it } from 'vitest'
-import { scenarioFromOptions } from '../../../harness/cli/scenario-options.ts'
 import type { Settings } from '../../../harness/contracts/options.ts'
 import { parseScenario } from '../../../harness/core/scenario.ts'
 import { commandClient } from '../../../harness/plugins/command-system-client.ts'
@@ -8,6 +7,7 @@ import { defineSystem } from '../../../harness/plugins/define-system.ts'
 import { addParts } from '../../../harness/plugins/load-plugins.ts'
 import type { SystemDefinition } from '../../../harness/plugins/system-definition.ts'
 import { runFacts } from '../../../harness/run/judge.ts'
+import { scenarioFromOptions } from '../../../harness/scenario/scenario-options.ts'
 import { workloadNamed } from '../../../harness/workloads/index.ts'
 
 function scenarioWith(name: string, isolation: unknown, set: readonly string[] = []) {

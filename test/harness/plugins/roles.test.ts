@@ -1,11 +1,5 @@
 /** Systems and running clusters whose nodes have roles: from the definition to the faults of a run. */
 import { describe, expect, it } from 'vitest'
-import { checkScenario } from '../../../harness/cli/check-scenario.ts'
-import {
-  type RunningCluster,
-  type ScenarioOptions,
-  scenarioFromOptions,
-} from '../../../harness/cli/scenario-options.ts'
 import type { NodeAddress } from '../../../harness/contracts/container-system.ts'
 import { PluginError } from '../../../harness/core/errors.ts'
 import { replayCommand } from '../../../harness/core/replay-command.ts'
@@ -14,6 +8,12 @@ import { commandClient } from '../../../harness/plugins/command-system-client.ts
 import { defineSystem } from '../../../harness/plugins/define-system.ts'
 import { addParts } from '../../../harness/plugins/load-plugins.ts'
 import type { SystemDefinition } from '../../../harness/plugins/system-definition.ts'
+import { checkScenario } from '../../../harness/scenario/check-scenario.ts'
+import {
+  type RunningCluster,
+  type ScenarioOptions,
+  scenarioFromOptions,
+} from '../../../harness/scenario/scenario-options.ts'
 import { faultFamily } from '../../../nemesis/index.ts'
 import { planFaults } from '../../../nemesis/plan-faults.ts'
 

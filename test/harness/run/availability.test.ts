@@ -1,9 +1,9 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { FaultPhase } from '../../../harness/core/fault.ts'
-import type { History } from '../../../harness/core/history.ts'
-import { HistoryBuilder } from '../../../harness/core/history-builder.ts'
-import type { ClientOp, Op } from '../../../harness/core/op.ts'
+import type { FaultPhase } from '../../../harness/core/faults/fault.ts'
+import type { History } from '../../../harness/core/history/history.ts'
+import { HistoryBuilder } from '../../../harness/core/history/history-builder.ts'
+import type { ClientOp, Op } from '../../../harness/core/history/op.ts'
 import { availabilityOf, errorClasses } from '../../../harness/run/availability.ts'
 import { summarize } from '../../../harness/run/summary.ts'
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { HistoryBuilder } from '../../../harness/core/history-builder.ts'
+import { HistoryBuilder } from '../../../harness/core/history/history-builder.ts'
 import type { Scenario } from '../../../harness/core/scenario.ts'
 import type { CheckResult } from '../../../harness/core/verdict.ts'
 import { circumstancesOf, judge, type RunCircumstances, runFacts } from '../../../harness/run/judge.ts'
 import { workloadNamed } from '../../../harness/workloads/index.ts'
-import { SCENARIO } from '../../support/play.ts'
+import { SCENARIO } from '../../support/simulate.ts'
 
 const EMPTY = new HistoryBuilder().finish()
 const VALID: CheckResult = { checker: 'linearizability', verdict: 'valid', anomalies: [], stats: {} }

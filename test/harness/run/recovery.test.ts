@@ -4,14 +4,14 @@ import { Conductor } from '../../../harness/conductor/conductor.ts'
 import { Nemesis } from '../../../harness/conductor/nemesis-script.ts'
 import { DONE, type Generator } from '../../../harness/contracts/generator.ts'
 import type { PortStep } from '../../../harness/contracts/ports.ts'
-import { HistoryBuilder } from '../../../harness/core/history-builder.ts'
-import type { StuckNode } from '../../../harness/core/liveness.ts'
-import type { Op } from '../../../harness/core/op.ts'
+import { HistoryBuilder } from '../../../harness/core/history/history-builder.ts'
+import type { Op } from '../../../harness/core/history/op.ts'
+import type { StuckNode } from '../../../harness/core/results/liveness.ts'
 import { driveAsync } from '../../../harness/run/drive-async.ts'
 import { circumstancesOf, judge } from '../../../harness/run/judge.ts'
 import { runProgram } from '../../../harness/run/phases.ts'
 import { workloadNamed } from '../../../harness/workloads/index.ts'
-import { SCENARIO } from '../../support/play.ts'
+import { SCENARIO } from '../../support/simulate.ts'
 
 const NODES = ['n1', 'n2', 'n3']
 /** Of a workload without operations the phases remain. */

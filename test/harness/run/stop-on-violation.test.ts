@@ -4,7 +4,7 @@
 import { readFileSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { isFaultOp, isPhaseOp } from '../../../harness/core/op.ts'
+import { isFaultOp, isPhaseOp } from '../../../harness/core/history/op.ts'
 import { parseScenario } from '../../../harness/core/scenario.ts'
 import { readHistoryFile } from '../../../harness/run/store-reader.ts'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'

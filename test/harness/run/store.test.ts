@@ -11,7 +11,7 @@ import {
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { EnvironmentError } from '../../../harness/core/errors.ts'
-import type { ClientOp } from '../../../harness/core/op.ts'
+import type { ClientOp } from '../../../harness/core/history/op.ts'
 import type { Scenario } from '../../../harness/core/scenario.ts'
 import { RunStore, type WriteBytes } from '../../../harness/run/store.ts'
 import { isRun, readHistoryFile, readRun } from '../../../harness/run/store-reader.ts'

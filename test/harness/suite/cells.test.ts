@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { planSuite } from '../../../harness/cli/suite-plan.ts'
 import { expandSuite } from '../../../harness/suite/cells.ts'
+import { planSuite } from '../../../harness/suite/suite-plan.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 
 function planOf(name: string, content: string | Buffer) {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { shardText } from '../../../harness/core/suite-result.ts'
+import { shardText } from '../../../harness/core/results/suite-result.ts'
 import { drawnSeed, SEED_COUNT } from '../../../harness/suite/seeds.ts'
 import { shardOf } from '../../../harness/suite/shard.ts'
 

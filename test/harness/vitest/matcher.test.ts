@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { HistoryBuilder } from '../../../harness/core/history-builder.ts'
+import { HistoryBuilder } from '../../../harness/core/history/history-builder.ts'
 import { toBeLinearizable } from '../../../harness/vitest/matcher.ts'
 import '../../../harness/vitest.ts'
 import type { GivenOp } from '../../../harness/vitest.ts'

@@ -1,5 +1,5 @@
 /**
- * The packed tarballs in an empty folder outside the project, by the Node that runs this: what docs/using-vitest.md tells
+ * The packed tarballs in an empty folder outside the project, by the Node that runs this: what docs/guide/using-vitest.md tells
  * a reader to do. Packages that ours needs are linked and not installed, so that no registry is asked.
  */
 import { execFileSync } from 'node:child_process'
@@ -14,7 +14,7 @@ const APP = mkdtempSync(join(tmpdir(), 'ordeal-packed-'))
 const MODULES = join(APP, 'node_modules')
 
 /** The blocks of code of the page. */
-const PAGE = readFileSync(join(ROOT, 'docs/using-vitest.md'), 'utf8')
+const PAGE = readFileSync(join(ROOT, 'docs/guide/using-vitest.md'), 'utf8')
 const [FIRST_TEST = '', HISTORY_TEST = ''] = [...PAGE.matchAll(/```ts\n([\s\S]*?)```/g)].map(([, code]) => code)
 
 function run(command: string, words: readonly string[], cwd: string, env = process.env): string {

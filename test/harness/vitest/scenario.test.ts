@@ -6,7 +6,7 @@ import { resolveSettings } from '../../../harness/contracts/options.ts'
 import { scenarioText } from '../../../harness/vitest/failure-text.ts'
 import { scenario } from '../../../harness/vitest.ts'
 import { raftKv } from '../../../systems/raft-kv/system.ts'
-import { play } from '../../support/play.ts'
+import { play } from '../../support/simulate.ts'
 
 const OUT = join(tmpdir(), `ordeal-vitest-${process.pid}`)
 afterAll(() => rmSync(OUT, { recursive: true, force: true }))

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { schemaProblem } from '../../../harness/core/op-schema.ts'
+import { schemaProblem } from '../../../harness/core/history/op-schema.ts'
 import { Random } from '../../../harness/core/random.ts'
 import { limit } from '../../../harness/generator/limit.ts'
 import { phases } from '../../../harness/generator/phases.ts'

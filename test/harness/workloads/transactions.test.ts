@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { Settings } from '../../../harness/contracts/options.ts'
+import { schemaProblem } from '../../../harness/core/history/op-schema.ts'
 import type { Statement } from '../../../harness/core/isolation.ts'
-import { schemaProblem } from '../../../harness/core/op-schema.ts'
 import { Random } from '../../../harness/core/random.ts'
 import { limit } from '../../../harness/generator/limit.ts'
 import { phases } from '../../../harness/generator/phases.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { FaultSummary, RunRecord } from '../../../harness/core/record.ts'
+import type { FaultSummary, RunRecord } from '../../../harness/core/results/record.ts'
 import { FAULT_FAMILIES } from '../../../nemesis/index.ts'
 import { faultViews } from '../../../reports/fault-view.ts'
 import { decodeRun } from '../../../reports/html/browser/decode.ts'

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { HistoryBuilder } from '../../../harness/core/history-builder.ts'
-import type { Op } from '../../../harness/core/op.ts'
+import { HistoryBuilder } from '../../../harness/core/history/history-builder.ts'
+import type { Op } from '../../../harness/core/history/op.ts'
 import { niceAtLeast, ticks } from '../../../reports/html/axis.ts'
 import { binsOf, MOST_BINS } from '../../../reports/html/bins.ts'
 import { FOLD_WIDTH, timeScale } from '../../../reports/html/time-scale.ts'

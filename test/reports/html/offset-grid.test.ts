@@ -1,6 +1,6 @@
 /** What the grid of offsets shows of a witness, and that it stays small. */
 import { describe, expect, it } from 'vitest'
-import type { History } from '../../../harness/core/history.ts'
+import type { History } from '../../../harness/core/history/history.ts'
 import { offsetGrid, PASSED } from '../../../reports/html/offset-grid.ts'
 import { operationsOf } from '../../../reports/operation-view.ts'
 import { logHistory } from '../../checkers/support/log-history.ts'

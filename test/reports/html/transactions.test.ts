@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { htmlReport } from '../../../reports/html/page.ts'
-import { textReport } from '../../../reports/text.ts'
+import { textReport } from '../../../reports/text/run.ts'
 import { transactionRun } from '../../support/sample-transactions.ts'
 
 it('leads with the weakest broken level, and draws the cycle on the first screen', () => {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { DEFECT_SEEDS } from '../../../harness/cli/elections/mixed.ts'
-import { runSeeds, simulate } from '../../../harness/cli/elections/seeds.ts'
-import { type ScenarioOptions, scenarioFromOptions } from '../../../harness/cli/scenario-options.ts'
 import { type Commit, figuresOf } from '../../../harness/core/election.ts'
 import { answersOf } from '../../../harness/core/tenures.ts'
+import { DEFECT_SEEDS } from '../../../harness/execute/elections/mixed.ts'
+import { runSeeds, simulate } from '../../../harness/execute/elections/seeds.ts'
+import { type ScenarioOptions, scenarioFromOptions } from '../../../harness/scenario/scenario-options.ts'
 import { ALGORITHMS } from '../../../systems/elections/index.ts'
 
 function run(options: ScenarioOptions, seed = 1) {

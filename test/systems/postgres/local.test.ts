@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import type { ScriptRecord } from '../../../harness/core/script-record.ts'
+import type { ScriptRecord } from '../../../harness/core/results/script-record.ts'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 import { ROOT } from '../../support/source-files.ts'
 

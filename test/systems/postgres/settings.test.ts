@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { scenarioFromOptions } from '../../../harness/cli/scenario-options.ts'
 import { runFacts } from '../../../harness/run/judge.ts'
+import { scenarioFromOptions } from '../../../harness/scenario/scenario-options.ts'
 import { workloadNamed } from '../../../harness/workloads/index.ts'
 
 it('runs append on one healthy PostgreSQL node by default', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { resolveSettings } from '../../../harness/contracts/options.ts'
-import type { RaftMessage } from '../../../harness/core/raft-message.ts'
+import type { RaftMessage } from '../../../harness/core/raft/message.ts'
 import { RAFT_KV_INSIDE } from '../../../systems/raft-kv/inspect.ts'
 import type { Message } from '../../../systems/raft-kv/raft/messages.ts'
 import { raftKv } from '../../../systems/raft-kv/system.ts'

@@ -5,7 +5,7 @@
 
 import { resolveSettings, type Settings } from '../../../harness/contracts/options.ts'
 import type { PortStep } from '../../../harness/contracts/ports.ts'
-import type { LinkQuality } from '../../../harness/core/link-quality.ts'
+import type { LinkQuality } from '../../../harness/core/faults/link-quality.ts'
 import { Random } from '../../../harness/core/random.ts'
 import type { SimOptions } from '../../../harness/runtime/sim/options.ts'
 import { raftKv } from '../../../systems/raft-kv/system.ts'

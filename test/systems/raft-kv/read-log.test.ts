@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { StoredRecord } from '../../../harness/contracts/sim-system.ts'
-import type { RaftLogEvent } from '../../../harness/core/raft-log.ts'
+import type { RaftLogEvent } from '../../../harness/core/raft/log.ts'
 import type { LogRecord } from '../../../systems/raft-kv/raft/storage.ts'
 import { readLog } from '../../../systems/raft-kv/read-log.ts'
 import { change, entries, headerOf, snapshotAt, torn, whole, write } from './made.ts'

@@ -1,7 +1,7 @@
 /** Clients of registers in a simulated cluster, one to a node and more, and the history that they make. */
-import { HistoryBuilder } from '../../../harness/core/history-builder.ts'
+import { HistoryBuilder } from '../../../harness/core/history/history-builder.ts'
+import type { CompletionType } from '../../../harness/core/history/op.ts'
 import type { Json } from '../../../harness/core/json.ts'
-import type { CompletionType } from '../../../harness/core/op.ts'
 import type { Random } from '../../../harness/core/random.ts'
 import type { ObservableSimCluster } from '../../../harness/runtime/sim/cluster.ts'
 

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import { crossCheck } from '../../../checkers/watch/cross-check.ts'
+import { crossCheck } from '../../../checkers/watch/recheck.ts'
 import type { Json } from '../../../harness/core/json.ts'
 import { parseRequest } from '../../../systems/raft-kv/machine/request.ts'
 import { WATCH_BUGS } from '../../../systems/raft-kv/watch/bugs.ts'
 import { openStream } from '../../../systems/raft-kv/watch/streams.ts'
 import { PLANTED_IN_WATCHES } from '../../support/planted-watches.ts'
-import { play } from '../../support/play.ts'
 import { watchScenario } from '../../support/sample-watches.ts'
+import { play } from '../../support/simulate.ts'
 
 describe('the planted defects of watches', () => {
   it('all have a test', () => {

@@ -1,5 +1,5 @@
 /**
- * `jsonl`, one JSON object a line, ordeal's own history file (docs/checking-a-history.md); `jepsen-json`, one array of ops.
+ * `jsonl`, one JSON object a line, ordeal's own history file (docs/guide/checking-a-history.md); `jepsen-json`, one array of ops.
  * Both have Jepsen's field names.
  */
 import type { RecordedEvent } from '../history/recorded-event.ts'

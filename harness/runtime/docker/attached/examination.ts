@@ -5,7 +5,7 @@
  */
 import type Docker from 'dockerode'
 import { UsageError } from '../../../core/errors.ts'
-import { type CpuLimit, cpuLimitOf } from '../cpu-port.ts'
+import { type CpuLimit, cpuLimitOf } from '../cpu-limit.ts'
 import { RUN_LABEL } from '../labels.ts'
 
 /** What `docker inspect` prints, as far as it matters here. */

@@ -5,7 +5,7 @@
 import { setTimeout as later } from 'node:timers/promises'
 import type Docker from 'dockerode'
 import { UsageError } from '../../../core/errors.ts'
-import { statusOf } from '../engine-errors.ts'
+import { statusOf } from '../engine/engine-errors.ts'
 import { findClusters } from '../found-clusters.ts'
 import { RUN_LABEL } from '../labels.ts'
 import { reap } from '../reaper.ts'

@@ -4,7 +4,7 @@
  */
 import { setTimeout as later } from 'node:timers/promises'
 import { messageOf } from '../../../core/errors.ts'
-import { connectEngine } from '../engine.ts'
+import { connectEngine } from '../engine/engine.ts'
 import { type Attachment, restore } from './restore.ts'
 
 export type KeeperOrder = { readonly watch: Attachment } | { readonly end: true }

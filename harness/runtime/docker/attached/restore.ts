@@ -5,10 +5,11 @@
  */
 import type Docker from 'dockerode'
 import { messageOf } from '../../../core/errors.ts'
-import { type CpuLimit, cpuLimitOf, cpuUpdate } from '../cpu-port.ts'
-import { statusOf, tolerating } from '../engine-errors.ts'
+import { type CpuLimit, cpuLimitOf } from '../cpu-limit.ts'
+import { statusOf, tolerating } from '../engine/engine-errors.ts'
 import { type ExecResult, execIn } from '../exec.ts'
 import type { Labels } from '../labels.ts'
+import { cpuUpdate } from '../ports/cpu-port.ts'
 import { removeCluster } from '../reaper.ts'
 import { CONTAINER_KINDS } from '../rights.ts'
 import { runOnce } from '../run-once.ts'

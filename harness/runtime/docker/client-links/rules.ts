@@ -12,8 +12,9 @@
  * would cost all other packets. A reset from a client passes, so that the server's side ends, too.
  * Pure.
  */
-import type { ClientMishap } from '../../../core/client-links.ts'
+
 import { EnvironmentError } from '../../../core/errors.ts'
+import type { ClientMishap } from '../../../core/faults/client-links.ts'
 
 export type ClientRule = ClientMishap | 'reset'
 

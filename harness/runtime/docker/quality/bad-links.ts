@@ -4,8 +4,8 @@
  */
 
 import type { Measurement } from '../../../contracts/ports.ts'
-import type { QualityCheck, QualityStep, RateCheck, RateStep } from '../../../core/link-quality.ts'
-import type { LinkNode } from '../links-port.ts'
+import type { QualityCheck, QualityStep, RateCheck, RateStep } from '../../../core/faults/link-quality.ts'
+import type { LinkNode } from '../ports/links-port.ts'
 import { LinkDaemon } from './link-daemon.ts'
 import { LinkProber, type ProbeNode } from './link-probes.ts'
 import { QualityPort } from './quality-port.ts'

@@ -5,8 +5,8 @@
  */
 
 import type { Measurement } from '../../../contracts/ports.ts'
+import type { LinkQuality } from '../../../core/faults/link-quality.ts'
 import type { Json } from '../../../core/json.ts'
-import type { LinkQuality } from '../../../core/link-quality.ts'
 import { type Arrivals, pairName } from './link-probes.ts'
 import type { Pair } from './qualities.ts'
 

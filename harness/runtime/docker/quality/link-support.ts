@@ -3,9 +3,9 @@
  * with the rule that fills it, and a class with the filter that chooses it. Where an engine or the image is missing nothing is
  * known, and a run will tell.
  */
-import { imageTag } from '../image-tag.ts'
+import { imageTag } from '../images/image-tag.ts'
+import { LINKS_IMAGE } from '../images/links-image.ts'
 import { runLabels } from '../labels.ts'
-import { LINKS_IMAGE } from '../links-image.ts'
 import { ownIdentity } from '../process-identity.ts'
 import { CONTAINER_KINDS } from '../rights.ts'
 
@@ -39,8 +39,8 @@ export function tryLinks(): Promise<void> {
 async function tried(): Promise<string> {
   // Loaded here: the command line imports this file for simulated runs, too, and those should not wait for it.
   const [{ connectEngine }, { imageExists }, { runOnce }] = await Promise.all([
-    import('../engine.ts'),
-    import('../images.ts'),
+    import('../engine/engine.ts'),
+    import('../images/images.ts'),
     import('../run-once.ts'),
   ])
   try {

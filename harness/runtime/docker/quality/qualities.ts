@@ -2,8 +2,8 @@
  * Qualities in force on directed pairs, by fault, and the lines that make a node's daemon treat packets so.
  * Pure.
  */
-import type { Grudge } from '../../../core/fault.ts'
-import { type LinkQuality, worst } from '../../../core/link-quality.ts'
+import type { Grudge } from '../../../core/faults/fault.ts'
+import { type LinkQuality, worst } from '../../../core/faults/link-quality.ts'
 
 export type Pair = { readonly from: string; readonly to: string }
 

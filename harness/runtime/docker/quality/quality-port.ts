@@ -5,7 +5,7 @@
  */
 import { setTimeout as later } from 'node:timers/promises'
 import type { Measurement } from '../../../contracts/ports.ts'
-import type { LinkQuality, QualityCheck, QualityStep } from '../../../core/link-quality.ts'
+import type { LinkQuality, QualityCheck, QualityStep } from '../../../core/faults/link-quality.ts'
 import { QUALITY_PROBE_PORT } from '../probe-ports.ts'
 import { judgeQualities, longestUs, probesFor } from './link-findings.ts'
 import { type Arrivals, type LinkProber, pairName, untilQuiet } from './link-probes.ts'

@@ -3,7 +3,7 @@
  * points `sel` to it with one aligned write of 8 bytes, so offset and rate change together while threads read the clock.
  * Pure. Offsets count from the stub's beginning.
  */
-import { offsetAt, rateOf, type SkewSince } from '../../../core/wall-skew.ts'
+import { offsetAt, rateOf, type SkewSince } from '../../../core/faults/wall-skew.ts'
 import { STUB_BASE64 } from './stub-bytes.ts'
 
 export const STUB: Buffer = Buffer.from(STUB_BASE64, 'base64')

@@ -3,7 +3,7 @@
  * did not start (a restart, a child that runs a program of its own) has true time until it is found.
  * Effects.
  */
-import type { SkewSince } from '../../../core/wall-skew.ts'
+import type { SkewSince } from '../../../core/faults/wall-skew.ts'
 import type { ContainerProcesses } from './container-processes.ts'
 import { type Line, lineOf, offsetNsOf, offsetUsOf, ratePpmOf, type Slot, TRUE_TIME } from './control-block.ts'
 import { ProcessClock } from './process-clock.ts'

@@ -3,7 +3,7 @@
  * number of periods; ends that passed while the harness was busy are left out.
  * Effects: timers.
  */
-import type { SkewSince } from '../../../core/wall-skew.ts'
+import type { SkewSince } from '../../../core/faults/wall-skew.ts'
 
 export class Strobes {
   /** By fault. */

@@ -7,8 +7,14 @@
 import { setTimeout as later } from 'node:timers/promises'
 import type { Measurement } from '../../../contracts/ports.ts'
 import { EnvironmentError, invariant } from '../../../core/errors.ts'
+import {
+  offsetAt,
+  rateOf,
+  type SkewSince,
+  type WallClockCheck,
+  type WallClockStep,
+} from '../../../core/faults/wall-skew.ts'
 import type { Json } from '../../../core/json.ts'
-import { offsetAt, rateOf, type SkewSince, type WallClockCheck, type WallClockStep } from '../../../core/wall-skew.ts'
 import type { DockerNode } from '../node.ts'
 import { processesOf } from './container-processes.ts'
 import { MonotonicClockPort } from './monotonic-clock-port.ts'

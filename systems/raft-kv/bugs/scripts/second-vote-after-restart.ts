@@ -1,6 +1,6 @@
 import type { Script, ScriptContext } from '../../../../harness/contracts/script.ts'
 import { clockRate, kill, messages, rules, start } from '../../../../harness/contracts/script-steps.ts'
-import { onlyMayCampaign } from '../../../../harness/core/message-rule.ts'
+import { onlyMayCampaign } from '../../../../harness/core/faults/message-rule.ts'
 import { opened } from './opened.ts'
 
 /** F is elected by L's vote alone and told nobody; L restarts, and gives G its vote in the same term. */

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { concludeFacts } from '../../../../harness/core/fact.ts'
-import { HistoryBuilder } from '../../../../harness/core/history-builder.ts'
-import type { RaftLogEvent } from '../../../../harness/core/raft-log.ts'
-import type { MessageFate, MessageType } from '../../../../harness/core/raft-message.ts'
+import { HistoryBuilder } from '../../../../harness/core/history/history-builder.ts'
+import type { RaftLogEvent } from '../../../../harness/core/raft/log.ts'
+import type { MessageFate, MessageType } from '../../../../harness/core/raft/message.ts'
 import { afterRetryFacts, removedLeaderFacts } from '../../../../harness/directed/facts/stale-reads.ts'
 
 type Row = readonly [timeNs: number, from: string, type: MessageType, readId: string, fate: MessageFate]

@@ -9,7 +9,7 @@ import { temporaryFolder } from '../../../support/ordeal-command.ts'
 let config = ''
 /** dockerode takes this file for the local socket if it exists, so no test reaches the engine of the machine. */
 const localSocket = () => join(config, 'run/docker.sock')
-const connect = async () => (await import('../../../../harness/runtime/docker/engine.ts')).connectEngine()
+const connect = async () => (await import('../../../../harness/runtime/docker/engine/engine.ts')).connectEngine()
 
 beforeEach(() => {
   vi.resetModules()

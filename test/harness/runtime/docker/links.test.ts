@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest'
-import { changedNodes, effectiveGrudge } from '../../../../harness/runtime/docker/grudges.ts'
+import { changedNodes, effectiveGrudge } from '../../../../harness/runtime/docker/ports/grudges.ts'
 import {
   isDecided,
   judgeLinks,
   type LinkState,
   type LinkStates,
   linkState,
-} from '../../../../harness/runtime/docker/link-states.ts'
-import { type Counters, nftRules, parseCounters } from '../../../../harness/runtime/docker/nft-rules.ts'
+} from '../../../../harness/runtime/docker/ports/link-states.ts'
+import { type Counters, nftRules, parseCounters } from '../../../../harness/runtime/docker/ports/nft-rules.ts'
 
 const NODES = ['n1', 'n2', 'n3']
 

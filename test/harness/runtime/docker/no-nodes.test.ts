@@ -1,8 +1,8 @@
 /** A fault family that measures no node at all has measured nothing. */
 import { expect, it } from 'vitest'
-import { CpuPort } from '../../../../harness/runtime/docker/cpu-port.ts'
-import { ExecPort } from '../../../../harness/runtime/docker/exec-port.ts'
-import { processPort } from '../../../../harness/runtime/docker/process-port.ts'
+import { CpuPort } from '../../../../harness/runtime/docker/ports/cpu-port.ts'
+import { ExecPort } from '../../../../harness/runtime/docker/ports/exec-port.ts'
+import { processPort } from '../../../../harness/runtime/docker/ports/process-port.ts'
 import { MonotonicClockPort } from '../../../../harness/runtime/docker/wall-clock/monotonic-clock-port.ts'
 
 it.each([

@@ -1,4 +1,4 @@
-// The client of store.mjs, as docs/test-your-own-system.md describes clients.
+// The client of store.mjs, as docs/guide/test-your-own-system.md describes clients.
 import { createInterface } from 'node:readline'
 
 for await (const line of createInterface({ input: process.stdin })) {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { UsageError } from '../../../../harness/core/errors.ts'
-import { type LinkQuality, worst } from '../../../../harness/core/link-quality.ts'
+import { type LinkQuality, worst } from '../../../../harness/core/faults/link-quality.ts'
 import { Random } from '../../../../harness/core/random.ts'
 import { drawLatencyUs } from '../../../../harness/runtime/sim/latency.ts'
 import { Network } from '../../../../harness/runtime/sim/network.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { InsideRecord } from '../../../../harness/core/inside-record.ts'
+import type { InsideRecord } from '../../../../harness/core/results/inside-record.ts'
 import { htmlReport } from '../../../../reports/html/page.ts'
 import { hostileRun } from '../../../support/sample-hostile.ts'
 import { figure8Run, lostWriteRun, rolledBackRun, staleReadRun } from '../../../support/sample-inside.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { InsideMessage } from '../../../../harness/core/inside-record.ts'
+import type { InsideMessage } from '../../../../harness/core/results/inside-record.ts'
 import { diagramOf, type MarkedEvent } from '../../../../reports/html/raft/diagram-rows.ts'
 
 /** 'n1>n2 3-5': sent at 3, arrived at 5; without an arrival under way. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { MessageRule } from '../../../../harness/core/message-rule.ts'
+import type { MessageRule } from '../../../../harness/core/faults/message-rule.ts'
 import { Deframer, frameOf } from '../../../../systems/etcd/peer-proxy/frames.ts'
 import {
   decodeEntry,

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import type { MessageRule } from '../../../../harness/core/message-rule.ts'
+import type { MessageRule } from '../../../../harness/core/faults/message-rule.ts'
 import type { PeerMessage } from '../../../../systems/etcd/peer-proxy/peer-message.ts'
 import { TraceLog } from '../../../../systems/etcd/peer-proxy/trace-log.ts'
 import { Traffic } from '../../../../systems/etcd/peer-proxy/traffic.ts'

@@ -4,7 +4,7 @@
  */
 import { rmSync } from 'node:fs'
 import { afterAll, describe, expect, it } from 'vitest'
-import type { RaftLogEvent } from '../../../../harness/core/raft-log.ts'
+import type { RaftLogEvent } from '../../../../harness/core/raft/log.ts'
 import { Random } from '../../../../harness/core/random.ts'
 import { etcdRaftLog } from '../../../../systems/etcd/wal/read-wal.ts'
 import { put, type Segment, sampleWal, WalWriter, writeSegments } from './wal-writer.ts'

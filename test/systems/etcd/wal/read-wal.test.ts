@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { EnvironmentError } from '../../../../harness/core/errors.ts'
-import type { RaftLogEvent } from '../../../../harness/core/raft-log.ts'
+import type { RaftLogEvent } from '../../../../harness/core/raft/log.ts'
 import { etcdRaftLog } from '../../../../systems/etcd/wal/read-wal.ts'
 import { bytes, entry, number, put, sampleWal, text, WalWriter, writeSegments } from './wal-writer.ts'
 

@@ -1,6 +1,6 @@
 /** How a transcript shows nodes and messages: one line each, in fixed columns. (term, index) names an entry, as everywhere. */
-import type { RaftMessage } from '../../../../harness/core/raft-message.ts'
-import type { LogView, RaftView } from '../../../../harness/core/raft-view.ts'
+import type { RaftMessage } from '../../../../harness/core/raft/message.ts'
+import type { LogView, RaftView } from '../../../../harness/core/raft/view.ts'
 
 /** Entries of one term that are shown one by one. */
 const RUN_SHOWN = 6

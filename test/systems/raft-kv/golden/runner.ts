@@ -3,7 +3,7 @@
 import { resolveSettings } from '../../../../harness/contracts/options.ts'
 import type { SimSystem } from '../../../../harness/contracts/sim-system.ts'
 import { parseDurationMs } from '../../../../harness/core/duration.ts'
-import type { RaftMessage } from '../../../../harness/core/raft-message.ts'
+import type { RaftMessage } from '../../../../harness/core/raft/message.ts'
 import { Bench, type UnderWay } from './bench.ts'
 import { messageLine, nodeLine } from './print.ts'
 

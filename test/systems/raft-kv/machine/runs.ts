@@ -3,7 +3,7 @@ import type { Json } from '../../../../harness/core/json.ts'
 import { applyCommand, emptyMachine, type Machine } from '../../../../systems/raft-kv/machine/machine.ts'
 import type { Result } from '../../../../systems/raft-kv/machine/result.ts'
 import type { LoggedCommand } from './arbitraries.ts'
-import { Twin } from './twin.ts'
+import { Twin } from './reference-store.ts'
 
 const SESSIONS = 3
 export const start = () => emptyMachine({ sessions: SESSIONS, events: 1000 })

@@ -3,8 +3,8 @@
  * plain; the twin of the monitors. Each says when it is broken first, in microseconds; undefined if it never is.
  */
 import type { MonitorName } from '../../../../../checkers/raft/monitor/monitor.ts'
-import type { RaftMessage } from '../../../../../harness/core/raft-message.ts'
-import type { LogView, RaftView } from '../../../../../harness/core/raft-view.ts'
+import type { RaftMessage } from '../../../../../harness/core/raft/message.ts'
+import type { LogView, RaftView } from '../../../../../harness/core/raft/view.ts'
 import { acknowledgementsBroken } from './brute-force-acknowledgements.ts'
 import type { Told } from './views.ts'
 

@@ -2,7 +2,7 @@
  * Small executions of something like Raft, from lists of random moves: mostly lawful, now and then not. What monitors are
  * told of them is held against brute force.
  */
-import type { RaftView } from '../../../../../harness/core/raft-view.ts'
+import type { RaftView } from '../../../../../harness/core/raft/view.ts'
 import { accept, grant, logOf, message, type Told, vote } from './views.ts'
 
 const NODES = ['n1', 'n2', 'n3'] as const

@@ -10,8 +10,8 @@
 
 import type { Ending, RaftMonitor } from '../../../../../checkers/raft/monitor/monitor.ts'
 import { createRaftMonitor } from '../../../../../checkers/raft/monitor/raft-monitor.ts'
-import type { MessageType, RaftMessage } from '../../../../../harness/core/raft-message.ts'
-import type { LogView, RaftView } from '../../../../../harness/core/raft-view.ts'
+import type { MessageType, RaftMessage } from '../../../../../harness/core/raft/message.ts'
+import type { LogView, RaftView } from '../../../../../harness/core/raft/view.ts'
 
 type PlainEntry = { readonly term: number; readonly command: unknown }
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { LinkQuality } from '../../../../../harness/core/link-quality.ts'
+import type { LinkQuality } from '../../../../../harness/core/faults/link-quality.ts'
 import {
   judgeQualities,
   longestUs,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { LinkQuality } from '../../../../../harness/core/link-quality.ts'
+import type { LinkQuality } from '../../../../../harness/core/faults/link-quality.ts'
 import { probeLine } from '../../../../../harness/runtime/docker/quality/link-probes.ts'
 import { readRefusals } from '../../../../../harness/runtime/docker/quality/link-support.ts'
 import { everyPair, qualityLine, qualityOf } from '../../../../../harness/runtime/docker/quality/qualities.ts'

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import type { SkewSince } from '../../../../../harness/core/wall-skew.ts'
+import type { SkewSince } from '../../../../../harness/core/faults/wall-skew.ts'
 import { isExecutable } from '../../../../../harness/runtime/docker/tools.ts'
 import {
   decodeSlot,

@@ -1,0 +1,92 @@
+/** `ordeal beside`: runs a command in a container on the engine, for engines whose nodes this machine cannot reach. */
+import { existsSync, realpathSync } from 'node:fs'
+import { resolve } from 'node:path'
+import type { Command } from 'commander'
+import { UsageError } from '../../core/errors.ts'
+import { unknownName } from '../../core/nearest.ts'
+import { displayPath } from '../../execute/display-path.ts'
+import { indexRuns } from '../../execute/write-reports.ts'
+import { configFile } from '../../plugins/config.ts'
+import { fileWithWord } from '../../plugins/import-plugin.ts'
+import { connectEngine } from '../../runtime/docker/engine/engine.ts'
+import { buildImage } from '../../runtime/docker/images/build-image.ts'
+import { runnerImage } from '../../runtime/docker/images/runner-image.ts'
+import type { EngineInfo } from '../../runtime/docker/routes.ts'
+import { engineSocket, runInRunner } from '../../runtime/docker/runner.ts'
+import { removeDeadRuns } from '../../runtime/start.ts'
+import type { ScenarioOptions } from '../../scenario/scenario-options.ts'
+import { COMMIT_VARIABLES, JOB_VARIABLE, WORKSPACE_VARIABLES } from '../../suite/ci-variables.ts'
+import { SHARD_VARIABLES, shardOf } from '../../suite/shard.ts'
+import { EXIT } from '../exit-codes.ts'
+import { interruptible } from '../terminal/interruptible.ts'
+import { relay, say } from '../terminal/output.ts'
+import { addStepSummary, baselineFile, refuseForeignReports } from './suite-result.ts'
+
+export type BesideOptions = {
+  readonly with?: readonly string[]
+  readonly env?: readonly string[]
+  readonly socket?: string
+}
+
+const WITH_CLIENTS = ['run', 'guarantees', 'suite', 'bisect', 'client-check', 'doctor']
+const PASSED_ON = ['GITHUB_ACTIONS', JOB_VARIABLE, ...SHARD_VARIABLES, ...COMMIT_VARIABLES, ...WORKSPACE_VARIABLES]
+
+/** Resolves with the exit code of the command. */
+export async function beside(
+  words: readonly string[],
+  options: BesideOptions,
+  commands: readonly Command[],
+): Promise<number> {
+  const [name = '', ...rest] = words
+  const command = commands.find((each) => each.name() === name && WITH_CLIENTS.includes(name))
+  if (command === undefined) throw unknownName('UNKNOWN_COMMAND', 'command for beside:', name, WITH_CLIENTS)
+  // Only parsed: a wrong option is reported before an image is built.
+  await command.action(() => {}).parseAsync(rest, { from: 'user' })
+  const { out, shard } = command.opts<{ readonly out?: string; readonly shard?: string }>()
+  // The container does not see the files that its reports will replace.
+  if (name === 'suite' && out !== undefined && shardOf(shard, process.env).total === 1) refuseForeignReports(out)
+  const files = filesToSend(command, options.with ?? [])
+  const variables = [...PASSED_ON, ...(options.env ?? [])].flatMap((each) =>
+    each in process.env ? `${each}=${process.env[each]}` : [],
+  )
+  const { docker } = await connectEngine()
+  const socket =
+    options.socket ?? engineSocket((await docker.info()) as EngineInfo, process.env['DOCKER_HOST'], process.platform)
+  const { exitCode, stepSummary } = await interruptible(
+    async (status) => {
+      await removeDeadRuns(say)
+      const image = await buildImage(docker, runnerImage(), { onProgress: (line) => status.progress(() => line) })
+      status.clear()
+      say(`starting ${image}${files.length === 0 ? '' : ` with ${files.map(displayPath).join(', ')}`}`)
+      return runInRunner(docker, { image, words, variables, files, out: out && resolve(out), socket, onOutput: relay })
+    },
+    () => 'stopping the container, and copying its files back',
+  )
+  if (stepSummary !== '') addStepSummary(stepSummary)
+  // The container's index has only its own runs.
+  if (out !== undefined && name !== 'suite') indexRuns(out)
+  if (exitCode === EXIT.usage)
+    say('The container has only the files that the command names. To send others: ordeal beside --with PATH')
+  return exitCode
+}
+
+/** Only what is named leaves this machine: a working folder may hold secrets. */
+function filesToSend(command: Command, further: readonly string[]): readonly string[] {
+  const missing = further.find((path) => !existsSync(path))
+  if (missing !== undefined) throw new UsageError('BAD_OPTION', `--with ${missing}: there is no such file or folder`)
+  const {
+    system = '',
+    workload = '',
+    nemesis = '',
+    baseline,
+    plugin = [],
+  } = command.opts<ScenarioOptions & { baseline?: string }>()
+  const code = [system, workload, ...nemesis.split(','), ...plugin, ...command.args].map(
+    (word) => fileWithWord(word)?.from,
+  )
+  const named = [...code, ...command.args, baseline && baselineFile(baseline), configFile(), ...further]
+  const paths = named.flatMap((path) =>
+    path !== undefined && existsSync(path) ? [resolve(path), realpathSync(path)] : [],
+  )
+  return [...new Set(paths)]
+}

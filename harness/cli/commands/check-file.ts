@@ -1,0 +1,84 @@
+/**
+ * The part of `ordeal check` that is about files of other tools: whether one is in ordeal's own format and of a register,
+ * which all checkers judge, or in another, or of another object, which porcupine-ts judges by itself.
+ */
+import { closeSync, openSync, readSync } from 'node:fs'
+import { checkFileText, checkFileTextInWorkers, formatOfFile, readFileText } from '../../../checkers/history-file.ts'
+import { MODELS, OWN_MODELS } from '../../../checkers/index.ts'
+import { EnvironmentError, UsageError } from '../../core/errors.ts'
+import { integer } from '../../scenario/scenario-options.ts'
+import { print } from '../terminal/output.ts'
+import type { CheckOptions } from './check.ts'
+
+/** So much of a file tells its format. */
+const START_BYTES = 1 << 16
+/** Upper bound: a larger number is almost certainly a typo. */
+const WORKERS_MAX = 256
+
+/** Whether all checkers are to judge it. Reads no more than how the file begins. */
+export function isOwnHistory(path: string, { model, format, initial }: CheckOptions): boolean {
+  const start = startOf(path)
+  // Packed, or in an encoding of more than a byte a letter.
+  if (initial !== undefined || start.startsWith('\u{1f}') || start.slice(0, 4).includes('\0')) return false
+  if (formatOfFile(format, start) !== 'jsonl') return false
+  return (
+    model === undefined ||
+    isOwnModel(model) ||
+    MODELS.some(({ name, effect }) => name === model && effect !== undefined)
+  )
+}
+
+/** Whether a plugin brought it. */
+export function isOwnModel(model: string | undefined): boolean {
+  return OWN_MODELS.some(({ name }) => name === model)
+}
+
+/** Prints the answer; the exit code. Rejects with UsageError, also for `--checker`, since only linearizability is judged. */
+export async function checkFile(
+  path: string,
+  { checker, workers, trustPlugins: _, plugin: __, verbose: ___, ...options }: CheckOptions,
+): Promise<number> {
+  if (checker?.some((name) => name !== 'linearizability') === true)
+    throw new UsageError('CHECKER_UNSUPPORTED', 'of this file only linearizability is judged', {
+      hint: 'Leave out --checker, or give a history of a register with one JSON op a line.',
+    })
+  if (isOwnModel(options.model))
+    throw new UsageError(
+      'FORMAT_OF_OWN_MODEL',
+      `${options.model} is a model of yours, which judges ordeal's own format alone`,
+      {
+        hint: 'Write each op as ordeal does: docs/guide/checking-a-history.md.',
+      },
+    )
+  const threads = workers === undefined ? undefined : integer('workers', workers, 1, WORKERS_MAX)
+  const text = reading(path, () => readFileText(path))
+  const { exitCode, output } =
+    threads === undefined
+      ? checkFileText(path, text, options)
+      : await checkFileTextInWorkers(path, text, { ...options, workers: threads })
+  print(output)
+  return exitCode
+}
+
+function startOf(path: string): string {
+  const file = reading(path, () => openSync(path, 'r'))
+  try {
+    const start = Buffer.alloc(START_BYTES)
+    return start.toString(
+      'utf8',
+      0,
+      reading(path, () => readSync(file, start)),
+    )
+  } finally {
+    closeSync(file)
+  }
+}
+
+function reading<Value>(path: string, act: () => Value): Value {
+  try {
+    return act()
+  } catch (cause) {
+    if (cause instanceof UsageError) throw cause
+    throw new EnvironmentError('UNREADABLE', `cannot read ${path}`, { cause, facts: { path } })
+  }
+}

@@ -1,0 +1,181 @@
+/**
+ * `ordeal list`: what the registries hold, and one entry in detail.
+ * Text is made from the registries' own data, so it cannot go stale.
+ */
+
+import { FILE_MODELS } from '../../../checkers/history-file.ts'
+import { CHECKERS, OWN_MODELS } from '../../../checkers/index.ts'
+import { FAULT_FAMILIES } from '../../../nemesis/index.ts'
+import { targetsOf } from '../../../nemesis/targets.ts'
+import { counted, wrapped } from '../../../reports/format.ts'
+import { table } from '../../../reports/text/table.ts'
+import { SYSTEMS } from '../../../systems/index.ts'
+import type { Checker } from '../../contracts/checker.ts'
+import type { FaultFamily } from '../../contracts/nemesis.ts'
+import type { OptionTable, SettingOption } from '../../contracts/options.ts'
+import type { DirectedScenario } from '../../contracts/script.ts'
+import { isLocal, type System } from '../../contracts/system.ts'
+import type { Workload } from '../../contracts/workload.ts'
+import { unknownName } from '../../core/nearest.ts'
+import { SCENARIOS } from '../../directed/index.ts'
+import { loadNamed } from '../../plugins/plugins-of-options.ts'
+import { WORKLOADS } from '../../workloads/index.ts'
+import { EXIT } from '../exit-codes.ts'
+import { print } from '../terminal/output.ts'
+import { anomalyRows } from './anomaly-rows.ts'
+
+const WIDTH = 80
+
+/** One kind of thing there is. `details` is absent where the summary says all. */
+type Listing = {
+  readonly name: string
+  readonly summary: string
+  readonly details?: string
+  /** With `--all`, in place of `details`. */
+  readonly everything?: string
+}
+
+const KINDS: Readonly<Record<string, () => readonly Listing[]>> = {
+  systems: () =>
+    SYSTEMS.map((system) => ({ ...system, details: systemSummary(system), everything: systemDetails(system) })),
+  workloads: () => WORKLOADS.map((workload) => ({ ...workload, details: workloadDetails(workload) })),
+  scenarios: () => SCENARIOS.map((scenario) => ({ ...scenario, details: scenarioDetails(scenario) })),
+  nemeses: () => FAULT_FAMILIES.map((family) => ({ ...family, name: family.type, details: familyDetails(family) })),
+  checkers: () => CHECKERS.map((checker) => ({ ...checker, details: checkerDetails(checker) })),
+  models: () => [...FILE_MODELS, ...OWN_MODELS],
+}
+
+/** The same with the plugins that the folder's config names. */
+export async function listAll(kind: string, name?: string, options: ListOptions = {}): Promise<number> {
+  await loadNamed({})
+  return list(kind, name, options)
+}
+
+export type ListOptions = { readonly all?: boolean }
+
+/** Throws UsageError UNKNOWN_KIND or UNKNOWN_NAME. */
+export function list(kind: string, name?: string, { all = false }: ListOptions = {}): number {
+  const listings = Object.hasOwn(KINDS, kind) ? KINDS[kind]?.() : undefined
+  if (listings === undefined) throw unknownName('UNKNOWN_KIND', 'kind', kind, Object.keys(KINDS))
+  print(
+    name === undefined ? table(listings.map((one) => [one.name, one.summary])) : detailsOf(listings, kind, name, all),
+  )
+  return EXIT.valid
+}
+
+function detailsOf(listings: readonly Listing[], kind: string, name: string, all: boolean): string {
+  const one = listings.find((candidate) => candidate.name === name)
+  if (one === undefined)
+    throw unknownName(
+      'UNKNOWN_NAME',
+      `name in ${kind}:`,
+      name,
+      listings.map((each) => each.name),
+    )
+  return `${wrapped(`${one.name}: ${one.summary}`, WIDTH).join('\n')}\n${(all ? one.everything : undefined) ?? one.details ?? ''}`
+}
+
+function workloadDetails({ schema, checkers, model, options = {} }: Workload): string {
+  const functions = Object.entries(schema).map(([f, { keyed, optional }]) => [
+    f,
+    `${keyed ? 'on one key' : 'on the whole system'}${optional === true ? ', optional' : ''}`,
+  ])
+  return [
+    `functions\n${table(functions)}`,
+    settingsText(options, (option) => [valuesText(option), option.summary]),
+    `judged by\n${table(checkers.map((checker) => [checker]))}`,
+    model === undefined ? '' : `against the model\n${table([[model]])}`,
+  ].join('')
+}
+
+function checkerDetails(checker: Checker): string {
+  return anomalyRows(checker)
+    .map(({ name, meaning, sample }) => `${name}\n${lines(meaning)}${sample.map((step) => `    ${step}\n`).join('')}`)
+    .join('')
+}
+
+function scenarioDetails({ forms, upstream }: DirectedScenario): string {
+  const rows = forms.map(({ name, nodes, by, summary }) => [name, `${counted(nodes, 'node')}, by ${by}`, summary])
+  return `forms (\`ordeal guarantees NAME:FORM\`)\n${table(rows)}${upstream === undefined ? '' : `about\n${table([[upstream]])}`}`
+}
+
+function familyDetails(family: FaultFamily): string {
+  const { type, targets, needs } = family
+  const onRequest = targetsOf(family).filter((target) => !targets.includes(target))
+  return [
+    `targets (--nemesis ${type}:TARGET; without one, each in turn)\n${table(targets.map((target) => [target]))}`,
+    onRequest.length === 0 ? '' : `on request, too\n${table(onRequest.map((target) => [target]))}`,
+    `needs of the runtime\n${table(needs.map((port) => [port]))}`,
+  ].join('')
+}
+
+/** For `ordeal list systems NAME`: what one needs to run it, on one screen. */
+function systemSummary(system: System): string {
+  const { name, nodes, functions, runtime } = system
+  const promised = system.promises.filter(({ promised: kind }) => kind === 'promised').map(({ guarantee }) => guarantee)
+  const versions = runtime === 'containers' ? system.versions : []
+  return [
+    `runs ${placeOf(system)}, on ${nodes.min} to ${nodes.max} nodes\n`,
+    versions.length === 0 ? '' : `versions\n${lines(versions.join(', '))}`,
+    functions.length === 0 ? '' : `functions\n${lines(functions.join(', '))}`,
+    settingsText(system.options, (option) => [valuesText(option)]),
+    promised.length === 0 ? '' : `promises\n${lines([...new Set(promised)].join('; '))}`,
+    `more, with sources: ordeal list systems ${name} --all\n`,
+  ].join('')
+}
+
+function settingsText(options: OptionTable, paragraphs: (option: SettingOption) => readonly string[]): string {
+  const widest = Math.max(0, ...Object.keys(options).map(({ length }) => length))
+  const rows = Object.entries(options).flatMap(([name, option]) =>
+    paragraphs(option)
+      .flatMap((text) => wrapped(text, WIDTH - widest - 4))
+      .map((line, i) => [i === 0 ? name : '', line]),
+  )
+  return rows.length === 0 ? '' : `settings (--set NAME=VALUE)\n${table(rows)}`
+}
+
+function valuesText({ values, default: usual }: SettingOption): string {
+  return values.map((value) => (value === usual ? `${value} (default)` : value)).join(', ')
+}
+
+function placeOf(system: System): string {
+  if (system.runtime === 'sim') return 'in the simulator'
+  return isLocal(system) ? 'as local processes' : 'in containers'
+}
+
+function lines(text: string): string {
+  return wrapped(text, WIDTH - 2)
+    .map((line) => `  ${line}\n`)
+    .join('')
+}
+
+/** With `--all`: settings, promises with their sources, outcomes with theirs. */
+function systemDetails(system: System): string {
+  const { nodes, functions } = system
+  const settings = Object.entries(system.options).flatMap(([name, option]) => [
+    [name, valuesText(option)],
+    ['', option.summary],
+  ])
+  return [
+    `runs ${placeOf(system)}, on ${nodes.min} to ${nodes.max} nodes\n`,
+    system.runtime === 'containers' ? `versions\n${table(system.versions.map((version) => [version]))}` : '',
+    `functions\n${table(functions.map((f) => [f]))}`,
+    settings.length === 0 ? '' : `settings (--set NAME=VALUE)\n${table(settings)}`,
+    `promises\n${promises(system)}`,
+    `outcomes: which error means what\n${outcomes(system)}`,
+  ].join('')
+}
+
+function promises(system: System): string {
+  const rows = system.promises.flatMap(({ guarantee, settings, faults, promised, citation }) => [
+    [guarantee, promised],
+    ['', `with ${settings.join(', ') || 'any settings'}, under ${faults.join(', ') || 'no faults'}`],
+    ['', citation],
+  ])
+  return table(rows)
+}
+
+/** An error's name may be long: it has a line of its own, so that the columns stay narrow. */
+function outcomes(system: System): string {
+  return system.outcomes.map(({ error, completion, source }) => `  ${error}: ${completion}\n    ${source}\n`).join('')
+}

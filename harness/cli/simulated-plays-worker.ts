@@ -1,5 +1,0 @@
-/** A worker thread that plays directed scenarios on simulated systems. */
-import { serveTasks } from '../campaign/pool-worker.ts'
-import { serveSimulations } from './simulated-play.ts'
-
-serveTasks(serveSimulations)

@@ -1,0 +1,104 @@
+/**
+ * Ranks anomalies across checkers, and gives those of one rank a common headline. A run may break several guarantees at once: its
+ * report has the headline of the worst. Each checker declares what its anomalies mean (contracts/checker.ts).
+ */
+import type { Anomaly } from '../verdict.ts'
+
+export type AnomalyKind = { readonly headline: string; readonly names: readonly string[] }
+
+/** The worst first: data that is gone, data that differs, data that nobody wrote, then old, repeated and reordered data. */
+const KINDS = [
+  {
+    headline: 'An acknowledged write was lost',
+    names: ['lost-write', 'acknowledged-entry-lost', 'committed-entry-lost'],
+  },
+  { headline: 'A confirmed message was lost', names: ['lost'] },
+  { headline: 'A message was lost that needed no confirm', names: ['lost-sent'] },
+  { headline: 'An added element was lost from the set', names: ['lost-element'] },
+  {
+    headline: 'A committed log entry was overwritten',
+    names: ['committed-entry-overwritten', 'leader-lacks-committed-entry', 'commit-went-back'],
+  },
+  {
+    headline: 'Nodes committed different data',
+    names: [
+      'committed-entries-differ',
+      'applied-entries-differ',
+      'states-differ',
+      'inconsistent-offsets',
+      'two-values-chosen',
+    ],
+  },
+  { headline: 'Two nodes led the same term', names: ['two-leaders'] },
+  { headline: 'A deposed leader committed', names: ['deposed-leader-commits'] },
+  { headline: 'A fencing token went back', names: ['token-went-back'] },
+  { headline: 'A lease ended before its time', names: ['lease-ended-early'] },
+  { headline: 'A deposed leader wrote to the resource', names: ['stale-effect'] },
+  { headline: 'Two nodes led at the same time', names: ['overlap', 'leaders-remain'] },
+  { headline: 'One of two concurrent updates was lost', names: ['lost-update'] },
+  { headline: 'A write that had failed took effect', names: ['aborted-read', 'failed-write-committed'] },
+  { headline: 'A client read a value that nobody wrote', names: ['garbage-read'] },
+  { headline: 'A message was delivered that nobody had published', names: ['unexpected'] },
+  { headline: 'A message was delivered although its publish had failed', names: ['delivered-though-failed'] },
+  { headline: 'A write was applied twice', names: ['write-committed-twice', 'duplicate-element'] },
+  { headline: 'A record was stored twice', names: ['duplicate'] },
+  { headline: 'Transactions wrote in opposite orders', names: ['write-cycle'] },
+  { headline: 'A transaction saw unfinished writes', names: ['intermediate-read', 'circular-information-flow'] },
+  { headline: 'A read contradicts its own transaction', names: ['internal-read'] },
+  { headline: 'Two reads of a list contradict each other', names: ['incompatible-order'] },
+  { headline: 'A transaction read two versions of a key', names: ['non-repeatable-read'] },
+  { headline: 'A transaction saw only a part of another', names: ['fractured-read'] },
+  { headline: 'The accounts do not add up', names: ['wrong-total'] },
+  { headline: 'A transaction missed a write that it depends on', names: ['causality-violation', 'read-skew'] },
+  { headline: 'Readers saw writes in opposite orders', names: ['long-fork'] },
+  { headline: 'Transactions missed each other’s writes', names: ['write-skew'] },
+  { headline: 'No order explains the transactions', names: ['nonadjacent-cycle', 'anti-dependency-cycle', 'no-order'] },
+  { headline: 'A client read an old value', names: ['stale-read'] },
+  { headline: 'The revisions of two changes conflict', names: ['revision-conflict'] },
+  { headline: 'A watch missed an event', names: ['missing-event'] },
+  { headline: 'A watch received an event that never happened', names: ['phantom-event'] },
+  { headline: 'A watch received only a part of a transaction', names: ['torn-transaction'] },
+  { headline: 'A watch received an event twice', names: ['duplicate-event'] },
+  { headline: 'A watch received events out of order', names: ['reordered-event'] },
+  { headline: 'A watch received an event from before its start', names: ['event-before-start'] },
+  { headline: 'A watch received an event that it had not asked for', names: ['unwatched-event'] },
+  { headline: 'A watch received a wrong progress notification', names: ['false-progress', 'stale-progress'] },
+  { headline: 'A client received a wrong previous value', names: ['wrong-previous-value'] },
+  { headline: 'A watch was wrongly canceled as compacted', names: ['false-compaction'] },
+  { headline: 'A subscriber missed a confirmed event', names: ['missed'] },
+  { headline: 'A subscriber received an event that was not meant for it', names: ['misrouted', 'before-bind'] },
+  { headline: 'Messages arrived out of order', names: ['out-of-order'] },
+  { headline: 'Records were read out of order', names: ['nonmonotonic-poll', 'poll-skip'] },
+  { headline: 'Records were stored out of order', names: ['nonmonotonic-send'] },
+  { headline: 'The answers to clients contradict each other', names: ['nonlinearizable'] },
+  { headline: 'A node forgot its vote', names: ['vote-forgotten', 'voted-twice'] },
+  { headline: 'A node forgot its term', names: ['term-went-back'] },
+  { headline: 'A node’s log is damaged', names: ['log-corruption', 'log-mismatch'] },
+  {
+    headline: 'A node applied entries wrongly',
+    names: ['applied-went-back', 'applied-beyond-commit', 'commit-beyond-log'],
+  },
+  {
+    headline: 'The cluster did not recover',
+    names: ['no-leader', 'no-write-served', 'no-read-served', 'logs-stay-different'],
+  },
+] as const satisfies readonly AnomalyKind[]
+
+export const ANOMALY_KINDS: readonly AnomalyKind[] = KINDS
+
+export type AnomalyName = (typeof KINDS)[number]['names'][number]
+
+/** One that has a rank. */
+export type KnownAnomaly = Anomaly & { readonly name: AnomalyName }
+
+/** 0 is the worst. Names without a rank come last. */
+export function severityOf(anomaly: string): number {
+  const at = ANOMALY_KINDS.findIndex(({ names }) => names.includes(anomaly))
+  return at === -1 ? ANOMALY_KINDS.length : at
+}
+
+/** Pass the anomaly itself where there is one: its checker may have declared a headline. */
+export function headlineOf(anomaly: string | Pick<Anomaly, 'name' | 'headline'>): string {
+  if (typeof anomaly !== 'string') return anomaly.headline || headlineOf(anomaly.name)
+  return ANOMALY_KINDS[severityOf(anomaly)]?.headline ?? `A guarantee is broken: ${anomaly}`
+}

@@ -1,0 +1,88 @@
+/** What campaigns are made of, by the names in a case. */
+
+import { compose } from '../../../checkers/compose.ts'
+import { FAULT_FAMILIES, faultFamily } from '../../../nemesis/index.ts'
+import { systemNamed } from '../../../systems/index.ts'
+import { BUGS } from '../../../systems/raft-kv/bugs/index.ts'
+import type { CaseParts } from '../../campaign/case-parts.ts'
+import { BUG_SETTING, type CampaignSubject } from '../../campaign/draw/draw-options.ts'
+import { type Budget, DEFAULT_BUDGET } from '../../contracts/checker.ts'
+import { resolveSettings, type Settings } from '../../contracts/options.ts'
+import type { SimSystem } from '../../contracts/sim-system.ts'
+import { unsupported } from '../../contracts/workload.ts'
+import type { Case } from '../../core/case.ts'
+import { UsageError } from '../../core/errors.ts'
+import { unknownName } from '../../core/nearest.ts'
+import { parseSettings } from '../../scenario/scenario-options.ts'
+import { workloadNamed } from '../../workloads/index.ts'
+
+/** A case has few operations a register; what needs more than this is worth another seed, not a minute. */
+const BUDGET: Budget = { ...DEFAULT_BUDGET, steps: 2_000_000 }
+
+/** Throws UsageError UNKNOWN_SYSTEM, NOT_SIMULATED for one that lives in containers, or WORKLOAD_UNSUPPORTED. */
+export function simulatedSystem(name: string): SimSystem {
+  const system = systemNamed(name)
+  if (system.runtime !== 'sim')
+    throw new UsageError('NOT_SIMULATED', `${name} runs in containers: there is no replay of it, and no campaign`, {
+      hint: 'Campaigns need a simulated system, such as raft-kv; `ordeal run` tests those in containers.',
+    })
+  if (unsupported(workloadNamed('register'), system) !== undefined)
+    throw new UsageError('WORKLOAD_UNSUPPORTED', `campaigns need the workload register, which ${name} cannot run`, {
+      hint: `Use \`ordeal run --system ${name} --workload NAME --seed N\`. The same seed gives the same run.`,
+    })
+  return system
+}
+
+/**
+ * Settings that every case is to have: those given, and with a bug those without which it cannot show. Throws UsageError
+ * UNKNOWN_SETTING, SETTING_VALUE or UNKNOWN_BUG.
+ */
+export function settingsWished(system: SimSystem, given: readonly string[], bug: string | undefined): Settings {
+  const settings = parseSettings(given)
+  resolveSettings(system.options, settings)
+  if (bug === undefined) return settings
+  if (!system.bugs.includes(bug)) throw unknownName('UNKNOWN_BUG', 'bug', bug, system.bugs)
+  return { ...neededBy(bug), ...settings, [BUG_SETTING]: bug }
+}
+
+/** Names of the settings that a case must keep when it is made smaller: its bug, and what the bug needs. */
+export function settingsNeeded({ settings }: Pick<Case, 'settings'>): readonly string[] {
+  return [BUG_SETTING, ...Object.keys(neededBy(settings[BUG_SETTING]))]
+}
+
+export function defaultsOf({ options }: SimSystem): Settings {
+  return Object.fromEntries(Object.entries(options).map(([name, option]) => [name, option.default]))
+}
+
+function neededBy(bug: string | undefined): Settings {
+  return BUGS.find(({ name }) => name === bug)?.settings ?? {}
+}
+
+/** What campaigns draw from, in this order. A further one shifts every draw: search the seeds anew (`npm run seeds`). */
+const DRAWN_FAMILIES = [
+  'kill',
+  'pause',
+  'power',
+  'partition',
+  'packet',
+  'clock',
+  'clock-jump',
+  'disk',
+  'transfer',
+  'members',
+  'lying-disk',
+  'bit-flip',
+]
+
+export function subjectOf(name: string): CampaignSubject {
+  return { system: simulatedSystem(name), families: DRAWN_FAMILIES.map((type) => faultFamily(type)) }
+}
+
+export function partsOf({ system, workload }: Pick<Case, 'system' | 'workload'>): CaseParts {
+  return {
+    system: simulatedSystem(system),
+    families: FAULT_FAMILIES,
+    workload: workloadNamed(workload),
+    check: (names, history, facts) => compose(names, history, facts, BUDGET),
+  }
+}

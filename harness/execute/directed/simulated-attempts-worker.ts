@@ -1,0 +1,5 @@
+/** A worker thread that plays directed scenarios on simulated systems. */
+import { serveTasks } from '../../campaign/pool-worker.ts'
+import { serveSimulations } from './simulated-attempt.ts'
+
+serveTasks(serveSimulations)

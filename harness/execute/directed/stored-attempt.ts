@@ -1,0 +1,39 @@
+/** A stored play of a directed scenario, judged by its scenario and its system's reader. */
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { SYSTEMS, systemNamed } from '../../../systems/index.ts'
+import { UsageError } from '../../core/errors.ts'
+import type { ScriptPlan, ScriptRecord } from '../../core/results/script-record.ts'
+import { SCENARIOS } from '../../directed/index.ts'
+import { readPlay } from '../../run/directed/attempt-files.ts'
+import { type JudgedScript, judgeScript } from '../../run/directed/judge-stored-attempt.ts'
+import { HISTORY_FILE, RECORD_FILE } from '../../run/store.ts'
+import { readHistoryFile } from '../../run/store-reader.ts'
+import { raftLogOf } from '../checkers-of-run.ts'
+import { scenarioNamed } from './plan-attempts.ts'
+
+/**
+ * Executes nothing of a user's: where a plugin that is not loaded holds the scenario or the system, this is the stored record.
+ * Throws UsageError for a folder that holds no whole play, and for a scenario or system that there is not.
+ */
+export function judgeStored(directory: string): JudgedScript {
+  const { plan } = readPlay(directory)
+  if (lacksPlugins(plan)) return storedScript(directory)
+  return judgeScript(directory, scenarioNamed(plan.scenario), raftLogOf(systemNamed(plan.system)).raftLog)
+}
+
+/** Whether its scenario or system is in a plugin that is not loaded. */
+export function lacksPlugins({ plugins, scenario, system }: ScriptPlan): boolean {
+  const isNamed = (name: string) => (known: { readonly name: string }) => known.name === name
+  return plugins !== undefined && !(SCENARIOS.some(isNamed(scenario)) && SYSTEMS.some(isNamed(system)))
+}
+
+function storedScript(directory: string): JudgedScript {
+  const file = join(directory, RECORD_FILE)
+  if (!existsSync(file))
+    throw new UsageError('NO_RECORD', `${directory} has no record: the attempt was cut off before its end`, {
+      hint: 'Its scenario is a plugin, which `ordeal check --trust-plugins` executes to judge it.',
+    })
+  const record: ScriptRecord = JSON.parse(readFileSync(file, 'utf8'))
+  return { record, history: readHistoryFile(join(directory, HISTORY_FILE)).history }
+}

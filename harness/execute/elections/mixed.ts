@@ -1,0 +1,60 @@
+/** Runs many seeds of the simulated algorithms on all cores, and searches for their planted defects with the same seeds. */
+import { availableParallelism } from 'node:os'
+import type { Algorithm } from '../../../systems/elections/algorithm.ts'
+import { inOrder, workerModule } from '../../campaign/pool.ts'
+import type { StatusLine } from '../../cli/terminal/status-line.ts'
+import type { DefectRow, ElectionRow } from '../../core/results/election-table.ts'
+import { sumOfRows } from './rows.ts'
+import { MIXED, type SeedsTask } from './seeds.ts'
+
+export type MixedPlan = {
+  readonly algorithms: readonly Algorithm[]
+  readonly first: number
+  readonly seeds: number
+  readonly searchesDefects: boolean
+}
+
+/** A defect that these do not find counts as not found. */
+export const DEFECT_SEEDS = 1_000
+/** About half a second of work. */
+const SEEDS_PER_TASK = 25
+
+export async function runMixed(plan: MixedPlan, status: Pick<StatusLine, 'progress'>, signal: AbortSignal) {
+  const tasks = [...tasksOf(plan)]
+  const rows = new Map<string, ElectionRow>()
+  const defects: DefectRow[] = []
+  const module = workerModule(import.meta.url, './seeds-worker')
+  const workers = Math.max(1, Math.min(availableParallelism(), tasks.length))
+  let done = 0
+  for await (const row of inOrder<SeedsTask, ElectionRow>(tasks, {
+    module,
+    workers,
+    lookAhead: 50 * workers,
+    signal,
+  })) {
+    const { system, defect, first, count } = tasks[done++] as SeedsTask
+    if (defect === undefined) {
+      const before = rows.get(system)
+      const command = `ordeal elections ${system} --faults ${MIXED} --seed ${plan.first} --seeds ${plan.seeds} --no-defects`
+      rows.set(system, before === undefined ? { ...row, command } : sumOfRows(before, row))
+    } else {
+      const [found] = row.violations
+      defects.push({
+        system,
+        defect,
+        seeds: row.runs.valid + row.runs.unknown + row.runs.invalid,
+        ...(found && { found }),
+      })
+    }
+    status.progress(() => `${system}: ${defect ?? `${first + count - plan.first} of ${plan.seeds} seeds`}`)
+  }
+  return { rows: [...rows.values()], defects }
+}
+
+function* tasksOf({ algorithms, first, seeds, searchesDefects }: MixedPlan): Generator<SeedsTask> {
+  for (const { name: system, defects } of algorithms) {
+    for (let done = 0; done < seeds; done += SEEDS_PER_TASK)
+      yield { system, first: first + done, count: Math.min(SEEDS_PER_TASK, seeds - done) }
+    if (searchesDefects) for (const defect of Object.keys(defects)) yield { system, defect, first, count: DEFECT_SEEDS }
+  }
+}

@@ -1,0 +1,80 @@
+/** From the options of `ordeal elections` to its runs. Every wrong option is refused here, before anything runs. */
+import { FAULT_FAMILIES } from '../../../nemesis/index.ts'
+import { ALGORITHMS } from '../../../systems/elections/index.ts'
+import { SYSTEMS, systemNamed } from '../../../systems/index.ts'
+import { hasImages } from '../../contracts/system.ts'
+import { UsageError } from '../../core/errors.ts'
+import { unknownName } from '../../core/nearest.ts'
+import { loadNamed } from '../../plugins/plugins-of-options.ts'
+import { integer, SEED_MAX, scenarioFromOptions } from '../../scenario/scenario-options.ts'
+import type { Planned } from '../execute-run.ts'
+import { DEFECT_SEEDS, type MixedPlan } from './mixed.ts'
+import { MIXED } from './seeds.ts'
+
+export type ElectionOptions = {
+  readonly real?: boolean
+  readonly image?: string
+  readonly faults: string
+  readonly seeds: string
+  readonly seed: string
+  readonly time: string
+  readonly defects: boolean
+  readonly out: string
+  readonly json?: boolean
+}
+
+export type ElectionPlan = {
+  readonly faults: readonly string[]
+  readonly mixed: MixedPlan
+  /** One run each, with one fault family at the leader. */
+  readonly singles: readonly Planned[]
+  readonly leftOut: readonly string[]
+}
+
+const SEEDS_MAX = 1_000_000
+
+export async function planElections(named: readonly string[], options: ElectionOptions): Promise<ElectionPlan> {
+  const { real = false, image, time } = options
+  const seeds = integer('seeds', options.seeds, 1, SEEDS_MAX)
+  const first = integer('seed', options.seed, 0, SEED_MAX + 1 - Math.max(seeds, DEFECT_SEEDS))
+  const faults = faultsOf(options.faults)
+  const tools = real ? SYSTEMS.filter(({ election, runtime }) => election && runtime === 'containers') : []
+  const simulated = ALGORITHMS.map(({ name }) => name)
+  const systems = [
+    ...new Set([...(named.length > 0 ? named : simulated), ...tools.filter(hasImages).map(({ name }) => name)]),
+  ]
+  if (image !== undefined && systems.length > 1)
+    throw new UsageError('BAD_OPTION', '--image needs exactly one system', { hint: 'Name the system of that image.' })
+  const singles: Planned[] = []
+  for (const system of systems) {
+    const { options: loaded, plugins } = await loadNamed({
+      system,
+      workload: 'leadership',
+      time,
+      ...(image !== undefined && { image }),
+    })
+    const { name } = systemNamed(loaded.system)
+    const families = faults.filter((fault) => fault !== MIXED)
+    if (families.length === 0 && !simulated.includes(name))
+      throw new UsageError('BAD_OPTION', `mixed faults are for the simulated algorithms, not for ${name}`, {
+        hint: 'Name fault families, as in --faults kill,pause,partition.',
+      })
+    for (const family of families) {
+      const scenario = scenarioFromOptions({ ...loaded, nemesis: `${family}:leader` }, first)
+      singles.push({ scenario, own: [], nemeses: [], plugins })
+    }
+  }
+  const algorithms = faults.includes(MIXED) ? ALGORITHMS.filter(({ name }) => systems.includes(name)) : []
+  const leftOut = tools
+    .filter(({ name }) => !systems.includes(name))
+    .map(({ name }) => `${name} needs an image of yours: ordeal elections ${name} --image REFERENCE`)
+  return { faults, mixed: { algorithms, first, seeds, searchesDefects: options.defects }, singles, leftOut }
+}
+
+function faultsOf(list: string): readonly string[] {
+  const valid = [MIXED, ...FAULT_FAMILIES.filter(({ targets }) => targets.includes('leader')).map(({ type }) => type)]
+  const faults = [...new Set(list.split(',').map((word) => word.trim()))]
+  const wrong = faults.find((fault) => !valid.includes(fault))
+  if (wrong !== undefined) throw unknownName('BAD_OPTION', 'value of --faults:', wrong, valid)
+  return faults
+}

@@ -1,0 +1,78 @@
+/** Simulated elections under mixed faults, without files. Each is the same run that its `ordeal run` command makes. */
+import { compose } from '../../../checkers/compose.ts'
+import { faultFamily } from '../../../nemesis/index.ts'
+import { systemNamed } from '../../../systems/index.ts'
+import type { SimSystem } from '../../contracts/sim-system.ts'
+import { workloadFor } from '../../contracts/workload.ts'
+import { HistoryBuilder } from '../../core/history/history-builder.ts'
+import { Random } from '../../core/random.ts'
+import type { ElectionRow } from '../../core/results/election-table.ts'
+import { failureRows } from '../../core/results/system-failure.ts'
+import type { Scenario } from '../../core/scenario.ts'
+import { runFacts } from '../../run/judge.ts'
+import { repeatInSimulator } from '../../run/run.ts'
+import { tryToStart } from '../../runtime/sim/cluster.ts'
+import { scenarioFromOptions } from '../../scenario/scenario-options.ts'
+import { leadership } from '../../workloads/leadership/leadership.ts'
+import { rowOfRun, sumOfRows } from './rows.ts'
+
+export const MIXED = 'mixed'
+const FAMILIES = ['kill', 'pause', 'partition', 'one-way', 'clock']
+const FAMILIES_MAX = 3
+
+export type SeedsTask = {
+  readonly system: string
+  /** With a defect, the task ends at the first violation. */
+  readonly defect?: string
+  readonly first: number
+  /** At least 1. */
+  readonly count: number
+}
+
+export function runSeeds({ system, defect, first, count }: SeedsTask): ElectionRow {
+  const run = (seed: number) => {
+    const scenario = mixedScenario(system, seed, defect)
+    return rowOfRun(scenario, MIXED, simulate(scenario).results)
+  }
+  let row = run(first)
+  for (let i = 1; i < count && (defect === undefined || row.runs.invalid === 0); i++)
+    row = sumOfRows(row, run(first + i))
+  return row
+}
+
+/**
+ * A seed draws a few families, not all (swarm testing): some promises hold only without certain faults. Together the faults may take
+ * out a majority, since safety must not depend on one.
+ */
+export function mixedScenario(system: string, seed: number, defect?: string): Scenario {
+  const random = Random.stream(seed, 'election faults')
+  const nemesis = random.shuffle(FAMILIES).slice(0, random.integer(1, FAMILIES_MAX)).join()
+  const set = defect === undefined ? [] : [`bug=${defect}`]
+  return scenarioFromOptions(
+    {
+      system,
+      workload: leadership.name,
+      nemesis,
+      set,
+      intensity: 'harsh',
+      beyondPromises: true,
+      time: '20s',
+      rate: '50',
+    },
+    seed,
+  )
+}
+
+export function simulate(scenario: Scenario) {
+  const { nodes, settings, seed, nemeses } = scenario
+  const system = systemNamed(scenario.system) as SimSystem
+  const workload = workloadFor(leadership, system)
+  const families = nemeses.map(({ family }) => faultFamily(family))
+  const cluster = tryToStart(system, { nodes, settings, seed, keepTrace: false })
+  const builder = new HistoryBuilder()
+  const parts = { scenario, workload, families, runtime: { hasLeader: system.leader !== undefined } }
+  Array.from(repeatInSimulator(parts, cluster, (op) => builder.add(op)))
+  const history = builder.finish()
+  const checked = compose(workload.checkers, history, runFacts(scenario, workload))
+  return { history, results: [...failureRows(cluster.failures()), ...checked] }
+}

@@ -1,0 +1,82 @@
+/** Runs a scenario, and adds to its record what happened inside the nodes. That explains a verdict and never changes it. */
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import { watchOf } from '../../checkers/compose.ts'
+import { summarizeLogs } from '../../checkers/raft/summarize-logs.ts'
+import type { InsideEvidence } from '../contracts/checker.ts'
+import type { SimRaft, SimSystem } from '../contracts/sim-system.ts'
+import type { System } from '../contracts/system.ts'
+import type { Op } from '../core/history/op.ts'
+import { nodeNames } from '../core/node-names.ts'
+import { leadAnomaly } from '../core/results/lead-anomaly.ts'
+import type { RunRecord } from '../core/results/record.ts'
+import { runFacts } from '../run/judge.ts'
+import { type RunParts, type RunResult, repeatInSimulator, runScenario } from '../run/run.ts'
+import { type ObservableSimCluster, tryToStart } from '../runtime/sim/cluster.ts'
+import type { SimObserver } from '../runtime/sim/observer.ts'
+import { focusOfRecord } from '../trace/focus-of-record.ts'
+import { InsideRecorder } from '../trace/inside-recorder.ts'
+import { RoleRecorder } from '../trace/role-recorder.ts'
+
+/** The second run stops this long after the violation. */
+const AFTER_VIOLATION_NS = 200e6
+
+export function runObserved(system: System, parts: RunParts): Promise<RunResult> {
+  if (system.runtime === 'containers') return runWithLogs(parts)
+  return system.raft === undefined ? runScenario(parts) : runWithRecorders(system, system.raft, parts)
+}
+
+async function runWithLogs(parts: RunParts): Promise<RunResult> {
+  let evidence: InsideEvidence | undefined
+  const check: RunParts['check'] = (recorded, facts) => {
+    evidence = facts.inside
+    return parts.check(recorded, facts)
+  }
+  const { record, history } = await runScenario({ ...parts, check })
+  if (evidence === undefined) return { record, history }
+  const lead = leadAnomaly(record.results.flatMap(({ anomalies }) => anomalies))
+  return { record: { ...record, finalLogs: summarizeLogs(evidence, history, lead) }, history }
+}
+
+async function runWithRecorders(system: SimSystem, raft: SimRaft, parts: RunParts): Promise<RunResult> {
+  const { nodes, settings, seed } = parts.scenario
+  let originUs = 0
+  const start = (observe: SimObserver) => {
+    const cluster = tryToStart(system, { nodes, settings, seed, keepTrace: false, observe })
+    originUs = cluster.startUs
+    return cluster
+  }
+  const roles = new RoleRecorder(raft, nodeNames(nodes))
+  const { hasLeader } = parts.runtime
+  const run = await runScenario({ ...parts, runtime: { kind: 'sim', hasLeader, create: () => start(roles) } })
+  const { history } = run
+  const record: RunRecord = { ...run.record, nodeRoles: roles.finish(originUs, run.record.durationNs) }
+  const focus = focusOfRecord(record, history, [], raft)
+  if (record.verdict !== 'invalid' || focus === undefined) return { record, history }
+  const recorder = new InsideRecorder(raft, focus, originUs)
+  const cluster = start(recorder)
+  if (await repeats(parts, run, cluster, focus.violationNs + AFTER_VIOLATION_NS))
+    return { record: { ...record, inside: recorder.finish(cluster.nowNs()) }, history }
+  const leftOut = [...record.leftOut, 'events inside the nodes: the run did not repeat exactly']
+  return { record: { ...record, leftOut }, history }
+}
+
+/** False if the second run differs from the first, for example because a plugin keeps state. */
+async function repeats(
+  parts: RunParts,
+  { history }: RunResult,
+  cluster: ObservableSimCluster,
+  untilNs: number,
+): Promise<boolean> {
+  const { scenario, workload, signal } = parts
+  const watch = parts.watch && watchOf(workload.checkers, runFacts(scenario, workload))
+  let isSame = true
+  const compare = ({ index, time, value }: Op) => {
+    isSame &&= history.columns.time[index] === time && JSON.stringify(history.op(index).value) === JSON.stringify(value)
+  }
+  for (const _ of repeatInSimulator({ ...parts, ...(watch && { watch }) }, cluster, compare)) {
+    if (!isSame || cluster.nowNs() > untilNs) break
+    await nextTurn()
+    signal?.throwIfAborted()
+  }
+  return isSame
+}

@@ -1,0 +1,81 @@
+/**
+ * Scripts on a simulated cluster: every wait lets the world continue until there is nothing left to wait for.
+ * Synchronous and deterministic. Throws InternalError SIM_STUCK if the world comes to a standstill.
+ */
+
+import type { ClientRequest, Completion } from '../../contracts/client.ts'
+import type { SimCluster } from '../../contracts/cluster.ts'
+import type { Call, MessageLook, ScriptRuntime, Steps } from '../../contracts/script-runtime.ts'
+import { InternalError, invariant } from '../../core/errors.ts'
+import type { MessagePattern } from '../../core/raft/message.ts'
+import { MessageSearch } from './message-search.ts'
+
+export class SimRuntime implements ScriptRuntime {
+  readonly cluster: SimCluster
+  readonly nowNs: () => number
+  #calls = 0
+  #wakeNs = -1
+
+  constructor(cluster: SimCluster) {
+    this.cluster = cluster
+    this.nowNs = cluster.nowNs
+  }
+
+  run<Result>(steps: Steps<Result>): Result {
+    const step = steps.next()
+    invariant(step.done === true, 'nothing in the simulator is a promise', {})
+    return step.value
+  }
+
+  /** Waits until no operation is under way. */
+  close(): void {
+    this.#advanceUntil(() => this.#calls === 0)
+  }
+
+  sleep(ms: number): void {
+    if (ms === 0) return
+    const endNs = this.nowNs() + ms * 1e6
+    this.cluster.wakeAt(endNs, () => {})
+    this.#advanceUntil(() => this.nowNs() >= endNs)
+  }
+
+  /** One event of the world. It may have no other until `endNs`. */
+  change(endNs: number): void {
+    if (this.#wakeNs !== endNs) this.cluster.wakeAt(endNs, () => {})
+    this.#wakeNs = endNs
+    this.#advance()
+  }
+
+  invoke({ node, request, deadlineMs }: Call, done: (completion: Completion) => void): () => void {
+    let isOpen = true
+    this.#calls++
+    this.cluster.invoke(node, request, deadlineMs, (completion) => {
+      isOpen = false
+      this.#calls--
+      done(completion)
+    })
+    return () => this.#advanceUntil(() => !isOpen)
+  }
+
+  answers(nodes: readonly string[], request: ClientRequest, deadlineMs: number): readonly boolean[] {
+    const types = new Map<string, Completion['type']>()
+    for (const node of nodes) this.cluster.invoke(node, request, deadlineMs, ({ type }) => types.set(node, type))
+    this.#advanceUntil(() => types.size === nodes.length)
+    return nodes.map((node) => types.get(node) === 'ok')
+  }
+
+  search(patterns: readonly MessagePattern[]): MessageLook | undefined {
+    const { messages } = this.cluster
+    const search = messages && new MessageSearch(messages, patterns)
+    return search && (() => search.look())
+  }
+
+  #advanceUntil(isOver: () => boolean): void {
+    while (!isOver()) this.#advance()
+  }
+
+  #advance(): void {
+    if (this.cluster.advance()) return
+    throw new InternalError('SIM_STUCK', 'the simulated world stopped before the script was over')
+  }
+}

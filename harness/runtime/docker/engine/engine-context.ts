@@ -1,0 +1,46 @@
+/** Docker contexts, read from the files of the docker command (docker/cli, cli/context/store). */
+import { createHash } from 'node:crypto'
+import { existsSync, readFileSync } from 'node:fs'
+import { homedir } from 'node:os'
+import { join } from 'node:path'
+import { EnvironmentError, messageOf } from '../../../core/errors.ts'
+
+type Variables = { readonly [name: string]: string | undefined }
+type Context = { readonly Endpoints?: { readonly docker?: { readonly Host?: string } } }
+
+/**
+ * The variables that name the engine of the current context. None if DOCKER_HOST is set, which comes first, as for the docker
+ * command. Throws EnvironmentError BAD_CONTEXT.
+ */
+export function contextVariables(variables: Variables): Variables {
+  if (variables['DOCKER_HOST']) return {}
+  const folder = variables['DOCKER_CONFIG'] || join(homedir(), '.docker')
+  const name = variables['DOCKER_CONTEXT'] || currentContext(folder)
+  if (!name || name === 'default') return {}
+  const id = createHash('sha256').update(name).digest('hex')
+  try {
+    const host = (readJson(join(folder, 'contexts', 'meta', id, 'meta.json')) as Context).Endpoints?.docker?.Host
+    if (!host) throw new Error('it names no engine')
+    const certificates = join(folder, 'contexts', 'tls', id, 'docker')
+    return {
+      DOCKER_HOST: host,
+      ...(existsSync(certificates) && { DOCKER_CERT_PATH: certificates, DOCKER_TLS_VERIFY: '1' }),
+    }
+  } catch (error) {
+    throw new EnvironmentError('BAD_CONTEXT', `cannot read the docker context '${name}': ${messageOf(error)}`, {
+      hint: '`docker context ls` lists the contexts. DOCKER_CONTEXT=default names the local engine.',
+    })
+  }
+}
+
+function currentContext(folder: string): string | undefined {
+  try {
+    return (readJson(join(folder, 'config.json')) as { readonly currentContext?: string }).currentContext
+  } catch {
+    return undefined // the docker command also uses the default then
+  }
+}
+
+function readJson(path: string): unknown {
+  return JSON.parse(readFileSync(path, 'utf8').trim())
+}

@@ -1,0 +1,288 @@
+/**
+ * Builds the image of a recipe: its base first, then what its prepare script makes on the host, then the Dockerfile.
+ * The build goes through the engine's API by dockerode: testcontainers 12.2 drops the build's
+ * output, so a failed one would say only "Failed to build image", and never settles if the engine refuses the request.
+ */
+
+import { type Dirent, existsSync, readdirSync, readFileSync } from 'node:fs'
+import { cp, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
+import { dirname, join, relative } from 'node:path'
+import type { Readable } from 'node:stream'
+import { pipeline } from 'node:stream/promises'
+import dockerignore from '@balena/dockerignore'
+import type Docker from 'dockerode'
+import { execa } from 'execa'
+import { extract, pack } from 'tar-stream'
+import type { ImageRecipe } from '../../../contracts/container-system.ts'
+import { EnvironmentError, messageOf, UsageError } from '../../../core/errors.ts'
+import { undoLater } from '../cleanup.ts'
+import { PATIENCE } from '../engine/engine-connections.ts'
+import { packageRoot } from '../package-root.ts'
+import { makeTemporaryFolder } from '../temporary-folders.ts'
+import { requireTools } from '../tools.ts'
+import { imageTag } from './image-tag.ts'
+import { imageExists, imageId } from './images.ts'
+import { labelStages } from './unused-images.ts'
+
+export type BuildOptions = {
+  /** Told in single lines what happens. */
+  readonly onProgress?: (text: string) => void
+  /**
+   * Builds images that are there once more, from the newest packages; the old one keeps its tag until the new one is there.
+   * Holds the tags that have been built so, since several images may have one base.
+   */
+  readonly renewed?: Set<string>
+}
+
+const LAST_LINES = 20
+
+/** Builds it and its bases unless the engine holds them already, and returns its tag. */
+export async function buildImage(docker: Docker, recipe: ImageRecipe, options: BuildOptions = {}): Promise<string> {
+  const tag = imageTag(recipe)
+  const { renewed } = options
+  if (renewed === undefined ? await imageExists(docker, tag) : renewed.has(tag)) return tag
+  const onProgress = options.onProgress ?? (() => {})
+  const base = recipe.base === undefined ? undefined : await buildImage(docker, recipe.base, options)
+  if (recipe.prepare !== undefined) requireTools(recipe.prepare.tools, `building the image '${recipe.name}'`)
+
+  const workspace = await makeTemporaryFolder('image')
+  const removeWorkspace = undoLater(() => rm(workspace, { recursive: true, force: true }))
+  try {
+    onProgress(`building ${tag}`)
+    const context = await assemble(recipe, workspace, onProgress)
+    const how = {
+      buildargs: { VERSION: recipe.version, ...(base && { BASE: base }) },
+      ...(renewed && { nocache: true, pull: base === undefined }),
+    }
+    await build(docker, tag, context, how, onProgress)
+    renewed?.add(tag)
+    return tag
+  } finally {
+    await removeWorkspace()
+  }
+}
+
+/** The build context: the recipe's folder, over it what the script made. A Dockerfile from the script takes precedence. */
+async function assemble(recipe: ImageRecipe, workspace: string, onProgress: (text: string) => void): Promise<string> {
+  const folder = join(packageRoot(), recipe.directory)
+  const context = join(workspace, 'context')
+  const output = join(workspace, 'output')
+  await cp(folder, context, { recursive: true })
+  if (recipe.prepare !== undefined) {
+    await mkdir(output)
+    await prepare(recipe.name, folder, [recipe.prepare.script, recipe.version, output], onProgress)
+    for (const entry of await readdir(output)) {
+      await rm(join(context, entry), { recursive: true, force: true })
+      await rename(join(output, entry), join(context, entry))
+    }
+  }
+  const dockerfile = join(context, 'Dockerfile')
+  // Without one the engine refuses the build, and says so.
+  if (existsSync(dockerfile)) await writeFile(dockerfile, labelStages(await readFile(dockerfile, 'utf8'), recipe.name))
+  return context
+}
+
+async function prepare(
+  name: string,
+  folder: string,
+  command: readonly string[],
+  onProgress: (text: string) => void,
+): Promise<void> {
+  // What it leaves when it is killed lies in our own folder, and goes with that.
+  const env = { TMPDIR: dirname(command.at(-1) ?? '') }
+  // A process group of its own, so that all that it starts can be ended before the workspace is removed.
+  const options = { cwd: folder, env, all: true, reject: false, stdin: 'ignore', detached: true } as const
+  const subprocess = execa('sh', command, options)
+  const end = undoLater(() => endGroup(subprocess))
+  const lines: string[] = []
+  const silent = setTimeout(() => {
+    lines.push(`stopped, since it printed nothing for ${PATIENCE.buildMs / 60_000} min`)
+    void end()
+  }, PATIENCE.buildMs)
+  for await (const line of subprocess.iterable({ from: 'all' })) {
+    silent.refresh()
+    keep(lines, line, onProgress)
+  }
+  clearTimeout(silent)
+  const { failed, shortMessage } = await subprocess
+  await end()
+  if (!failed) return
+  throw new EnvironmentError('IMAGE_PREPARE_FAILED', `preparing the image '${name}' failed:\n${lines.join('\n')}`, {
+    hint: 'the lines above are the last of its script; it needs the network for packages',
+    facts: { script: shortMessage ?? command.join(' '), lines },
+  })
+}
+
+const END_MS = 5_000
+
+/** A program started as the first of a process group; settles when it has ended. */
+type GroupLeader = PromiseLike<unknown> & { readonly pid?: number | undefined }
+
+/** Lets a script and its programs remove what they made in other places, then kills what is left of them. */
+async function endGroup(leader: GroupLeader): Promise<void> {
+  signalGroup(leader, 'SIGTERM')
+  const timer = setTimeout(() => signalGroup(leader, 'SIGKILL'), END_MS)
+  await leader
+  clearTimeout(timer)
+  signalGroup(leader, 'SIGKILL')
+}
+
+function signalGroup({ pid }: GroupLeader, signal: NodeJS.Signals): void {
+  try {
+    if (pid !== undefined) process.kill(-pid, signal)
+  } catch {
+    // it has ended
+  }
+}
+
+async function build(
+  docker: Docker,
+  tag: string,
+  context: string,
+  how: Docker.ImageBuildOptions,
+  onProgress: (text: string) => void,
+): Promise<void> {
+  const before = await imageId(docker, tag)
+  // Started last: what it writes while nobody reads is lost.
+  // Streamed, not gzipped: a base's root file system goes through a local socket.
+  // Its failure shows as the engine's, which gets half an archive.
+  const tar = execa('tar', ['-C', context, '-c', '.'], {
+    buffer: false,
+    reject: false,
+    env: { COPYFILE_DISABLE: '1' },
+  })
+  try {
+    await askFor(docker, tag, tar.stdout, how, onProgress)
+    if ((await imageId(docker, tag)) === before) throw failed(tag, ['the build ended without an image'])
+  } finally {
+    tar.kill()
+  }
+}
+
+/** `name`: in the labels of the image and its build stages. */
+type OwnFolder = { readonly folder: string; readonly dockerfile: string; readonly name: string }
+
+/**
+ * Builds a folder of the user's as it is, but for our labels and for what its `.dockerignore` names. Returns the id of the
+ * image: another build may take the tag over at any time.
+ */
+export async function buildFolder(
+  docker: Docker,
+  tag: string,
+  { folder, dockerfile, name }: OwnFolder,
+): Promise<string> {
+  const path = join(folder, dockerfile)
+  if (!existsSync(path)) throw new UsageError('NO_DOCKERFILE', `there is no file ${path}`)
+  const labelled = labelStages(readFileSync(path, 'utf8'), name)
+  const files = sentFrom(folder, dockerfile)
+  const input = files.map((file) => `${file}\0`).join('')
+  const tar = execa('tar', ['-C', folder, '--null', '-T', '-', '-c'], { input, buffer: false, reject: false })
+  try {
+    const context = replaceInTar(tar.stdout, dockerfile, labelled)
+    const id = await askFor(docker, tag, context, { dockerfile }, () => {})
+    if (id === undefined) throw failed(tag, ['the engine did not report the id of the image'])
+    return id
+  } finally {
+    tar.kill()
+  }
+}
+
+/** As docker does: what its `.dockerignore` does not name, and the Dockerfile in any case. */
+function sentFrom(folder: string, dockerfile: string): readonly string[] {
+  const ignore = join(folder, '.dockerignore')
+  const rules = dockerignore.default().add(existsSync(ignore) ? readFileSync(ignore, 'utf8') : '')
+  const entries = readdirSync(folder, { recursive: true, withFileTypes: true })
+  const pathOf = ({ parentPath, name }: Dirent) => relative(folder, join(parentPath, name))
+  // Node also lists what is below a link to a folder, such as runs/latest. The engine refuses a file there.
+  const links = entries.filter((entry) => entry.isSymbolicLink()).map((link) => `${pathOf(link)}/`)
+  const files = entries.filter((entry) => !entry.isDirectory()).map(pathOf)
+  return files.filter(
+    (file) => file === dockerfile || !(rules.ignores(file) || links.some((link) => file.startsWith(link))),
+  )
+}
+
+/** Returns the id of the image, if the engine reports one. */
+async function askFor(
+  docker: Docker,
+  tag: string,
+  context: NodeJS.ReadableStream,
+  how: Docker.ImageBuildOptions,
+  onProgress: (text: string) => void,
+): Promise<string | undefined> {
+  const lines: string[] = []
+  try {
+    const stream = await docker.buildImage(context, { ...how, t: tag, forcerm: true })
+    const { error, id } = await follow(docker, stream, (line) => keep(lines, line, onProgress))
+    if (error !== undefined) throw new Error(error)
+    return id
+  } catch (cause) {
+    if (lines.at(-1) !== messageOf(cause)) lines.push(messageOf(cause))
+    throw failed(tag, lines, cause)
+  }
+}
+
+function failed(tag: string, lines: readonly string[], cause?: unknown): EnvironmentError {
+  return new EnvironmentError('IMAGE_BUILD_FAILED', `building ${tag} failed:\n${lines.join('\n')}`, {
+    hint: 'the lines above are the last output of the engine',
+    facts: { lines },
+    cause,
+  })
+}
+
+type BuildEvent = {
+  readonly stream?: string
+  readonly status?: string
+  readonly error?: string
+  readonly aux?: { readonly ID?: string }
+}
+type BuildEnd = { readonly error?: string | undefined; readonly id?: string | undefined }
+
+/** Resolves at the end of the stream with the error that the engine sent in it, which followProgress takes for news. */
+function follow(docker: Docker, stream: NodeJS.ReadableStream, onLine: (line: string) => void): Promise<BuildEnd> {
+  let said: string | undefined
+  let id: string | undefined // the last one: earlier ones may be of build stages
+  return new Promise((resolve, reject) => {
+    docker.modem.followProgress(
+      stream,
+      (error) => (error ? reject(error) : resolve({ error: said, id })),
+      ({ stream: text, status, error, aux }: BuildEvent) => {
+        said ??= error?.trim()
+        id = aux?.ID ?? id
+        for (const line of (error ?? text ?? status ?? '').split('\n')) onLine(line)
+      },
+    )
+  })
+}
+
+function keep(lines: string[], text: string, onProgress: (text: string) => void): void {
+  const line = text.trim()
+  if (line === '') return
+  onProgress(line)
+  lines.push(line)
+  if (lines.length > LAST_LINES) lines.shift()
+}
+
+/**
+ * Changes one file of a tar archive on its way, so that nothing is written to the folder that the archive is made of.
+ * The archive with this text as the content of the file at `path`. An error of `archive` becomes one of the result.
+ */
+function replaceInTar(archive: Readable, path: string, text: string): Readable {
+  const entries = extract()
+  const result = pack()
+  const copy = async (): Promise<void> => {
+    for await (const entry of entries) {
+      const isReplaced = entry.header.name === path
+      if (isReplaced) {
+        entry.resume()
+        // It may be stored as a link to another name of the file.
+        const { linkname: _, ...header } = entry.header
+        result.entry({ ...header, type: 'file', size: Buffer.byteLength(text) }, text)
+      } else await pipeline(entry, result.entry(entry.header))
+    }
+    result.finalize()
+  }
+  archive.on('error', (error) => entries.destroy(error))
+  archive.pipe(entries)
+  copy().catch((error: Error) => result.destroy(error))
+  return result as unknown as Readable
+}

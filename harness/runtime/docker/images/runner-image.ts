@@ -1,0 +1,25 @@
+/** The image that holds ordeal itself: for `ordeal beside`, and for shards on Swarm and Kubernetes. */
+import { execFileSync } from 'node:child_process'
+import { join } from 'node:path'
+import { DEBIAN_BASE } from '../../../../systems/debian-base.ts'
+import type { ImageRecipe } from '../../../contracts/container-system.ts'
+import { packageRoot } from '../package-root.ts'
+
+export const RUNNER = 'runner'
+
+const NODE_IMAGE: ImageRecipe = {
+  name: 'node',
+  version: '24.21.0',
+  directory: 'harness/runtime/docker/helpers/node',
+  base: DEBIAN_BASE,
+  prepare: { script: 'prepare', tools: ['npm', 'node', 'tar'] },
+}
+
+/** Its version has a hash of this copy of ordeal, so the container never runs other code than the command that starts it. */
+export function runnerImage(): ImageRecipe {
+  const directory = 'harness/runtime/docker/helpers/runner'
+  const version = execFileSync(process.execPath, [join(packageRoot(), directory, 'package-files.js')], {
+    encoding: 'utf8',
+  }).trim()
+  return { name: RUNNER, version, directory, base: NODE_IMAGE, prepare: { script: 'prepare', tools: ['node'] } }
+}

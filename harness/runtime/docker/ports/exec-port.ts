@@ -1,0 +1,98 @@
+/**
+ * The exec port: runs a command beside a node's server, in a throw-away container that shares the server's process and
+ * network namespaces. There the server is process 1, so a family may change whatever the kernel lets root change of a
+ * process: `prlimit --pid 1 ...`. Takes about half a second a command.
+ * The container is made from the image of the node's helper, with its labels, so that the reaper
+ * removes what a killed run leaves.
+ */
+
+import type { Measurement, PortCheck, PortStep } from '../../../contracts/ports.ts'
+import { EnvironmentError, messageOf } from '../../../core/errors.ts'
+import type { Json } from '../../../core/json.ts'
+import type { ExecResult } from '../exec.ts'
+import type { DockerNode } from '../node.ts'
+import { nodeNamed } from '../node-named.ts'
+import { CONTAINER_KINDS } from '../rights.ts'
+import { engineOf, runOnce } from '../run-once.ts'
+
+type ExecStep = Extract<PortStep, { port: 'exec' }>
+type ExecCheck = Extract<PortCheck, { port: 'exec' }>
+type ExecNode = Pick<DockerNode, 'name' | 'server' | 'helper'>
+
+const DEADLINE_MS = 30_000
+const PRINTED_MAX = 2_000
+
+export class ExecPort {
+  readonly #nodes: readonly ExecNode[]
+
+  constructor(nodes: readonly ExecNode[]) {
+    this.#nodes = nodes
+  }
+
+  /** Rejects with EnvironmentError EXEC_FAILED unless the command ends with 0 beside every server that runs. */
+  async perform({ nodes, command }: ExecStep): Promise<void> {
+    await Promise.all(
+      nodes.map(async (name) => {
+        const node = nodeNamed(this.#nodes, name)
+        const result = await runBeside(node, command)
+        if (result === undefined || result.exitCode === 0) return
+        if (await isRunning(node)) throw failed(node, command, `exit code ${result.exitCode}: ${printed(result)}`)
+      }),
+    )
+  }
+
+  async measure({ nodes, command }: ExecCheck): Promise<Measurement> {
+    const results = await Promise.all(
+      nodes.map(async (name) => ({ name, result: await runBeside(nodeNamed(this.#nodes, name), command) })),
+    )
+    return {
+      holds: results.length > 0 && results.every(({ result }) => result?.exitCode === 0),
+      detail: Object.fromEntries(results.map(({ name, result }) => [name, told(result)])),
+    }
+  }
+}
+
+/** Undefined where the server does not run, so that there is nothing to be beside. */
+async function runBeside(node: ExecNode, command: readonly string[]): Promise<ExecResult | undefined> {
+  if (!(await isRunning(node))) return undefined
+  const { server, helper } = node
+  try {
+    const { Config } = await helper.inspect()
+    return await runOnce(engineOf(helper), {
+      image: Config.Image,
+      labels: Config.Labels,
+      command,
+      rights: CONTAINER_KINDS.command,
+      place: { PidMode: `container:${server.id}`, NetworkMode: `container:${helper.id}` },
+      deadlineMs: DEADLINE_MS,
+    })
+  } catch (error) {
+    if (!(await isRunning(node))) return undefined
+    throw failed(node, command, messageOf(error))
+  }
+}
+
+async function isRunning({ server }: ExecNode): Promise<boolean> {
+  return (await server.inspect()).State.Running
+}
+
+/** JSON where it prints JSON, so that numbers stay numbers. */
+function told(result: ExecResult | undefined): Json {
+  if (result === undefined) return 'its server does not run'
+  try {
+    return JSON.parse(result.stdout) as Json
+  } catch {
+    return result.exitCode === 0 ? printed(result) : `exit code ${result.exitCode}: ${printed(result)}`
+  }
+}
+
+function printed({ stdout, stderr }: ExecResult): string {
+  return (stderr.trim() || stdout.trim()).slice(0, PRINTED_MAX)
+}
+
+function failed({ name }: ExecNode, command: readonly string[], why: string): EnvironmentError {
+  return new EnvironmentError('EXEC_FAILED', `could not run ${command[0]} beside the server of ${name}: ${why}`, {
+    hint: `The command was: ${command.join(' ')}`,
+    facts: { node: name, command },
+  })
+}

@@ -1,0 +1,159 @@
+/**
+ * Whether a scenario can be run with the registries of this version: the same checks for one made from options and for one
+ * read from a file, which may come from another version or an editor.
+ */
+import { isDeepStrictEqual } from 'node:util'
+import { watchOf } from '../../checkers/compose.ts'
+import { checkerNamed, modelNamed } from '../../checkers/index.ts'
+import { faultFamily, targetOf } from '../../nemesis/index.ts'
+import { planFaults } from '../../nemesis/plan-faults.ts'
+import { resolveTarget } from '../../nemesis/targets.ts'
+import { systemNamed } from '../../systems/index.ts'
+import type { FaultFamily } from '../contracts/nemesis.ts'
+import { resolveSettings } from '../contracts/options.ts'
+import type { System } from '../contracts/system.ts'
+import type { Combination } from '../contracts/system-facts.ts'
+import { optionsOfRun, unsupported, workloadFor } from '../contracts/workload.ts'
+import { UsageError } from '../core/errors.ts'
+import { unknownName } from '../core/nearest.ts'
+import { LIMIT_OPTIONS } from '../core/node-limits.ts'
+import { nodeNames } from '../core/node-names.ts'
+import { Random } from '../core/random.ts'
+import type { Schedule } from '../core/results/record.ts'
+import { nodesWithClients, roleNames } from '../core/roles.ts'
+import type { Scenario } from '../core/scenario.ts'
+import { leaderFactsOf } from '../run/election-of.ts'
+import { runFacts } from '../run/judge.ts'
+import { WORKLOADS, workloadNamed } from '../workloads/index.ts'
+import { checkUpgrade } from './check-upgrade.ts'
+
+/**
+ * Returns the scenario with all settings: a stored one lacks those that later releases added.
+ * `own`: the families of the files that it names. Throws UsageError for the first thing that is unknown, out of range, or
+ * does not fit together.
+ */
+export function checkScenario(given: Scenario, own: readonly FaultFamily[] = []): Scenario {
+  const system = systemNamed(given.system)
+  const workload = workloadNamed(given.workload)
+  const scenario = { ...given, settings: resolveSettings(optionsOfRun(system, workload), given.settings) }
+  const { min, max } = system.nodes
+  if (scenario.nodes < min || scenario.nodes > max) {
+    throw new UsageError('NODE_COUNT', `${system.name} runs on ${min} to ${max} nodes, not on ${scenario.nodes}`, {
+      facts: { min, max, got: scenario.nodes },
+    })
+  }
+  checkRoles(scenario, system)
+  checkVersion(scenario, system)
+  checkUpgrade(
+    scenario,
+    system,
+    scenario.nemeses.map(({ family }) => faultFamily(family, own)),
+  )
+  checkWorkload(scenario, system)
+  const functions = Object.keys(workloadFor(workload, system).schema)
+  checkCombination(system, { ...scenario, functions })
+  checkConcurrency(scenario, workload.minWorkersPerNode?.(functions) ?? 0)
+  checkFaults(scenario, system, own)
+  return scenario
+}
+
+function checkConcurrency({ concurrency, nodes, roles, workload }: Scenario, perNode: number): void {
+  const needed = perNode * nodesWithClients(nodeNames(nodes), roles).length
+  if (concurrency >= needed) return
+  throw new UsageError(
+    'BAD_OPTION',
+    `the workload '${workload}' needs ${needed} clients to ask every node, not ${concurrency}`,
+    {
+      hint: 'Leave out --concurrency.',
+    },
+  )
+}
+
+/** A file of another definition may have as many nodes, but other roles. */
+function checkRoles({ roles, attached }: Scenario, system: System): void {
+  if (attached !== undefined || isDeepStrictEqual(roles, system.roles)) return
+  throw new UsageError('ROLES', `the nodes of ${system.name} have other roles than those of the scenario`, {
+    hint: 'The definition was changed since. Start a run from options.',
+  })
+}
+
+/**
+ * Throws UsageError SIMULATED for a version, image or limits of a simulated system, UNKNOWN_VERSION for a version that is not
+ * built.
+ */
+export function checkVersion(
+  { version, image, limits }: Pick<Scenario, 'version' | 'image' | 'limits'>,
+  system: System,
+): void {
+  if (system.runtime === 'sim') {
+    if (limits !== undefined)
+      throw new UsageError('SIMULATED', `${system.name} is simulated: its nodes use no memory, processes or logs`, {
+        hint: `Leave out ${Object.values(LIMIT_OPTIONS).join(', ')}.`,
+      })
+    if (version === undefined && image === undefined) return
+    const option = version === undefined ? 'image' : 'version'
+    throw new UsageError('SIMULATED', `${system.name} is simulated: it has no ${option}`, {
+      hint: `Leave out --${option}.`,
+    })
+  }
+  if (version !== undefined && image === undefined && !system.versions.includes(version))
+    throw unknownName('UNKNOWN_VERSION', `version of ${system.name}:`, version, system.versions)
+}
+
+function checkWorkload(scenario: Scenario, system: System): void {
+  const workload = workloadNamed(scenario.workload)
+  const refusal = unsupported(workload, system)
+  if (refusal !== undefined)
+    throw new UsageError(
+      'WORKLOAD_UNSUPPORTED',
+      `${system.name} cannot run the workload '${workload.name}': ${refusal.reason}`,
+      {
+        hint: `Workloads that run there: ${workloadsOf(system).join(', ')}`,
+        facts: { missing: refusal.missing, functions: system.functions },
+      },
+    )
+  // A plugin's workload may name what there is not: better now than when the run is over.
+  for (const checker of workload.checkers) checkerNamed(checker)
+  if (workload.model !== undefined) modelNamed(workload.model)
+  if (scenario.stopOnViolation === true && watchOf(workload.checkers, runFacts(scenario, workload)) === undefined)
+    throw new UsageError('NOT_WATCHED', `the workload '${workload.name}' is judged only when the run is over`, {
+      hint: 'Leave out --stop-on-violation, or take a workload that is held against a model, such as register.',
+    })
+}
+
+function workloadsOf(system: System): readonly string[] {
+  return WORKLOADS.filter((workload) => unsupported(workload, system) === undefined).map(({ name }) => name)
+}
+
+/** Throws UsageError NOT_TOGETHER for what the system refuses. */
+export function checkCombination(system: System, combination: Combination): void {
+  const refusal = system.refuses?.(combination)
+  if (refusal !== undefined) throw new UsageError('NOT_TOGETHER', refusal.message, { hint: refusal.hint })
+}
+
+/** Plans the schedule for its refusals alone: better now than when a folder was made and a cluster started. */
+function checkFaults(scenario: Scenario, system: System, own: readonly FaultFamily[]): void {
+  const requests = scenario.nemeses.map(({ family: type, target, role = target }) => {
+    const family = faultFamily(type, own)
+    return { family, ...(role !== undefined && targetOf(family, role, roleNames(scenario.roles))) }
+  })
+  const { hasLeader, faultMs } = leaderFactsOf(scenario, workloadNamed(scenario.workload), system.leader !== undefined)
+  const schedule = planFaults(scenario, requests, hasLeader, faultMs)
+  tryOwnFamilies(schedule, own, nodeNames(scenario.nodes))
+}
+
+/** Asks a user's families once for the steps and checks of each target: a mistake in them throws PluginError now, not in mid-run. */
+function tryOwnFamilies(schedule: Schedule, own: readonly FaultFamily[], nodes: readonly string[]): void {
+  const tried = new Set<string>()
+  for (const { id, fault } of schedule) {
+    const family = own.find(({ type }) => type === fault.type)
+    const hit = resolveTarget(fault.target, nodes, nodes[0], Random.stream(id, 'try'))
+    const name = `${fault.type} ${fault.target}`
+    if (family === undefined || hit === undefined || tried.has(name)) continue
+    tried.add(name)
+    const applied = { id, fault, hit, nodes }
+    family.apply(applied)
+    family.verify(applied)
+    family.heal(applied)
+  }
+}

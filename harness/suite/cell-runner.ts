@@ -1,0 +1,213 @@
+/** Runs one cell with one seed: a run, a directed scenario or a case of a campaign. Suites, vitest and bisect share this. */
+import { createHash } from 'node:crypto'
+import { readFileSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import type { FormPlays } from '../../reports/text/guarantees.ts'
+import { writeReports } from '../../reports/write.ts'
+import { systemNamed } from '../../systems/index.ts'
+import { campaignName, recordOf } from '../campaign/case-record.ts'
+import { drawCase } from '../campaign/draw/draw-case.ts'
+import { runCase } from '../campaign/run-case.ts'
+import { formsPlayed, type Playing } from '../cli/commands/guarantees.ts'
+import { say } from '../cli/terminal/output.ts'
+import { statusText } from '../cli/terminal/status-line.ts'
+import type { System } from '../contracts/system.ts'
+import { invariant, UsageError } from '../core/errors.ts'
+import { quoted } from '../core/replay-command.ts'
+import type { JudgedRun } from '../core/results/suite-result.ts'
+import { mergeVerdicts } from '../core/verdict.ts'
+import { partsOf, settingsWished, simulatedSystem, subjectOf } from '../execute/campaign/campaign-parts.ts'
+import { keepCase } from '../execute/campaign/stored-case.ts'
+import { type Planned as PlannedScript, planScripts } from '../execute/directed/plan-attempts.ts'
+import type { Planned, Played } from '../execute/execute-run.ts'
+import { finalIfRecorded, playToVerdict } from '../execute/recorded-before-error.ts'
+import { codeOf, type UserCode } from '../plugins/import-plugin.ts'
+import { loadOwnNemeses } from '../plugins/load-nemeses.ts'
+import { loadNamed, loadNamedScripts } from '../plugins/plugins-of-options.ts'
+import { HISTORY_FILE } from '../run/store.ts'
+import { DEFAULTS } from '../scenario/defaults.ts'
+import { nemesisFilesIn, tryForAll } from '../scenario/nemesis-option.ts'
+import { expectationOf, integer, scenarioFromOptions } from '../scenario/scenario-options.ts'
+import { settingWords } from './cell-options.ts'
+import type { Cell } from './cells.ts'
+import { type CellRun, failureOfRun, failureOfScript, judgedRun, kindsOf, statusOfRun } from './judged-run.ts'
+
+export type Running = {
+  readonly out: string
+  readonly signal: AbortSignal
+  /** Gets the folder of a run. Not for directed scenarios and campaigns, which can be checked only as a whole. */
+  readonly onBegun?: (directory: string) => void
+  readonly onProgress?: (text: string) => void
+  readonly onWarning?: (line: string) => void
+  /** Whether the files of the run stay. Asked once; default: yes. */
+  readonly keeps?: (status: JudgedRun['status']) => boolean
+}
+
+export type CellRunner = {
+  readonly system: System
+  /** The user's code that it needs. */
+  readonly code: readonly UserCode[]
+  /** No run is shorter. */
+  readonly leastMs: number
+  /** Of a campaign on a plugin's system: `ordeal explore` loads no plugins. */
+  readonly needsSuiteToRepeat?: boolean
+  /** Rejects as runs do, and with the signal's reason. */
+  run(seed: number, running: Running): Promise<CellRun>
+}
+
+/** Loads plugins and checks every option, but needs no engine. Rejects with UsageError or PluginError. */
+export async function cellRunner(options: Cell['options']): Promise<CellRunner> {
+  if (options.campaign === true) return campaignRunner(options)
+  if (options.scenario !== undefined) return scriptRunner(options.scenario, options)
+  const { plan, ...facts } = await runPlanner(options)
+  return { ...facts, run: async (seed, running) => runPlanned(await plan(seed), running) }
+}
+
+export async function runPlanner({
+  settings,
+  ...typed
+}: Cell['options']): Promise<Omit<CellRunner, 'run'> & { plan(seed: number): Promise<Planned> }> {
+  const { options, plugins } = await loadNamed({ ...typed, set: settingWords(settings) })
+  const own = await loadOwnNemeses(nemesisFilesIn(options.nemesis ?? ''))
+  const nemeses = codeOf(own.keys())
+  const checked = scenarioFromOptions(options, 0, own)
+  const system = systemNamed(checked.system)
+  return {
+    system,
+    code: [...plugins, ...nemeses],
+    leastMs: system.runtime === 'sim' ? 0 : checked.timeMs,
+    async plan(seed) {
+      await tryForAll(options)
+      const scenario = scenarioFromOptions({ ...options, seed: String(seed) }, seed, own)
+      return { scenario, own: [...own.values()].flat(), nemeses, plugins }
+    },
+  }
+}
+
+export async function runPlanned(
+  planned: Planned,
+  { out, keeps = () => true, ...watching }: Running,
+): Promise<CellRun> {
+  const played = await playToVerdict(planned, out, {
+    ...watching,
+    onStatus: (now) => watching.onProgress?.(statusText(now)),
+  })
+  const { record, history, directory } = played
+  const { seed, expect, system } = planned.scenario
+  const run = {
+    ...judgedRun({ seed, verdict: record.verdict, kinds: kindsOf(record) }, expect, () =>
+      failureOfRun(record, history),
+    ),
+    ...fingerprintOf(systemNamed(system), [directory]),
+  }
+  if (keeps(run.status)) return { ...run, folder: withReports(played) }
+  rmSync(directory, { recursive: true, force: true })
+  return run
+}
+
+async function scriptRunner(scenario: string, { settings, expect, ...typed }: Cell['options']): Promise<CellRunner> {
+  const { names, options } = await loadNamedScripts([scenario], { ...typed, set: settingWords(settings) })
+  const expected = expect === undefined ? undefined : expectationOf(expect)
+  const system = planScripts(names, options, 0)[0]?.system
+  invariant(system !== undefined, 'a scenario has a form')
+  return {
+    system,
+    code: codeOf(options.plugin ?? []),
+    leastMs: 0,
+    async run(seed, { out, signal, onProgress = () => {}, keeps = () => true }) {
+      const status = { step: onProgress, progress: (text: () => string) => onProgress(text()) }
+      const forms = await formsUntilInvalid(planScripts(names, options, seed), { repeat: 1, out, status, signal })
+      const verdict = mergeVerdicts(forms.flatMap(({ results }) => results.map((result) => result.verdict)))
+      const worst = forms.find(({ shown }) => shown?.record.verdict === verdict)
+      invariant(worst?.shown !== undefined, 'the first attempt of a form is kept')
+      const { record, folder } = worst.shown
+      const folders = forms.flatMap(({ shown }) => shown?.folder ?? [])
+      const run = {
+        ...judgedRun({ seed, verdict, kinds: kindsOf(record) }, expected, () => failureOfScript(record, worst)),
+        ...fingerprintOf(system, folders),
+      }
+      if (keeps(run.status)) return { ...run, folder }
+      for (const each of folders) rmSync(each, { recursive: true, force: true })
+      return run
+    },
+  }
+}
+
+async function formsUntilInvalid(planned: readonly PlannedScript[], playing: Playing): Promise<readonly FormPlays[]> {
+  const forms: FormPlays[] = []
+  let unjudged: string | undefined
+  const onBegun = (directory: string) => {
+    unjudged = directory
+  }
+  try {
+    for await (const { plays } of formsPlayed(planned, { ...playing, onBegun })) {
+      unjudged = undefined
+      forms.push(plays)
+      // An error in a later form would cause a retry, and lose this verdict.
+      if (plays.shown?.record.verdict === 'invalid') break
+    }
+  } catch (error) {
+    throw playing.signal.aborted ? error : finalIfRecorded(error, unjudged)
+  }
+  return forms
+}
+
+async function campaignRunner(typed: Cell['options']): Promise<CellRunner> {
+  const { options, plugins } = await loadNamed(typed)
+  const { system: name = DEFAULTS.system, settings = {}, nodes, expect } = options
+  const system = simulatedSystem(name)
+  if (expect !== undefined)
+    throw new UsageError('UNKNOWN_OPTION', 'a campaign has no option expect', {
+      hint: 'Only some cases of a campaign show a bug. To expect one, use a run with a given seed.',
+    })
+  const bug = system.bugs.find((each) => each === settings['bug'])
+  const wishes = {
+    settings: settingsWished(system, settingWords(settings), bug),
+    ...(nodes !== undefined && { nodes: integer('nodes', nodes, system.nodes.min, system.nodes.max) }),
+  }
+  const words = [
+    '--system',
+    name,
+    ...settingWords(wishes.settings).flatMap((word) => ['--set', word]),
+    ...(nodes === undefined ? [] : ['--nodes', nodes]),
+  ]
+  return {
+    system,
+    code: plugins,
+    needsSuiteToRepeat: plugins.some(({ systems }) => systems.includes(name)),
+    leastMs: 0,
+    async run(seed, { out, keeps = () => true }) {
+      const drawn = drawCase(seed, subjectOf(name), wishes)
+      const ran = runCase(drawn, partsOf(drawn))
+      const { result, history } = ran
+      const found = { seed, verdict: result.verdict, kinds: kindsOf(result) }
+      const status = statusOfRun(found)
+      const kept =
+        status !== 'passed' && keeps(status) ? keepCase(drawn, partsOf(drawn), out, campaignName(drawn)) : undefined
+      const explain = () => {
+        const replay = `ordeal explore ${words.map(quoted).join(' ')} --first-seed ${seed} --seeds 1`
+        const record =
+          kept?.record ?? recordOf(drawn, campaignName(drawn), ran, { versions: {}, startedAt: '', replay })
+        return failureOfRun({ ...record, replay }, history)
+      }
+      return {
+        ...judgedRun(found, undefined, explain),
+        fingerprint: result.eventHash,
+        ...(kept && { folder: withReports({ ...kept, history }) }),
+      }
+    },
+  }
+}
+
+function withReports({ directory, record, history }: Played): string {
+  for (const { file, message } of writeReports(directory, record, history))
+    say(`warning: ${join(directory, file)} was not written: ${message}`)
+  return directory
+}
+
+function fingerprintOf({ runtime }: System, folders: readonly string[]): Pick<JudgedRun, 'fingerprint'> {
+  if (runtime !== 'sim') return {}
+  const hash = createHash('sha256')
+  for (const folder of folders) hash.update(readFileSync(join(folder, HISTORY_FILE)))
+  return { fingerprint: hash.digest('hex').slice(0, 16) }
+}

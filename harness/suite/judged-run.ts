@@ -1,0 +1,80 @@
+/** What a suite keeps of a run or of a directed scenario: whether it passed, and if not, the cause and the witness. */
+import { diagnosisOf } from '../../reports/diagnosis/diagnosis.ts'
+import { reasonsOf } from '../../reports/run-sentences.ts'
+import { type FormPlays, formText } from '../../reports/text/guarantees.ts'
+import { witnessLines } from '../../reports/text/witness.ts'
+import { clipped } from '../../reports/visible.ts'
+import { concludeFacts } from '../core/fact.ts'
+import type { History } from '../core/history/history.ts'
+import { anomaliesOf } from '../core/results/case-result.ts'
+import type { RunRecord } from '../core/results/record.ts'
+import type { ScriptRecord } from '../core/results/script-record.ts'
+import type { Failure, JudgedRun } from '../core/results/suite-result.ts'
+import type { Expectation } from '../core/scenario.ts'
+import type { Verdict } from '../core/verdict.ts'
+
+const CAUSE_LENGTH = 800
+const WITNESS_LENGTH = 4_000
+
+/** `kinds`: the names of all anomalies and violated facts. */
+export type Found = { readonly seed: number; readonly verdict: Verdict; readonly kinds: readonly string[] }
+
+export type CellRun = JudgedRun & Pick<Found, 'kinds'>
+
+export function statusOfRun(
+  { verdict, kinds }: Found,
+  expected: Expectation = { verdict: 'valid' },
+): JudgedRun['status'] {
+  if (verdict === expected.verdict && (expected.anomaly === undefined || kinds.includes(expected.anomaly)))
+    return 'passed'
+  return verdict === 'unknown' ? 'unknown' : 'failed'
+}
+
+/** Calls `explain` only for a run that did not pass. */
+export function judgedRun(found: Found, expected: Expectation | undefined, explain: () => Failure): CellRun {
+  const status = statusOfRun(found, expected)
+  if (status === 'passed') return { ...found, status }
+  const { cause, witness, ...rest } = explain()
+  const missed =
+    expected &&
+    `Expected ${[expected.verdict, expected.anomaly ?? []].flat().join(':')}, but the verdict is ${found.verdict}.`
+  const failure = {
+    ...rest,
+    cause: clipped(`${missed ?? ''} ${cause}`.trim(), CAUSE_LENGTH),
+    witness: clipped(witness, WITNESS_LENGTH),
+  }
+  return { ...found, status, failure }
+}
+
+export function kindsOf(
+  record: Pick<ScriptRecord, 'results'> & Partial<Pick<ScriptRecord, 'facts'>>,
+): readonly string[] {
+  return brokenIn(record).map(({ name }) => name)
+}
+
+/** If a scenario did not reach its situation, its facts show no violation. Its checkers still can. */
+function brokenIn({ results, facts = [] }: Parameters<typeof kindsOf>[0]) {
+  const violated = concludeFacts(facts) === 'violated' ? facts.filter(({ status }) => status === 'refuted') : []
+  return [...violated, ...anomaliesOf({ results })]
+}
+
+export function failureOfRun(record: RunRecord, history: History): Failure {
+  const diagnosis = diagnosisOf(record, history)
+  const repeat = record.replay
+  if (diagnosis === undefined) return { kind: record.verdict, cause: reasonsOf(record).join('; '), witness: '', repeat }
+  const { headline, what, why = '', lead } = diagnosis
+  const witness = [lead.anomaly.sentence, ...witnessLines(record, history, lead.anomaly)].join('\n')
+  return { kind: lead.anomaly.name, cause: `${headline}. ${what} ${why}`, witness, repeat }
+}
+
+export function failureOfScript(record: ScriptRecord, plays: FormPlays): Failure {
+  const [broken] = record.verdict === 'invalid' ? brokenIn(record) : []
+  const open = record.stopped ?? record.facts.find(({ status }) => status !== 'proved')?.sentence
+  return {
+    kind: broken?.name ?? record.verdict,
+    cause: broken?.sentence ?? [record.outcome, open ?? []].flat().join(': '),
+    // The last line has the path of the report, which a merge changes.
+    witness: formText(plays, false).replace(/\n.*\n$/, ''),
+    repeat: record.replay,
+  }
+}

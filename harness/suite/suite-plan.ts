@@ -1,0 +1,89 @@
+/** From the file of a suite to cells that are ready to run. Every mistake in the file is reported here, before the first run. */
+import { createHash } from 'node:crypto'
+import { parse, relative, resolve } from 'node:path'
+import { UsageError } from '../core/errors.ts'
+import { unknownName } from '../core/nearest.ts'
+import { ordealVersion } from '../execute/version.ts'
+import { duration } from '../scenario/scenario-options.ts'
+import { type CellRunner, cellRunner } from './cell-runner.ts'
+import { type Cell, expandSuite, type Place } from './cells.ts'
+import { COMMIT_VARIABLES, firstSet, JOB_VARIABLE, WORKSPACE_VARIABLES } from './ci-variables.ts'
+import type { Plan } from './journal.ts'
+import { parseSeeds } from './seeds.ts'
+import { readSuiteFile, withPathsFromHere } from './suite-file.ts'
+
+export type PlanOptions = {
+  readonly time?: string
+  readonly seeds?: string
+  readonly only?: string
+  readonly budget?: string
+}
+
+export type ReadyCell = Cell & CellRunner
+
+export type ReadySuite = {
+  readonly plan: Plan
+  readonly cells: readonly ReadyCell[]
+  readonly budgetMs: number | undefined
+}
+
+export async function planSuite(path: string, { time, seeds, only, budget }: PlanOptions): Promise<ReadySuite> {
+  // Checked first, so that the file is not blamed for them.
+  if (time !== undefined) duration('time', time)
+  if (seeds !== undefined) parseSeeds(seeds)
+  const { definition, code, lineOf } = await readSuiteFile(path)
+  const atLine = async <Value>(place: Place, about: string, act: () => Value): Promise<Awaited<Value>> => {
+    try {
+      return await act()
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error
+      const { message, hint, facts } = error
+      const line = lineOf((facts['place'] as Place | undefined) ?? place)
+      throw new UsageError(error.code, `${path}:${line}: ${about}${message}`, { ...(hint && { hint }), facts })
+    }
+  }
+  const suite = await atLine([], '', () => expandSuite(definition, { ...(time && { time }), ...(seeds && { seeds }) }))
+  const ownBudgetMs = await atLine(['budget'], '', () =>
+    suite.budget === undefined ? undefined : duration('budget', suite.budget),
+  )
+  const cells: ReadyCell[] = []
+  for (const cell of chosen(suite.cells, only))
+    cells.push({
+      ...cell,
+      ...(await atLine(cell.place, `cell '${cell.name}': `, () => cellRunner(withPathsFromHere(cell.options, path)))),
+    })
+  const texts = [...code, ...cells.flatMap((cell) => cell.code)].flatMap(({ files }) => files.map(({ text }) => text))
+  const commit = firstSet(COMMIT_VARIABLES)
+  const job = process.env[JOB_VARIABLE]
+  const plan: Plan = {
+    name: suite.name ?? parse(path).name,
+    file: relative(firstSet(WORKSPACE_VARIABLES) ?? '.', resolve(path)),
+    identity: {
+      'version of ordeal': ordealVersion(),
+      cells: hashOf(cells.map(({ name, options }) => [name, options])),
+      seeds: hashOf(cells.map((cell) => cell.seeds)),
+      'code of plugins': hashOf([...new Set(texts)].sort()),
+      ...(commit && { commit }),
+      ...(job && { [JOB_VARIABLE]: job }),
+    },
+    cells: cells.map((cell) => ({
+      name: cell.name,
+      line: lineOf(cell.place),
+      ...(cell.seeds && { seeds: cell.seeds }),
+    })),
+  }
+  return { plan, cells, budgetMs: budget === undefined ? ownBudgetMs : duration('budget', budget) }
+}
+
+/** The cell of this name, else those whose names contain the text. */
+function chosen(cells: readonly Cell[], only: string | undefined): readonly Cell[] {
+  if (only === undefined) return cells
+  const names = cells.map(({ name }) => name)
+  const found = cells.filter(({ name }) => (names.includes(only) ? name === only : name.includes(only)))
+  if (found.length === 0) throw unknownName('UNKNOWN_CELL', 'cell', only, names)
+  return found
+}
+
+function hashOf(value: unknown): string {
+  return createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 12)
+}

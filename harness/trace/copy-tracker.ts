@@ -1,0 +1,33 @@
+/** Tracks which nodes have the entries that the witness wrote. */
+
+import type { EntryId } from '../core/raft/message.ts'
+import type { CopyChange, TrackedEntry } from '../core/results/inside-record.ts'
+import { commandAt, type NodeNow } from './node-now.ts'
+
+type Entry = EntryId & { readonly words: string }
+
+export class CopyBook {
+  readonly #changes = new Map<Entry, CopyChange[]>()
+  readonly #words: (command: unknown) => string
+
+  constructor(words: (command: unknown) => string) {
+    this.#words = words
+  }
+
+  /** The log of a node has changed. `hasRestarted`: the node has just read it from its disk. */
+  note(timeNs: number, { node, log }: NodeNow, hasRestarted: boolean, entries: Iterable<Entry>): void {
+    for (const entry of entries) {
+      const { term, index, words } = entry
+      if (index <= log.snapshot.index) continue // a snapshot does not show which entries it stands for
+      const changes = this.#changes.get(entry) ?? []
+      this.#changes.set(entry, changes)
+      const had = changes.findLast((change) => change.node === node)?.how === 'appended'
+      const has = log.termAt(index) === term && this.#words(commandAt(log, index)) === words
+      if (has !== had) changes.push({ timeNs, node, how: has ? 'appended' : hasRestarted ? 'restarted' : 'overwrote' })
+    }
+  }
+
+  finish(): readonly TrackedEntry[] {
+    return [...this.#changes].map(([{ term, index, words }, changes]) => ({ term, index, what: words, changes }))
+  }
+}

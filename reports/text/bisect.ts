@@ -1,0 +1,58 @@
+/** The result of `ordeal bisect` on a terminal. */
+
+import type { Failure } from '../../harness/core/results/suite-result.ts'
+import type { Bisection, Boundary, Certainty, Tested } from '../../harness/suite/bisection.ts'
+import { counted, wrapped } from '../format.ts'
+import { table } from './table.ts'
+
+/** Of one run or scenario on one release branch. */
+export type Search = Bisection & {
+  readonly subject: string
+  readonly branch: string
+  /** The last one of each version. */
+  readonly failures: { readonly [version: string]: Failure & { readonly folder: string } }
+  /** Why an attempt at a version did not count. */
+  readonly obstacles: { readonly [version: string]: string }
+}
+
+const SYMBOL = { fails: '✗', passes: '✓', undecided: '?', 'not needed': ' ' }
+const WIDTH = 76
+
+export function searchText(search: Search, { confidence, rate, maxAttempts }: Certainty): string {
+  const { subject, branch, versions, boundaries, needed, obstacles } = search
+  const undecided = versions.filter(({ state }) => state === 'undecided')
+  const measured = versions.some(({ state }) => state === 'fails') ? 'the measured' : 'an unknown'
+  const attempts = needed > maxAttempts ? 'more attempts than --max-attempts' : counted(needed, 'valid attempt')
+  const lines = [
+    `${subject}${branch === '' ? '' : `, branch ${branch}`}`,
+    table(versions.map(rowOf)).trimEnd(),
+    `  To pass: ${attempts} (confidence ${confidence} at ${rate === undefined ? measured : 'the given'} reproduction rate)`,
+    ...undecided.map(
+      ({ version }) => `  ${version} is undecided: ${obstacles[version] ?? 'it reached --max-attempts'}`,
+    ),
+    ...boundaries.flatMap((boundary) => boundaryLines(boundary, search)),
+    ...(boundaries.length > 0
+      ? []
+      : [undecided.length > 0 ? '  No change was found.' : '  The verdict does not change.']),
+  ]
+  return `${lines.join('\n')}\n\n`
+}
+
+function rowOf(tested: Tested): readonly string[] {
+  const counts = (['invalid', 'valid', 'unknown'] as const).flatMap((verdict) =>
+    tested[verdict] > 0 ? `${tested[verdict]} ${verdict}` : [],
+  )
+  return [`${SYMBOL[tested.state]} ${tested.version}`, tested.state, counts.join(', ')]
+}
+
+function boundaryLines({ change, after, in: newer, orIn }: Boundary, { failures }: Search): readonly string[] {
+  const failure = failures[change === 'fixed' ? after : newer]
+  const details = failure
+    ? [...wrapped(failure.cause, WIDTH), `report  ${failure.folder}/report.html`, `repeat  ${failure.repeat}`]
+    : []
+  const doubt = orIn.length > 0 ? ` (undecided between them: ${orIn.join(', ')})` : ''
+  return [
+    `  ${change.toUpperCase()} after ${after}, at the latest in ${newer}${doubt}`,
+    ...details.map((line) => `    ${line}`),
+  ]
+}

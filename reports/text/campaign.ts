@@ -1,0 +1,114 @@
+/**
+ * A campaign on a terminal: what it came to, what it saw and what it never saw, and the seeds that are not valid.
+ * Pure; figures of time come from whoever has a clock.
+ */
+
+import { headlineOf, severityOf } from '../../harness/core/results/anomaly-kinds.ts'
+import type { CampaignRecord, FailingSeed } from '../../harness/core/results/campaign-record.ts'
+import { count, counted, wrapped } from '../format.ts'
+import { VERDICT_SYMBOL } from '../run-sentences.ts'
+import { clipped, visibleLine } from '../visible.ts'
+
+const FAILING_SHOWN = 10
+/** Of the sentence on a failing seed: three lines. */
+const SENTENCE_LENGTH = 200
+const LABEL_WIDTH = 12
+const WIDTH = 80
+const NS_PER_S = 1e9
+
+/** `seconds`: how long it took. `seedsWanted`: of a campaign that was cut off, how many it was to have. */
+export function campaignText(record: CampaignRecord, seconds: number, seedsWanted?: number): string {
+  const { system, seeds, firstSeed, verdicts, failing, verdict } = record
+  const last = firstSeed + seeds - 1
+  const settings = Object.entries(record.settings).map(([name, value]) => `${name}=${value}`)
+  const all = seedsWanted === undefined ? [] : [`cut off: ${count(seedsWanted)} were wanted`]
+  const facts = [
+    system,
+    ...settings,
+    counted(seeds, 'seed'),
+    ...(seeds === 0 ? [] : [`${firstSeed} to ${last}`]),
+    ...all,
+  ].join(' · ')
+  const [worst, ...others] = failing.toSorted(
+    (a, b) => Number(a.folder === undefined) - Number(b.folder === undefined) || severity(a) - severity(b),
+  )
+  const word = `${VERDICT_SYMBOL[verdict]} ${verdict.toUpperCase()}`
+  const missed = neverMade(record)
+  return [
+    ...(worst?.anomaly === undefined ? [`${word}  ${facts}`] : [`${word}  ${headline(worst)}`, ...rows('', facts)]),
+    ...(worst === undefined ? [] : failingLines(worst)),
+    ...otherLines(others, verdicts.invalid + verdicts.unknown - 1),
+    ...rows('verdicts', tallyOf(verdicts)),
+    ...rows('simulated', simulatedText(record, seconds)),
+    ...rows('operations', tallyOf(mapped(record.operations, ({ ok, fail, info }) => ok + fail + info))),
+    ...rows('in force', tallyOf(record.faults)),
+    ...rows('coverage', tallyOf(record.marks)),
+    ...(missed.length === 0 ? [] : rows('never hit', missed.join(', '))),
+    ...rows('hash', record.hash),
+  ]
+    .map((line) => `${line}\n`)
+    .join('')
+}
+
+/** Marks that no case made: nothing is known of what they stand for. */
+function neverMade({ marks }: Pick<CampaignRecord, 'marks'>): readonly string[] {
+  return Object.entries(marks).flatMap(([mark, times]) => (times === 0 ? [mark] : []))
+}
+
+/** In one line, while the campaign continues: 'seed 151  A client read an old value'. */
+export function failingText(failing: FailingSeed): string {
+  return clipped(visibleLine(`seed ${failing.seed}  ${headline(failing)}`), WIDTH)
+}
+
+function headline({ verdict, anomaly, reason, cause }: FailingSeed): string {
+  return cause?.headline ?? (anomaly === undefined ? (reason ?? verdict) : headlineOf(anomaly.name))
+}
+
+function severity({ anomaly }: FailingSeed): number {
+  return anomaly === undefined ? Number.MAX_SAFE_INTEGER : severityOf(anomaly.name)
+}
+
+/** `total`: also counts the seeds that the record does not list. */
+function otherLines(others: readonly FailingSeed[], total: number): readonly string[] {
+  if (others.length === 0) return []
+  const seeds = others
+    .slice(0, FAILING_SHOWN)
+    .map(({ seed }) => seed)
+    .sort((a, b) => a - b)
+  return rows(
+    'more seeds',
+    `${seeds.join(', ')}${total > seeds.length ? `, and ${count(total - seeds.length)} more` : ''}`,
+  )
+}
+
+function failingLines({ seed, verdict, anomaly, reason, folder, cause }: FailingSeed): readonly string[] {
+  const what = anomaly === undefined ? (reason ?? verdict) : (cause?.what ?? anomaly.sentence)
+  return [
+    ...rows(`seed ${seed}`, clipped(visibleLine(what), SENTENCE_LENGTH)),
+    ...(cause?.why === undefined ? [] : rows('why', clipped(visibleLine(cause.why), 2 * SENTENCE_LENGTH))),
+    ...(anomaly === undefined ? [] : rows('anomaly', clipped(visibleLine(anomaly.name), 60))),
+    ...(folder === undefined ? [] : rows('report', `${folder}/report.html`)),
+  ]
+}
+
+function simulatedText({ seeds, simulatedNs, events }: CampaignRecord, seconds: number): string {
+  const simulated = simulatedNs / NS_PER_S
+  const speeds =
+    seconds > 0 ? ` · ${(seeds / seconds).toFixed(1)} runs/s, ${count(Math.round(simulated / seconds))} s/s` : ''
+  return `${count(Math.round(simulated))} s, ${count(events)} events, in ${seconds.toFixed(1)} s${speeds}`
+}
+
+function rows(label: string, text: string): readonly string[] {
+  return wrapped(text, WIDTH - LABEL_WIDTH - 2).map(
+    (line, i) => `  ${(i === 0 ? label : '').padEnd(LABEL_WIDTH - 1)} ${line}`,
+  )
+}
+
+function tallyOf(counts: { readonly [name: string]: number }): string {
+  const seen = Object.entries(counts).filter(([, times]) => times > 0)
+  return seen.length === 0 ? 'none' : seen.map(([name, times]) => `${name} ${count(times)}`).join(', ')
+}
+
+function mapped<From, To>(values: { readonly [name: string]: From }, to: (value: From) => To): { [name: string]: To } {
+  return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, to(value)]))
+}

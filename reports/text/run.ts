@@ -1,0 +1,233 @@
+/**
+ * The report on a terminal, for 80 columns. Of a broken run: what broke, why, and the operations that show it. Of any other: the
+ * verdict, what was judged, and under which faults. The page has the rest.
+ */
+import type { History } from '../../harness/core/history/history.ts'
+import { refuseUnknown } from '../../harness/core/nearest.ts'
+import type { OpCounts, RunRecord } from '../../harness/core/results/record.ts'
+import { availabilityRows, errorExample, errorRow } from '../availability-rows.ts'
+import { chosenSettings } from '../chosen-settings.ts'
+import { confirmationRows } from '../confirmation-sentences.ts'
+import { type Diagnosis, diagnosisOf } from '../diagnosis/diagnosis.ts'
+import { faultRows } from '../fault-rows.ts'
+import { faultTotals } from '../fault-view.ts'
+import { count, counted, listed, seconds, wrapped } from '../format.ts'
+import { fitRows, type Row } from '../labelled-rows.ts'
+import { leadershipRows } from '../leadership-sentences.ts'
+import { livenessRow } from '../liveness-sentences.ts'
+import {
+  againCommand,
+  anomaliesOf,
+  expectationWords,
+  outcomeOf,
+  outcomeWords,
+  reasonsOf,
+  runFacts,
+  stoppedWords,
+  VERDICT_SYMBOL,
+} from '../run-sentences.ts'
+import { clipped, visibleLine } from '../visible.ts'
+import { hints } from './hints.ts'
+import { shortRows } from './short-verdict.ts'
+import { witnessLines } from './witness.ts'
+
+export type TextOptions = {
+  readonly colour: boolean
+  /** Where the page lies, as a person at this terminal would name it. */
+  readonly reportPath?: string
+  /** Where the bundle lies, likewise. */
+  readonly bundlePath?: string
+  /** Adds the witness, or figures for each function and fault. Without it the text has at most 15 lines. */
+  readonly verbose?: boolean
+}
+
+type Style = 'bold' | 'dim' | 'good' | 'bad' | 'doubtful'
+type Paint = (style: Style, text: string) => string
+
+const ANSI: Readonly<Record<Style, string>> = { bold: '1', dim: '2', good: '1;32', bad: '1;31', doubtful: '1;33' }
+const MOST_REASONS = 4
+/** Of a reason or a hint: three lines. */
+const ITEM_LENGTH = 220
+const LABEL_WIDTH = 11
+const WIDTH = 80
+const HEIGHT = 15
+const unpainted: Paint = (_, text) => text
+
+export function textReport(record: RunRecord, history: History, options: TextOptions): string {
+  refuseUnknown('textReport()', options, { colour: 1, reportPath: 1, bundlePath: 1, verbose: 1 })
+  const paint: Paint = (style, text) => (options.colour ? `\u001b[${ANSI[style]}m${text}\u001b[0m` : text)
+  const diagnosis = diagnosisOf(record, history)
+  const head = headline(record, diagnosis, paint)
+  const paths = pathLines(record, options, paint)
+  const taken = [...headline(record, diagnosis, unpainted), ...pathLines(record, options, unpainted)]
+  const room = HEIGHT - taken.reduce((sum, { length }) => sum + Math.ceil(length / WIDTH), 0)
+  const body =
+    options.verbose === true
+      ? [...verboseLines(record, history, diagnosis, paint), ...paths, ...hintLines(record, paint)]
+      : [...shortLines(shortRows(record, history, diagnosis), room, paint), ...paths]
+  return `${[...head, ...body].join('\n')}\n`
+}
+
+function shortLines(all: readonly Row[], room: number, paint: Paint): readonly string[] {
+  return fitRows(all, WIDTH - LABEL_WIDTH - 2, Math.max(1, room)).flatMap(({ label, lines }) =>
+    lines.map((text, i) => row(i === 0 ? label : '', text, paint)),
+  )
+}
+
+function verboseLines(
+  record: RunRecord,
+  history: History,
+  diagnosis: Diagnosis | undefined,
+  paint: Paint,
+): readonly string[] {
+  return [
+    ...(diagnosis === undefined ? [] : brokenLines(record, history, diagnosis, paint)),
+    ...reasonLines(record, paint),
+    ...confirmationRows(record).flatMap(([label, text]) => rows(label, text, paint)),
+    ...(diagnosis === undefined ? figureLines(record, paint) : []),
+    ...leadershipRows(record).flatMap(({ label, text }) => rows(label, text, paint)),
+    ...livenessLines(record, paint),
+    ...stoppedWords(record).flatMap((text) => rows('stopped', text, paint)),
+  ]
+}
+
+/** Paths and commands stay on one line, so that a person can copy them. */
+function pathLines(record: RunRecord, { reportPath, bundlePath }: TextOptions, paint: Paint): readonly string[] {
+  return [
+    ...(reportPath === undefined ? [] : [row('report', line(reportPath, 400), paint)]),
+    ...(bundlePath === undefined ? [] : [row('bundle', line(bundlePath, 400), paint)]),
+    row('run again', line(againCommand(record, folderOf(reportPath)), 1000), paint),
+  ]
+}
+
+function folderOf(reportPath = ''): string | undefined {
+  return /^(.*)\/report\.html$/.exec(reportPath)?.[1]
+}
+
+/** One line of the run's own text, made safe for a terminal. */
+function line(text: string, length = 320): string {
+  return clipped(visibleLine(text), length)
+}
+
+function row(label: string, text: string, paint: Paint): string {
+  return `${paint('dim', `  ${label.padEnd(LABEL_WIDTH)}`)}${text}`
+}
+
+/** An item of a list. */
+function item(text: string): readonly string[] {
+  return wrapped(line(text, ITEM_LENGTH), WIDTH - 4).map((part, i) => `${i === 0 ? '  - ' : '    '}${part}`)
+}
+
+/** The same over several lines. */
+function rows(label: string, text: string, paint: Paint, length = 320): readonly string[] {
+  return wrapped(line(text, length), WIDTH - LABEL_WIDTH - 2).map((part, i) => row(i === 0 ? label : '', part, paint))
+}
+
+function headline(record: RunRecord, diagnosis: Diagnosis | undefined, paint: Paint): readonly string[] {
+  const expected = expectationWords(record)
+  const word = `${VERDICT_SYMBOL[record.verdict]} ${record.verdict.toUpperCase()}`
+  const facts = line([...runFacts(record), ...chosenSettings(record.scenario)].join(' · '))
+  const met = record.expectationMet ? 'as expected' : `but expected ${line(expected ?? '')}`
+  const verdict = paint(
+    outcomeOf(record),
+    expected === undefined || record.expectationMet === undefined ? word : `${word}, ${met}`,
+  )
+  return diagnosis === undefined
+    ? [`${verdict}  ${facts}`]
+    : [
+        `${verdict}  ${paint('bold', line(diagnosis.headline, 68))}`,
+        ...wrapped(line(facts, 130), WIDTH - 2).map((part) => `  ${part}`),
+      ]
+}
+
+function brokenLines(
+  record: RunRecord,
+  history: History,
+  { what, why, lead }: Diagnosis,
+  paint: Paint,
+): readonly string[] {
+  const broken = record.results.filter(({ verdict }) => verdict === 'invalid').map(({ checker }) => checker)
+  const held = record.results.filter(({ verdict }) => verdict === 'valid').length
+  const found = anomaliesOf(record).length
+  const more = found > 1 ? `, ${counted(found - 1, 'more anomaly', 'more anomalies')}` : ''
+  return [
+    ...rows('what', what, paint),
+    ...(why === undefined ? [] : rows('why', why, paint, 300)),
+    ...witnessLines(record, history, lead.anomaly).map((text) => line(text, 160)),
+    ...rows('broken', `${listed(broken)} (${lead.anomaly.name}${more}); ${held} held`, paint, 130),
+  ]
+}
+
+function reasonLines(record: RunRecord, paint: Paint): string[] {
+  const reasons = reasonsOf(record)
+  if (reasons.length === 0) return []
+  const heading = record.verdict === 'unknown' ? 'Why there is no verdict:' : 'Notes:'
+  const shown = reasons.slice(0, MOST_REASONS)
+  const rest = reasons.length - shown.length
+  return [
+    paint('bold', heading),
+    ...shown.flatMap(item),
+    ...(rest > 0 ? [`  - and ${counted(rest, 'more reason')}`] : []),
+  ]
+}
+
+function figureLines(record: RunRecord, paint: Paint): string[] {
+  const { all, byFunction } = record.counts
+  const perFunction = Object.entries(byFunction).map(([f, counts]) => `${f} ${total(counts)} (${outcomeWords(counts)})`)
+  const applied = record.results.filter(({ verdict }) => verdict !== 'not-applicable')
+  const faults = faultTotals(record)
+  const changes = record.leaderChanges
+  return [
+    row('checked', line(applied.map(({ checker, verdict }) => `${checker} ${verdict}`).join(', ') || 'nothing'), paint),
+    row('operations', `${total(all)} in ${seconds(record.durationNs, 1)}: ${outcomeWords(all)}`, paint),
+    ...(perFunction.length < 2 ? [] : rows('', perFunction.join(', '), paint, 160)),
+    ...(faults.length === 0 ? [row('faults', 'none were asked for', paint)] : faultLines(record, paint)),
+    ...servedLines(record, paint),
+    ...(changes === undefined ? [] : [row('leader', counted(changes, 'change'), paint)]),
+    ...(record.leftOut.length === 0 ? [] : rows('left out', record.leftOut.join('; '), paint, 200)),
+  ]
+}
+
+/** Told of an invalid run, too, where the harness restarted nodes. */
+function livenessLines(record: RunRecord, paint: Paint): readonly string[] {
+  const told = livenessRow(record)
+  if (told === undefined || (record.verdict === 'invalid' && told.came === 'by itself')) return []
+  return rows('liveness', told.words, paint)
+}
+
+/** What clients had under each kind of fault, and the errors they met. */
+function servedLines(record: RunRecord, paint: Paint): string[] {
+  const errors = errorRow(record)
+  const example = errorExample(record)
+  return [
+    ...availabilityRows(record).flatMap((text, i) => rows(i === 0 ? 'served' : '', text, paint, 160)),
+    ...(errors === undefined ? [] : rows('errors', errors, paint, 160)),
+    ...(example === undefined ? [] : rows('', example, paint, 160)),
+  ]
+}
+
+/** One line a kind, in columns. */
+function faultLines(record: RunRecord, paint: Paint): string[] {
+  const rows = faultRows(record).map(({ kind, planned, inForce, skipped, notConfirmed, measured }) => [
+    line(kind, 40),
+    ...[planned, inForce, skipped, notConfirmed].map(count),
+    line(measured, 70),
+  ])
+  const head = ['', 'planned', 'in force', 'skipped', 'not confirmed', 'measured']
+  const widths = head.map((_, i) => Math.max(...[head, ...rows].map((cells) => cells[i]?.length ?? 0)))
+  return [head, ...rows].map((cells, i) => {
+    const padded = cells.map((cell, j) =>
+      j > 0 && j < 5 ? cell.padStart(widths[j] ?? 0) : cell.padEnd(widths[j] ?? 0),
+    )
+    return row(i === 0 ? 'faults' : '', padded.join('  ').trimEnd(), paint)
+  })
+}
+
+function hintLines(record: RunRecord, paint: Paint): string[] {
+  const shown = hints(record)
+  return shown.length === 0 ? [] : [paint('bold', 'Hints:'), ...shown.flatMap((hint) => item(hint))]
+}
+
+function total({ ok, fail, info }: OpCounts): string {
+  return count(ok + fail + info)
+}

@@ -1,0 +1,93 @@
+/** The rows of a short verdict on a terminal. They say what the first screen of the page says. */
+import type { History } from '../../harness/core/history/history.ts'
+import type { RunRecord } from '../../harness/core/results/record.ts'
+import { errorRow } from '../availability-rows.ts'
+import { confirmationRows } from '../confirmation-sentences.ts'
+import type { Diagnosis } from '../diagnosis/diagnosis.ts'
+import { faultTotals, faultViews } from '../fault-view.ts'
+import { count, counted, listed, seconds } from '../format.ts'
+import { levelSentences } from '../isolation-sentences.ts'
+import type { Row } from '../labelled-rows.ts'
+import { leadershipRows } from '../leadership-sentences.ts'
+import { livenessRow } from '../liveness-sentences.ts'
+import { operationLabel, operationsOf } from '../operation-view.ts'
+import { outcomeWords, reasonsOf, stoppedWords } from '../run-sentences.ts'
+import { hints } from './hints.ts'
+
+/** More kinds of faults are only counted. */
+const MOST_KINDS = 4
+const MOST_OPERATIONS = 3
+
+/** The rows between the headline and the paths. */
+export function shortRows(record: RunRecord, history: History, diagnosis: Diagnosis | undefined): readonly Row[] {
+  const liveness = livenessRow(record)
+  // A cross-check that agrees gives way to the cause, unless the user asked for a confirmation.
+  const { twin = [], reruns } = record.confirmation ?? {}
+  const isRoutine = reruns === undefined && twin.every(({ opinion }) => opinion === 'agrees')
+  const reasons = reasonsOf(record).join('; ')
+  const rows: readonly Row[] = [
+    ...(diagnosis === undefined ? [] : brokenRows(record, history, diagnosis)),
+    { label: record.verdict === 'unknown' ? 'why' : 'note', text: reasons },
+    ...confirmationRows(record).map(([label, text]) => ({ label, text, isOptional: isRoutine })),
+    ...(diagnosis === undefined ? figureRows(record) : []),
+    { label: 'liveness', text: liveness?.words ?? '', isOptional: liveness?.came === 'by itself' },
+    ...stoppedWords(record).map((text) => ({ label: 'stopped', text })),
+    ...hints(record).map((text) => ({ label: 'hint', text, isOptional: diagnosis !== undefined })),
+  ]
+  return rows.filter(({ text }) => text !== '')
+}
+
+function brokenRows({ results }: RunRecord, history: History, { what, why = '', lead }: Diagnosis): readonly Row[] {
+  const broken = results.filter(({ verdict }) => verdict === 'invalid').map(({ checker }) => checker)
+  const held = results.filter(({ verdict }) => verdict === 'valid').length
+  const { total, operations } = operationsOf(history, lead.anomaly.ops, MOST_OPERATIONS + 1)
+  return [
+    { label: 'what', text: what },
+    { label: 'why', text: why },
+    {
+      label: 'witness',
+      text:
+        total > MOST_OPERATIONS || lead.anomaly.isolation !== undefined || lead.anomaly.watch !== undefined
+          ? ''
+          : operations.map(operationLabel).join('; '),
+      isOptional: true,
+    },
+    { label: 'broken', text: `${listed(broken)} (${lead.anomaly.name}); ${held} held` },
+  ]
+}
+
+function figureRows(record: RunRecord): readonly Row[] {
+  const {
+    results,
+    counts: { all },
+    durationNs,
+    leaderChanges,
+    leftOut,
+  } = record
+  const leadership = leadershipRows(record)
+  const applied = results.filter(({ verdict }) => verdict !== 'not-applicable')
+  return [
+    { label: 'checked', text: applied.map(({ checker, verdict }) => `${checker} ${verdict}`).join(', ') || 'nothing' },
+    { label: 'isolation', text: levelSentences(record).join(' ') },
+    {
+      label: 'operations',
+      text: `${count(all.ok + all.fail + all.info)} in ${seconds(durationNs, 1)}: ${outcomeWords(all)}`,
+    },
+    ...leadership,
+    { label: 'faults', text: faultWords(record) },
+    { label: 'errors', text: errorRow(record) ?? '', isOptional: true },
+    {
+      label: 'leader',
+      text: leaderChanges === undefined || leadership.length > 0 ? '' : counted(leaderChanges, 'change'),
+      isOptional: true,
+    },
+    { label: 'left out', text: leftOut.join('; ') },
+  ]
+}
+
+function faultWords(record: RunRecord): string {
+  const kinds = faultTotals(record)
+  if (kinds.length <= MOST_KINDS) return kinds.join(', ') || 'none were asked for'
+  const inForce = faultViews(record).filter(({ state }) => state === 'in force').length
+  return `${count(inForce)} of ${count(record.faults.length)} in force, of ${kinds.length} kinds`
+}

@@ -1,0 +1,90 @@
+/** Calls to an engine that answers, hangs, or goes away, as a server of the test does. */
+import { once } from 'node:events'
+import { createServer, type ServerResponse } from 'node:http'
+import { join } from 'node:path'
+import { setTimeout as later } from 'node:timers/promises'
+import Docker from 'dockerode'
+import { expect, it, onTestFinished } from 'vitest'
+import { lastLogLines } from '../../../../../harness/runtime/docker/container-logs.ts'
+import { whileAnswering, withDeadlines } from '../../../../../harness/runtime/docker/engine/engine-connections.ts'
+import { execIn } from '../../../../../harness/runtime/docker/exec.ts'
+import { temporaryFolder } from '../../../../support/ordeal-command.ts'
+
+const PATIENCE = { pingMs: 150, callMs: 600, buildMs: 600 }
+const SILENT = { code: 'ENGINE_SILENT', exitCode: 3 }
+
+/** `answer` gets what is asked, without its query; a ping is answered unless the engine is `dead`. */
+async function engine(answer: (path: string, response: ServerResponse) => void, { dead = false } = {}) {
+  const socketPath = join(temporaryFolder(), 'engine.sock')
+  const server = createServer((request, response) => {
+    const path = (request.url ?? '').replace(/\?.*/, '')
+    request.resume()
+    if (path !== '/_ping') answer(path, response)
+    else if (!dead) response.end('OK')
+  })
+  await once(server.listen(socketPath), 'listening')
+  onTestFinished(() => {
+    server.closeAllConnections()
+    server.close()
+  })
+  return withDeadlines(new Docker({ socketPath }), PATIENCE)
+}
+
+const hang = () => {}
+const frame = (text: string) => Buffer.concat([Buffer.from([1, 0, 0, 0, 0, 0, 0, text.length]), Buffer.from(text)])
+
+it('a call fails soon when the engine answers nothing at all', async () => {
+  const docker = await engine(hang, { dead: true })
+  const began = performance.now()
+  await expect(docker.listContainers()).rejects.toMatchObject({ ...SILENT, message: /GET \/containers\/json/ })
+  expect(performance.now() - began).toBeLessThan(PATIENCE.callMs)
+})
+
+it('a call that takes longer succeeds as long as the engine answers others, up to a limit', async () => {
+  const docker = await engine((path, response) => {
+    if (path === '/volumes') setTimeout(() => response.end('{"Volumes":[]}'), 4 * PATIENCE.pingMs)
+  })
+  expect(await docker.listVolumes()).toEqual({ Volumes: [] })
+  await expect(docker.listNetworks()).rejects.toMatchObject(SILENT)
+})
+
+it('an answer that stops halfway is none', async () => {
+  const docker = await engine((_, response) => response.write('[{'))
+  await expect(docker.listContainers()).rejects.toMatchObject(SILENT)
+})
+
+it('a log may take longer than a call if it continues, and breaks when it stops', async () => {
+  const lines = 2 * (PATIENCE.callMs / PATIENCE.pingMs)
+  const docker = await engine(async (path, response) => {
+    for (let i = 1; i <= lines; i++) {
+      response.write(frame(`line ${i}\n`))
+      await later(PATIENCE.pingMs)
+    }
+    if (path.includes('whole')) response.end()
+  })
+  expect((await lastLogLines(docker.getContainer('whole'), 100)).length).toBe(lines)
+  await expect(lastLogLines(docker.getContainer('cut'), 100)).rejects.toMatchObject(SILENT)
+})
+
+it('the output of a command breaks when it stops; the end of a container may be waited for as long as it takes', async () => {
+  const docker = await engine((path, response) => {
+    if (path.endsWith('/exec')) response.writeHead(201).end('{"Id":"x"}')
+    else if (path.endsWith('/start')) response.writeHead(200).write(frame('begun\n'))
+    else setTimeout(() => response.end('{"StatusCode":7}'), 2 * PATIENCE.callMs)
+  })
+  await expect(execIn(docker.getContainer('n1'), ['sleep', '1d'])).rejects.toMatchObject(SILENT)
+  expect(await docker.getContainer('n1').wait()).toEqual({ StatusCode: 7 })
+})
+
+it('a connection with an open stdin may be silent forever', async () => {
+  const docker = await engine((_, response) => response.writeHead(200).flushHeaders(), { dead: true })
+  const stream = await docker.getContainer('n1').attach({ stream: true, stdin: true, stdout: true })
+  await later(3 * PATIENCE.callMs)
+  expect(stream.writable).toBe(true)
+})
+
+it('work of another client is given up when the engine is dead', async () => {
+  const docker = await engine(hang, { dead: true })
+  const work = whileAnswering(docker, 'start n1', new Promise(() => {}), PATIENCE)
+  await expect(work).rejects.toMatchObject({ ...SILENT, message: /start n1/ })
+})

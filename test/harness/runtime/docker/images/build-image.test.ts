@@ -1,0 +1,57 @@
+/** A signal while the files of an image are being made on this machine. */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import { join, relative } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { packageRoot } from '../../../../../harness/runtime/docker/package-root.ts'
+import { lookAt } from '../../../../../harness/runtime/docker/process-identity.ts'
+import { temporaryFolder } from '../../../../support/ordeal-command.ts'
+
+const sourceOf = (file: string) =>
+  JSON.stringify(new URL(`../../../../harness/runtime/docker/${file}`, import.meta.url).href)
+
+it('ends the script and all that it started, and removes its folder', async () => {
+  const folder = temporaryFolder()
+  const [recipe, temporary, pids] = ['recipe', 'temporary', 'pids'].map((name) => join(folder, name)) as [
+    string,
+    string,
+    string,
+  ]
+  mkdirSync(recipe)
+  mkdirSync(temporary)
+  // What it started continues writing, as a compiler or a download does.
+  const writes = `while true; do mkdir -p "$2/more"; date > "$2/more/file"; done`
+  writeFileSync(join(recipe, 'prepare'), `(${writes}) & echo $! > ${pids}; echo $$ >> ${pids}; echo begun; wait`)
+  const socketPath = join(folder, 'engine.sock')
+  const engine = createServer((_, response) => response.writeHead(404).end('{"message":"no such image"}'))
+  await once(engine.listen(socketPath), 'listening')
+  onTestFinished(() => {
+    engine.closeAllConnections()
+    engine.close()
+  })
+  const program = `
+    import Docker from 'dockerode'
+    import { buildImage } from ${sourceOf('build-image.ts')}
+    import { undoOnSignals } from ${sourceOf('cleanup.ts')}
+    undoOnSignals()
+    const docker = new Docker({ socketPath: ${JSON.stringify(socketPath)} })
+    const recipe = {
+      name: 'test', version: '1', directory: ${JSON.stringify(relative(packageRoot(), recipe))},
+      prepare: { script: 'prepare', tools: [] },
+    }
+    await buildImage(docker, recipe, { onProgress: (line) => console.log(line) })`
+  const words = ['--conditions=ordeal-source', '--input-type=module-typescript', '-e', program]
+  const child = spawn(process.execPath, words, { cwd: packageRoot(), env: { ...process.env, TMPDIR: temporary } })
+  onTestFinished(() => void child.kill('SIGKILL'))
+  let said = ''
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (said += String(text)))
+  await expect.poll(() => said, { timeout: 30_000 }).toContain('begun')
+  const running = readFileSync(pids, 'utf8').trim().split('\n').map(Number)
+  expect(running.map((pid) => lookAt(pid) !== 'none')).toEqual([true, true])
+  child.kill('SIGTERM')
+  expect(await once(child, 'exit'), said).toEqual([143, null])
+  expect(running.map(lookAt)).toEqual(['none', 'none'])
+  expect(existsSync(temporary) && readdirSync(temporary)).toEqual([])
+})

@@ -1,0 +1,133 @@
+import { describe, expect, it } from 'vitest'
+import type { RunRecord } from '../../../harness/core/results/record.ts'
+import { textReport } from '../../../reports/text/run.ts'
+import { expectGolden } from '../../support/golden.ts'
+import { hostileRun } from '../../support/sample-hostile.ts'
+import { figure8Run } from '../../support/sample-inside.ts'
+import { lostMessageRun } from '../../support/sample-lives.ts'
+import type { SampleRun } from '../../support/sample-run.ts'
+import { emptyRun, invalidRun, largeRun, unknownRun, validRun } from '../../support/sample-run.ts'
+
+const SHORT = { colour: false, reportPath: 'runs/etcd-register/latest/report.html' }
+const PLAIN = { ...SHORT, verbose: true }
+
+const expecting = ({ record, history }: SampleRun, met: boolean): SampleRun => {
+  const expect: RunRecord['scenario']['expect'] = { verdict: 'invalid', anomaly: 'stale-read' }
+  return { record: { ...record, scenario: { ...record.scenario, expect }, expectationMet: met }, history }
+}
+
+const RUNS: readonly (readonly [string, () => SampleRun])[] = [
+  ['valid', validRun],
+  ['invalid', invalidRun],
+  ['unknown', unknownRun],
+  ['empty', emptyRun],
+  ['expected', () => expecting(invalidRun(), true)],
+  ['not-expected', () => expecting(validRun(), false)],
+  ['hostile', hostileRun],
+  ['simulated', figure8Run],
+]
+
+describe('the short report on a terminal', () => {
+  it.each([...RUNS, ['lost message', lostMessageRun] as const])(
+    'takes at most 15 lines of 80 columns for the %s run',
+    (_, run) => {
+      const { record, history } = run()
+      const text = textReport(record, history, SHORT)
+      const lines = text.trimEnd().split('\n')
+      expect(lines.reduce((sum, { length }) => sum + Math.ceil(length / 80), 0)).toBeLessThanOrEqual(15)
+      expect(lines.join('')).not.toMatch(/[\p{Cc}\u202e]/u)
+      expect(text).toContain(SHORT.reportPath)
+    },
+  )
+
+  it.each(RUNS.slice(0, 3))('says of the %s sample run what the golden file says', (name, run) => {
+    const { record, history } = run()
+    expectGolden(`report-${name}-short.txt`, textReport(record, history, SHORT))
+  })
+})
+
+describe('the verbose report on a terminal', () => {
+  it.each(RUNS)('says of the %s sample run what the golden file says', (name, run) => {
+    const { record, history } = run()
+    expectGolden(`report-${name}.txt`, textReport(record, history, PLAIN))
+  })
+
+  it.each([...RUNS, ['large', () => largeRun(20_000)] as const])('takes at most 30 lines for the %s run', (_, run) => {
+    const { record, history } = run()
+    expect(textReport(record, history, PLAIN).trimEnd().split('\n').length).toBeLessThanOrEqual(30)
+  })
+
+  it('prints what broke, why, the witness, the report and the command that runs it again, in this order', () => {
+    const { record, history } = invalidRun()
+    const text = textReport(record, history, PLAIN)
+    const places = [
+      'An acknowledged write was lost',
+      'what',
+      'why',
+      'write 951 → [812, 951]',
+      'report.html',
+      'run again',
+    ].map((part) => text.indexOf(part))
+    expect(places).not.toContain(-1)
+    expect(places).toEqual([...places].sort((a, b) => a - b))
+  })
+
+  it('names the fault that hit the node of the wrong answer, and not those of others', () => {
+    const { record, history } = invalidRun()
+    const text = textReport(record, history, PLAIN).replaceAll(/\s+/g, ' ')
+    const [, why = ''] = /why (.*?) Witness/.exec(text) ?? []
+    expect(why).toContain('A partition cut off n4 from 52.050 s to 57.000 s.')
+    expect(why).not.toContain('kill')
+  })
+
+  it('gives a short command that runs the stored run again', () => {
+    const { record, history } = invalidRun()
+    expect(textReport(record, history, PLAIN)).toContain('run again  ordeal run runs/etcd-register/latest\n')
+    expect(textReport(record, history, { colour: false })).toContain(record.replay)
+  })
+
+  it('says of a lost message who published it, when it was confirmed, who was there, and which faults acted', () => {
+    const { record, history } = lostMessageRun()
+    const text = textReport(record, history, PLAIN).split('\n')
+    const witness = text.slice(text.findIndex((line) => line.startsWith('Witness')))
+    expect(witness.slice(0, 9)).toEqual([
+      "Witness, times since the run's start",
+      '  message 2 of queue k0:',
+      '     2.000 s  published by process 2 at n0, confirmed after 1.0 s',
+      '     6.000 s  message 1, sent before it, was delivered to process 1 at n1',
+      '     6.000 s  message 3, sent after it, was delivered to process 1 at n1',
+      '     7.000 s  process 1 at n1, a consumer of the queue, crashed',
+      '    27.000 s  never delivered: process 0 at n0 drained the queue, and it is empty (0 ready, 0 held by consumers)',
+      '  Faults at that time: kill leader (n2) 6.050 – 11.000 s',
+      '  The leader changed meanwhile: to n1 at 7.000 s',
+    ])
+  })
+
+  it('lets no control character of the run reach the terminal', () => {
+    const { record, history } = hostileRun()
+    // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what must not be there
+    expect(textReport(record, history, PLAIN)).not.toMatch(/[\u0000-\u0009\u000b-\u001f\u007f-\u009f\u202e]/)
+  })
+
+  it('colours only when asked to, and then changes nothing else', () => {
+    const { record, history } = invalidRun()
+    const coloured = textReport(record, history, { ...PLAIN, colour: true })
+    expect(coloured).toContain('\u001b[1;31m✗ INVALID\u001b[0m')
+    // biome-ignore lint/suspicious/noControlCharactersInRegex: the colours are taken out again
+    expect(coloured.replace(/\u001b\[[\d;]*m/g, '')).toBe(textReport(record, history, PLAIN))
+  })
+
+  it('tells that an invalid run went as expected, so that nobody repairs a positive control', () => {
+    const { record, history } = expecting(invalidRun(), true)
+    const text = textReport(record, history, PLAIN)
+    expect(text.split('\n')[0]).toContain('✗ INVALID, as expected')
+    expect(text).not.toContain('Hints:')
+  })
+
+  it('says which function never succeeded', () => {
+    const { record, history } = unknownRun()
+    const byFunction = { ...record.counts.byFunction, cas: { ok: 0, fail: 12, info: 0 } }
+    const text = textReport({ ...record, counts: { ...record.counts, byFunction } }, history, PLAIN)
+    expect(text).toContain('Never succeeded: cas.')
+  })
+})

@@ -1,0 +1,99 @@
+/** A bug of raft-kv played by its own script, and then once more with a recorder looking on. */
+import type { Finding } from '../../checkers/raft/monitor/monitor.ts'
+import { createRaftMonitor } from '../../checkers/raft/monitor/raft-monitor.ts'
+import { watchCluster } from '../../checkers/raft/monitor/watch.ts'
+import { resolveSettings } from '../../harness/contracts/options.ts'
+import type { DirectedScenario, ScenarioForm } from '../../harness/contracts/script.ts'
+import type { InsideRecord } from '../../harness/core/results/inside-record.ts'
+import type { RunRecord } from '../../harness/core/results/record.ts'
+import { SCENARIOS } from '../../harness/directed/index.ts'
+import { judgePlay } from '../../harness/run/directed/judge-attempt.ts'
+import { playSimulated } from '../../harness/run/directed/simulated-attempt.ts'
+import { judge } from '../../harness/run/judge.ts'
+import { startSimCluster } from '../../harness/runtime/sim/cluster.ts'
+import type { SimObserver } from '../../harness/runtime/sim/observer.ts'
+import type { FocusFinding } from '../../harness/trace/focus.ts'
+import { focusOfRecord } from '../../harness/trace/focus-of-record.ts'
+import { InsideRecorder } from '../../harness/trace/inside-recorder.ts'
+import type { Bug } from '../../systems/raft-kv/bugs/bug.ts'
+import { RAFT_KV_INSIDE } from '../../systems/raft-kv/inspect.ts'
+import { raftKv } from '../../systems/raft-kv/system.ts'
+import { SCENARIO } from './simulate.ts'
+
+export type BugStory = {
+  readonly story: InsideRecord | undefined
+  /** Of the play alone, and of the one with a recorder. */
+  readonly hashes: readonly [string, string]
+}
+
+export function bugStory(bug: Bug, seed: number): BugStory {
+  const { scenario, form, nodes, settings: needed } = scriptOf(bug)
+  const settings = resolveSettings(raftKv.options, { ...needed, ...bug.settings, bug: bug.name })
+  const plan = {
+    format: 1,
+    scenario: scenario.name,
+    form,
+    system: 'raft-kv',
+    settings,
+    nodes,
+    attempt: 1,
+    seed,
+  } as const
+  const play = (observe: SimObserver) => {
+    const cluster = startSimCluster(raftKv, { nodes, settings, seed, observe })
+    const { logged } = RAFT_KV_INSIDE
+    return {
+      cluster,
+      played: playSimulated({ scenario, plan, cluster, logged, startedAt: new Date(0), versions: {}, replay: '' }),
+    }
+  }
+  const monitor = createRaftMonitor({ words: RAFT_KV_INSIDE.words })
+  const { cluster, played } = play(watchCluster(RAFT_KV_INSIDE, monitor))
+  const { history } = played.evidence
+  const record: RunRecord = judge(
+    { ...SCENARIO, system: 'raft-kv', nodes },
+    history,
+    [...judgePlay(played).results, ...monitor.rows()],
+    {
+      versions: {},
+      startedAt: '',
+      leftOut: [],
+      replay: '',
+    },
+  )
+  const findings = monitor.findings.map((finding) => focusFinding(finding, cluster.startUs))
+  const focus = focusOfRecord(record, history, findings, RAFT_KV_INSIDE)
+  if (focus === undefined) return { story: undefined, hashes: [cluster.eventHash(), cluster.eventHash()] }
+  const recorder = new InsideRecorder(RAFT_KV_INSIDE, focus, cluster.startUs)
+  const again = play(recorder).cluster
+  return { story: recorder.finish(again.nowNs()), hashes: [cluster.eventHash(), again.eventHash()] }
+}
+
+function scriptOf({ name, script }: Bug): Pick<ScenarioForm, 'settings'> & {
+  readonly scenario: DirectedScenario
+  readonly form: string
+  readonly nodes: number
+} {
+  if ('play' in script) {
+    const forms: DirectedScenario['forms'] = [{ name: 'only', summary: '', nodes: script.nodes, by: 'clients' }]
+    const scenario: DirectedScenario = {
+      name,
+      summary: '',
+      forms,
+      functions: ['read', 'write'],
+      script: script.play,
+      facts: () => [],
+    }
+    return { scenario, form: 'only', nodes: script.nodes }
+  }
+  const scenario = SCENARIOS.find((each) => each.name === script.scenario)
+  const form = scenario?.forms.find((each) => each.name === script.form)
+  if (scenario === undefined || form === undefined) throw new Error(`${name} has no script`)
+  const { nodes, settings } = form
+  return { scenario, form: form.name, nodes, ...(settings === undefined ? {} : { settings }) }
+}
+
+function focusFinding({ checker, timeUs, places, sentence }: Finding, startUs: number): FocusFinding {
+  const indexes = places.flatMap(({ index }) => index ?? [])
+  return { checker, timeNs: (timeUs - startUs) * 1000, nodes: places.map(({ node }) => node), indexes, sentence }
+}
