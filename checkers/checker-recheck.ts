@@ -4,13 +4,18 @@
  * Pure.
  */
 
-import type { Checker, RunFacts, TwinFinding } from '../harness/contracts/checker.ts'
+import type { Checker, RecheckFinding, RunFacts } from '../harness/contracts/checker.ts'
 import type { History } from '../harness/core/history/history.ts'
-import type { TwinOpinion } from '../harness/core/results/confirmation.ts'
+import type { Recheck } from '../harness/core/results/confirmation.ts'
 import type { Anomaly, CheckResult } from '../harness/core/verdict.ts'
 
 /** The result; unknown where it is invalid, the checker has a twin, and the twin finds nothing of it. */
-export function withTwin(checker: Checker, result: CheckResult, history: History, run: RunFacts): CheckResult {
+export function unknownIfRecheckDisagrees(
+  checker: Checker,
+  result: CheckResult,
+  history: History,
+  run: RunFacts,
+): CheckResult {
   if (result.verdict !== 'invalid' || checker.twin === undefined) return result
   const isFound = finding(checker.twin(history, run))
   if (result.anomalies.some(isFound)) return result
@@ -22,12 +27,7 @@ export function withTwin(checker: Checker, result: CheckResult, history: History
 }
 
 /** One opinion for each key that the result tells of, in its order. It agrees where it finds every anomaly of the key. */
-export function twinOpinions(
-  checker: Checker,
-  result: CheckResult,
-  history: History,
-  run: RunFacts,
-): readonly TwinOpinion[] {
+export function rechecksOf(checker: Checker, result: CheckResult, history: History, run: RunFacts): readonly Recheck[] {
   if (result.verdict !== 'invalid' || checker.twin === undefined) return []
   const isFound = finding(checker.twin(history, run))
   const byKey = Map.groupBy(result.anomalies, ({ key }) => key)
@@ -39,8 +39,8 @@ export function twinOpinions(
   }))
 }
 
-function finding(found: readonly TwinFinding[]): (anomaly: Anomaly) => boolean {
-  const nameOf = ({ name, key }: TwinFinding) => JSON.stringify([name, key ?? null])
+function finding(found: readonly RecheckFinding[]): (anomaly: Anomaly) => boolean {
+  const nameOf = ({ name, key }: RecheckFinding) => JSON.stringify([name, key ?? null])
   const names = new Set(found.map(nameOf))
   return (anomaly) => names.has(nameOf(anomaly))
 }

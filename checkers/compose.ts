@@ -14,7 +14,7 @@ import {
 import type { History } from '../harness/core/history/history.ts'
 import { refuseUnknown } from '../harness/core/nearest.ts'
 import { type CheckResult, mergeVerdicts, type Verdict } from '../harness/core/verdict.ts'
-import { withTwin } from './checker-recheck.ts'
+import { unknownIfRecheckDisagrees } from './checker-recheck.ts'
 import { checkerNamed } from './index.ts'
 import { withMeanings } from './meanings.ts'
 import { stats } from './stats.ts'
@@ -60,7 +60,7 @@ export function runCheckers(
 ): readonly CheckResult[] {
   refuseUnknown('what checkers may know', run, FACTS)
   refuseUnknown("a checker's budget", budget, BUDGET)
-  return withoutEmptyPraise(checkers.map((checker) => runGuarded(checker, history, run, budget)))
+  return unknownIfOnlyStats(checkers.map((checker) => runGuarded(checker, history, run, budget)))
 }
 
 /** Of those that apply; unknown if none does. */
@@ -73,7 +73,7 @@ function runGuarded(checker: Checker, history: History, run: RunFacts, budget: B
   try {
     const applies = checker.applies(run)
     if (applies !== true) return { ...nothing, verdict: 'not-applicable', reason: applies }
-    return withMeanings(checker, withTwin(checker, checker.check(history, run, budget), history, run))
+    return withMeanings(checker, unknownIfRecheckDisagrees(checker, checker.check(history, run, budget), history, run))
   } catch (error) {
     const message = error instanceof Error ? `${error.name}: ${error.message}` : String(error)
     return { ...nothing, verdict: 'unknown', reason: `the checker itself failed: ${message}` }
@@ -81,7 +81,7 @@ function runGuarded(checker: Checker, history: History, run: RunFacts, budget: B
 }
 
 /** `stats` alone judges no guarantee: that a run was not vacuous is no reason to call it valid. */
-function withoutEmptyPraise(results: readonly CheckResult[]): readonly CheckResult[] {
+function unknownIfOnlyStats(results: readonly CheckResult[]): readonly CheckResult[] {
   const judged = results.some(({ checker, verdict }) => checker !== stats.name && verdict !== 'not-applicable')
   if (judged) return results
   return results.map((result) =>

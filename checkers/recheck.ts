@@ -2,21 +2,17 @@
 
 import type { RunFacts } from '../harness/contracts/checker.ts'
 import type { History } from '../harness/core/history/history.ts'
-import type { TwinOpinion } from '../harness/core/results/confirmation.ts'
+import type { Recheck } from '../harness/core/results/confirmation.ts'
 import type { CheckResult } from '../harness/core/verdict.ts'
-import { twinOpinions } from './checker-recheck.ts'
+import { rechecksOf } from './checker-recheck.ts'
 import { CHECKERS } from './index.ts'
-import { secondOpinion } from './linearizability/recheck.ts'
+import { recheckLinearizability } from './linearizability/recheck.ts'
 
 /** One opinion for each violated key of each checker that has a twin. */
-export function secondOpinions(
-  history: History,
-  run: RunFacts,
-  results: readonly CheckResult[],
-): readonly TwinOpinion[] {
+export function recheckResults(history: History, run: RunFacts, results: readonly CheckResult[]): readonly Recheck[] {
   const others = results.flatMap((result) => {
     const checker = CHECKERS.find(({ name }) => name === result.checker)
-    return checker === undefined ? [] : twinOpinions(checker, result, history, run)
+    return checker === undefined ? [] : rechecksOf(checker, result, history, run)
   })
-  return [...secondOpinion(history, run, results), ...others]
+  return [...recheckLinearizability(history, run, results), ...others]
 }

@@ -56,7 +56,7 @@ export function runReadme(record: RunRecord, history: History, again: string, fi
 }
 
 /** The same for a play of a directed scenario. */
-export function playReadme(record: ScriptRecord, files: readonly string[]): string {
+export function attemptReadme(record: ScriptRecord, files: readonly string[]): string {
   const { plan, facts } = record
   return page([
     { title: 'What this is', lines: [WHAT_IT_IS, 'Here a script forced one situation.', COMMAND] },

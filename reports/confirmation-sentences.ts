@@ -1,7 +1,7 @@
 /**
  * What speaks for a verdict of invalid beside its checker, in words: one line for the independent checker, one for further runs.
  */
-import type { Rerun, TwinOpinion } from '../harness/core/results/confirmation.ts'
+import type { Recheck, Rerun } from '../harness/core/results/confirmation.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
 import { count, listed, tally } from './format.ts'
 import { anomaliesOf } from './run-sentences.ts'
@@ -10,17 +10,17 @@ import { anomaliesOf } from './run-sentences.ts'
 export function confirmationRows(record: RunRecord): readonly (readonly [label: string, text: string])[] {
   const { confirmation } = record
   if (confirmation === undefined || record.verdict !== 'invalid') return []
-  const twin = ['recheck', twinWords(record, confirmation.twin)] as const
+  const twin = ['recheck', recheckSentence(record, confirmation.twin)] as const
   const { reruns } = confirmation
   return reruns === undefined ? [twin] : [twin, ['re-runs', rerunWords(record, reruns)]]
 }
 
-function twinWords(record: RunRecord, opinions: readonly TwinOpinion[]): string {
+function recheckSentence(record: RunRecord, opinions: readonly Recheck[]): string {
   if (opinions.length === 0) {
     const checkers = [...new Set(anomaliesOf(record).map(({ checker }) => checker))]
     return `there is no independent checker for ${listed(checkers)}`
   }
-  const keysOf = (opinion: TwinOpinion['opinion']) => opinions.filter((each) => each.opinion === opinion)
+  const keysOf = (opinion: Recheck['opinion']) => opinions.filter((each) => each.opinion === opinion)
   const [disagree, agree, undecided] = [keysOf('disagrees'), keysOf('agrees'), keysOf('undecided')]
   const [denied, searched] = parted(disagree)
   const [confirmed, unordered] = parted(agree)
@@ -49,18 +49,18 @@ function twinWords(record: RunRecord, opinions: readonly TwinOpinion[]): string 
 }
 
 /** Those of linearizability come last: it alone is about orders. */
-function parted(opinions: readonly TwinOpinion[]): readonly [others: TwinOpinion[], orders: TwinOpinion[]] {
-  const isOrder = ({ checker }: TwinOpinion) => checker === 'linearizability'
+function parted(opinions: readonly Recheck[]): readonly [others: Recheck[], orders: Recheck[]] {
+  const isOrder = ({ checker }: Recheck) => checker === 'linearizability'
   return [opinions.filter((each) => !isOrder(each)), opinions.filter(isOrder)]
 }
 
-function subjects(opinions: readonly TwinOpinion[]): string {
+function subjects(opinions: readonly Recheck[]): string {
   const [only, ...others] = opinions
   if (others.length > 0) return `${count(opinions.length)} keys`
   return only?.key === undefined ? 'the operations' : `key ${only.key}`
 }
 
-function placeOf(opinions: readonly TwinOpinion[]): string {
+function placeOf(opinions: readonly Recheck[]): string {
   const [only, ...others] = opinions
   return only?.op === undefined || others.length > 0 ? '' : `, up to op ${count(only.op)}`
 }

@@ -14,7 +14,7 @@ import { coreProblem } from '../test/checkers/support/core-problem.ts'
 import { before, through } from '../test/checkers/support/search-battery.ts'
 import { wingGongLowe } from '../test/checkers/support/wing-gong-lowe.ts'
 
-const TWIN_STEPS = 2_000_000
+const RECHECK_STEPS = 2_000_000
 const runs = Number(process.argv[2] ?? 3)
 
 /** Which twin said what of the question, and how often neither did. */
@@ -27,8 +27,8 @@ function isLegal(model, operations) {
     asked.replayed++
     return true
   }
-  if (wingGongLowe(model, operations, String, TWIN_STEPS).isLinearizable === false) asked.plain++
-  else if (justInTime(model, operations, TWIN_STEPS).type === 'no-order') asked.justInTime++
+  if (wingGongLowe(model, operations, String, RECHECK_STEPS).isLinearizable === false) asked.plain++
+  else if (justInTime(model, operations, RECHECK_STEPS).type === 'no-order') asked.justInTime++
   else {
     asked.unsure++
     return undefined

@@ -13,7 +13,7 @@ import { readOperations } from '../checkers/porcupine-ts/src/history/read-operat
 import { porcupineFolder } from './bench-porcupine/histories.js'
 import { wholeStore } from './bench-porcupine/whole-store.js'
 
-const TWIN_STEPS = 2_000_000
+const RECHECK_STEPS = 2_000_000
 const {
   positionals: [what, ...files],
   values: { runs },
@@ -39,7 +39,7 @@ function evidence(model, operations, outcome) {
   if (outcome.type === 'linearizable')
     return replayProblem(model, operations, outcome.order) === undefined ? { shown: 'replayed' } : {}
   const { core, weakened } = explainViolation(model, operations, outcome)
-  const { type } = justInTime(what === 'whole' ? model : usefulOnly(weakened), weakened, TWIN_STEPS)
+  const { type } = justInTime(what === 'whole' ? model : usefulOnly(weakened), weakened, RECHECK_STEPS)
   return { core: core.length, ...(type === 'no-order' ? { shown: 'core illegal to the twin' } : {}) }
 }
 

@@ -15,7 +15,7 @@ import { LEADERSHIP_ANOMALIES } from './declared.ts'
 import { lowTokenRemains, tokenUsedAgain } from './falling-tokens.ts'
 import { firstClockFault } from './finding.ts'
 import { measures } from './measures.ts'
-import { crossCheck } from './recheck.ts'
+import { recheck } from './recheck.ts'
 import { staleEffectFinding, staleEffects } from './resource.ts'
 
 const NAME = 'leadership'
@@ -27,7 +27,7 @@ export const leadership: Checker = {
   applies: ({ schema }) => 'leads' in schema || 'the workload does not ask who leads',
   check: (history, run, { steps }) =>
     history.length > steps ? unknown(NAME, `${history.length} ops are more than ${steps} steps`) : check(history, run),
-  twin: crossCheck,
+  twin: recheck,
 }
 
 function check(history: History, run: RunFacts): CheckResult {

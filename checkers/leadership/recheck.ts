@@ -2,7 +2,7 @@
  * A second implementation of the leadership checker. It keeps the extremes of each leader's answers and compares all pairs of leaders,
  * in O(ops × leaders). It ignores what the system promises, and counts a paused leader as a leader.
  */
-import type { RunFacts, TwinFinding } from '../../harness/contracts/checker.ts'
+import type { RecheckFinding, RunFacts } from '../../harness/contracts/checker.ts'
 import { type Claim, type Commit, type Proposal, USUAL_ELECTION } from '../../harness/core/election.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { type ClientOp, isClientOp, isPhaseOp } from '../../harness/core/history/op.ts'
@@ -18,7 +18,7 @@ type Group = {
   validUntilNs: number
 }
 
-export function crossCheck(history: History, run: RunFacts): readonly TwinFinding[] {
+export function recheck(history: History, run: RunFacts): readonly RecheckFinding[] {
   const names = new Set<string>()
   const groups = new Map<string, Group>()
   const late = new Map<string, boolean>()

@@ -2,7 +2,7 @@
  * A key lives at least for the TTL that the server granted, counted from the last acknowledged keep-alive. The TTL counts from the
  * invocation of that call, and the key's absence from the completion of the read, so no delay can cause a false alarm. O(ops).
  */
-import type { Checker, SampleOperation, TwinFinding } from '../../harness/contracts/checker.ts'
+import type { Checker, RecheckFinding, SampleOperation } from '../../harness/contracts/checker.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { isClientOp } from '../../harness/core/history/op.ts'
 import { type Answer, answersOf } from '../../harness/core/tenures.ts'
@@ -48,7 +48,7 @@ export const leaseExpiry: Checker = {
     const verdict = anomalies.length > 0 ? 'invalid' : 'valid'
     return { checker: NAME, verdict, anomalies, ...(allowed.length > 0 && { allowed }), stats }
   },
-  twin: crossCheck,
+  twin: recheck,
 }
 
 type Expiry = {
@@ -83,7 +83,7 @@ function anomalyOf({ key, grant, renewal, read, marginNs }: Expiry): Anomaly {
 }
 
 /** Follows the ops one by one, with the state of each key. */
-function crossCheck(history: History): readonly TwinFinding[] {
+function recheck(history: History): readonly RecheckFinding[] {
   const keys = new Map<string, { granted?: number; goneNs?: number; promisedNs: number }>()
   for (const op of history.ops()) {
     if (!isClientOp(op) || op.type !== 'ok' || op.key === undefined) continue

@@ -6,7 +6,7 @@
 
 import type { RunFacts } from '../../harness/contracts/checker.ts'
 import type { History } from '../../harness/core/history/history.ts'
-import type { TwinOpinion } from '../../harness/core/results/confirmation.ts'
+import type { Recheck } from '../../harness/core/results/confirmation.ts'
 import type { CheckResult } from '../../harness/core/verdict.ts'
 import { justInTime } from './just-in-time.ts'
 import { linearizability } from './linearizability.ts'
@@ -17,12 +17,12 @@ import { splitHistory } from './split-history.ts'
 const STEPS_MAX = 2_000_000
 
 /** One opinion for each violated key that the results tell of, in their order. At most `stepsMax` steps a key. */
-export function secondOpinion(
+export function recheckLinearizability(
   history: History,
   run: RunFacts,
   results: readonly CheckResult[],
   stepsMax = STEPS_MAX,
-): readonly TwinOpinion[] {
+): readonly Recheck[] {
   const violated = results.flatMap(({ checker, anomalies }) => (checker === linearizability.name ? anomalies : []))
   const historyModel = findModel(run.model)
   if (violated.length === 0 || historyModel === undefined) return []
@@ -30,7 +30,7 @@ export function secondOpinion(
   const split = splitHistory(history, historyModel, new Set(outsideModel))
   if (split.type === 'problem') return []
   const keys = new Set(violated.map(({ key }) => key))
-  return [...keys].flatMap((key): readonly TwinOpinion[] => {
+  return [...keys].flatMap((key): readonly Recheck[] => {
     const operations = split.keys.find((each) => each.key === key)?.operations
     if (operations === undefined) return []
     const answer = justInTime(historyModel.model, operations, stepsMax)

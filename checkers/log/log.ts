@@ -18,7 +18,7 @@ import { type LogHistory, logHistories, POLL, type Poll, SEND } from './log-hist
 import { type Claim, type LogTable, logTable } from './log-table.ts'
 import { ODDITY_NAMES, type Oddity } from './oddity.ts'
 import { pollOrder, sendOrder } from './order.ts'
-import { logTwin } from './recheck.ts'
+import { recheckLog } from './recheck.ts'
 
 const NAME = 'log'
 /** Entries of maps, of each record that is there. */
@@ -36,7 +36,7 @@ export const logChecker: Checker = {
   applies: ({ schema }) =>
     schema[SEND] === undefined || schema[POLL] === undefined ? 'the workload has no logs' : true,
   check: judged,
-  twin: logTwin,
+  twin: recheckLog,
 }
 
 type JudgedLog = { readonly log: LogHistory; readonly table: LogTable; readonly oddities: readonly Oddity[] }

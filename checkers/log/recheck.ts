@@ -5,7 +5,7 @@
  * Pure. O(n log n), n the sends and all records polled, and all offsets that polls passed and somebody told of.
  */
 
-import type { TwinFinding } from '../../harness/contracts/checker.ts'
+import type { RecheckFinding } from '../../harness/contracts/checker.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { type ClientOp, isClientOp } from '../../harness/core/history/op.ts'
 
@@ -17,7 +17,7 @@ type Log = { readonly sends: Send[]; readonly polls: Poll[] }
 /** A value at an offset, by an operation's word. `rank`: in which order they count, sends before polls. */
 type Word = { readonly offset: number; readonly value: number; readonly rank: number }
 
-export function logTwin(history: History): readonly TwinFinding[] {
+export function recheckLog(history: History): readonly RecheckFinding[] {
   const logs = new Map<string | undefined, Log>()
   const open = new Map<number, (end: ClientOp) => void>()
   for (const op of history.ops()) {

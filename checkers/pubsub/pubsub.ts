@@ -18,7 +18,7 @@ import { doubtOf } from '../total-queue/settled.ts'
 import { unknown } from '../unknown.ts'
 import { PUBSUB_ANOMALIES } from './declared.ts'
 import { type Binding, type Emit, pubsubHistory, type Subscriber } from './pubsub-history.ts'
-import { pubsubTwin } from './recheck.ts'
+import { recheckPubsub } from './recheck.ts'
 
 const NAME = 'pubsub'
 const BYTES_PER_RECORD = 64
@@ -46,7 +46,7 @@ export const pubsub: Checker = {
   anomalies: PUBSUB_ANOMALIES,
   applies: ({ schema }) =>
     schema['emit'] !== undefined && schema['subscribe'] !== undefined ? true : 'the workload has no subscribers',
-  twin: pubsubTwin,
+  twin: recheckPubsub,
   check: checked,
 }
 

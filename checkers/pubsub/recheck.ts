@@ -7,7 +7,7 @@
  * Where bindings may lag, what is owed is decided at the end: that a node had a binding may show only when a queue is drained.
  */
 
-import type { RunFacts, TwinFinding } from '../../harness/contracts/checker.ts'
+import type { RecheckFinding, RunFacts } from '../../harness/contracts/checker.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { type ClientOp, isClientOp, MADE_BY_HARNESS } from '../../harness/core/history/op.ts'
 
@@ -40,7 +40,7 @@ type Subscriber = {
   isUnheard: boolean
 }
 
-export function pubsubTwin(history: History, run?: Pick<RunFacts, 'bindingsMayLag'>): readonly TwinFinding[] {
+export function recheckPubsub(history: History, run?: Pick<RunFacts, 'bindingsMayLag'>): readonly RecheckFinding[] {
   const emits = new Map<number, Emit>()
   const subscribers = new Map<string, Subscriber>()
   const open = new Map<number, ClientOp>()

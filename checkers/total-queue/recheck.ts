@@ -5,7 +5,7 @@
  * Pure. O(ops + deliveries).
  */
 
-import type { TwinFinding } from '../../harness/contracts/checker.ts'
+import type { RecheckFinding } from '../../harness/contracts/checker.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { type ClientOp, isClientOp, MADE_BY_HARNESS } from '../../harness/core/history/op.ts'
 
@@ -31,7 +31,7 @@ type Received = {
   readonly held: unknown
 }
 
-export function queueTwin(history: History): readonly TwinFinding[] {
+export function recheckQueue(history: History): readonly RecheckFinding[] {
   const queues = new Map<string | undefined, Queue>()
   const open = new Map<number, ClientOp>()
   for (const op of history.ops()) {

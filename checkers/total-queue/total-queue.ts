@@ -16,7 +16,7 @@ import { opsOf, whoWhen } from '../operation-text.ts'
 import { unknown } from '../unknown.ts'
 import { QUEUE_ANOMALIES } from './declared.ts'
 import type { Delivery, Publish, QueueHistory } from './queue-history.ts'
-import { queueTwin } from './recheck.ts'
+import { recheckQueue } from './recheck.ts'
 import { doubtOf } from './settled.ts'
 import { applies, queuesWithin } from './within-budget.ts'
 
@@ -43,7 +43,7 @@ export const totalQueue: Checker = {
   summary: 'every confirmed message is delivered at least once, and only what was published is delivered',
   anomalies: QUEUE_ANOMALIES,
   applies,
-  twin: queueTwin,
+  twin: recheckQueue,
   check(history, _run, budget) {
     const queues = queuesWithin(history, budget)
     if (typeof queues === 'string') return unknown(NAME, queues)

@@ -3,7 +3,7 @@
  * claim that a key had a value at a revision, and tests each guarantee by itself on each whole watch. So it also reports
  * the consequences of a violation.
  */
-import type { TwinFinding } from '../../harness/contracts/checker.ts'
+import type { RecheckFinding } from '../../harness/contracts/checker.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import type { ClientOp } from '../../harness/core/history/op.ts'
 import { lowerBound } from '../../harness/core/lower-bound.ts'
@@ -23,7 +23,7 @@ type Pair = { readonly call: ClientOp; readonly ok: ClientOp | undefined }
 type Watch = WatchOptions & Watched & Pair & { readonly events: readonly WatchEvent[] }
 type Findings = { readonly [name: string]: boolean }
 
-export function crossCheck(history: History): readonly TwinFinding[] {
+export function recheck(history: History): readonly RecheckFinding[] {
   const pairs = [...history.operations()]
     .filter(({ outcome }) => outcome !== 'fail')
     .map(({ invocation, completion = 0, outcome }) => ({

@@ -13,7 +13,7 @@ import { unknown } from '../unknown.ts'
 import { revisionConflicts, wrongReplacements } from './acknowledgements.ts'
 import { WATCH_ANOMALIES } from './declared.ts'
 import { firstViolation } from './first-violation.ts'
-import { crossCheck } from './recheck.ts'
+import { recheck } from './recheck.ts'
 import { Revisions } from './revisions.ts'
 import { eventsOf, type WatchCall, type WatchHistory, watchHistory } from './watch-history.ts'
 import { anomalyOf } from './witness.ts'
@@ -31,7 +31,7 @@ export const watchChecker: Checker = {
     'a watch gets every event from its start, once, in order and in whole transactions, with true progress and previous values',
   anomalies: WATCH_ANOMALIES,
   applies: ({ schema }) => (schema[WATCH_STREAM] === undefined ? 'the workload has no watches' : true),
-  twin: crossCheck,
+  twin: recheck,
   check(history, { schema }, budget) {
     const problem = malformed(history, schema)
     if (problem !== undefined) return unknown(NAME, problem)

@@ -13,8 +13,8 @@ import { UsageError } from '../core/errors.ts'
 import type { ScriptKill } from '../core/results/kill-table.ts'
 import { SCRIPT_RECORD_FORMAT } from '../core/results/script-record.ts'
 import type { CheckResult } from '../core/verdict.ts'
-import { judgePlay } from '../run/directed/judge-attempt.ts'
-import { playSimulated } from '../run/directed/simulated-attempt.ts'
+import { judgeAttempt } from '../run/directed/judge-attempt.ts'
+import { runSimulatedAttempt } from '../run/directed/simulated-attempt.ts'
 import { startSimCluster } from '../runtime/sim/cluster.ts'
 import { BUG_SETTING } from './draw/draw-options.ts'
 
@@ -22,7 +22,7 @@ const SEED = 1
 const FORM = 'script'
 
 /** `healthy`: the system's settings, complete, without a defect. */
-export function playBug(
+export function runBugScript(
   bug: Bug,
   system: SimSystem,
   scenarios: readonly DirectedScenario[],
@@ -49,7 +49,7 @@ function firedOn(
   const { raft } = system
   if (raft === undefined) throw new UsageError('NOT_RAFT', `${system.name} does not let its log be understood`)
   const monitor = createRaftMonitor({ words: raft.words })
-  const played = playSimulated({
+  const played = runSimulatedAttempt({
     scenario,
     plan: {
       format: SCRIPT_RECORD_FORMAT,
@@ -67,7 +67,7 @@ function firedOn(
     versions: {},
     replay: '',
   })
-  return namesOf([...judgePlay(played).results, ...monitor.rows()])
+  return namesOf([...judgeAttempt(played).results, ...monitor.rows()])
 }
 
 function namesOf(results: readonly CheckResult[]): readonly string[] {

@@ -127,10 +127,10 @@ export function expectAsDeclared(checker: Checker, sample: DeclaredSample): void
   expect(verdict, reason).toBe(sample.verdict)
   if (verdict === 'valid') return
   expect(anomalies.map(({ name }) => name)).toContain(sample.anomaly)
-  const crossCheck = checker.twin?.(sample.history, sample.facts)
-  if (crossCheck !== undefined)
+  const recheck = checker.twin?.(sample.history, sample.facts)
+  if (recheck !== undefined)
     expect(
-      crossCheck.map(({ name }) => name),
+      recheck.map(({ name }) => name),
       'twin',
     ).toContain(sample.anomaly)
 }

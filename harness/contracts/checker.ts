@@ -75,13 +75,13 @@ export type Checker = {
    * A second decider of all that `check` may call wrong, of another kind: reads the ops themselves, and shares no code with it.
    * Asked only where `check` says invalid (asked-twin.ts), and so of no history that it could not read. Linear, as far as `check` is.
    */
-  twin?(history: History, run: RunFacts): readonly TwinFinding[]
+  twin?(history: History, run: RunFacts): readonly RecheckFinding[]
   /** For `--stop-on-violation`; absent where the guarantee is judged only at the end. As `check`, only if `applies`. */
   watch?(run: RunFacts, budget: Budget): Watch
 }
 
 /** Of an anomaly, the name that `check` has for it, and the key that it is of. In no order; each once. */
-export type TwinFinding = Pick<Anomaly, 'name' | 'key'>
+export type RecheckFinding = Pick<Anomaly, 'name' | 'key'>
 
 export type DeclaredAnomalies = { readonly [name: string]: DeclaredAnomaly }
 

@@ -81,10 +81,10 @@ export type ScriptContext = {
   /** The variant to play; one of the scenario's `forms`. */
   readonly form: string
   /** Told as it goes, so that a script that stops short leaves what it had. */
-  readonly tell: StoryTeller
+  readonly tell: NoteRecorder
 }
 
-export interface StoryTeller {
+export interface NoteRecorder {
   role(name: string, node: string): void
   number(name: string, value: number): void
   operation(name: string, index: number): void

@@ -12,7 +12,7 @@ import { displayPath } from './display-path.ts'
  * `directory`: as the store made it, two folders below the root of runs. The path of the page; undefined if it could not be
  * written.
  */
-export function writeAll(directory: string, record: RunRecord, history: History): string | undefined {
+export function writeRunReports(directory: string, record: RunRecord, history: History): string | undefined {
   const failed = writeReports(directory, record, history)
   for (const { file, message } of failed)
     say(`warning: ${displayPath(join(directory, file))} was not written: ${message}`)

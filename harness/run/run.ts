@@ -111,8 +111,8 @@ export async function runScenario(parts: RunParts): Promise<RunResult> {
   let played: Played
   try {
     played = await (parts.runtime.kind === 'sim'
-      ? playInSimulator(parts, parts.runtime.create(), schedule)
-      : playInContainers(parts, await parts.runtime.start(portsNeeded(parts)), schedule))
+      ? runInSimulator(parts, parts.runtime.create(), schedule)
+      : runInContainers(parts, await parts.runtime.start(portsNeeded(parts)), schedule))
   } finally {
     store.close()
   }
@@ -202,7 +202,7 @@ function createActors(
   return { conductor, nemesis, progress, early, record }
 }
 
-async function playInSimulator(parts: RunParts, cluster: SimCluster, schedule: Schedule): Promise<Played> {
+async function runInSimulator(parts: RunParts, cluster: SimCluster, schedule: Schedule): Promise<Played> {
   const { record, ...roles } = createActors(parts, cluster.nodes, schedule)
   const { conductor, nemesis, progress } = roles
   const playing = driveSim({ conductor, cluster, nemesis, deadlineMs: parts.scenario.deadlineMs, record })
@@ -226,7 +226,7 @@ export function repeatInSimulator(parts: PlanParts, cluster: SimCluster, append:
 }
 
 /** Whatever happens, the cluster is removed; logs that cannot be kept cost no verdict. */
-async function playInContainers(parts: RunParts, cluster: AsyncCluster, schedule: Schedule): Promise<Played> {
+async function runInContainers(parts: RunParts, cluster: AsyncCluster, schedule: Schedule): Promise<Played> {
   const startNs = parts.monotonicNs()
   const leftOut: string[] = []
   try {

@@ -24,10 +24,10 @@ const EXAMPLE = "Example: --attach kv-1,kv-2,kv-3 --port 7100 --client 'python3 
 
 const SERVERS_EXAMPLE = "Example: --servers localhost:7101,localhost:7102 --client 'python3 client.py'"
 
-type Wishes = AttachOptions & { readonly system?: string; readonly nodes?: string; readonly workload?: string }
+type ClusterChoices = AttachOptions & { readonly system?: string; readonly nodes?: string; readonly workload?: string }
 
 /** Undefined where no running cluster is named. Asks the engine for the containers of a compose service. Throws UsageError. */
-export async function attachedBy(options: Wishes): Promise<RunningCluster | undefined> {
+export async function attachedBy(options: ClusterChoices): Promise<RunningCluster | undefined> {
   const { attach, compose, others, servers, port, client, kill, start, before, system } = options
   const given = Object.entries({ attach, compose, servers }).filter(([, value]) => value !== undefined)
   if (given.length > 1) throw refused(`give only one of ${given.map(([name]) => `--${name}`).join(' and ')}`)
@@ -54,7 +54,7 @@ export async function attachedBy(options: Wishes): Promise<RunningCluster | unde
 }
 
 function attachedServers(
-  options: Wishes,
+  options: ClusterChoices,
   typed: string,
   commands: Pick<AttachedCluster, 'client' | 'before'>,
 ): AttachedCluster {
@@ -74,7 +74,7 @@ function attachedServers(
   return registered({ servers, ...commands, ...process }, options)
 }
 
-function registered(cluster: AttachedCluster, { workload = DEFAULTS.workload }: Wishes): AttachedCluster {
+function registered(cluster: AttachedCluster, { workload = DEFAULTS.workload }: ClusterChoices): AttachedCluster {
   registerAttached(cluster, workload)
   return cluster
 }

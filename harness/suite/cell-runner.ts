@@ -2,13 +2,13 @@
 import { createHash } from 'node:crypto'
 import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import type { FormPlays } from '../../reports/text/guarantees.ts'
+import type { FormAttempts } from '../../reports/text/guarantees.ts'
 import { writeReports } from '../../reports/write.ts'
 import { systemNamed } from '../../systems/index.ts'
 import { campaignName, recordOf } from '../campaign/case-record.ts'
 import { drawCase } from '../campaign/draw/draw-case.ts'
 import { runCase } from '../campaign/run-case.ts'
-import { formsPlayed, type Playing } from '../cli/commands/guarantees.ts'
+import { type Playing, runForms } from '../cli/commands/guarantees.ts'
 import { say } from '../cli/terminal/output.ts'
 import { statusText } from '../cli/terminal/status-line.ts'
 import type { System } from '../contracts/system.ts'
@@ -16,9 +16,9 @@ import { invariant, UsageError } from '../core/errors.ts'
 import { quoted } from '../core/replay-command.ts'
 import type { JudgedRun } from '../core/results/suite-result.ts'
 import { mergeVerdicts } from '../core/verdict.ts'
-import { partsOf, settingsWished, simulatedSystem, subjectOf } from '../execute/campaign/campaign-parts.ts'
+import { partsOf, settingsFromOptions, simulatedSystem, subjectOf } from '../execute/campaign/campaign-parts.ts'
 import { keepCase } from '../execute/campaign/stored-case.ts'
-import { type Planned as PlannedScript, planScripts } from '../execute/directed/plan-attempts.ts'
+import { type AttemptPlan, planScripts } from '../execute/directed/plan-attempts.ts'
 import type { Planned, Played } from '../execute/execute-run.ts'
 import { finalIfRecorded, playToVerdict } from '../execute/recorded-before-error.ts'
 import { codeOf, type UserCode } from '../plugins/import-plugin.ts'
@@ -133,14 +133,14 @@ async function scriptRunner(scenario: string, { settings, expect, ...typed }: Ce
   }
 }
 
-async function formsUntilInvalid(planned: readonly PlannedScript[], playing: Playing): Promise<readonly FormPlays[]> {
-  const forms: FormPlays[] = []
+async function formsUntilInvalid(planned: readonly AttemptPlan[], playing: Playing): Promise<readonly FormAttempts[]> {
+  const forms: FormAttempts[] = []
   let unjudged: string | undefined
   const onBegun = (directory: string) => {
     unjudged = directory
   }
   try {
-    for await (const { plays } of formsPlayed(planned, { ...playing, onBegun })) {
+    for await (const { plays } of runForms(planned, { ...playing, onBegun })) {
       unjudged = undefined
       forms.push(plays)
       // An error in a later form would cause a retry, and lose this verdict.
@@ -162,7 +162,7 @@ async function campaignRunner(typed: Cell['options']): Promise<CellRunner> {
     })
   const bug = system.bugs.find((each) => each === settings['bug'])
   const wishes = {
-    settings: settingsWished(system, settingWords(settings), bug),
+    settings: settingsFromOptions(system, settingWords(settings), bug),
     ...(nodes !== undefined && { nodes: integer('nodes', nodes, system.nodes.min, system.nodes.max) }),
   }
   const words = [

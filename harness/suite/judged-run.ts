@@ -1,7 +1,7 @@
 /** What a suite keeps of a run or of a directed scenario: whether it passed, and if not, the cause and the witness. */
 import { diagnosisOf } from '../../reports/diagnosis/diagnosis.ts'
 import { reasonsOf } from '../../reports/run-sentences.ts'
-import { type FormPlays, formText } from '../../reports/text/guarantees.ts'
+import { type FormAttempts, formText } from '../../reports/text/guarantees.ts'
 import { witnessLines } from '../../reports/text/witness.ts'
 import { clipped } from '../../reports/visible.ts'
 import { concludeFacts } from '../core/fact.ts'
@@ -67,7 +67,7 @@ export function failureOfRun(record: RunRecord, history: History): Failure {
   return { kind: lead.anomaly.name, cause: `${headline}. ${what} ${why}`, witness, repeat }
 }
 
-export function failureOfScript(record: ScriptRecord, plays: FormPlays): Failure {
+export function failureOfScript(record: ScriptRecord, plays: FormAttempts): Failure {
   const [broken] = record.verdict === 'invalid' ? brokenIn(record) : []
   const open = record.stopped ?? record.facts.find(({ status }) => status !== 'proved')?.sentence
   return {

@@ -1,7 +1,7 @@
 /** A directed scenario as a test of vitest: passes when every form of it is reached and holds. */
 
 import { formText } from '../../reports/text/guarantees.ts'
-import { formsPlayed } from '../cli/commands/guarantees.ts'
+import { runForms } from '../cli/commands/guarantees.ts'
 import { refuseUnknown } from '../core/nearest.ts'
 import { planScripts } from '../execute/directed/plan-attempts.ts'
 import { loadNamedScripts } from '../plugins/plugins-of-options.ts'
@@ -52,7 +52,7 @@ export function guarantee(name: string, options: GuaranteeTest): void {
       for (const { system } of planned) await skipWithoutEngine(system, skip)
       const play = async (): Promise<readonly string[]> => {
         const failed: string[] = []
-        for await (const { plays } of formsPlayed(planned, { repeat, out, status: SILENT, signal }))
+        for await (const { plays } of runForms(planned, { repeat, out, status: SILENT, signal }))
           if (plays.results.some(({ verdict }) => verdict !== 'valid')) failed.push(formText(plays, false))
         return failed
       }

@@ -7,7 +7,7 @@ import { exitCodeOf } from '../cli/exit-codes.ts'
 import { refuseUnknown } from '../core/nearest.ts'
 import { displayPath } from '../execute/display-path.ts'
 import { playQuietly } from '../execute/execute-run.ts'
-import { writeAll } from '../execute/write-reports.ts'
+import { writeRunReports } from '../execute/write-reports.ts'
 import { configFile } from '../plugins/config.ts'
 import { isPluginPath } from '../plugins/import-plugin.ts'
 import { DEFAULTS } from '../scenario/defaults.ts'
@@ -45,7 +45,7 @@ export function scenario(name: string, given: ScenarioTest = {}): void {
         playQuietly(await planner.plan(seed), out, { signal }),
         onTestFinished,
       )
-      writeAll(directory, record, history)
+      writeRunReports(directory, record, history)
       if (exitCodeOf(record) !== 0) throw failure(scenarioText(record, history, displayPath(directory)))
     })
   })

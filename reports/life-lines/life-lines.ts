@@ -12,14 +12,14 @@ import { type LifeLines, MOST_LINES } from './life-line.ts'
 import { messageLine } from './messages.ts'
 import { fieldsOf } from './operation.ts'
 import { type QueueEvents, queueEvents } from './queue-events.ts'
-import { type LogStory, logStory, recordLine } from './records.ts'
+import { type LogTimeline, logTimeline, recordLine } from './records.ts'
 
 /** Anomalies that are a message that did not come out. */
 const LOSSES = new Set(['lost', 'lost-sent', 'missed'])
 
 /** What was read from a history, which never changes, for as long as it is kept. */
 const QUEUE_STORIES = new WeakMap<History, QueueEvents>()
-const LOG_STORIES = new WeakMap<History, Map<string | undefined, LogStory>>()
+const LOG_STORIES = new WeakMap<History, Map<string | undefined, LogTimeline>>()
 
 /** Undefined where the anomaly is not about messages or records, or its operations are not in the history. */
 export function lifeLines({ scenario }: RunRecord, history: History, anomaly: Anomaly): LifeLines | undefined {
@@ -34,7 +34,7 @@ export function lifeLines({ scenario }: RunRecord, history: History, anomaly: An
   }
   if (has('send', 'poll')) {
     const logs = known(LOG_STORIES, history, () => new Map())
-    const story = known(logs, anomaly.key, () => logStory(history, anomaly.key))
+    const story = known(logs, anomaly.key, () => logTimeline(history, anomaly.key))
     return first(recordsOf(ops, story, witness), (value) => recordLine(story, value, witness))
   }
   return undefined
@@ -66,7 +66,7 @@ function messagesOf(ops: readonly ClientOp[], { sent, handed }: QueueEvents, wit
   return unsent.map(([message]) => message)
 }
 
-function recordsOf(ops: readonly ClientOp[], { sent, polls }: LogStory, witness: ReadonlySet<number>) {
+function recordsOf(ops: readonly ClientOp[], { sent, polls }: LogTimeline, witness: ReadonlySet<number>) {
   const own = ops.flatMap(({ f, value }) => (f === 'send' && typeof value === 'number' ? [value] : []))
   if (own.length > 0) return [...new Set(own)]
   const shown = polls.filter(({ by }) => witness.has(by.invocation)).flatMap(({ at }) => [...at.values()])

@@ -18,7 +18,7 @@ export type Poll = {
 }
 
 /** Of one log. */
-export type LogStory = {
+export type LogTimeline = {
   readonly key: string | undefined
   /** By value. */
   readonly sent: ReadonlyMap<number, Told>
@@ -27,7 +27,7 @@ export type LogStory = {
 }
 
 /** `key`: the log; undefined: of operations that name none. */
-export function logStory(history: History, key: string | undefined): LogStory {
+export function logTimeline(history: History, key: string | undefined): LogTimeline {
   const sent = new Map<number, Told>()
   const polls: Poll[] = []
   for (const told of toldBy(history, ['send', 'poll'])) {
@@ -45,7 +45,7 @@ function isRecord(record: Json): record is [number, number] {
 }
 
 /** `witness`: operations of the anomaly, by their invocations. Undefined where nothing tells of it. */
-export function recordLine(story: LogStory, value: number, witness: ReadonlySet<number>): LifeLine | undefined {
+export function recordLine(story: LogTimeline, value: number, witness: ReadonlySet<number>): LifeLine | undefined {
   const send = story.sent.get(value)
   const acknowledged = listIn(send?.outcome === 'ok' ? send.value : null)[0]
   const places = new Set(typeof acknowledged === 'number' ? [acknowledged] : [])

@@ -6,23 +6,23 @@ import { counted, wrapped } from '../format.ts'
 import { visibleLine } from '../visible.ts'
 
 /** A play that was kept: `folder` is where its files and its page are. */
-export type KeptPlay = { readonly record: ScriptRecord; readonly folder: string }
+export type KeptTry = { readonly record: ScriptRecord; readonly folder: string }
 
 /** All tries of one play; the last is the one that counts. */
-export type Attempts = readonly KeptPlay[]
+export type Tries = readonly KeptTry[]
 
 /** What one play came to after so many tries. */
-export type PlayResult = Pick<ScriptRecord, 'outcome' | 'verdict'> & {
+export type AttemptResult = Pick<ScriptRecord, 'outcome' | 'verdict'> & {
   readonly tries: number
   readonly seconds: number
 }
 
 /** Plays of one form, of which one is shown. */
-export type FormPlays = {
+export type FormAttempts = {
   /** Of the first play. */
   readonly plan: ScriptPlan
-  readonly results: readonly PlayResult[]
-  readonly shown: KeptPlay | undefined
+  readonly results: readonly AttemptResult[]
+  readonly shown: KeptTry | undefined
 }
 
 const SYMBOL: Readonly<Record<FactStatus, string>> = { proved: '✓', refuted: '✗', unknown: '?' }
@@ -32,12 +32,12 @@ const PROOFS_SHOWN = 6
 const FACT_LINES = 34
 const WIDTH = 80
 
-export function guaranteesText(plan: ScriptPlan, plays: readonly Attempts[], colour: boolean): string {
+export function guaranteesText(plan: ScriptPlan, plays: readonly Tries[], colour: boolean): string {
   return formText(formOf(plan, plays), colour)
 }
 
 /** Of plays that were all kept. */
-export function formOf(plan: ScriptPlan, plays: readonly Attempts[]): FormPlays {
+export function formOf(plan: ScriptPlan, plays: readonly Tries[]): FormAttempts {
   const last = plays.flatMap((attempts) => attempts.at(-1) ?? [])
   return {
     plan,
@@ -53,7 +53,7 @@ export function formOf(plan: ScriptPlan, plays: readonly Attempts[]): FormPlays 
 }
 
 /** All forms in one table, for the end: what held, how often, and how long it took. */
-export function formsTable(forms: readonly FormPlays[], colour: boolean): string {
+export function formsTable(forms: readonly FormAttempts[], colour: boolean): string {
   const width = Math.max(...forms.map(({ plan }) => nameOf(plan).length))
   return forms
     .map(({ plan, results }) => {
@@ -70,7 +70,7 @@ export function formsTable(forms: readonly FormPlays[], colour: boolean): string
     .join('')
 }
 
-export function isHeld({ results }: FormPlays): boolean {
+export function isHeld({ results }: FormAttempts): boolean {
   return countsOf(results).held === results.length
 }
 
@@ -82,7 +82,11 @@ function painted(colour: boolean, code: string, text: string): string {
   return colour ? `\u001b[${code}m${text}\u001b[0m` : text
 }
 
-export function formText({ plan, results, shown }: FormPlays, colour: boolean, mostLines: number = FACT_LINES): string {
+export function formText(
+  { plan, results, shown }: FormAttempts,
+  colour: boolean,
+  mostLines: number = FACT_LINES,
+): string {
   const paint = (code: string, text: string) => painted(colour, code, text)
   const { plays: n, reached, firstTry, held, violated, medianSeconds } = countsOf(results)
   const result = violated > 0 ? `VIOLATED ${violated}/${n}` : `held ${held}/${n}`
@@ -93,12 +97,12 @@ export function formText({ plan, results, shown }: FormPlays, colour: boolean, m
   const lines = [
     `${paint('1', `${scenario}:${form}`)}  ${[system, version ?? image ?? []].flat().join(' ')}, ${counted(nodes, 'node')}${seeds}`,
     `  reached ${reached}/${n} (first try ${firstTry}) · ${paint(code, result)} · median ${medianSeconds.toFixed(1)} ${unit}`,
-    ...(shown === undefined ? [] : playLines(shown, paint, mostLines)),
+    ...(shown === undefined ? [] : attemptLines(shown, paint, mostLines)),
   ]
   return `${lines.join('\n')}\n`
 }
 
-export type PlayCounts = {
+export type AttemptCounts = {
   readonly plays: number
   readonly reached: number
   /** Of those reached, at their first try. */
@@ -111,8 +115,8 @@ export type PlayCounts = {
   readonly medianSeconds: number
 }
 
-export function countsOf(results: readonly PlayResult[]): PlayCounts {
-  const of = (matches: (result: PlayResult) => boolean) => results.filter(matches).length
+export function countsOf(results: readonly AttemptResult[]): AttemptCounts {
+  const of = (matches: (result: AttemptResult) => boolean) => results.filter(matches).length
   return {
     plays: results.length,
     reached: of(({ outcome }) => outcome !== 'not reached'),
@@ -123,8 +127,8 @@ export function countsOf(results: readonly PlayResult[]): PlayCounts {
   }
 }
 
-function playLines(
-  { record, folder }: KeptPlay,
+function attemptLines(
+  { record, folder }: KeptTry,
   paint: (code: string, text: string) => string,
   mostLines: number,
 ): readonly string[] {

@@ -1,10 +1,10 @@
 /** What becomes of a verdict when the checker's twin is asked. */
 import { describe, expect, it } from 'vitest'
-import { twinOpinions, withTwin } from '../../checkers/checker-recheck.ts'
+import { rechecksOf, unknownIfRecheckDisagrees } from '../../checkers/checker-recheck.ts'
 import { compose, runCheckers } from '../../checkers/compose.ts'
 import { CHECKERS } from '../../checkers/index.ts'
-import { secondOpinions } from '../../checkers/recheck.ts'
-import { queueTwin } from '../../checkers/total-queue/recheck.ts'
+import { recheckResults } from '../../checkers/recheck.ts'
+import { recheckQueue } from '../../checkers/total-queue/recheck.ts'
 import { totalQueue } from '../../checkers/total-queue/total-queue.ts'
 import { type Checker, DEFAULT_BUDGET, type RunFacts } from '../../harness/contracts/checker.ts'
 import type { CheckResult } from '../../harness/core/verdict.ts'
@@ -29,7 +29,7 @@ describe('a verdict of invalid', () => {
   })
 
   it('is unknown where the twin finds none of it, and says what was found', () => {
-    expect(withTwin(totalQueue, RED, SOUND, RUN)).toEqual({
+    expect(unknownIfRecheckDisagrees(totalQueue, RED, SOUND, RUN)).toEqual({
       ...RED,
       verdict: 'unknown',
       anomalies: [],
@@ -40,13 +40,13 @@ describe('a verdict of invalid', () => {
 
   it('is unknown of another key, too', () => {
     const elsewhere = { ...RED, anomalies: RED.anomalies.map((each) => ({ ...each, key: 'k1' })) }
-    expect(withTwin(totalQueue, elsewhere, LOST, RUN).verdict).toBe('unknown')
+    expect(unknownIfRecheckDisagrees(totalQueue, elsewhere, LOST, RUN).verdict).toBe('unknown')
   })
 
   it('stands where the twin finds some of it', () => {
     const more = { ...RED, anomalies: [{ ...RED.anomalies[0], name: 'unexpected' }, ...RED.anomalies] } as CheckResult
-    expect(withTwin(totalQueue, more, LOST, RUN)).toBe(more)
-    expect(twinOpinions(totalQueue, more, LOST, RUN)).toMatchObject([{ key: 'k0', opinion: 'disagrees' }])
+    expect(unknownIfRecheckDisagrees(totalQueue, more, LOST, RUN)).toBe(more)
+    expect(rechecksOf(totalQueue, more, LOST, RUN)).toMatchObject([{ key: 'k0', opinion: 'disagrees' }])
   })
 
   it('is unknown where the twin breaks', () => {
@@ -62,22 +62,22 @@ describe('a verdict of invalid', () => {
 })
 
 it('the twin of total-queue believes no drain that began before the last publish', () => {
-  expect(queueTwin(queueHistory(['0 d / 0 0', '1 d / 0 0', '0 p1']))).toEqual([])
-  expect(queueTwin(queueHistory(['0 p1', '0 d / 0 0']))).toEqual([{ name: 'lost', key: 'k0' }])
+  expect(recheckQueue(queueHistory(['0 d / 0 0', '1 d / 0 0', '0 p1']))).toEqual([])
+  expect(recheckQueue(queueHistory(['0 p1', '0 d / 0 0']))).toEqual([{ name: 'lost', key: 'k0' }])
 })
 
 it('no other verdict is put to the twin', () => {
   const alone: Checker = { ...totalQueue, twin: () => expect.unreachable() }
   for (const verdict of ['valid', 'unknown', 'not-applicable'] as const) {
     const result = { ...RED, verdict, anomalies: [] }
-    expect(withTwin(alone, result, SOUND, RUN)).toBe(result)
-    expect(twinOpinions(alone, result, SOUND, RUN)).toEqual([])
+    expect(unknownIfRecheckDisagrees(alone, result, SOUND, RUN)).toBe(result)
+    expect(rechecksOf(alone, result, SOUND, RUN)).toEqual([])
   }
 })
 
 it('the record of a run has an opinion for each key', () => {
   const results = [RED, { ...RED, checker: 'recovery' }]
-  expect(secondOpinions(LOST, RUN, results)).toEqual([
+  expect(recheckResults(LOST, RUN, results)).toEqual([
     { checker: 'total-queue', key: 'k0', opinion: 'agrees', steps: LOST.length },
   ])
 })

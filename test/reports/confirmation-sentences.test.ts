@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { Confirmation, Rerun, TwinOpinion } from '../../harness/core/results/confirmation.ts'
+import type { Confirmation, Recheck, Rerun } from '../../harness/core/results/confirmation.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import { confirmationRows } from '../../reports/confirmation-sentences.ts'
 import { htmlReport } from '../../reports/html/page.ts'
@@ -15,7 +15,7 @@ const RECORD: RunRecord = {
     .map((result) => ({ ...result, checker: 'linearizability', anomalies: result.anomalies.slice(0, 1) })),
 }
 const rows = (confirmation: Confirmation, record = RECORD) => confirmationRows({ ...record, confirmation })
-const opinion = (about: Partial<TwinOpinion>): TwinOpinion => ({
+const opinion = (about: Partial<Recheck>): Recheck => ({
   checker: 'linearizability',
   key: 'k1',
   opinion: 'agrees',
@@ -25,7 +25,7 @@ const opinion = (about: Partial<TwinOpinion>): TwinOpinion => ({
 const rerun = (about: Partial<Rerun>): Rerun => ({ verdict: 'invalid', same: true, ...about })
 
 describe('what confirms an invalid run, in words', () => {
-  it.each<readonly [readonly TwinOpinion[], string]>([
+  it.each<readonly [readonly Recheck[], string]>([
     [[opinion({ op: 1234 })], 'an independent checker finds no valid order for key k1 either, up to op 1\u202f234'],
     [
       [opinion({ op: 3 }), opinion({ key: 'k2', op: 9 })],

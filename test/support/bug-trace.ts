@@ -7,8 +7,8 @@ import type { DirectedScenario, ScenarioForm } from '../../harness/contracts/scr
 import type { InsideRecord } from '../../harness/core/results/inside-record.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import { SCENARIOS } from '../../harness/directed/index.ts'
-import { judgePlay } from '../../harness/run/directed/judge-attempt.ts'
-import { playSimulated } from '../../harness/run/directed/simulated-attempt.ts'
+import { judgeAttempt } from '../../harness/run/directed/judge-attempt.ts'
+import { runSimulatedAttempt } from '../../harness/run/directed/simulated-attempt.ts'
 import { judge } from '../../harness/run/judge.ts'
 import { startSimCluster } from '../../harness/runtime/sim/cluster.ts'
 import type { SimObserver } from '../../harness/runtime/sim/observer.ts'
@@ -20,13 +20,13 @@ import { RAFT_KV_INSIDE } from '../../systems/raft-kv/inspect.ts'
 import { raftKv } from '../../systems/raft-kv/system.ts'
 import { SCENARIO } from './simulate.ts'
 
-export type BugStory = {
+export type BugTrace = {
   readonly story: InsideRecord | undefined
   /** Of the play alone, and of the one with a recorder. */
   readonly hashes: readonly [string, string]
 }
 
-export function bugStory(bug: Bug, seed: number): BugStory {
+export function bugTrace(bug: Bug, seed: number): BugTrace {
   const { scenario, form, nodes, settings: needed } = scriptOf(bug)
   const settings = resolveSettings(raftKv.options, { ...needed, ...bug.settings, bug: bug.name })
   const plan = {
@@ -44,7 +44,15 @@ export function bugStory(bug: Bug, seed: number): BugStory {
     const { logged } = RAFT_KV_INSIDE
     return {
       cluster,
-      played: playSimulated({ scenario, plan, cluster, logged, startedAt: new Date(0), versions: {}, replay: '' }),
+      played: runSimulatedAttempt({
+        scenario,
+        plan,
+        cluster,
+        logged,
+        startedAt: new Date(0),
+        versions: {},
+        replay: '',
+      }),
     }
   }
   const monitor = createRaftMonitor({ words: RAFT_KV_INSIDE.words })
@@ -53,7 +61,7 @@ export function bugStory(bug: Bug, seed: number): BugStory {
   const record: RunRecord = judge(
     { ...SCENARIO, system: 'raft-kv', nodes },
     history,
-    [...judgePlay(played).results, ...monitor.rows()],
+    [...judgeAttempt(played).results, ...monitor.rows()],
     {
       versions: {},
       startedAt: '',

@@ -11,12 +11,12 @@ import { Random } from '../../core/random.ts'
 import { chance, weighted } from './chances.ts'
 import { drawFaults, drawStyle, type FaultStyle } from './draw-faults.ts'
 import { drawOperations } from './draw-operations.ts'
-import { arePromised, BUG_SETTING, type CampaignSubject, promisedFaults, type Wishes } from './draw-options.ts'
+import { arePromised, BUG_SETTING, type CampaignSubject, type DrawOptions, promisedFaults } from './draw-options.ts'
 
 const NS_PER_S = 1_000_000_000
 
 /** A whole case of the subject's system, within what it promises. `seed`: an integer from 0 to 2^32 - 1. */
-export function drawCase(seed: number, subject: CampaignSubject, wishes: Wishes): Case {
+export function drawCase(seed: number, subject: CampaignSubject, wishes: DrawOptions): Case {
   const random = Random.stream(seed, 'case')
   const { system, families } = subject
   const settings = drawSettings(subject, wishes.settings, random.stream('settings'))

@@ -4,7 +4,7 @@ import type { Settings } from '../../contracts/options.ts'
 import type { SimSystem } from '../../contracts/sim-system.ts'
 import type { PromiseRow } from '../../contracts/system-facts.ts'
 
-export type Wishes = {
+export type DrawOptions = {
   /** Settings that every case has; the others are drawn. */
   readonly settings: Settings
   /** Of every case; drawn if absent. */

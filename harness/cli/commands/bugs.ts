@@ -14,7 +14,7 @@ import { txnKv } from '../../../systems/txn-kv/system.ts'
 import { drawCase } from '../../campaign/draw/draw-case.ts'
 import { BUG_SETTING } from '../../campaign/draw/draw-options.ts'
 import { inOrder, workerModule } from '../../campaign/pool.ts'
-import { playBug } from '../../campaign/run-bug-script.ts'
+import { runBugScript } from '../../campaign/run-bug-script.ts'
 import { runCase } from '../../campaign/run-case.ts'
 import { UsageError } from '../../core/errors.ts'
 import { unknownName } from '../../core/nearest.ts'
@@ -24,7 +24,7 @@ import { SCENARIOS } from '../../directed/index.ts'
 import {
   defaultsOf,
   partsOf,
-  settingsWished,
+  settingsFromOptions,
   simulatedSystem,
   subjectOf,
 } from '../../execute/campaign/campaign-parts.ts'
@@ -60,7 +60,7 @@ export async function bugs(names: readonly string[], options: BugsOptions): Prom
   await interruptible(async (status, signal) => {
     for (const bug of asked) {
       status.step(`${bug.name}: script`)
-      const script = playBug(bug, simulatedSystem(SYSTEM), SCENARIOS, defaultsOf(simulatedSystem(SYSTEM)))
+      const script = runBugScript(bug, simulatedSystem(SYSTEM), SCENARIOS, defaultsOf(simulatedSystem(SYSTEM)))
       const bySeed = options.search === true ? await search(bug, budget, workers, status, signal) : known(bug)
       rows.push({ number: bug.number, bug: bug.name, script, ...bySeed })
     }
@@ -119,7 +119,7 @@ function* tasks(count: number, wishes: ExploreTask['wishes']): Generator<Explore
 }
 
 function wishedFor({ name }: Bug) {
-  return settingsWished(simulatedSystem(SYSTEM), [], name)
+  return settingsFromOptions(simulatedSystem(SYSTEM), [], name)
 }
 
 function trySeed(bug: Bug, seed: number): SeedKill {

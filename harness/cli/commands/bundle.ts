@@ -1,7 +1,7 @@
 /** `ordeal bundle`: all of a run in one file, to be sent to whoever looks after the system. */
 import { realpathSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { playReadme, runReadme } from '../../../reports/bundle-readme.ts'
+import { attemptReadme, runReadme } from '../../../reports/bundle-readme.ts'
 import { UsageError } from '../../core/errors.ts'
 import { isCaseRun } from '../../execute/campaign/stored-case.ts'
 import { judgeStored } from '../../execute/directed/stored-attempt.ts'
@@ -37,7 +37,7 @@ export async function bundleRun(given: string, out?: string): Promise<string> {
 }
 
 function readmeOf(directory: string, files: readonly string[]): string {
-  if (isScriptRun(directory)) return playReadme(judgeStored(directory).record, files)
+  if (isScriptRun(directory)) return attemptReadme(judgeStored(directory).record, files)
   const run = readRun(directory)
   const { history } = readHistoryFile(run.historyPath)
   const again = isCaseRun(directory) ? 'ordeal replay .' : 'ordeal run .'

@@ -23,7 +23,7 @@ import { loadPlugins } from '../../plugins/load-plugins.ts'
 import { codeKeptIn } from '../../plugins/plugin-files.ts'
 import { loadNamed } from '../../plugins/plugins-of-options.ts'
 import { isTrusted, requireTrust } from '../../plugins/trust.ts'
-import { isScriptRun, readPlay } from '../../run/directed/attempt-files.ts'
+import { isScriptRun, readAttempt } from '../../run/directed/attempt-files.ts'
 import { insideFacts } from '../../run/inside.ts'
 import { circumstancesOf, judge, runFacts, seenByTheRun, whyCutOff } from '../../run/judge.ts'
 import { HISTORY_FILE } from '../../run/store.ts'
@@ -61,7 +61,7 @@ export type CheckOptions = {
 }
 
 export async function check(given: string, options: CheckOptions): Promise<number> {
-  if (isScriptRun(given)) return checkPlay(given, options)
+  if (isScriptRun(given)) return checkAttempt(given, options)
   const { isolation } = options
   const source = historySource(given, isolation !== undefined)
   if (isolation === undefined || source.kind === 'run') await loadAndAssertNames(source, options)
@@ -214,13 +214,13 @@ function wholeLines(path: string, { history, tornBytes }: ParsedHistory): Histor
 }
 
 /** A play of a directed scenario: its facts are judged again from its evidence. */
-async function checkPlay(directory: string, options: CheckOptions): Promise<number> {
+async function checkAttempt(directory: string, options: CheckOptions): Promise<number> {
   const { checker, model, format, initial, json } = options
   if ([checker, model, format, initial, options.isolation].some((option) => option !== undefined))
     throw new UsageError('PLAY_AS_A_WHOLE', 'an attempt of a directed scenario is checked as a whole', {
       hint: 'Leave out --checker, --model, --isolation and --format, or copy history.jsonl out of the folder to judge it by itself.',
     })
-  const { plan } = readPlay(directory)
+  const { plan } = readAttempt(directory)
   if (lacksPlugins(plan)) await loadKept(directory, plan.plugins, options.trustPlugins)
   const { record } = judgeStored(directory)
   const colour = coloursOn(process.stdout)

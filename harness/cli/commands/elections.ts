@@ -15,7 +15,7 @@ import { runMixed } from '../../execute/elections/mixed.ts'
 import { type ElectionOptions, type ElectionPlan, planElections } from '../../execute/elections/plan.ts'
 import { rowOfRun } from '../../execute/elections/rows.ts'
 import { type Planned, playScenario } from '../../execute/execute-run.ts'
-import { writeAll } from '../../execute/write-reports.ts'
+import { writeRunReports } from '../../execute/write-reports.ts'
 import { EXIT, worstExitCode } from '../exit-codes.ts'
 import { errorWords } from '../terminal/error-text.ts'
 import { interruptible, keptIn } from '../terminal/interruptible.ts'
@@ -49,7 +49,7 @@ async function runSingle(planned: Planned, out: string): Promise<ElectionRow> {
   const faults = scenario.nemeses.map(({ family }) => family).join()
   try {
     const { directory, record, history } = await playScenario(planned, out)
-    const isWritten = writeAll(directory, record, history) !== undefined
+    const isWritten = writeRunReports(directory, record, history) !== undefined
     return {
       ...rowOfRun(scenario, faults, record.results),
       ...(isWritten && { report: relative(out, join(directory, 'report.html')) }),

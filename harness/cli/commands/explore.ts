@@ -7,17 +7,17 @@ import { diagnosisOf } from '../../../reports/diagnosis/diagnosis.ts'
 import { campaignText, failingText } from '../../../reports/text/campaign.ts'
 import { campaignName } from '../../campaign/case-record.ts'
 import { drawCase } from '../../campaign/draw/draw-case.ts'
-import type { Wishes } from '../../campaign/draw/draw-options.ts'
+import type { DrawOptions } from '../../campaign/draw/draw-options.ts'
 import { inOrder, workerModule } from '../../campaign/pool.ts'
 import { Tally } from '../../campaign/tally.ts'
 import { EnvironmentError } from '../../core/errors.ts'
 import type { CampaignRecord, FailingSeed } from '../../core/results/campaign-record.ts'
 import type { Expectation } from '../../core/scenario.ts'
-import { partsOf, settingsWished, simulatedSystem, subjectOf } from '../../execute/campaign/campaign-parts.ts'
+import { partsOf, settingsFromOptions, simulatedSystem, subjectOf } from '../../execute/campaign/campaign-parts.ts'
 import type { Explored, ExploreTask } from '../../execute/campaign/explore-seed.ts'
 import { keepCase } from '../../execute/campaign/stored-case.ts'
 import { displayPath } from '../../execute/display-path.ts'
-import { writeAll } from '../../execute/write-reports.ts'
+import { writeRunReports } from '../../execute/write-reports.ts'
 import { expectationOf, integer, SEED_MAX } from '../../scenario/scenario-options.ts'
 import { EXIT, exitCodeOf } from '../exit-codes.ts'
 import { interruptible, keptIn } from '../terminal/interruptible.ts'
@@ -92,7 +92,7 @@ function campaignOf(options: ExploreOptions): Campaign {
     options.nodes === undefined ? {} : { nodes: integer('nodes', options.nodes, system.nodes.min, system.nodes.max) }
   return {
     system: system.name,
-    settings: settingsWished(system, options.set ?? [], options.bug),
+    settings: settingsFromOptions(system, options.set ?? [], options.bug),
     ...nodes,
     firstSeed,
     seeds: integer('seeds', options.seeds ?? SEEDS_DEFAULT, 1, Math.min(SEEDS_MAX, SEED_MAX - firstSeed + 1)),
@@ -132,7 +132,7 @@ async function play(
   }
 }
 
-function* tasks({ system, firstSeed, seeds }: Campaign, wishes: Wishes): Generator<ExploreTask> {
+function* tasks({ system, firstSeed, seeds }: Campaign, wishes: DrawOptions): Generator<ExploreTask> {
   for (let i = 0; i < seeds; i++) yield { system, seed: firstSeed + i, wishes }
 }
 
@@ -141,7 +141,7 @@ function keepSeed({ system, seed, wishes }: ExploreTask, out: string): Pick<Fail
   const planned = drawCase(seed, subjectOf(system), wishes)
   try {
     const { directory, record, run } = keepCase(planned, partsOf(planned), out, campaignName(planned))
-    writeAll(directory, record, run.history)
+    writeRunReports(directory, record, run.history)
     const folder = displayPath(directory)
     const diagnosis = diagnosisOf(record, run.history)
     if (diagnosis === undefined) return { folder }

@@ -5,17 +5,17 @@
 import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import {
-  type Attempts,
   countsOf,
-  type FormPlays,
+  type FormAttempts,
   formOf,
   formsTable,
   formText,
   isHeld,
+  type Tries,
 } from '../../../reports/text/guarantees.ts'
 import { INDEX_FILE } from '../../../reports/write-index.ts'
-import { playInContainers } from '../../execute/directed/container-attempts.ts'
-import { type Planned, planScripts, type ScriptOptions } from '../../execute/directed/plan-attempts.ts'
+import { attemptInContainers } from '../../execute/directed/container-attempts.ts'
+import { type AttemptPlan, planScripts, type ScriptOptions } from '../../execute/directed/plan-attempts.ts'
 import { type SimulatedForm, simulatedForms } from '../../execute/directed/simulated-attempts.ts'
 import { displayPath } from '../../execute/display-path.ts'
 import { indexRuns } from '../../execute/write-reports.ts'
@@ -37,7 +37,7 @@ const REPEAT_MAX = 100_000
 const LINES_ABOVE_TABLE = 20
 
 /** What is printed of one form; `json` is its part of what `--json` prints. */
-type FormResult = { readonly plays: FormPlays; readonly json: unknown }
+type FormResult = { readonly plays: FormAttempts; readonly json: unknown }
 
 /** Plays what the names ask for, each form `repeat` times. Resolves with the exit code. */
 export async function guarantees(words: readonly string[], typed: GuaranteesOptions): Promise<number> {
@@ -48,7 +48,7 @@ export async function guarantees(words: readonly string[], typed: GuaranteesOpti
   const colour = coloursOn(process.stdout)
   await interruptible(
     async (status, signal) => {
-      for await (const form of formsPlayed(planned, { repeat, out: options.out, status, signal })) {
+      for await (const form of runForms(planned, { repeat, out: options.out, status, signal })) {
         forms.push(form)
         status.clear()
         if (options.json === true) continue
@@ -81,17 +81,17 @@ export type Playing = {
 }
 
 /** The results of each form in turn. Rejects as runs do, and with the signal's reason. */
-export async function* formsPlayed(planned: readonly Planned[], playing: Playing): AsyncGenerator<FormResult> {
+export async function* runForms(planned: readonly AttemptPlan[], playing: Playing): AsyncGenerator<FormResult> {
   const simulated = planned.filter(({ system }) => system.runtime === 'sim')
   for await (const form of simulatedForms(simulated, playing)) yield { plays: form, json: [jsonOf(form)] }
   for (const each of planned) {
     const { system, plan, scenario } = each
     if (system.runtime === 'sim') continue
-    const plays: Attempts[] = []
+    const plays: Tries[] = []
     for (let i = 1; i <= playing.repeat; i++) {
       const label = `${scenario.name}:${plan.form}${playing.repeat === 1 ? '' : ` ${i}/${playing.repeat}`}`
       const onStep = (text: string) => playing.status.step(`${label}${text}`)
-      plays.push(await playInContainers(each, system, { ...playing, onStep }))
+      plays.push(await attemptInContainers(each, system, { ...playing, onStep }))
     }
     yield { plays: formOf(plan, plays), json: plays.map((tries) => tries.map(({ record }) => record)) }
   }

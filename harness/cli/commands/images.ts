@@ -42,13 +42,13 @@ function recipesByName(names: readonly string[] = []): ReadonlyMap<string, Image
   return recipes
 }
 
-export type BuildWishes = { readonly fresh?: boolean }
+export type BuildOptions = { readonly fresh?: boolean }
 
 /**
  * Builds what is missing; without names, the default version of every system. Helpers are always included. `fresh` builds
  * also what is there, and says which packages changed.
  */
-export async function buildImages(names: readonly string[], { fresh = false }: BuildWishes = {}): Promise<number> {
+export async function buildImages(names: readonly string[], { fresh = false }: BuildOptions = {}): Promise<number> {
   const legal = recipesByName(names)
   const wanted = (names.length === 0 ? CONTAINER_SYSTEMS.map(({ name }) => name) : names).map((name) => {
     const recipe = legal.get(name)

@@ -19,7 +19,11 @@ export async function report(
   { index = false }: { readonly index?: boolean },
 ): Promise<number> {
   const directory = run ?? (index ? 'runs' : 'runs/latest')
-  const failed = index ? writeIndex(directory) : isScriptRun(directory) ? reportPlay(directory) : reportRun(directory)
+  const failed = index
+    ? writeIndex(directory)
+    : isScriptRun(directory)
+      ? reportAttempt(directory)
+      : reportRun(directory)
   const first = failed[0]
   if (first !== undefined) {
     throw new EnvironmentError(
@@ -41,7 +45,7 @@ function reportRun(directory: string): readonly FailedReport[] {
 }
 
 /** A play has all that its record is made from. */
-function reportPlay(directory: string): readonly FailedReport[] {
+function reportAttempt(directory: string): readonly FailedReport[] {
   const { record, history } = judgeStored(directory)
   return writeScriptReports(directory, record, history)
 }

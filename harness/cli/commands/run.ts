@@ -5,7 +5,7 @@
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { secondOpinions } from '../../../checkers/recheck.ts'
+import { recheckResults } from '../../../checkers/recheck.ts'
 import { jsonReport } from '../../../reports/json.ts'
 import { textReport } from '../../../reports/text/run.ts'
 import { systemNamed } from '../../../systems/index.ts'
@@ -14,7 +14,7 @@ import type { Scenario } from '../../core/scenario.ts'
 import { displayPath } from '../../execute/display-path.ts'
 import { type Planned, type Played, playScenario } from '../../execute/execute-run.ts'
 import { runAgain } from '../../execute/rerun.ts'
-import { writeAll } from '../../execute/write-reports.ts'
+import { writeRunReports } from '../../execute/write-reports.ts'
 import { ATTACHED, registerAttached, withoutSecrets } from '../../plugins/attached-system.ts'
 import { codeOf } from '../../plugins/import-plugin.ts'
 import { loadOwnNemeses, usersFamilies } from '../../plugins/load-nemeses.ts'
@@ -49,7 +49,7 @@ export type RunOptions = ScenarioOptions &
 type Format = 'short' | 'verbose' | 'json'
 
 /** `confirm`: how often a plan that ended invalid is run again. */
-type RunWishes = { readonly out: string; readonly format: Format; readonly confirm: number }
+type OutputOptions = { readonly out: string; readonly format: Format; readonly confirm: number }
 
 const CONFIRM_MAX = 1000
 
@@ -139,23 +139,23 @@ export async function scenarioAt(path: string, trustPlugins: boolean): Promise<P
 }
 
 /** Runs it, and where it is invalid asks who else says so, as far as that was wished for. */
-async function runOne(planned: Planned, { out, format, confirm }: RunWishes): Promise<number> {
+async function runOne(planned: Planned, { out, format, confirm }: OutputOptions): Promise<number> {
   const { history, directory, ...played } = await playScenario(planned, out)
   if (played.record.verdict !== 'invalid') {
     showResult({ record: played.record, history, directory }, format)
     return exitCodeOf(played.record)
   }
   const { scenario } = planned
-  const twin = secondOpinions(history, runFacts(scenario, workloadNamed(scenario.workload)), played.record.results)
+  const twin = recheckResults(history, runFacts(scenario, workloadNamed(scenario.workload)), played.record.results)
   const record = { ...played.record, confirmation: { twin } }
   if (confirm === 0) showResult({ record, history, directory }, format)
   else {
     // What was found is kept, whatever becomes of the further runs.
-    writeAll(directory, record, history)
+    writeRunReports(directory, record, history)
     const simulated = systemNamed(scenario.system).runtime === 'sim'
     const reruns = await runAgain({ record, directory, simulated }, confirm, async (root) => {
       const again = await playScenario(planned, root)
-      writeAll(again.directory, again.record, again.history)
+      writeRunReports(again.directory, again.record, again.history)
       return again
     })
     await showBundled({ record: { ...record, confirmation: { twin, reruns } }, history, directory }, format)
@@ -165,12 +165,12 @@ async function runOne(planned: Planned, { out, format, confirm }: RunWishes): Pr
 
 /** Writes the reports into the run's folder and prints the verdict. */
 function showResult(run: Played, format: Format): void {
-  printResult(run, format, writeAll(run.directory, run.record, run.history))
+  printResult(run, format, writeRunReports(run.directory, run.record, run.history))
 }
 
 /** The same, with the run's bundle beside its folder. */
 async function showBundled(run: Played, format: Format): Promise<void> {
-  const reportPath = writeAll(run.directory, run.record, run.history)
+  const reportPath = writeRunReports(run.directory, run.record, run.history)
   printResult(run, format, reportPath, await bundled(run.directory))
 }
 

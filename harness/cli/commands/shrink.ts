@@ -17,7 +17,7 @@ import { anomaliesOf, type FoundAnomaly, showsSame } from '../../core/results/ca
 import { defaultsOf, partsOf, settingsNeeded } from '../../execute/campaign/campaign-parts.ts'
 import { keepCase, readCaseRun } from '../../execute/campaign/stored-case.ts'
 import { displayPath } from '../../execute/display-path.ts'
-import { writeAll } from '../../execute/write-reports.ts'
+import { writeRunReports } from '../../execute/write-reports.ts'
 import { duration } from '../../scenario/scenario-options.ts'
 import { EXIT } from '../exit-codes.ts'
 import { interruptible } from '../terminal/interruptible.ts'
@@ -72,7 +72,7 @@ export async function shrink(directory: string, options: ShrinkOptions): Promise
 /** Runs the case once more and writes all its files. */
 function keep(planned: Case, out: string) {
   const kept = keepCase(planned, partsOf(planned), out, `${campaignName(planned)}-shrunk`)
-  const reportPath = writeAll(kept.directory, kept.record, kept.run.history)
+  const reportPath = writeRunReports(kept.directory, kept.record, kept.run.history)
   return { ...kept, reportPath, folder: displayPath(kept.directory) }
 }
 

@@ -5,7 +5,7 @@
 import type { Verdict } from '../verdict.ts'
 
 /** Of one key that a checker found violated. */
-export type TwinOpinion = {
+export type Recheck = {
   readonly checker: string
   readonly key?: string
   /** `disagrees`: it finds nothing wrong, so one of the two is mistaken. `undecided`: it ran out of steps. */
@@ -30,7 +30,7 @@ export type Rerun = {
 
 export type Confirmation = {
   /** Empty where the checkers that found something have no twin. */
-  readonly twin: readonly TwinOpinion[]
+  readonly twin: readonly Recheck[]
   /** Absent where none were asked for. */
   readonly reruns?: readonly Rerun[]
 }

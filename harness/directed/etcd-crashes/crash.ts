@@ -4,7 +4,7 @@
  */
 import { operationOf } from '../../../checkers/raft/facts/client-facts.ts'
 import { type Finding, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
-import type { Script, StoryTeller } from '../../contracts/script.ts'
+import type { NoteRecorder, Script } from '../../contracts/script.ts'
 import { kill, now, ready, SCRIPT_KEY, start, succeed } from '../../contracts/script-steps.ts'
 import type { History } from '../../core/history/history.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
@@ -14,13 +14,13 @@ export const DEADLINE_MS = 30_000
 export const GUARANTEES = 'etcd.io/docs/v3.6/learning/api_guarantees'
 
 /** `when` ends the sentence "n1 is killed". */
-export function* restart(node: string, tell: StoryTeller, when: string): Script {
+export function* restart(node: string, tell: NoteRecorder, when: string): Script {
   tell.moment('killed', yield* kill(node), `${node} is killed ${when}.`)
   yield* start(node)
   yield* ready([node], DEADLINE_MS)
 }
 
-export function* writeAfterRestart(node: string, tell: StoryTeller): Script {
+export function* writeAfterRestart(node: string, tell: NoteRecorder): Script {
   const { operation, completion } = yield* succeed(node, { f: 'write', key: SCRIPT_KEY, value: 2 }, DEADLINE_MS)
   tell.operation('after', operation)
   tell.moment(

@@ -7,10 +7,10 @@ import { type Finding, fact, proved, refuted, unknown } from '../../../checkers/
 import type { Completion } from '../../contracts/client.ts'
 import {
   type DirectedScenario,
+  type NoteRecorder,
   NotReached,
   type Script,
   type ScriptContext,
-  type StoryTeller,
 } from '../../contracts/script.ts'
 import { begin, finish, now, ready, type Step, succeed } from '../../contracts/script-steps.ts'
 import type { History } from '../../core/history/history.ts'
@@ -64,7 +64,7 @@ function* script({ nodes: [node = ''], tell }: ScriptContext): Script {
 }
 
 /** One crash. The answer only ends the script early; the facts judge the history. */
-function* losesWrite(node: string, keys: readonly string[], tell: StoryTeller): Step<boolean> {
+function* losesWrite(node: string, keys: readonly string[], tell: NoteRecorder): Step<boolean> {
   const open: number[] = []
   const ends: Completion[] = []
   for (const [at, key] of keys.entries()) {

@@ -37,7 +37,7 @@ export function simulatedSystem(name: string): SimSystem {
  * Settings that every case is to have: those given, and with a bug those without which it cannot show. Throws UsageError
  * UNKNOWN_SETTING, SETTING_VALUE or UNKNOWN_BUG.
  */
-export function settingsWished(system: SimSystem, given: readonly string[], bug: string | undefined): Settings {
+export function settingsFromOptions(system: SimSystem, given: readonly string[], bug: string | undefined): Settings {
   const settings = parseSettings(given)
   resolveSettings(system.options, settings)
   if (bug === undefined) return settings

@@ -1,12 +1,12 @@
 /** One seed of a campaign: a function of the seed and of what was wished for. */
 import { drawCase } from '../../campaign/draw/draw-case.ts'
-import type { Wishes } from '../../campaign/draw/draw-options.ts'
+import type { DrawOptions } from '../../campaign/draw/draw-options.ts'
 import { runCase } from '../../campaign/run-case.ts'
 import type { CaseResult } from '../../core/results/case-result.ts'
 import { partsOf, subjectOf } from './campaign-parts.ts'
 
 /** Plain data, for worker threads. */
-export type ExploreTask = { readonly system: string; readonly seed: number; readonly wishes: Wishes }
+export type ExploreTask = { readonly system: string; readonly seed: number; readonly wishes: DrawOptions }
 export type Explored = { readonly seed: number; readonly result: CaseResult }
 
 /** Throws what runs throw, with the seed in front of the message. */

@@ -35,7 +35,7 @@ export type ScriptOptions = LimitOptions & {
   readonly seed?: string
 }
 
-export type Planned = {
+export type AttemptPlan = {
   readonly scenario: DirectedScenario
   readonly system: System
   /** Of the first play, and its first attempt. */
@@ -52,7 +52,11 @@ const PROXIED: Settings = { peers: 'proxied' }
  * simulated system where none was given. Throws UsageError for a name, form, system or setting that there is not, and where
  * nothing is left to play.
  */
-export function planScripts(names: readonly string[], options: ScriptOptions, randomSeed: number): readonly Planned[] {
+export function planScripts(
+  names: readonly string[],
+  options: ScriptOptions,
+  randomSeed: number,
+): readonly AttemptPlan[] {
   const system = systemNamed(options.system ?? DEFAULT_SYSTEM)
   const way = wayNamed(options.by)
   const asked = names.length > 0 ? names.flatMap((name) => formsNamed(name)) : formsOfGuarantees(system)
@@ -68,7 +72,7 @@ export function planScripts(names: readonly string[], options: ScriptOptions, ra
 type Chosen = { readonly scenario: DirectedScenario; readonly form: ScenarioForm }
 
 /** What was planned so before. Throws UsageError for a scenario or system that there is not. */
-export function plannedAgain(plan: ScriptPlan): Planned {
+export function plannedAgain(plan: ScriptPlan): AttemptPlan {
   return { scenario: scenarioNamed(plan.scenario), system: systemNamed(plan.system), plan }
 }
 
@@ -162,7 +166,7 @@ function plannedOn(
   form: ScenarioForm,
   options: ScriptOptions,
   choices: Pick<ScriptPlan, 'version' | 'image' | 'limits' | 'seed'>,
-): Planned {
+): AttemptPlan {
   const why = whyNot(system, scenario, form)
   if (why !== undefined)
     throw new UsageError('NOT_ON_SYSTEM', `${scenario.name}:${form.name} cannot run on ${system.name}: ${why}`)

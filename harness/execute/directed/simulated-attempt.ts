@@ -12,18 +12,18 @@ import type { ScriptPlan, ScriptRecord } from '../../core/results/script-record.
 import { codeOf } from '../../plugins/import-plugin.ts'
 import { loadPlugins } from '../../plugins/load-plugins.ts'
 import { keepSigned } from '../../plugins/trust.ts'
-import { judgePlay, type PlayToJudge, recordOf } from '../../run/directed/judge-attempt.ts'
-import { playSimulated, storePlay } from '../../run/directed/simulated-attempt.ts'
+import { type FinishedAttempt, judgeAttempt, recordOf } from '../../run/directed/judge-attempt.ts'
+import { runSimulatedAttempt, storeAttempt } from '../../run/directed/simulated-attempt.ts'
 import { simulateUntilReached } from '../../run/directed/until-reached.ts'
 import { RunStore } from '../../run/store.ts'
 import { startSimCluster } from '../../runtime/sim/cluster.ts'
 import { SEED_MAX } from '../../scenario/scenario-options.ts'
 import { displayPath } from '../display-path.ts'
 import { ordealVersion } from '../version.ts'
-import { type Planned, plannedAgain, replayOf } from './plan-attempts.ts'
+import { type AttemptPlan, plannedAgain, replayOf } from './plan-attempts.ts'
 
 /** What a play came to; `tries` of them, the last of which counts. */
-export type SimulatedPlay = Pick<ScriptRecord, 'outcome' | 'verdict'> & {
+export type SimulatedAttempt = Pick<ScriptRecord, 'outcome' | 'verdict'> & {
   readonly tries: number
   /** Simulated. */
   readonly seconds: number
@@ -32,37 +32,37 @@ export type SimulatedPlay = Pick<ScriptRecord, 'outcome' | 'verdict'> & {
 /** `count` plays of the plan, with the seeds that follow its own after `first` others. Plain data, for worker threads. */
 export type SimulationTask = { readonly plan: ScriptPlan; readonly first: number; readonly count: number }
 
-export async function serveSimulations({ plan, first, count }: SimulationTask): Promise<readonly SimulatedPlay[]> {
+export async function serveSimulations({ plan, first, count }: SimulationTask): Promise<readonly SimulatedAttempt[]> {
   await loadPlugins(plan.plugins ?? []) // a thread has loaded none
-  return Array.from({ length: count }, (_, i) => simulate(plannedAgain(playOfRow(plan, first + i))))
+  return Array.from({ length: count }, (_, i) => simulate(plannedAgain(nthAttempt(plan, first + i))))
 }
 
 /** The plan of the play that is `i`-th after this one. */
-export function playOfRow(plan: ScriptPlan, i: number): ScriptPlan {
+export function nthAttempt(plan: ScriptPlan, i: number): ScriptPlan {
   return { ...plan, seed: ((plan.seed ?? 0) + i) % (SEED_MAX + 1) }
 }
 
 /** Plays it, again from further seeds until it is reached. */
-export function simulate(planned: Planned): SimulatedPlay {
+export function simulate(planned: AttemptPlan): SimulatedAttempt {
   return simulateUntilReached((attempt) => {
-    const played = playAttempt({ ...planned, plan: { ...planned.plan, attempt } })
-    const { outcome, verdict } = judgePlay(played)
+    const played = simulateTry({ ...planned, plan: { ...planned.plan, attempt } })
+    const { outcome, verdict } = judgeAttempt(played)
     return { outcome, verdict, tries: attempt, seconds: played.play.timings.scriptMs / 1000 }
   })
 }
 
 /** Plays this attempt and keeps it as files with their reports, below `out`. */
 export function simulateAndKeep(
-  planned: Planned,
+  planned: AttemptPlan,
   out: string,
 ): { readonly record: ScriptRecord; readonly folder: string } {
   const startedAt = new Date()
   const { scenario, plan } = planned
-  const played = playAttempt(planned, startedAt, { ordeal: ordealVersion(), node: process.version })
+  const played = simulateTry(planned, startedAt, { ordeal: ordealVersion(), node: process.version })
   const name = `${scenario.name}-${plan.form}`
   const store = RunStore.createNamed(out, name, `${plan.seed}-try${plan.attempt}`, startedAt)
   try {
-    storePlay(played, store)
+    storeAttempt(played, store)
     keepSigned(store, { plugins: codeOf(plan.plugins ?? []) })
   } finally {
     store.close()
@@ -73,14 +73,14 @@ export function simulateAndKeep(
   return { record, folder: displayPath(store.directory) }
 }
 
-function playAttempt(
-  { scenario, system, plan }: Planned,
+function simulateTry(
+  { scenario, system, plan }: AttemptPlan,
   startedAt = new Date(0),
   versions: { readonly [name: string]: string } = {},
-): PlayToJudge {
+): FinishedAttempt {
   invariant(system.runtime === 'sim' && system.raft !== undefined, 'only such plays are planned', { name: system.name })
   const { raft } = system
-  return playSimulated({
+  return runSimulatedAttempt({
     scenario,
     plan,
     cluster: startCluster(system, plan),

@@ -4,13 +4,13 @@
  */
 import { availableParallelism } from 'node:os'
 import { setImmediate } from 'node:timers/promises'
-import type { Attempts, FormPlays } from '../../../reports/text/guarantees.ts'
+import type { FormAttempts, Tries } from '../../../reports/text/guarantees.ts'
 import { inOrder, workerModule } from '../../campaign/pool.ts'
 import type { StatusLine } from '../../cli/terminal/status-line.ts'
-import type { Planned } from './plan-attempts.ts'
+import type { AttemptPlan } from './plan-attempts.ts'
 import {
-  playOfRow,
-  type SimulatedPlay,
+  nthAttempt,
+  type SimulatedAttempt,
   type SimulationTask,
   serveSimulations,
   simulateAndKeep,
@@ -19,13 +19,13 @@ import {
 /** Plays in a parcel: some 100 ms of work. */
 const PARCEL = 20
 /** Fewer plays than this are done before threads have started. */
-const PLAYS_FOR_THREADS = 200
+const ATTEMPTS_FOR_THREADS = 200
 /** Plays of a form that are kept as files; the others can be played again from their seeds. */
 const KEPT_MAX = 20
 
-export type SimulatedForm = FormPlays & {
+export type SimulatedForm = FormAttempts & {
   /** All tries of each play that was kept. */
-  readonly kept: readonly Attempts[]
+  readonly kept: readonly Tries[]
 }
 
 export type SimulatedOptions = {
@@ -42,18 +42,18 @@ export type SimulatedOptions = {
  * first try. Throws as plays do, and with the signal's reason between two of them.
  */
 export async function* simulatedForms(
-  planned: readonly Planned[],
+  planned: readonly AttemptPlan[],
   { repeat, out, status, signal }: SimulatedOptions,
 ): AsyncGenerator<SimulatedForm, void, void> {
-  const forms = planned.map((each) => ({ each, results: [] as SimulatedPlay[], kept: [] as Attempts[] }))
+  const forms = planned.map((each) => ({ each, results: [] as SimulatedAttempt[], kept: [] as Tries[] }))
   const current = forms.values()
   let form = current.next().value
-  for await (const result of playsOf(planned, repeat, signal)) {
+  for await (const result of attemptsOf(planned, repeat, signal)) {
     if (form === undefined) return
     const { each, results, kept } = form
     const isOfInterest = results.length === 0 || result.verdict !== 'valid' || result.tries > 1
     if (isOfInterest && kept.length < KEPT_MAX)
-      kept.push(keepPlay({ ...each, plan: playOfRow(each.plan, results.length) }, result.tries, out))
+      kept.push(keepAttempt({ ...each, plan: nthAttempt(each.plan, results.length) }, result.tries, out))
     results.push(result)
     status.progress(() => `${each.plan.scenario}:${each.plan.form} ${results.length}/${repeat}`)
     if (results.length < repeat) continue
@@ -63,18 +63,18 @@ export async function* simulatedForms(
   }
 }
 
-function keepPlay(planned: Planned, tries: number, out: string): Attempts {
+function keepAttempt(planned: AttemptPlan, tries: number, out: string): Tries {
   return Array.from({ length: tries }, (_, i) =>
     simulateAndKeep({ ...planned, plan: { ...planned.plan, attempt: i + 1 } }, out),
   )
 }
 
 /** What the plays came to, those of a form one after the other. */
-async function* playsOf(planned: readonly Planned[], repeat: number, signal: AbortSignal) {
+async function* attemptsOf(planned: readonly AttemptPlan[], repeat: number, signal: AbortSignal) {
   const parcels =
-    planned.length * repeat < PLAYS_FOR_THREADS
+    planned.length * repeat < ATTEMPTS_FOR_THREADS
       ? servedHere(tasksOf(planned, repeat, 1), signal)
-      : inOrder<SimulationTask, readonly SimulatedPlay[]>(tasksOf(planned, repeat, PARCEL), {
+      : inOrder<SimulationTask, readonly SimulatedAttempt[]>(tasksOf(planned, repeat, PARCEL), {
           module: workerModule(import.meta.url, './simulated-attempts-worker'),
           workers: availableParallelism(),
           signal,
@@ -82,7 +82,7 @@ async function* playsOf(planned: readonly Planned[], repeat: number, signal: Abo
   for await (const parcel of parcels) yield* parcel
 }
 
-function* tasksOf(planned: readonly Planned[], repeat: number, parcel: number): Generator<SimulationTask> {
+function* tasksOf(planned: readonly AttemptPlan[], repeat: number, parcel: number): Generator<SimulationTask> {
   for (const { plan } of planned)
     for (let first = 0; first < repeat; first += parcel) yield { plan, first, count: Math.min(parcel, repeat - first) }
 }

@@ -5,8 +5,8 @@ import { SYSTEMS, systemNamed } from '../../../systems/index.ts'
 import { UsageError } from '../../core/errors.ts'
 import type { ScriptPlan, ScriptRecord } from '../../core/results/script-record.ts'
 import { SCENARIOS } from '../../directed/index.ts'
-import { readPlay } from '../../run/directed/attempt-files.ts'
-import { type JudgedScript, judgeScript } from '../../run/directed/judge-stored-attempt.ts'
+import { readAttempt } from '../../run/directed/attempt-files.ts'
+import { type JudgedScript, judgeStoredAttempt } from '../../run/directed/judge-stored-attempt.ts'
 import { HISTORY_FILE, RECORD_FILE } from '../../run/store.ts'
 import { readHistoryFile } from '../../run/store-reader.ts'
 import { raftLogOf } from '../checkers-of-run.ts'
@@ -17,9 +17,9 @@ import { scenarioNamed } from './plan-attempts.ts'
  * Throws UsageError for a folder that holds no whole play, and for a scenario or system that there is not.
  */
 export function judgeStored(directory: string): JudgedScript {
-  const { plan } = readPlay(directory)
+  const { plan } = readAttempt(directory)
   if (lacksPlugins(plan)) return storedScript(directory)
-  return judgeScript(directory, scenarioNamed(plan.scenario), raftLogOf(systemNamed(plan.system)).raftLog)
+  return judgeStoredAttempt(directory, scenarioNamed(plan.scenario), raftLogOf(systemNamed(plan.system)).raftLog)
 }
 
 /** Whether its scenario or system is in a plugin that is not loaded. */

@@ -12,10 +12,10 @@ import type { ScriptNotes } from '../../core/script-notes.ts'
 import type { RunStore } from '../store.ts'
 
 const PLAN_FILE = 'script.json'
-const PLAY_FILE = 'play.json'
+const ATTEMPT_FILE = 'play.json'
 
 /** How a play went, beside its story. */
-export type PlayFacts = {
+export type AttemptFacts = {
   readonly startedAt: string
   readonly versions: { readonly [name: string]: string }
   readonly replay: string
@@ -32,8 +32,8 @@ export function writePlan(store: RunStore, plan: ScriptPlan): void {
   store.writeJson(PLAN_FILE, plan as unknown as Json)
 }
 
-export function writePlay(store: RunStore, facts: PlayFacts, story: ScriptNotes): void {
-  store.writeJson(PLAY_FILE, { ...facts, story } as unknown as Json)
+export function writeAttempt(store: RunStore, facts: AttemptFacts, story: ScriptNotes): void {
+  store.writeJson(ATTEMPT_FILE, { ...facts, story } as unknown as Json)
 }
 
 /** Whether a folder is that of a script. */
@@ -41,10 +41,10 @@ export function isScriptRun(directory: string): boolean {
   return existsSync(join(directory, PLAN_FILE))
 }
 
-export type StoredPlay = { readonly plan: ScriptPlan; readonly play: PlayFacts & { readonly story: ScriptNotes } }
+export type StoredAttempt = { readonly plan: ScriptPlan; readonly play: AttemptFacts & { readonly story: ScriptNotes } }
 
 /** Throws UsageError NOT_A_SCRIPT, SCRIPT_CUT_OFF or RECORD_FORMAT. */
-export function readPlay(directory: string): StoredPlay {
+export function readAttempt(directory: string): StoredAttempt {
   if (!isScriptRun(directory))
     throw new UsageError('NOT_A_SCRIPT', `${directory} has no ${PLAN_FILE}`, { facts: { directory } })
   const plan = readJson(directory, PLAN_FILE) as ScriptPlan
@@ -52,7 +52,7 @@ export function readPlay(directory: string): StoredPlay {
     throw new UsageError('RECORD_FORMAT', `${directory} was written by another version of ordeal`, {
       facts: { directory },
     })
-  if (!existsSync(join(directory, PLAY_FILE)))
+  if (!existsSync(join(directory, ATTEMPT_FILE)))
     throw new UsageError(
       'SCRIPT_CUT_OFF',
       `the play in ${directory} was cut off before its end: nothing can be proved`,
@@ -61,7 +61,7 @@ export function readPlay(directory: string): StoredPlay {
         facts: { directory },
       },
     )
-  return { plan, play: readJson(directory, PLAY_FILE) as StoredPlay['play'] }
+  return { plan, play: readJson(directory, ATTEMPT_FILE) as StoredAttempt['play'] }
 }
 
 function readJson(directory: string, name: string): unknown {

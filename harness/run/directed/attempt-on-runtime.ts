@@ -8,10 +8,10 @@
 import { ScriptConductor } from '../../conductor/script-conductor.ts'
 import {
   type DirectedScenario,
+  type NoteRecorder,
   NotReached,
   type Script,
   type ScriptContext,
-  type StoryTeller,
 } from '../../contracts/script.ts'
 import type { ScriptRuntime, Steps } from '../../contracts/script-runtime.ts'
 import {
@@ -36,7 +36,7 @@ const READY_MS = 60_000
 /** A key of its own, so that the script's keeps what the script wrote. */
 const FLUSH_KEY = 'flush'
 
-export type ScenarioPlay = {
+export type AttemptParts = {
   readonly scenario: DirectedScenario
   readonly form: string
   readonly runtime: ScriptRuntime
@@ -44,14 +44,14 @@ export type ScenarioPlay = {
   readonly onStep?: (text: string) => void
 }
 
-export type PlayedScenario = {
+export type AttemptTrace = {
   readonly story: ScriptNotes
   /** Why parts of it stopped short. */
   readonly reasons: readonly string[]
   readonly conductor: ScriptConductor
 }
 
-export function* playOnRuntime({ scenario, form, runtime, record, onStep }: ScenarioPlay): Steps<PlayedScenario> {
+export function* runAttemptOnRuntime({ scenario, form, runtime, record, onStep }: AttemptParts): Steps<AttemptTrace> {
   const { object } = scenario
   const { nodes, messages } = runtime.cluster
   const conductor = new ScriptConductor({
@@ -104,12 +104,12 @@ function* play(step: string, script: Script, conductor: ScriptConductor, reasons
 }
 
 /** A story and who tells it. It can be kept also where the script stopped short. */
-function newNotes(): { readonly story: ScriptNotes; readonly tell: StoryTeller } {
+function newNotes(): { readonly story: ScriptNotes; readonly tell: NoteRecorder } {
   const roles: Record<string, string> = {}
   const numbers: Record<string, number> = {}
   const operations: Record<string, number> = {}
   const moments: ScriptNotes['moments'][number][] = []
-  const tell: StoryTeller = {
+  const tell: NoteRecorder = {
     role(name, node) {
       roles[name] = node
     },

@@ -12,11 +12,11 @@ import type { DirectedScenario } from '../../contracts/script.ts'
 import type { ScriptPlan } from '../../core/results/script-record.ts'
 import { collectEvidence } from '../evidence.ts'
 import type { RunStore } from '../store.ts'
-import { type StoredPlay, writePlay } from './attempt-files.ts'
-import { playOnRuntime } from './attempt-on-runtime.ts'
+import { type StoredAttempt, writeAttempt } from './attempt-files.ts'
+import { runAttemptOnRuntime } from './attempt-on-runtime.ts'
 import { ContainerRuntime } from './container-runtime.ts'
 
-export type PlayParts = {
+export type ContainerAttemptParts = {
   readonly scenario: DirectedScenario
   readonly plan: ScriptPlan
   readonly store: RunStore
@@ -31,7 +31,7 @@ export type PlayParts = {
 }
 
 /** Plays it. Rejects as runs do (EnvironmentError, PluginError, the signal's reason); the cluster is always removed. */
-export async function playScript(parts: PlayParts): Promise<void> {
+export async function runContainerAttempt(parts: ContainerAttemptParts): Promise<void> {
   const { store, monotonicNs } = parts
   const began = monotonicNs()
   let cluster: AsyncCluster | undefined
@@ -39,7 +39,7 @@ export async function playScript(parts: PlayParts): Promise<void> {
     cluster = await parts.start()
     const startMs = elapsedMs(began, monotonicNs())
     const { story, ...facts } = await playOn(cluster, parts, startMs)
-    writePlay(store, facts, story)
+    writeAttempt(store, facts, story)
   } finally {
     // For people alone, above all where the play broke off; no verdict depends on them.
     await cluster?.saveLogs(store.path('nodes')).catch(() => {})
@@ -48,7 +48,11 @@ export async function playScript(parts: PlayParts): Promise<void> {
   }
 }
 
-async function playOn(cluster: AsyncCluster, parts: PlayParts, startMs: number): Promise<StoredPlay['play']> {
+async function playOn(
+  cluster: AsyncCluster,
+  parts: ContainerAttemptParts,
+  startMs: number,
+): Promise<StoredAttempt['play']> {
   const { scenario, plan, store, monotonicNs } = parts
   const signal = cluster.lost === undefined ? parts.signal : AbortSignal.any([parts.signal, cluster.lost])
   const startNs = monotonicNs()
@@ -58,7 +62,7 @@ async function playOn(cluster: AsyncCluster, parts: PlayParts, startMs: number):
     store.flush()
     parts.onStep?.(text)
   }
-  const playing = playOnRuntime({ scenario, form: plan.form, runtime, record: (op) => store.append(op), onStep })
+  const playing = runAttemptOnRuntime({ scenario, form: plan.form, runtime, record: (op) => store.append(op), onStep })
   const { story, reasons, conductor } = await runtime.run(playing).finally(() => runtime.close())
   // A node that died so was not where the script had it.
   const stopped = [...reasons, ...(cluster.limitsReached?.() ?? [])].join('; ')

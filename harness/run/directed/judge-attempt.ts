@@ -10,22 +10,22 @@ import { failureRows } from '../../core/results/system-failure.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 import { type CheckResult, mergeVerdicts, type Verdict } from '../../core/verdict.ts'
 import { directedObject } from '../../workloads/directed.ts'
-import type { PlayFacts } from './attempt-files.ts'
+import type { AttemptFacts } from './attempt-files.ts'
 import { logMoments } from './log-moments.ts'
 import { messageExcerpt } from './message-excerpt.ts'
 
-export type PlayToJudge = {
+export type FinishedAttempt = {
   readonly scenario: DirectedScenario
   readonly plan: ScriptPlan
   /** How it went, with the story that the script told. */
-  readonly play: PlayFacts & { readonly story: ScriptNotes }
+  readonly play: AttemptFacts & { readonly story: ScriptNotes }
   readonly evidence: ScriptEvidence
 }
 
 /** What a play came to, without what is only for its report. */
 export type Judgement = Pick<ScriptRecord, 'outcome' | 'verdict' | 'facts' | 'results'>
 
-export function judgePlay({ scenario, plan, play, evidence }: PlayToJudge): Judgement {
+export function judgeAttempt({ scenario, plan, play, evidence }: FinishedAttempt): Judgement {
   const { story, stopped } = play
   const facts = stopped === undefined ? scenario.facts(story, evidence, plan.form) : []
   const outcome = concludeFacts(facts)
@@ -40,10 +40,10 @@ export function judgePlay({ scenario, plan, play, evidence }: PlayToJudge): Judg
   return { outcome, verdict: verdictOf(outcome, results), facts, results }
 }
 
-export function recordOf(judged: PlayToJudge): ScriptRecord {
+export function recordOf(judged: FinishedAttempt): ScriptRecord {
   const { scenario, plan, play, evidence } = judged
   const { story, stopped, startedAt, versions, replay, timings } = play
-  const { outcome, verdict, facts, results } = judgePlay(judged)
+  const { outcome, verdict, facts, results } = judgeAttempt(judged)
   const { messages, leftOut: messagesLeftOut } = messageExcerpt(story, evidence.raft.trace, facts)
   return {
     format: SCRIPT_RECORD_FORMAT,

@@ -9,7 +9,7 @@ import type { ScriptRecord } from '../../core/results/script-record.ts'
 import { type EvidenceReader, readEvidence } from '../evidence.ts'
 import { HISTORY_FILE } from '../store.ts'
 import { readHistoryFile } from '../store-reader.ts'
-import { readPlay } from './attempt-files.ts'
+import { readAttempt } from './attempt-files.ts'
 import { recordOf } from './judge-attempt.ts'
 
 export type JudgedScript = { readonly record: ScriptRecord; readonly history: History }
@@ -17,13 +17,13 @@ export type JudgedScript = { readonly record: ScriptRecord; readonly history: Hi
 /** Logs that were not copied: every fact on them is unknown. */
 const NOTHING: RaftEvidence = { members: [], atRest: false }
 
-/** Judges a folder. Throws what readPlay and readHistoryFile throw. */
-export function judgeScript(
+/** Judges a folder. Throws what readAttempt and readHistoryFile throw. */
+export function judgeStoredAttempt(
   directory: string,
   scenario: DirectedScenario,
   reader: EvidenceReader | undefined,
 ): JudgedScript {
-  const { plan, play } = readPlay(directory)
+  const { plan, play } = readAttempt(directory)
   const { history } = readHistoryFile(join(directory, HISTORY_FILE))
   const nodes = nodeNames(plan.nodes)
   const raft = (reader === undefined ? undefined : readEvidence(directory, nodes, reader)) ?? NOTHING

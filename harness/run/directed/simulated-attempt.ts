@@ -11,12 +11,12 @@ import type { RaftEvidence } from '../../core/raft/evidence.ts'
 import type { ScriptPlan } from '../../core/results/script-record.ts'
 import { storeEvidence } from '../evidence.ts'
 import type { RunStore } from '../store.ts'
-import { writePlan, writePlay } from './attempt-files.ts'
-import { playOnRuntime } from './attempt-on-runtime.ts'
-import type { PlayToJudge } from './judge-attempt.ts'
+import { writeAttempt, writePlan } from './attempt-files.ts'
+import { runAttemptOnRuntime } from './attempt-on-runtime.ts'
+import type { FinishedAttempt } from './judge-attempt.ts'
 import { SimRuntime } from './sim-runtime.ts'
 
-export type SimPlayParts = {
+export type SimulatedAttemptParts = {
   readonly scenario: DirectedScenario
   readonly plan: ScriptPlan
   /** A cluster that answers. */
@@ -31,12 +31,12 @@ export type SimPlayParts = {
 const NOTHING: RaftEvidence = { members: [], atRest: false }
 
 /** Plays it. Throws PluginError where script or system broke its contract, InternalError SIM_STUCK. */
-export function playSimulated(parts: SimPlayParts): PlayToJudge {
+export function runSimulatedAttempt(parts: SimulatedAttemptParts): FinishedAttempt {
   const { scenario, plan, cluster, logged } = parts
   const builder = new HistoryBuilder()
   const runtime = new SimRuntime(cluster)
   const { story, reasons, conductor } = runtime.run(
-    playOnRuntime({ scenario, form: plan.form, runtime, record: (op) => builder.add(op) }),
+    runAttemptOnRuntime({ scenario, form: plan.form, runtime, record: (op) => builder.add(op) }),
   )
   runtime.close()
   conductor.assertNoBreach()
@@ -60,11 +60,11 @@ export function playSimulated(parts: SimPlayParts): PlayToJudge {
 }
 
 /** Keeps a play as files: script.json, history.jsonl, play.json and evidence/. */
-export function storePlay({ plan, play, evidence }: PlayToJudge, store: RunStore): void {
+export function storeAttempt({ plan, play, evidence }: FinishedAttempt, store: RunStore): void {
   const { story, ...facts } = play
   writePlan(store, plan)
   for (const op of evidence.history.ops()) store.append(op)
   store.flush()
   storeEvidence(evidence.raft, store)
-  writePlay(store, facts, story)
+  writeAttempt(store, facts, story)
 }

@@ -11,7 +11,7 @@ const ATTEMPTS_MAX = 5
 type Decisive = Pick<ScriptRecord, 'outcome' | 'verdict'>
 
 /** One play after the other, numbered from 1; all of them, the one that counts last. Rejects as `play` does. */
-export async function playUntilReached<Played extends { readonly record: Decisive }>(
+export async function tryUntilReached<Played extends { readonly record: Decisive }>(
   play: (attempt: number) => Promise<Played>,
 ): Promise<readonly Played[]> {
   const attempts: Played[] = []

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { leadership } from '../../../checkers/leadership/leadership.ts'
-import { crossCheck } from '../../../checkers/leadership/recheck.ts'
+import { recheck } from '../../../checkers/leadership/recheck.ts'
 import { leaseExpiry } from '../../../checkers/lease/lease-expiry.ts'
 import { DEFAULT_BUDGET, type RunFacts } from '../../../harness/contracts/checker.ts'
 import { type ElectionFacts, USUAL_ELECTION } from '../../../harness/core/election.ts'
@@ -131,7 +131,7 @@ describe('the resource', () => {
 function confirmed(calls: Calls): readonly string[] {
   const { broken, history, facts } = judged(calls)
   expect(
-    crossCheck(history, facts)
+    recheck(history, facts)
       .map(({ name }) => name)
       .filter((name) => name !== 'overlap'),
   ).toEqual(broken)
@@ -236,7 +236,7 @@ it('agrees with the cross-check on random histories', () => {
       }),
     )
     const { broken, history, facts } = judged(calls, { exclusiveUnder: [] }, seed % 2 === 0 ? { isUnfenced: true } : {})
-    const second = crossCheck(history, facts).map(({ name }) => name)
+    const second = recheck(history, facts).map(({ name }) => name)
     expect(second, `seed ${seed}`).toEqual(expect.arrayContaining(broken))
     // Where tokens repeat or go back, the two may differ about who the successor is.
     const exact = second.filter((name) => !['overlap', 'stale-effect', 'lease-ended-early'].includes(name))

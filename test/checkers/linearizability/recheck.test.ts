@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { linearizability } from '../../../checkers/linearizability/linearizability.ts'
-import { secondOpinion } from '../../../checkers/linearizability/recheck.ts'
+import { recheckLinearizability } from '../../../checkers/linearizability/recheck.ts'
 import { DEFAULT_BUDGET, type RunFacts } from '../../../harness/contracts/checker.ts'
 import type { CheckResult } from '../../../harness/core/verdict.ts'
 import { REGISTER_SCHEMA } from '../../../harness/workloads/register-schema.ts'
@@ -23,7 +23,7 @@ describe('a second opinion', () => {
   const found = linearizability.check(HISTORY, RUN, DEFAULT_BUDGET)
 
   it('agrees on a key that is violated, and says where', () => {
-    const opinions = secondOpinion(HISTORY, RUN, [found])
+    const opinions = recheckLinearizability(HISTORY, RUN, [found])
     expect(opinions).toEqual([
       { checker: 'linearizability', key: 'a', opinion: 'agrees', op: expect.any(Number), steps: expect.any(Number) },
     ])
@@ -34,12 +34,12 @@ describe('a second opinion', () => {
   it('disagrees with a checker that condemns a key without cause', () => {
     const [anomaly] = found.anomalies
     const wrong: CheckResult = { ...found, anomalies: anomaly === undefined ? [] : [{ ...anomaly, key: 'b' }] }
-    expect(secondOpinion(HISTORY, RUN, [wrong])).toMatchObject([{ key: 'b', opinion: 'disagrees' }])
+    expect(recheckLinearizability(HISTORY, RUN, [wrong])).toMatchObject([{ key: 'b', opinion: 'disagrees' }])
   })
 
   it('is undecided without steps, and has nothing to say of other checkers', () => {
-    expect(secondOpinion(HISTORY, RUN, [found], 1)).toMatchObject([{ key: 'a', opinion: 'undecided' }])
-    expect(secondOpinion(HISTORY, RUN, [{ ...found, checker: 'set-full' }])).toEqual([])
-    expect(secondOpinion(HISTORY, RUN, [{ ...found, verdict: 'valid', anomalies: [] }])).toEqual([])
+    expect(recheckLinearizability(HISTORY, RUN, [found], 1)).toMatchObject([{ key: 'a', opinion: 'undecided' }])
+    expect(recheckLinearizability(HISTORY, RUN, [{ ...found, checker: 'set-full' }])).toEqual([])
+    expect(recheckLinearizability(HISTORY, RUN, [{ ...found, verdict: 'valid', anomalies: [] }])).toEqual([])
   })
 })

@@ -5,7 +5,7 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { logChecker } from '../../../checkers/log/log.ts'
-import { logTwin } from '../../../checkers/log/recheck.ts'
+import { recheckLog } from '../../../checkers/log/recheck.ts'
 import { DEFAULT_BUDGET, type RunFacts } from '../../../harness/contracts/checker.ts'
 import type { History } from '../../../harness/core/history/history.ts'
 import type { ClientOp } from '../../../harness/core/history/op.ts'
@@ -164,7 +164,7 @@ it('the log checker and its twin say the same of 3 000 small histories, and meet
       expect(verdict === 'invalid').toBe(twin.size > 0)
       // The twin that runs ask is a third.
       expect(
-        logTwin(history)
+        recheckLog(history)
           .map(({ name }) => name)
           .sort(),
       ).toEqual([...twin].sort())

@@ -2,8 +2,8 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { pubsub } from '../../../checkers/pubsub/pubsub.ts'
-import { pubsubTwin } from '../../../checkers/pubsub/recheck.ts'
-import { DEFAULT_BUDGET, type RunFacts, type TwinFinding } from '../../../harness/contracts/checker.ts'
+import { recheckPubsub } from '../../../checkers/pubsub/recheck.ts'
+import { DEFAULT_BUDGET, type RecheckFinding, type RunFacts } from '../../../harness/contracts/checker.ts'
 import type { History } from '../../../harness/core/history/history.ts'
 import type { ClientOp } from '../../../harness/core/history/op.ts'
 import { Random } from '../../../harness/core/random.ts'
@@ -66,7 +66,8 @@ function accepts(pattern: string, route: string): boolean {
   return new RegExp(`^${expression}$`).test(`.${route}`)
 }
 
-const kindsOf = (found: readonly TwinFinding[]) => [...new Set(found.map(({ name, key }) => `${name} ${key}`))].sort()
+const kindsOf = (found: readonly RecheckFinding[]) =>
+  [...new Set(found.map(({ name, key }) => `${name} ${key}`))].sort()
 
 type Seen = { readonly call: ClientOp; readonly end: ClientOp }
 
@@ -152,7 +153,7 @@ it.each([
         const { verdict, anomalies } = pubsub.check(history, run, DEFAULT_BUDGET)
         expect(verdict).toBe(twin(history, run.bindingsMayLag === true))
         // The twin that runs ask tells kinds apart, too.
-        expect(kindsOf(pubsubTwin(history, run))).toEqual(kindsOf(anomalies))
+        expect(kindsOf(recheckPubsub(history, run))).toEqual(kindsOf(anomalies))
         for (const each of new Set([verdict, ...anomalies.map(({ name }) => name)]))
           met.set(each, (met.get(each) ?? 0) + 1)
       }),

@@ -5,7 +5,7 @@
 import { describe, expect, it } from 'vitest'
 import { compose } from '../../../checkers/compose.ts'
 import { pubsub } from '../../../checkers/pubsub/pubsub.ts'
-import { pubsubTwin } from '../../../checkers/pubsub/recheck.ts'
+import { recheckPubsub } from '../../../checkers/pubsub/recheck.ts'
 import { DEFAULT_BUDGET, type RunFacts } from '../../../harness/contracts/checker.ts'
 import { PUBSUB_SCHEMA } from '../../../harness/workloads/pubsub/schema.ts'
 import { pubsubHistory } from '../support/pubsub-history.ts'
@@ -18,7 +18,7 @@ function found(run: RunFacts, rows: readonly string[]): readonly string[] {
   const history = pubsubHistory(rows)
   const { verdict, anomalies } = pubsub.check(history, run, DEFAULT_BUDGET)
   const names = [...new Set(anomalies.map(({ name, key }) => `${name} ${key}`))]
-  expect(pubsubTwin(history, run).map(({ name, key }) => `${name} ${key}`)).toEqual(names)
+  expect(recheckPubsub(history, run).map(({ name, key }) => `${name} ${key}`)).toEqual(names)
   expect(compose(['pubsub'], history, run)[0]?.verdict).toBe(verdict)
   return [verdict, ...names]
 }

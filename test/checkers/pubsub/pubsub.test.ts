@@ -1,7 +1,7 @@
 /** Each anomaly of subscribers planted, beside near misses that are none; what is too little to be called valid. */
 import { describe, expect, it } from 'vitest'
 import { pubsub } from '../../../checkers/pubsub/pubsub.ts'
-import { pubsubTwin } from '../../../checkers/pubsub/recheck.ts'
+import { recheckPubsub } from '../../../checkers/pubsub/recheck.ts'
 import { fits } from '../../../checkers/pubsub/topic-pattern.ts'
 import { DEFAULT_BUDGET, type RunFacts } from '../../../harness/contracts/checker.ts'
 import { PUBSUB_SCHEMA } from '../../../harness/workloads/pubsub/schema.ts'
@@ -110,7 +110,7 @@ describe('an event that had no business there', () => {
         .sort(),
     ).toEqual(names)
     expect(
-      pubsubTwin(pubsubHistory(rows))
+      recheckPubsub(pubsubHistory(rows))
         .map(({ name }) => name)
         .sort(),
     ).toEqual(names)

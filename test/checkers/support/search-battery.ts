@@ -39,7 +39,7 @@ export type Checker = {
   ): CheckOutcome
 }
 
-const TWIN_STEPS = 4_000
+const RECHECK_STEPS = 4_000
 const STEPS = 40_000
 /** Histories of more operations are wide, and may be too hard for either. */
 const WIDE = 40
@@ -129,7 +129,7 @@ function twinOf<State, Input, Output>(
 ): boolean | undefined {
   const known = verdicts.get(history) ?? new Map<string, boolean | undefined>()
   verdicts.set(history, known)
-  if (!known.has(part)) known.set(part, wingGongLowe(model, cut(history), JSON.stringify, TWIN_STEPS).isLinearizable)
+  if (!known.has(part)) known.set(part, wingGongLowe(model, cut(history), JSON.stringify, RECHECK_STEPS).isLinearizable)
   return known.get(part)
 }
 

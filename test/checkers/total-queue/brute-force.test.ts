@@ -5,9 +5,9 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { queueOrder } from '../../../checkers/total-queue/queue-order.ts'
-import { queueTwin } from '../../../checkers/total-queue/recheck.ts'
+import { recheckQueue } from '../../../checkers/total-queue/recheck.ts'
 import { totalQueue } from '../../../checkers/total-queue/total-queue.ts'
-import { DEFAULT_BUDGET, type RunFacts, type TwinFinding } from '../../../harness/contracts/checker.ts'
+import { DEFAULT_BUDGET, type RecheckFinding, type RunFacts } from '../../../harness/contracts/checker.ts'
 import type { History } from '../../../harness/core/history/history.ts'
 import type { ClientOp } from '../../../harness/core/history/op.ts'
 import { Random } from '../../../harness/core/random.ts'
@@ -43,7 +43,8 @@ function randomRows(seed: number): readonly string[] {
   return rows
 }
 
-const kindsOf = (found: readonly TwinFinding[]) => [...new Set(found.map(({ name, key }) => `${name} ${key}`))].sort()
+const kindsOf = (found: readonly RecheckFinding[]) =>
+  [...new Set(found.map(({ name, key }) => `${name} ${key}`))].sort()
 
 type Seen = { readonly call: ClientOp; readonly end: ClientOp }
 
@@ -118,7 +119,7 @@ it('total-queue and queue-order say the same as their twins of 5 000 small histo
       const order = queueOrder.check(history, RUN, DEFAULT_BUDGET)
       expect([total.verdict, order.verdict]).toEqual([totalTwin(history), orderTwin(history)])
       // The twin that runs ask tells kinds apart, too.
-      expect(kindsOf(queueTwin(history))).toEqual(kindsOf(total.anomalies))
+      expect(kindsOf(recheckQueue(history))).toEqual(kindsOf(total.anomalies))
       const cases = [`total ${total.verdict}`, `order ${order.verdict}`, ...total.anomalies.map(({ name }) => name)]
       for (const each of new Set(cases)) met.set(each, (met.get(each) ?? 0) + 1)
     }),

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { changeOf, streamOf } from '../../../checkers/watch/declared.ts'
-import { crossCheck } from '../../../checkers/watch/recheck.ts'
+import { recheck } from '../../../checkers/watch/recheck.ts'
 import { watchChecker } from '../../../checkers/watch/watch.ts'
 import { historyOf } from '../../../harness/conformance/declared-samples.ts'
 import { DEFAULT_BUDGET, type SampleHistory, type SampleOperation } from '../../../harness/contracts/checker.ts'
@@ -156,7 +156,7 @@ it('accepts random correct watches, and agrees with the cross-check on damaged o
 
 function expectAgreement(sample: SampleHistory): readonly string[] {
   const found = check(sample).anomalies.map(({ name }) => name)
-  const second = crossCheck(historyOf(sample)).map(({ name }) => name)
+  const second = recheck(historyOf(sample)).map(({ name }) => name)
   expect(second, JSON.stringify(sample)).toEqual(found.length === 0 ? [] : expect.arrayContaining(found))
   return found
 }

@@ -13,8 +13,8 @@ import { SCRIPT_RECORD_FORMAT, type ScriptPlan } from '../../../harness/core/res
 import { leaderCrashAfterCommit } from '../../../harness/directed/leader-crash-after-commit.ts'
 import { minorityWriteCommittedLater } from '../../../harness/directed/minority-write-committed-later.ts'
 import { writePlan } from '../../../harness/run/directed/attempt-files.ts'
-import { playScript } from '../../../harness/run/directed/container-attempt.ts'
-import { judgeScript } from '../../../harness/run/directed/judge-stored-attempt.ts'
+import { runContainerAttempt } from '../../../harness/run/directed/container-attempt.ts'
+import { judgeStoredAttempt } from '../../../harness/run/directed/judge-stored-attempt.ts'
 import { RunStore } from '../../../harness/run/store.ts'
 import { startCluster } from '../../../harness/runtime/docker/cluster.ts'
 import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
@@ -42,7 +42,7 @@ async function play(scenario: DirectedScenario, form: string, system: ContainerS
   }
   const store = RunStore.createNamed(root, scenario.name, 'try1', new Date())
   writePlan(store, plan)
-  await playScript({
+  await runContainerAttempt({
     scenario,
     plan,
     store,
@@ -54,7 +54,7 @@ async function play(scenario: DirectedScenario, form: string, system: ContainerS
     monotonicNs: () => process.hrtime.bigint(),
     signal: new AbortController().signal,
   })
-  return judgeScript(store.directory, scenario, etcd.raftLog).record
+  return judgeStoredAttempt(store.directory, scenario, etcd.raftLog).record
 }
 let plays = 0
 

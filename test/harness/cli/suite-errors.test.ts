@@ -4,7 +4,7 @@ import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { EnvironmentError, PluginError } from '../../../harness/core/errors.ts'
 import type { SuiteResult } from '../../../harness/core/results/suite-result.ts'
 import { runObserved } from '../../../harness/execute/trace-run.ts'
-import { playScript } from '../../../harness/run/directed/container-attempt.ts'
+import { runContainerAttempt } from '../../../harness/run/directed/container-attempt.ts'
 import { runScenario } from '../../../harness/run/run.ts'
 import { removeDeadRuns } from '../../../harness/runtime/start.ts'
 import { ordeal, ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
@@ -67,13 +67,13 @@ describe('an error in a suite', { timeout: 300_000 }, () => {
   ])('in a directed scenario with the history %j takes %i attempts', async (history, attempts) => {
     write('a.yaml', 'system: etcd\nscenario: leader-crash-after-commit')
     vi.mocked(removeDeadRuns).mockResolvedValue()
-    vi.mocked(playScript).mockImplementation(({ store }) => {
+    vi.mocked(runContainerAttempt).mockImplementation(({ store }) => {
       store.close()
       store.writeText('history.jsonl', history)
       return Promise.reject(NOT_REMOVED)
     })
     expect(await suite('--seeds 1 --retries 1')).toBe(5)
-    expect(playScript).toHaveBeenCalledTimes(attempts)
+    expect(runContainerAttempt).toHaveBeenCalledTimes(attempts)
   })
 
   it('is stored without secrets', async () => {
@@ -113,7 +113,7 @@ describe('a run that the budget stops', { timeout: 300_000 }, () => {
     write('a.yaml', 'system: etcd\nscenario: leader-crash-after-commit')
     const endBudget = mockBudget()
     vi.mocked(removeDeadRuns).mockResolvedValue()
-    vi.mocked(playScript).mockImplementation(({ store }) => {
+    vi.mocked(runContainerAttempt).mockImplementation(({ store }) => {
       store.close()
       store.writeText('history.jsonl', '{}\n')
       return endBudget()

@@ -1,7 +1,7 @@
 /** What a story says is held against defects that are known: each bug of raft-kv, played by the script that exposes it. */
 import { describe, expect, it } from 'vitest'
 import { BUGS } from '../../../systems/raft-kv/bugs/index.ts'
-import { type BugStory, bugStory } from '../../support/bug-trace.ts'
+import { type BugTrace, bugTrace } from '../../support/bug-trace.ts'
 
 /** What the one sentence must say. A bug that has no row here is not held to one. */
 const GISTS: Readonly<Record<string, RegExp>> = {
@@ -23,7 +23,7 @@ const GISTS: Readonly<Record<string, RegExp>> = {
 const SEEDS = [2, 3]
 
 describe.each(BUGS.filter(({ name }) => name in GISTS))('the story of $name', (bug) => {
-  const told: readonly BugStory[] = SEEDS.map((seed) => bugStory(bug, seed))
+  const told: readonly BugTrace[] = SEEDS.map((seed) => bugTrace(bug, seed))
 
   it('says what went wrong inside', () => {
     for (const { story } of told) expect(story?.gist).toMatch(GISTS[bug.name] ?? /./)

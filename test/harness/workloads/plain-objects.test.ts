@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { compose } from '../../../checkers/compose.ts'
 import { linearizability } from '../../../checkers/linearizability/linearizability.ts'
-import { secondOpinion } from '../../../checkers/linearizability/recheck.ts'
+import { recheckLinearizability } from '../../../checkers/linearizability/recheck.ts'
 import { DEFAULT_BUDGET, type RunFacts } from '../../../harness/contracts/checker.ts'
 import type { OpRequest } from '../../../harness/contracts/generator.ts'
 import { unsupported, type Workload, workloadFor } from '../../../harness/contracts/workload.ts'
@@ -212,7 +212,7 @@ describe.each(CASES)('the workload $name', ({ name, object, defects, race }) => 
     const impossible = raceHistory(race, false)
     const found = judged(impossible)
     expect(found).toMatchObject({ verdict: 'invalid', anomalies: [{ key: 'k0' }] })
-    expect(secondOpinion(impossible, facts, [found])).toMatchObject([{ opinion: 'agrees' }])
+    expect(recheckLinearizability(impossible, facts, [found])).toMatchObject([{ opinion: 'agrees' }])
     const watch = linearizability.watch?.(facts, DEFAULT_BUDGET)
     const sightings = Array.from({ length: impossible.length }, (_, i) => watch?.note(impossible.op(i)))
     expect(sightings.filter((sighting) => sighting !== undefined)).toHaveLength(1)

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { Fact, FactStatus } from '../../../harness/core/fact.ts'
 import type { ScriptRecord } from '../../../harness/core/results/script-record.ts'
-import { type Attempts, countsOf, formText, guaranteesText, type PlayResult } from '../../../reports/text/guarantees.ts'
+import { type AttemptResult, countsOf, formText, guaranteesText, type Tries } from '../../../reports/text/guarantees.ts'
 
 const PLAN: ScriptRecord['plan'] = {
   format: 1,
@@ -45,9 +45,9 @@ const MISSED: ScriptRecord = {
 }
 const VIOLATED: ScriptRecord = { ...HELD, outcome: 'violated', verdict: 'invalid', facts: [fact('kept', 'refuted')] }
 
-const tries = (...records: readonly ScriptRecord[]): Attempts =>
+const tries = (...records: readonly ScriptRecord[]): Tries =>
   records.map((record, i) => ({ record, folder: `runs/try${i + 1}` }))
-const text = (...plays: readonly Attempts[]) => guaranteesText(PLAN, plays, false)
+const text = (...plays: readonly Tries[]) => guaranteesText(PLAN, plays, false)
 
 describe('the text of guarantees', () => {
   it('counts plays by their last try, and tells how many needed one only', () => {
@@ -82,15 +82,15 @@ describe('the text of guarantees', () => {
   })
 
   it('takes the middle of seconds, or between the two in the middle', () => {
-    const taking = (seconds: number): PlayResult => ({ outcome: 'held', verdict: 'valid', tries: 1, seconds })
+    const taking = (seconds: number): AttemptResult => ({ outcome: 'held', verdict: 'valid', tries: 1, seconds })
     expect(countsOf([9, 1, 2].map(taking)).medianSeconds).toBe(2)
     expect(countsOf([9, 1, 2, 4].map(taking)).medianSeconds).toBe(3)
   })
 
   it('of simulated plays says from which seeds, and shows the one that was kept', () => {
     const { version: _, ...plan } = PLAN
-    const held: PlayResult = { outcome: 'held', verdict: 'valid', tries: 1, seconds: 4 }
-    const violated: PlayResult = { outcome: 'violated', verdict: 'invalid', tries: 2, seconds: 6 }
+    const held: AttemptResult = { outcome: 'held', verdict: 'valid', tries: 1, seconds: 4 }
+    const violated: AttemptResult = { outcome: 'violated', verdict: 'invalid', tries: 2, seconds: 6 }
     const shown = { record: VIOLATED, folder: 'runs/sample/8-try2' }
     const text = formText({ plan: { ...plan, system: 'raft-kv', seed: 7 }, results: [held, violated], shown }, false)
     expect(text).toContain('sample:small  raft-kv, 3 nodes, seeds from 7')

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { crossCheck } from '../../../checkers/watch/recheck.ts'
+import { recheck } from '../../../checkers/watch/recheck.ts'
 import type { Json } from '../../../harness/core/json.ts'
 import { parseRequest } from '../../../systems/raft-kv/machine/request.ts'
 import { WATCH_BUGS } from '../../../systems/raft-kv/watch/bugs.ts'
@@ -25,7 +25,7 @@ describe('watches without a defect', () => {
     (family) => {
       const { record, history } = play(watchScenario('none', { nemeses: [{ family }] }))
       const { verdict, results } = record
-      expect(crossCheck(history)).toEqual([])
+      expect(recheck(history)).toEqual([])
       const stats = results.find(({ checker }) => checker === 'watch')?.stats ?? {}
       expect(verdict).toBe('valid')
       expect(Object.keys(stats).filter((name) => stats[name] === 0)).toEqual(['brokenStreams', 'violations'])

@@ -34,7 +34,7 @@ export class DirtyReads {
     this.#places = places
     this.#initial = initial
     this.#keyIds = new KeyIds(new Int32Array(history.length))
-    history.forEach(this.#writeAll, this)
+    history.forEach(this.#writeRunReports, this)
   }
 
   /** The place of a transaction with a wrong read, or -1. */
@@ -42,7 +42,7 @@ export class DirtyReads {
     return this.#places[this.#history.findIndex(this.#hasWrongRead, this)] ?? -1
   }
 
-  #writeAll({ ops }: Transaction, txn: number): void {
+  #writeRunReports({ ops }: Transaction, txn: number): void {
     for (let at = 0; at < ops.length; at++) {
       const op = ops[at] as Operation
       if (op[0] === 'r') continue

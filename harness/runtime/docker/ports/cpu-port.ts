@@ -7,7 +7,7 @@ import type Docker from 'dockerode'
 import type { Measurement } from '../../../contracts/ports.ts'
 import { EnvironmentError, messageOf } from '../../../core/errors.ts'
 import type { CpuCheck, CpuStep } from '../../../core/faults/cpu-squeeze.ts'
-import { type CpuLimit, PERIOD_US } from '../cpu-limit.ts'
+import { type CpuLimit, cpuLimitOf, PERIOD_US } from '../cpu-limit.ts'
 import { InTurn } from '../in-turn.ts'
 import { nodeNamed } from '../node-named.ts'
 

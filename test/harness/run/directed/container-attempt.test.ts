@@ -11,9 +11,9 @@ import {
 import { kill, leaderAmong, ready, start, succeed } from '../../../../harness/contracts/script-steps.ts'
 import type { FactStatus } from '../../../../harness/core/fact.ts'
 import { SCRIPT_RECORD_FORMAT, type ScriptPlan } from '../../../../harness/core/results/script-record.ts'
-import { isScriptRun, readPlay, writePlan } from '../../../../harness/run/directed/attempt-files.ts'
-import { playScript } from '../../../../harness/run/directed/container-attempt.ts'
-import { judgeScript } from '../../../../harness/run/directed/judge-stored-attempt.ts'
+import { isScriptRun, readAttempt, writePlan } from '../../../../harness/run/directed/attempt-files.ts'
+import { runContainerAttempt } from '../../../../harness/run/directed/container-attempt.ts'
+import { judgeStoredAttempt } from '../../../../harness/run/directed/judge-stored-attempt.ts'
 import { RunStore } from '../../../../harness/run/store.ts'
 import { NOTATION_READER, type ScriptCluster, scriptCluster } from '../../../support/script-cluster.ts'
 
@@ -64,7 +64,7 @@ async function play(played: DirectedScenario, cluster: ScriptCluster = scriptClu
   }
   const store = RunStore.createNamed(root, 'sample', 'try1', new Date(0))
   writePlan(store, plan)
-  await playScript({
+  await runContainerAttempt({
     scenario: played,
     plan,
     store,
@@ -75,7 +75,7 @@ async function play(played: DirectedScenario, cluster: ScriptCluster = scriptClu
     monotonicNs: () => process.hrtime.bigint(),
     signal: new AbortController().signal,
   })
-  const { record, history } = judgeScript(store.directory, played, NOTATION_READER)
+  const { record, history } = judgeStoredAttempt(store.directory, played, NOTATION_READER)
   return { record, history, directory: store.directory, cluster }
 }
 
@@ -183,7 +183,7 @@ describe('a play', () => {
   it('that was cut off before its end is refused, not judged', async () => {
     const { directory } = await play(scenario(story))
     rmSync(join(directory, 'play.json'))
-    expect(() => readPlay(directory)).toThrow(/cut off/)
+    expect(() => readAttempt(directory)).toThrow(/cut off/)
   })
 
   it('whose evidence is gone proves nothing of logs', async () => {
@@ -201,7 +201,7 @@ describe('a play', () => {
         return []
       },
     }
-    expect(judgeScript(directory, curious, NOTATION_READER).record.outcome).toBe('not reached')
+    expect(judgeStoredAttempt(directory, curious, NOTATION_READER).record.outcome).toBe('not reached')
     expect(seen).toEqual([{ node: 'n1', events: [], problem: 'the disk was full' }])
   })
 })

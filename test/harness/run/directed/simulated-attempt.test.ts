@@ -11,9 +11,9 @@ import {
 } from '../../../../harness/contracts/script.ts'
 import { begin, kill, leaderAmong, ready, start, succeed } from '../../../../harness/contracts/script-steps.ts'
 import { SCRIPT_RECORD_FORMAT, type ScriptPlan } from '../../../../harness/core/results/script-record.ts'
-import { judgePlay, recordOf } from '../../../../harness/run/directed/judge-attempt.ts'
-import { judgeScript } from '../../../../harness/run/directed/judge-stored-attempt.ts'
-import { playSimulated, storePlay } from '../../../../harness/run/directed/simulated-attempt.ts'
+import { judgeAttempt, recordOf } from '../../../../harness/run/directed/judge-attempt.ts'
+import { judgeStoredAttempt } from '../../../../harness/run/directed/judge-stored-attempt.ts'
+import { runSimulatedAttempt, storeAttempt } from '../../../../harness/run/directed/simulated-attempt.ts'
 import { RunStore } from '../../../../harness/run/store.ts'
 import { readRaftLog } from '../../../../harness/run/store-raft-log.ts'
 import { logged, traceRecord } from '../../../support/raft-evidence.ts'
@@ -67,7 +67,7 @@ function scenario(script: DirectedScenario['script']): DirectedScenario {
 }
 
 function play(script: DirectedScenario['script'], cluster = scriptSimCluster(3)) {
-  return playSimulated({
+  return runSimulatedAttempt({
     scenario: scenario(script),
     plan: PLAN,
     cluster,
@@ -83,7 +83,7 @@ describe('a simulated play', () => {
     const played = play(story)
     const record = recordOf(played)
     expect(record).toMatchObject({ outcome: 'held', verdict: 'valid', story: { roles: { L: 'n1' } } })
-    expect(judgePlay(played)).toEqual({
+    expect(judgeAttempt(played)).toEqual({
       outcome: record.outcome,
       verdict: record.verdict,
       facts: record.facts,
@@ -105,9 +105,9 @@ describe('a simulated play', () => {
     cluster.say(traceRecord('append n1>n2 t1 i0 e1:1', 0))
     const played = play(story, cluster)
     const store = RunStore.createNamed(root, 'sample', '7-try1', new Date(0))
-    storePlay(played, store)
+    storeAttempt(played, store)
     store.close()
-    const { record, history } = judgeScript(store.directory, played.scenario, { read: readRaftLog, logged })
+    const { record, history } = judgeStoredAttempt(store.directory, played.scenario, { read: readRaftLog, logged })
     expect(record).toEqual(recordOf(played))
     expect([...history.ops()]).toEqual([...played.evidence.history.ops()])
     expect(readdirSync(join(store.directory, 'evidence')).sort()).toEqual([

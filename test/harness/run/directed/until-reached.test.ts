@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import type { ScenarioOutcome } from '../../../../harness/core/fact.ts'
 import type { ScriptRecord } from '../../../../harness/core/results/script-record.ts'
 import type { Verdict } from '../../../../harness/core/verdict.ts'
-import { playUntilReached } from '../../../../harness/run/directed/until-reached.ts'
+import { tryUntilReached } from '../../../../harness/run/directed/until-reached.ts'
 
 const recordOf = (outcome: ScenarioOutcome, verdict: Verdict) => ({ outcome, verdict }) as ScriptRecord
 const missed = { record: recordOf('not reached', 'unknown') }
@@ -10,7 +10,7 @@ const missed = { record: recordOf('not reached', 'unknown') }
 describe('a scenario', () => {
   it('that is never reached is played five times, and all of them are kept', async () => {
     const numbers: number[] = []
-    const attempts = await playUntilReached(async (attempt) => {
+    const attempts = await tryUntilReached(async (attempt) => {
       numbers.push(attempt)
       return missed
     })
@@ -25,13 +25,13 @@ describe('a scenario', () => {
     ['not reached', 'invalid'], // clients saw a violation
   ])('that was %s and is %s is not played again', async (outcome, verdict) => {
     const last = { record: recordOf(outcome, verdict) }
-    const attempts = await playUntilReached(async (attempt) => (attempt === 3 ? last : missed))
+    const attempts = await tryUntilReached(async (attempt) => (attempt === 3 ? last : missed))
     expect(attempts).toEqual([missed, missed, last])
   })
 
   it('is not played again when a play fails', async () => {
     let plays = 0
-    const failing = playUntilReached(async () => {
+    const failing = tryUntilReached(async () => {
       plays++
       throw new Error('no engine')
     })
