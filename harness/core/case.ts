@@ -1,9 +1,9 @@
 /**
- * A case: one simulated run as plain data, every choice made. Beside a scenario, which leaves operations and faults to
- * draws of its seed, a case lists each of them, so that one can be taken out and the rest stays as it was: what a
- * campaign draws, a replay repeats and the shrinker makes smaller. Written as case.json.
- * With the system it fixes a run bit for bit; its seed decides only what the world draws (latencies,
- * losses, elections) and whom a target such as 'one' means.
+ * A case is one simulated run as plain data, stored as case.json. A scenario draws its operations and faults from its
+ * seed, but a case lists each of them, so that one can be removed without changing the rest. A campaign generates
+ * cases, a replay repeats them and the shrinker reduces them.
+ * For a given system, a case fixes the run bit for bit. Its seed decides only the simulator's own random choices
+ * (latencies, losses, elections) and which node a target such as 'one' selects.
  */
 import * as v from 'valibot'
 import { EVERY_TARGET, type PlannedFault } from './faults/fault.ts'
@@ -17,7 +17,7 @@ const positive = v.pipe(v.number(), v.integer(), v.minValue(1))
 const json = v.custom<Json>((value) => value !== undefined)
 const nodeName = v.pipe(v.string(), v.regex(/^n[1-9][0-9]*$/))
 
-/** Begins at `atNs`, or later when its worker is free. */
+/** An operation begins at `atNs`, or later if its worker is still busy. */
 const plannedOperation = v.strictObject({
   atNs: wholeNumber,
   worker: wholeNumber,
@@ -41,29 +41,29 @@ const plannedFault = v.strictObject({
 const caseSchema = v.strictObject({
   format: v.literal(CASE_FORMAT),
   system: v.string(),
-  /** Every setting of the system, defaults and bug included. */
+  /** Every setting of the system, including the defaults and `bug`. */
   settings: v.record(v.string(), v.string()),
-  /** Nodes n1, n2, ... */
+  /** The number of nodes. They are named n1, n2 and so on. */
   nodes: positive,
   seed: v.pipe(wholeNumber, v.maxValue(2 ** 32 - 1)),
-  /** Knobs of the simulated world, by group, that differ from its own defaults. */
+  /** The simulator's parameters that differ from their defaults, by group. */
   world: v.record(v.string(), v.record(v.string(), json)),
   workload: v.string(),
-  /** The node of each client worker. */
+  /** The node to which each client worker sends its requests. */
   clients: v.pipe(v.array(nodeName), v.minLength(1)),
-  /** In order of time. */
+  /** The client operations, in order of time. */
   operations: v.array(plannedOperation),
-  /** In order of time; ids grow, but not without gaps. */
+  /** The faults, in order of time. Their ids increase but may have gaps. */
   faults: v.array(plannedFault),
-  /** How long clients and faults work. */
+  /** The length of the main phase, in which clients run and faults are injected. */
   timeNs: positive,
   deadlineMs: positive,
   /**
-   * Then these nodes, a majority, are healed while all others are cut off, and must serve their clients. None: that phase is
-   * left out.
+   * The majority that is healed in the liveness phase and must serve its clients while all other nodes are cut off. An
+   * empty list skips that phase.
    */
   core: v.array(nodeName),
-  /** Whether at last every key is read, when all is healed. */
+  /** True if every key is read at the end, after all faults are healed. */
   finalReads: v.boolean(),
 })
 
@@ -78,7 +78,7 @@ type ReadonlyDeep<Value> = Value extends readonly (infer Item)[]
     ? { readonly [Name in keyof Value]: ReadonlyDeep<Value[Name]> }
     : Value
 
-/** Reads a case from parsed JSON. Throws UsageError CASE_FORMAT naming the first field that is wrong. */
+/** Reads a case from parsed JSON. Throws UsageError CASE_FORMAT, which names the first invalid field. */
 export function parseCase(json: unknown): Case {
   return parseFile(caseSchema, json, {
     code: 'CASE_FORMAT',

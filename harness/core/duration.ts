@@ -1,7 +1,7 @@
-/** Lengths of time as people type them: '500ms', '60s', '2m', '1h'. */
+/** Parses and formats durations as users type them: '500ms', '60s', '2m', '1h'. */
 const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 }
 
-/** Milliseconds, rounded to whole ones; undefined if it is no such text or shorter than a millisecond. */
+/** Returns the duration in whole milliseconds, or undefined if the text is malformed or rounds to zero. */
 export function parseDurationMs(text: string): number | undefined {
   const match = /^(\d+(?:\.\d+)?)(ms|s|m|h)$/.exec(text)
   if (match === null) return undefined
@@ -9,7 +9,7 @@ export function parseDurationMs(text: string): number | undefined {
   return Number.isSafeInteger(ms) && ms >= 1 ? ms : undefined
 }
 
-/** The shortest text in whole seconds or milliseconds that parses to the same. */
+/** Formats a duration in whole seconds if that is exact, and otherwise in milliseconds. */
 export function formatDurationMs(ms: number): string {
   return ms % 1_000 === 0 ? `${ms / 1_000}s` : `${ms}ms`
 }

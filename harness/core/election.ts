@@ -1,49 +1,67 @@
-/** The values of the workload `leadership`, and what a system declares about its election. See docs/reference/elections.md. */
+/**
+ * Defines the operation values of the `leadership` workload and what a system declares about its leader election. See
+ * docs/reference/elections.md.
+ */
 import * as v from 'valibot'
 import type { CheckResult } from './verdict.ts'
 
-/** The answer to `leads`. The node answers from its own state and asks no other node. */
+/** A node's answer to the operation `leads`. The node answers from its own state and asks no other node. */
 export type Claim = {
-  /** The term, epoch, ballot or fencing token of its leadership; it stays the same while the node leads. Null: it does not lead. */
+  /**
+   * The term, epoch, ballot or fencing token under which the node leads. It stays the same during one leadership, and
+   * is null if the node does not lead.
+   */
   readonly token: number | null
-  /** Of a lease: for so long from now, no other node can become the leader. */
+  /** The remaining time of the node's lease, during which no other node can become the leader. */
   readonly validMs?: number
-  /** The election messages that this process has sent since it started. Heartbeats and renewals do not count. */
+  /** The number of election messages that this process has sent since it started, without heartbeats and renewals. */
   readonly messages?: number
 }
 
-/** The argument of `commit`. Each value occurs once in a run. */
+/** The argument of the operation `commit`. Each value occurs once in a run. */
 export type Proposal = { readonly token: number; readonly value: number }
 
-/** The system committed the value for the leader with this token. `position` is its log index, slot or revision. */
+/**
+ * The result of a `commit` that the system accepted from the leader with this token. `position` is the value's log
+ * index, slot or revision.
+ */
 export type Commit = {
   readonly token: number
   readonly position?: number
-  /** The committed values directly before `position`, oldest first, as many as the node likes. Null is a no-op. */
+  /** Any number of committed values directly before `position`, oldest first. Null stands for a no-op entry. */
   readonly preceding?: readonly (number | null)[]
 }
 
 export type ElectionFacts = {
-  /** What the system calls its token, such as 'term'. */
+  /** The system's own name for its fencing token, such as 'term'. */
   readonly token: string
   /**
-   * True: each election gives a higher token, and a replaced node that has stepped down needs a new one.
-   * False: two nodes may lead with one token, so fencing cannot tell them apart.
+   * True if each election gives a higher token, and a replaced leader that has stepped down needs a new token. False if
+   * two nodes may lead with the same token, so that fencing cannot distinguish them.
    */
   readonly hasUniqueTokens: boolean
-  /** False: a leader may commit after its successor has committed, as with asynchronous replication. */
+  /** False if a leader may still commit after its successor has committed, as with asynchronous replication. */
   readonly guardsCommits: boolean
-  /** Under these fault families, two nodes never believe at once that they lead. Absent: that is not promised. */
+  /**
+   * The fault families under which two nodes never believe at the same time that they lead. It is absent if the system
+   * does not guarantee that.
+   */
   readonly exclusiveUnder?: readonly string[]
-  /** After a fault of these families, a lease may end early. That always holds for `clock` and `clock-jump`. */
+  /** The fault families after which a lease may end early. `clock` and `clock-jump` are always included. */
   readonly leaseMayEndUnder?: readonly string[]
-  /** The final phase waits so long for exactly one leader. */
+  /** The time for which the final phase waits until there is exactly one leader. */
   readonly electsWithinMs: number
-  /** To miss `electsWithinMs` is a violation. Absent: it makes the run unknown, since the machine may have been slow. */
+  /**
+   * If set, missing `electsWithinMs` is a violation. Otherwise it makes the verdict unknown, since the machine may have
+   * been slow.
+   */
   readonly isBoundExact?: true
-  /** Each fault lasts so long, and faults come one at a time. For leases that outlast the usual 3 to 6 s of a fault. */
+  /**
+   * If set, each fault lasts this long and faults do not overlap. Use it for leases that outlast the usual fault of 3
+   * to 6 s.
+   */
   readonly faultMs?: number
-  /** The system is a lock service, and ordeal runs one lock holder for each node (contracts/lock-client.ts). */
+  /** Marks the system as a lock service, for which ordeal runs one lock holder per node (contracts/lock-client.ts). */
   readonly hasHolders?: true
 }
 
@@ -59,7 +77,7 @@ export const electionSchema = v.strictObject({
   hasHolders: v.exactOptional(v.literal(true)),
 })
 
-/** For a system that declares nothing. */
+/** The defaults for a system that declares nothing about its election. */
 export const USUAL_ELECTION: ElectionFacts = {
   token: 'token',
   hasUniqueTokens: true,
@@ -67,30 +85,38 @@ export const USUAL_ELECTION: ElectionFacts = {
   electsWithinMs: 30_000,
 }
 
-/** What the checker `leadership` measures. Times are exact to the interval between two answers of a node. */
+/**
+ * The measurements of the `leadership` checker. Times are only as exact as the interval between two answers of a node.
+ */
 export type LeadershipFigures = {
-  /** From the first leader to the last answer. */
+  /** The time from the first observed leader to the last answer of any node. */
   readonly observedMs: number
-  /** Leaders after the first. A node with a new token is a new leader. */
+  /** The number of leaders after the first. A node with a new token counts as a new leader. */
   readonly elections: number
   readonly overlapMs: number
   readonly leaderlessMs: number
   readonly longestLeaderlessMs: number
-  /** The longest time without an accepted commit, from the first leader to the end of the main phase. Absent: none was accepted. */
+  /**
+   * The longest time without an accepted commit, from the first leader to the end of the main phase. It is absent if no
+   * commit was accepted.
+   */
   readonly longestCommitGapMs?: number
-  /** The faults that were applied, and the sum of their lengths. */
+  /** The number of faults that were applied. `faultTimeMs` is their total duration. */
   readonly faultCount?: number
   readonly faultTimeMs?: number
-  /** Writes that arrived at the outside resource. */
+  /** The number of writes that arrived at the external resource which the leadership protects. */
   readonly effects: number
-  /** Those of a deposed leader that the resource accepts after a write of its successor. */
+  /**
+   * The number of writes by a deposed leader that the resource, without fencing, accepts after a write by the
+   * successor.
+   */
   readonly staleEffectsUnfenced: number
   readonly staleEffectsFenced: number
-  /** Election messages after the first leader. Absent: the nodes do not count them. */
+  /** The number of election messages after the first leader. It is absent if the nodes do not count them. */
   readonly messages?: number
 }
 
-/** Undefined if the checker did not run or measured nothing. */
+/** Returns the measurements of the `leadership` checker, or undefined if it did not run or measured nothing. */
 export function figuresOf(results: readonly CheckResult[]): LeadershipFigures | undefined {
   const result = results.find(({ checker, stats }) => checker === 'leadership' && 'observedMs' in stats)
   return result?.stats as LeadershipFigures | undefined

@@ -1,6 +1,6 @@
 /**
- * Errors, classed by who must act: the person at the command line, the machine, the author of a plugin, or us. What a
- * system under test does is never an error of the harness: it is an outcome in the history.
+ * Errors are classed by what must be fixed: the user's input, the machine, a plugin, or ordeal itself. Misbehaviour of
+ * the system under test is never an error of the harness. It is an outcome in the history.
  */
 import type { Json } from './json.ts'
 import { visible } from './visible.ts'
@@ -8,16 +8,17 @@ import { visible } from './visible.ts'
 export type ErrorFacts = { readonly [name: string]: Json }
 
 export type ErrorDetails = {
-  /** What to do about it, in one or two lines. */
+  /** Advice on how to fix the problem, in one or two lines. */
   readonly hint?: string
-  /** Machine-readable particulars: what was got, which names are legal, which line. */
+  /** Machine-readable details, such as the rejected input, the valid names or the line number. */
   readonly facts?: ErrorFacts
   readonly cause?: unknown
 }
 
 /**
- * The base class. `code` is stable and in UPPER_SNAKE; `exitCode` is what the command ends with. Its text may quote a server's
- * log, and any program may print it, a test runner say: so all of it is made harmless here.
+ * The base class of ordeal's errors. `code` is stable and in UPPER_SNAKE case, and `exitCode` is the command's exit
+ * code. An error may quote a server's log and be printed by any program, such as a test runner, so all its text is
+ * escaped here.
  */
 export abstract class HarnessError extends Error {
   abstract readonly exitCode: number
@@ -41,7 +42,7 @@ function visibleJson(json: Json): Json {
   return Object.fromEntries(Object.entries(json).map(([name, inner]) => [visible(name), visibleJson(inner)]))
 }
 
-/** The cause itself, unless its text would do something where it is printed. */
+/** Returns the cause unchanged if it is safe to print, and otherwise a copy with its control characters escaped. */
 function visibleCause(cause: unknown): unknown {
   if (typeof cause === 'string') return visible(cause)
   if (!(cause instanceof Error)) return cause
@@ -50,12 +51,12 @@ function visibleCause(cause: unknown): unknown {
   return Object.assign(new Error(message), { name: cause.name, stack })
 }
 
-/** The command or the input is wrong. */
+/** The command line or an input file is invalid. */
 export class UsageError extends HarnessError {
   readonly exitCode = 2
 }
 
-/** The machine cannot do it: no engine, no image, no space, a node that does not start. */
+/** The machine cannot do the job: it lacks a container engine, an image or disk space, or a node does not start. */
 export class EnvironmentError extends HarnessError {
   readonly exitCode = 3
 }
@@ -65,12 +66,15 @@ export class PluginError extends HarnessError {
   readonly exitCode = 4
 }
 
-/** We are wrong. */
+/** A bug in ordeal itself. */
 export class InternalError extends HarnessError {
   readonly exitCode = 70
 }
 
-/** States what must hold at a station's door. Kept on in production: its cost is a comparison. */
+/**
+ * Throws InternalError if the condition is false. These checks stay on in production, since each costs only a
+ * comparison.
+ */
 export function invariant(condition: boolean, statement: string, facts: ErrorFacts = {}): asserts condition {
   if (!condition) throw new InternalError('INVARIANT', `broken invariant: ${statement}`, { facts })
 }

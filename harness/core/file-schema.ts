@@ -1,4 +1,4 @@
-/** What is wrong with a file that people may write or change by hand, in words that name the field. */
+/** Validates files that users may edit by hand, with error messages that name the invalid field. */
 import * as v from 'valibot'
 import { UsageError } from './errors.ts'
 import { unknownName } from './nearest.ts'
@@ -7,8 +7,8 @@ type AnySchema = v.GenericSchema
 type Issue = v.BaseIssue<unknown>
 
 /**
- * The parsed JSON if the schema allows it. Throws UsageError `code` for the first field that is wrong; for one that there is
- * not, with the nearest valid name. `what`: the file, as in 'not a scenario'.
+ * Returns the parsed JSON if it matches the schema. Otherwise throws UsageError `code` for the first invalid field, and
+ * suggests the nearest valid name for an unknown field. `what` names the kind of file, as in 'not a scenario'.
  */
 export function parseFile<Schema extends AnySchema>(
   schema: Schema,
@@ -31,7 +31,7 @@ export function parseFile<Schema extends AnySchema>(
   throw new UsageError(code, `not a ${what}: ${path}: ${issue.message}`, { hint })
 }
 
-/** Of the object that the field is in. */
+/** Returns the valid field names of the object in which the validation issue occurred. */
 function fieldsAround(schema: AnySchema, { path = [] as never }: Issue): readonly string[] {
   let at = schema as Partial<Inner>
   for (const { key } of path.slice(0, -1)) {
@@ -41,7 +41,7 @@ function fieldsAround(schema: AnySchema, { path = [] as never }: Issue): readonl
   return Object.keys(bare(at).entries ?? {})
 }
 
-/** What schemas of valibot have that hold others. */
+/** The properties through which valibot schemas contain other schemas. */
 type Inner = {
   readonly wrapped: Partial<Inner>
   readonly entries: { readonly [name: string]: Partial<Inner> }
@@ -49,7 +49,7 @@ type Inner = {
   readonly value: Partial<Inner>
 }
 
-/** Without `optional` around it; a pipe has all that its first schema has. */
+/** Unwraps schemas such as `optional`. A pipe needs no unwrapping, since it has all properties of its first schema. */
 function bare(schema: Partial<Inner>): Partial<Inner> {
   return schema.wrapped === undefined ? schema : bare(schema.wrapped)
 }

@@ -1,8 +1,11 @@
-/** Transactions in a history, and the names of isolation guarantees. The names are those of Jepsen's Elle. */
+/** Defines how transactions appear in a history, and the names of isolation guarantees, which follow Jepsen's Elle. */
 import { allowsRealTime, type Guarantee, LEVELS, type Level } from 'isolation-ts'
 import { unknownName } from './nearest.ts'
 
-/** The function of all transactional workloads. Its value is a list of statements; `ok` fills in what the reads returned. */
+/**
+ * The op function (`f`) of all transactional workloads. Its value is a list of statements, and the `ok` fills in the
+ * results of the reads.
+ */
 export const TRANSACTION = 'transaction'
 
 /** A read of a key that nobody has written returns null. A key is a register (`w`), a list (`append`) or a counter (`inc`). */
@@ -40,7 +43,10 @@ const ALIASES = new Map([
   ['si', 'snapshot-isolation'],
 ])
 
-/** Also takes `READ COMMITTED` and `:read_committed`. Throws UsageError UNKNOWN_ISOLATION. */
+/**
+ * Parses the name of an isolation level, also in spellings such as `READ COMMITTED` and `:read_committed`. Throws
+ * UsageError UNKNOWN_ISOLATION.
+ */
 export function guaranteeNamed(given: string): Guarantee {
   const name = given
     .trim()

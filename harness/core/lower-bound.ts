@@ -1,4 +1,4 @@
-/** How many of the ascending numbers are less than `bound`. O(log n). */
+/** Returns how many of the ascending numbers are less than `bound`, by binary search. */
 export function lowerBound(
   ascending: { readonly length: number; readonly [at: number]: number },
   bound: number,

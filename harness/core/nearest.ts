@@ -1,7 +1,7 @@
-/** Spelling help for names that a person typed. */
+/** Suggests corrections for names that a user mistyped. */
 import { UsageError } from './errors.ts'
 
-/** Levenshtein distance; O(length of a x length of b). */
+/** Returns the Levenshtein distance, in O(length of a x length of b). */
 export function editDistance(a: string, b: string): number {
   let previous = Array.from({ length: b.length + 1 }, (_, j) => j)
   for (let i = 1; i <= a.length; i++) {
@@ -15,15 +15,18 @@ export function editDistance(a: string, b: string): number {
   return previous[b.length] ?? 0
 }
 
-/** Whether two neighbouring letters changed places, the commonest slip of all. */
+/** Returns true if `got` is `name` with two neighbouring letters swapped, which is the most common typo. */
 function isSwapped(got: string, name: string): boolean {
   const at = [...name].findIndex((letter, i) => letter !== got[i])
   return at >= 0 && got === `${name.slice(0, at)}${name[at + 1] ?? ''}${name[at]}${name.slice(at + 2)}`
 }
 
-/** The legal name nearest to `got`, if one is near enough to be what was meant (a third of its letters, at least 1). */
-export function nearestName(got: string, legal: readonly string[]): string | undefined {
-  const ranked = legal
+/**
+ * Returns the valid name that is closest to `got`, provided that they differ in at most one letter or a third of the
+ * letters.
+ */
+export function nearestName(got: string, valid: readonly string[]): string | undefined {
+  const ranked = valid
     .map((name) => ({ name, distance: isSwapped(got, name) ? 1 : editDistance(got, name) }))
     .sort((a, b) => a.distance - b.distance)
   const best = ranked[0]
@@ -31,18 +34,22 @@ export function nearestName(got: string, legal: readonly string[]): string | und
 }
 
 /**
- * The error for a name that is in no registry: `unknownName('UNKNOWN_NEMESIS', 'nemesis', 'partiton', [...])`.
- * Facts: got, legal, nearest.
+ * Returns the error for an unknown name, as in `unknownName('UNKNOWN_NEMESIS', 'nemesis', 'partiton', [...])`. The
+ * error's facts are `got`, `legal` and `nearest`.
  */
-export function unknownName(code: string, what: string, got: string, legal: readonly string[]): UsageError {
-  const nearest = nearestName(got, legal)
-  const hint = `${nearest === undefined ? '' : `Did you mean '${nearest}'? `}Valid values: ${legal.join(', ') || 'none'}`
-  return new UsageError(code, `unknown ${what} '${got}'`, { hint, facts: { got, legal, nearest: nearest ?? null } })
+export function unknownName(code: string, what: string, got: string, valid: readonly string[]): UsageError {
+  const nearest = nearestName(got, valid)
+  const hint = `${nearest === undefined ? '' : `Did you mean '${nearest}'? `}Valid values: ${valid.join(', ') || 'none'}`
+  return new UsageError(code, `unknown ${what} '${got}'`, {
+    hint,
+    facts: { got, legal: valid, nearest: nearest ?? null },
+  })
 }
 
 /**
- * Refuses options that a function does not have, since a misspelt one would be ignored: UsageError UNKNOWN_OPTION.
- * `options` lists all names, which the compiler holds to the type: `refuseUnknown('scenario()', given, { system: 1, ... })`.
+ * Throws UsageError UNKNOWN_OPTION for an unknown option, since a misspelt option would otherwise be ignored. `options`
+ * lists all names, and the compiler checks the list against the type: `refuseUnknown('scenario()', given, { system: 1,
+ * ... })`.
  */
 export function refuseUnknown<Options extends object>(
   where: string,

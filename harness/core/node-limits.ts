@@ -1,27 +1,30 @@
-/** The most that one node of a run in containers may take of the machine. */
+/** Defines the resource limits of a node that runs in a container. */
 import * as v from 'valibot'
 
 const positiveInteger = v.pipe(v.number(), v.integer(), v.minValue(1))
 
 export const nodeLimitsSchema = v.strictObject({
-  /** Of the server and its children; files that the kernel caches for them count, and are dropped first. */
+  /** The memory limit of the server and its children. Their page cache counts too, and is evicted first. */
   memoryBytes: v.optional(positiveInteger),
-  /** Processes and threads. */
+  /** The maximum number of processes and threads. */
   processes: v.optional(positiveInteger),
-  /** What the server prints, over all its restarts: the size of its server.log. */
+  /** The maximum size of the node's server.log, which collects the server's output over all restarts. */
   logBytes: v.optional(positiveInteger),
 })
 
 export type NodeLimits = v.InferOutput<typeof nodeLimitsSchema>
 
-/** The option that sets each. */
+/** The command-line option that sets each limit. */
 export const LIMIT_OPTIONS = {
   memoryBytes: '--node-memory',
   processes: '--node-processes',
   logBytes: '--node-log',
 } as const satisfies { readonly [limit in keyof Required<NodeLimits>]: string }
 
-/** What holds for a node. Without `memoryBytes` it is its system's limit (`ContainerSpec.memoryLimit`), or none. */
+/**
+ * A node's limits with the defaults filled in. Without `memoryBytes`, the system's own `ContainerSpec.memoryLimit`
+ * applies, if it has one.
+ */
 export type LimitsInForce = { readonly memoryBytes?: number; readonly processes: number; readonly logBytes: number }
 
 export const DEFAULT_LIMITS = {
@@ -39,7 +42,10 @@ export function limitsInForce({ memoryBytes, processes, logBytes }: NodeLimits =
 
 const UNIT_BYTES = { g: 2 ** 30, m: 2 ** 20, k: 2 ** 10, b: 1 } as const
 
-/** Bytes of a text such as '512m', '2g' or '1.5GiB', in powers of 1024 as the engine reads them; undefined if it is none. */
+/**
+ * Parses a size such as '512m', '2g' or '1.5GiB' into bytes, in powers of 1024 like the container engine. Returns
+ * undefined for malformed text.
+ */
 export function parseBytes(text: string): number | undefined {
   const match = /^(\d+(?:\.\d+)?) ?(?:([kmg])(?:i?b)?|b)$/i.exec(text.trim())
   if (match === null) return undefined
@@ -48,7 +54,7 @@ export function parseBytes(text: string): number | undefined {
   return Number.isSafeInteger(bytes) && bytes >= 1 ? bytes : undefined
 }
 
-/** The shortest whole number with a unit that parses to the same. */
+/** Formats a size in the largest unit that gives a whole number. */
 export function formatBytes(bytes: number): string {
   const units = Object.entries(UNIT_BYTES)
   const [unit, size] = units.find(([, each]) => bytes % each === 0) ?? ['b', 1]

@@ -1,16 +1,16 @@
-/** Names of a cluster's nodes, and strings that are compared at nearly every step. */
+/** Provides node names as interned strings, because the simulator compares them at nearly every step. */
 
 const NAMES: string[] = []
 
-/** `n1` to `nN`, in order; the same strings each time. */
+/** Returns the names `n1` to `nN` in order. Every call returns the same interned strings. */
 export function nodeNames(count: number): readonly string[] {
   while (NAMES.length < count) NAMES.push(internalized(`n${NAMES.length + 1}`))
   return NAMES.slice(0, count)
 }
 
 /**
- * The engine's one copy of the text, as literals and names of properties are: two of them are compared by address, and looked
- * up by a hash that is known; of a text put together at run time neither is so.
+ * Returns V8's interned copy of the text. Interned strings are compared by address and have a known hash, unlike
+ * strings that are built at run time.
  */
 export function internalized(text: string): string {
   return Object.keys({ [text]: true })[0] as string

@@ -1,8 +1,9 @@
 /**
- * Named streams of random numbers. A run has one seed; each purpose (workload, schedule, network, a node's elections)
- * draws from a stream of its own, so that one more draw here never shifts the numbers there.
+ * Provides named streams of random numbers. A run has one seed, and each purpose (workload, schedule, network, a node's
+ * elections) draws from its own stream, so that an extra draw for one purpose never shifts the numbers of another.
  *
- * A stream is mutable. Whoever keeps one inside an immutable value (a generator) takes a `copy()` before drawing.
+ * A stream is mutable. Code that keeps a stream inside an immutable value, such as a generator, must `copy()` it before
+ * drawing.
  */
 import { uniformFloat64 } from 'pure-rand/distribution/uniformFloat64'
 import { uniformInt } from 'pure-rand/distribution/uniformInt'
@@ -19,38 +20,38 @@ export class Random {
     this.#seed = seed
   }
 
-  /** The stream `name` of `seed`, an integer; of larger seeds only the lowest 32 bits count. */
+  /** Returns the stream with this name for an integer seed. Only the lowest 32 bits of the seed count. */
   static stream(seed: number, name: string): Random {
     const mixed = mix(seed | 0, name)
     return new Random(xoroshiro128plus(mixed), mixed)
   }
 
-  /** A further stream that depends on this stream's seed and the name alone, not on how much was drawn. */
+  /** Derives a substream that depends only on this stream's seed and the name, not on how many numbers were drawn. */
   stream(name: string): Random {
     return Random.stream(this.#seed, name)
   }
 
-  /** The same stream at the same place: both copies continue to draw the same numbers. */
+  /** Returns an independent copy at the same position, so that both streams draw the same numbers from here on. */
   copy(): Random {
     return new Random(this.#source.clone(), this.#seed)
   }
 
-  /** An integer from `min` to `max`, both included; max - min below 2^53. */
+  /** Returns an integer from `min` to `max`, inclusive. `max - min` must be below 2^53. */
   integer(min: number, max: number): number {
     return uniformInt(this.#source, min, max)
   }
 
-  /** A number from 0 (included) to 1 (excluded). */
+  /** Returns a number from 0 (inclusive) to 1 (exclusive). */
   fraction(): number {
     return uniformFloat64(this.#source)
   }
 
-  /** One of `items`, which must not be empty. */
+  /** Returns a random element of `items`, which must not be empty. */
   pick<Item>(items: readonly Item[]): Item {
     return items[this.integer(0, items.length - 1)] as Item
   }
 
-  /** A new array with the same items in random order (Fisher-Yates). */
+  /** Returns a new array with the same items in random order (Fisher-Yates). */
   shuffle<Item>(items: readonly Item[]): Item[] {
     const shuffled = [...items]
     for (let i = shuffled.length - 1; i > 0; i--) {
@@ -63,7 +64,10 @@ export class Random {
   }
 }
 
-/** FNV-1a over the name, started from the seed, then the finaliser of MurmurHash3 so that near seeds give far streams. */
+/**
+ * Hashes the seed and name with FNV-1a, then applies MurmurHash3's finaliser so that similar seeds give unrelated
+ * streams.
+ */
 function mix(seed: number, name: string): number {
   let hash = seed ^ 0x811c9dc5
   for (let i = 0; i < name.length; i++) hash = Math.imul(hash ^ name.charCodeAt(i), 0x01000193)

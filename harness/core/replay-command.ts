@@ -1,17 +1,19 @@
 /**
- * The command line that runs a scenario again: every choice spelled out, so that a later change of a default does not
- * change what it means.
- * Pure; its inverse is harness/scenario/scenario-options.ts, and a test makes the round trip.
+ * Builds the command line that runs a scenario again. Every choice is spelled out, so that a later change of a default
+ * does not change its meaning. harness/scenario/scenario-options.ts does the inverse, and a test checks the round trip.
  */
 import { formatDurationMs } from './duration.ts'
 import { formatBytes, LIMIT_OPTIONS, type NodeLimits } from './node-limits.ts'
 import { nodesWithClients, type Roles } from './roles.ts'
 import type { AttachedCluster, Scenario } from './scenario.ts'
 
-/** More families than that are not named one by one. */
+/** A scenario's default name lists at most this many fault families. */
 const NAMED_MAX = 5
 
-/** The name of a scenario that was given none: what is tested, by what, under which faults, or which turns of many. */
+/**
+ * Returns a scenario's default name, made of its system, workload and fault families. With many families, it has
+ * 'rotation' and the intensity instead.
+ */
 export function scenarioName({
   system,
   workload,
@@ -24,39 +26,42 @@ export function scenarioName({
   return [system, workload, ...(families.length === 0 ? ['calm'] : families), ...pace].join('-')
 }
 
-/** Words in the order of `ordeal run --help`, quoted for a POSIX shell where they need it. */
+/**
+ * Returns the replay command, with options in the order of `ordeal run --help` and quoted for a POSIX shell where
+ * needed.
+ */
 export function replayCommand(scenario: Scenario): string {
   const { version, image, intensity, expect } = scenario
-  const words = [...(scenario.plugins ?? []).flatMap((path) => ['--plugin', path]), '--system', scenario.system]
-  if (version !== undefined) words.push('--version', version)
-  if (scenario.upgradeTo !== undefined) words.push('--upgrade-to', scenario.upgradeTo)
-  if (image !== undefined) words.push('--image', image)
-  for (const [name, value] of Object.entries(scenario.settings)) words.push('--set', `${name}=${value}`)
-  words.push('--workload', scenario.workload, '--nemesis', nemesisText(scenario))
-  if (intensity !== undefined) words.push('--intensity', intensity)
-  if (scenario.beyondPromises === true) words.push('--beyond-promises')
-  words.push(
-    ...(scenario.attached === undefined ? nodesWords(scenario) : attachedWords(scenario.attached, scenario.roles)),
-    ...limitWords(scenario.limits),
+  const args = [...(scenario.plugins ?? []).flatMap((path) => ['--plugin', path]), '--system', scenario.system]
+  if (version !== undefined) args.push('--version', version)
+  if (scenario.upgradeTo !== undefined) args.push('--upgrade-to', scenario.upgradeTo)
+  if (image !== undefined) args.push('--image', image)
+  for (const [name, value] of Object.entries(scenario.settings)) args.push('--set', `${name}=${value}`)
+  args.push('--workload', scenario.workload, '--nemesis', nemesisText(scenario))
+  if (intensity !== undefined) args.push('--intensity', intensity)
+  if (scenario.beyondPromises === true) args.push('--beyond-promises')
+  args.push(
+    ...(scenario.attached === undefined ? nodesArgs(scenario) : attachedArgs(scenario.attached, scenario.roles)),
+    ...limitArgs(scenario.limits),
     '--concurrency',
     String(scenario.concurrency),
   )
-  words.push('--rate', String(scenario.rate), '--time', formatDurationMs(scenario.timeMs))
-  words.push('--deadline', formatDurationMs(scenario.deadlineMs), '--seed', String(scenario.seed))
-  if (scenario.stopOnViolation === true) words.push('--stop-on-violation')
+  args.push('--rate', String(scenario.rate), '--time', formatDurationMs(scenario.timeMs))
+  args.push('--deadline', formatDurationMs(scenario.deadlineMs), '--seed', String(scenario.seed))
+  if (scenario.stopOnViolation === true) args.push('--stop-on-violation')
   if (expect !== undefined) {
-    words.push('--expect', expect.anomaly === undefined ? expect.verdict : `${expect.verdict}:${expect.anomaly}`)
+    args.push('--expect', expect.anomaly === undefined ? expect.verdict : `${expect.verdict}:${expect.anomaly}`)
   }
-  if (scenario.name !== scenarioName(scenario)) words.push('--name', scenario.name)
-  return ['ordeal', 'run', ...words.map(quoted)].join(' ')
+  if (scenario.name !== scenarioName(scenario)) args.push('--name', scenario.name)
+  return ['ordeal', 'run', ...args.map(quoted)].join(' ')
 }
 
-/** Where nodes have roles, the system says how many there are. */
-function nodesWords({ nodes, roles }: Scenario): readonly string[] {
+/** `--nodes` is omitted if the nodes have roles, because the system then fixes their number. */
+function nodesArgs({ nodes, roles }: Scenario): readonly string[] {
   return roles === undefined ? ['--nodes', String(nodes)] : []
 }
 
-function attachedWords(
+function attachedArgs(
   { containers = [], servers, port, ...commands }: AttachedCluster,
   roles: Roles | undefined,
 ): readonly string[] {
@@ -71,8 +76,8 @@ function attachedWords(
   ]
 }
 
-/** The options that set these limits of nodes. */
-export function limitWords({ memoryBytes, processes, logBytes }: NodeLimits = {}): readonly string[] {
+/** Returns the command-line arguments that set these node limits. */
+export function limitArgs({ memoryBytes, processes, logBytes }: NodeLimits = {}): readonly string[] {
   return [
     ...(memoryBytes === undefined ? [] : [LIMIT_OPTIONS.memoryBytes, formatBytes(memoryBytes)]),
     ...(processes === undefined ? [] : [LIMIT_OPTIONS.processes, String(processes)]),
@@ -82,13 +87,13 @@ export function limitWords({ memoryBytes, processes, logBytes }: NodeLimits = {}
 
 function nemesisText({ nemeses }: Scenario): string {
   if (nemeses.length === 0) return 'none'
-  const words = nemeses.map(({ family, target, role = target, from = family }) =>
+  const args = nemeses.map(({ family, target, role = target, from = family }) =>
     role === undefined ? from : `${from}:${role}`,
   )
-  return [...new Set(words)].join(',')
+  return [...new Set(args)].join(',')
 }
 
-/** For a POSIX shell, where it needs that. */
+/** Quotes an argument for a POSIX shell if it needs quoting. */
 export function quoted(word: string): string {
   return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`
 }

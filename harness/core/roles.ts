@@ -1,31 +1,32 @@
 /**
- * The roles of nodes in a cluster whose nodes differ, such as stores and workers. A role is given with the definition of a system
- * or with the containers of a cluster; who leads changes, so that is no role here.
+ * Defines the fixed roles of nodes in a mixed cluster, such as stores and workers. Roles come from the system's
+ * definition or from the containers of an attached cluster. Leadership changes over time, so it is not a role in this
+ * sense.
  */
 import * as v from 'valibot'
 
 export const nodeRoleSchema = v.strictObject({
   role: v.string(),
-  /** It takes part and faults hit it, but no client calls it. */
+  /** If false, no client calls the node, although it is part of the cluster and faults can hit it. */
   clients: v.optional(v.literal(false)),
 })
 
 export type NodeRole = v.InferOutput<typeof nodeRoleSchema>
 
-/** One for each node, in order. */
+/** The role of each node, in node order. */
 export type Roles = readonly NodeRole[]
 
-/** None where nodes have no roles. */
+/** Returns the nodes with this role. The result is empty if the cluster has no roles. */
 export function nodesWithRole(nodes: readonly string[], roles: Roles | undefined, role: string): readonly string[] {
   return nodes.filter((_, i) => roles?.[i]?.role === role)
 }
 
-/** All where nodes have no roles. */
+/** Returns the nodes that clients call. In a cluster without roles, these are all nodes. */
 export function nodesWithClients(nodes: readonly string[], roles: Roles | undefined): readonly string[] {
   return nodes.filter((_, i) => roles?.[i]?.clients !== false)
 }
 
-/** The names that there are, each once. */
+/** Returns the distinct role names. */
 export function roleNames(roles: Roles | undefined): readonly string[] {
   return [...new Set(roles?.map(({ role }) => role))]
 }

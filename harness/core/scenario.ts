@@ -1,7 +1,7 @@
 /**
- * A scenario with every choice made: what a run is started from, and all that is needed to run it again. Written as
- * scenario.json before anything starts. Together with the seed it fixes the simulator's run bit for bit; on containers
- * it fixes the plan of faults and every draw, never the interleaving.
+ * A scenario holds the fully resolved options of a run, which is all that is needed to repeat it. It is written as
+ * scenario.json before anything starts. In the simulator it fixes the run bit for bit. On containers it fixes the fault
+ * plan and every random draw, but not the interleaving.
  */
 import * as v from 'valibot'
 import { electionSchema } from './election.ts'
@@ -12,24 +12,27 @@ import { nodeRoleSchema } from './roles.ts'
 
 export const SCENARIO_FORMAT = 1
 
-/** How hard the faults of a rotation are: nemesis/intensity.ts. */
+/** The levels of how aggressive a fault rotation is. nemesis/intensity.ts defines them. */
 export const INTENSITIES = ['calm', 'normal', 'harsh'] as const
 export type Intensity = (typeof INTENSITIES)[number]
 
-/** A requested fault family; without a target the family picks one anew for each fault. */
+/** A requested fault family. Without a target, the family picks a new target for each fault. */
 const nemesisRequest = v.pipe(
   v.strictObject({
     family: v.string(),
     target: v.optional(v.picklist(EVERY_TARGET)),
-    /** Only nodes of this role are hit: `kill:worker` has the target `one` and the role `worker`. */
+    /** If set, only nodes with this role are hit. `kill:worker` has the target `one` and the role `worker`. */
     role: v.optional(v.string()),
-    /** The user's file that holds the family, as typed; absent for the families of ordeal. */
+    /** The user's file that defines the fault family, as typed. It is absent for built-in families. */
     from: v.optional(v.string()),
   }),
   v.check(({ target, role }) => role === undefined || target === 'one', "a role needs the target 'one'"),
 )
 
-/** `--expect invalid:stale-read`: the run meets it when its verdict is this, and some anomaly has this name. */
+/**
+ * An expected result, as in `--expect invalid:stale-read`. A run meets it if it has this verdict and, if a name is
+ * given, an anomaly of that name.
+ */
 const expectation = v.strictObject({
   verdict: v.picklist(['valid', 'invalid', 'unknown']),
   anomaly: v.optional(v.string()),
@@ -37,16 +40,22 @@ const expectation = v.strictObject({
 
 const positiveInteger = v.pipe(v.number(), v.integer(), v.minValue(1))
 
-/** A cluster that was running before. */
+/** A cluster that is already running, and that ordeal attaches to instead of starting it. */
 const attachedCluster = v.strictObject({
-  /** Names of its containers, one a node. Absent: `servers` has its nodes. */
+  /** The container name of each node. It is absent if `servers` lists the nodes instead. */
   containers: v.optional(v.pipe(v.array(v.string()), v.minLength(1))),
-  /** Servers outside containers, as host:port. */
+  /** The addresses (host:port) of servers that run outside containers. */
   servers: v.optional(v.pipe(v.array(v.string()), v.minLength(1))),
-  /** Where each container listens, and the client's command as typed; absent where the system is one of a plugin or of ordeal. */
+  /**
+   * `port` is where each container listens, and `client` is the client command as typed. Both are absent for a built-in
+   * or plugin system.
+   */
   port: v.optional(positiveInteger),
   client: v.optional(v.string()),
-  /** Shell commands that kill and start the server ORDEAL_NODE, and one that is run before the clients begin. */
+  /**
+   * `kill` and `start` are shell commands that act on the server named in ORDEAL_NODE. `before` is a shell command that
+   * runs before the clients begin.
+   */
   kill: v.optional(v.string()),
   start: v.optional(v.string()),
   before: v.optional(v.string()),
@@ -54,45 +63,56 @@ const attachedCluster = v.strictObject({
 
 const scenarioSchema = v.strictObject({
   format: v.literal(SCENARIO_FORMAT),
-  /** Names the folder of the run's files. */
+  /** The scenario's name, which also names the folder of the run's files. */
   name: v.string(),
-  /** Files or packages of the user's that hold what the names below mean, as typed; absent: all is ordeal's own. */
+  /** The user's plugin files or packages, as typed. It is absent if the scenario uses only built-in parts. */
   plugins: v.optional(v.array(v.string())),
   system: v.string(),
-  /** The version under test; absent for simulated systems. */
+  /** The version of the system under test. It is absent for simulated systems. */
   version: v.optional(v.string()),
-  /** The version that the nemesis `upgrade` moves the nodes to, and back from. */
+  /** The version to which the `upgrade` nemesis upgrades the nodes, and from which it downgrades them again. */
   upgradeTo: v.optional(v.string()),
   /** A container image to use in place of the one built for `version`. */
   image: v.optional(v.string()),
   /** Every setting of the system, defaults included. */
   settings: v.record(v.string(), v.string()),
   nodes: positiveInteger,
-  /** Of each node, in order; absent: all nodes have the same. */
+  /** The role of each node, in node order. It is absent if all nodes are alike. */
   roles: v.optional(v.array(nodeRoleSchema)),
-  /** Absent: ordeal starts the cluster. */
+  /** The running cluster to attach to. It is absent if ordeal starts the cluster. */
   attached: v.optional(attachedCluster),
-  /** What each node may take of the machine, where the user said so; absent: the defaults of this version. */
+  /** The resource limits of each node, if the user set any. Otherwise the defaults of this version of ordeal apply. */
   limits: v.optional(nodeLimitsSchema),
   workload: v.string(),
   nemeses: v.array(nemesisRequest),
-  /** Random subsets of the nemeses take turns, so hard; absent: each goes at its own pace, minding no other. */
+  /**
+   * If set, random subsets of the fault families take turns at this intensity. Otherwise each family follows its own
+   * independent schedule.
+   */
   intensity: v.optional(v.picklist(INTENSITIES)),
-  /** What a rotation may do is not limited to what systems promise to work under. */
+  /** If set, a fault rotation also injects faults that the system does not claim to tolerate. */
   beyondPromises: v.optional(v.literal(true)),
-  /** The level that the system promised for transactions. `ordeal check` needs it, since it does not load a user's system. */
+  /**
+   * The isolation level that the system claims for transactions. `ordeal check` needs it, since it does not load a
+   * user's system.
+   */
   isolation: v.optional(v.string()),
-  /** The same for its election. */
+  /**
+   * The system's claims about its leader election. They are stored because `ordeal check` does not load a user's
+   * system.
+   */
   election: v.optional(electionSchema),
-  /** Workers that each run one operation at a time; worker w talks to node w modulo `nodes`. */
+  /** The number of client workers. Each runs one operation at a time, and worker w calls node w modulo `nodes`. */
   concurrency: positiveInteger,
-  /** Operations a second that all workers start together, on average. */
+  /** The average number of operations that all workers together start per second. */
   rate: v.pipe(v.number(), v.minValue(0.001)),
-  /** How long clients and nemesis work before everything is healed. */
+  /** The length of the main phase, in which clients and the nemesis run before everything is healed. */
   timeMs: positiveInteger,
-  /** The main phase ends at the first violation seen while the run continues. */
+  /** If set, the main phase ends at the first violation that is detected during the run. */
   stopOnViolation: v.optional(v.literal(true)),
-  /** After which the harness calls an operation's outcome unknown, whatever the client library does. */
+  /**
+   * The timeout after which the harness records an operation's outcome as unknown, whatever the client library does.
+   */
   deadlineMs: positiveInteger,
   seed: v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(2 ** 32 - 1)),
   expect: v.optional(expectation),
@@ -103,7 +123,7 @@ export type AttachedCluster = v.InferOutput<typeof attachedCluster>
 export type NemesisRequest = v.InferOutput<typeof nemesisRequest>
 export type Expectation = v.InferOutput<typeof expectation>
 
-/** Reads a scenario from parsed JSON. Throws UsageError SCENARIO_FORMAT naming the first field that is wrong. */
+/** Reads a scenario from parsed JSON. Throws UsageError SCENARIO_FORMAT, which names the first invalid field. */
 export function parseScenario(json: unknown): Scenario {
   return parseFile(scenarioSchema, json, {
     code: 'SCENARIO_FORMAT',

@@ -1,11 +1,14 @@
-/** What a script did, as plain values that are stored under `story`. Facts are judged from these and the evidence alone. */
+/**
+ * The notes that a script takes as it runs, stored under `story`. Facts are judged from these notes and the evidence
+ * alone.
+ */
 export type ScriptNotes = {
-  /** Nodes by the part they played: L the leader, F the follower that got the entry, C, D, ... */
+  /** The node that had each role in the script, such as L for the leader and F for the follower that got the entry. */
   readonly roles: { readonly [role: string]: string }
-  /** Terms and indexes by name: T, i, ... */
+  /** The terms and log indexes that the script noted, under names such as T and i. */
   readonly numbers: { readonly [name: string]: number }
-  /** Operations by name: the index of the invocation in the history. */
+  /** The operations that the script noted by name, each as the index of its invocation in the history. */
   readonly operations: { readonly [name: string]: number }
-  /** When something was done, in ns since the run's start: 'killed L', ... In order. */
+  /** The named steps of the script, such as 'killed L', in order and with their times in ns since the run's start. */
   readonly moments: readonly { readonly name: string; readonly timeNs: number; readonly sentence?: string }[]
 }

@@ -1,6 +1,7 @@
 /**
- * Keeps secrets out of a run's files. In a stored text, `{secret:NAME}` stands for the value of the environment variable NAME.
- * A secret is recognised by its name or its place, so one without either, as in `-p x`, stays.
+ * Keeps secrets out of a run's files. In a stored text, `{secret:NAME}` stands for the value of the environment
+ * variable NAME. A secret is recognised by its name or by its position, as in a URL. Other secrets, as in `-p x`, are
+ * not hidden.
  */
 import { UsageError } from './errors.ts'
 
@@ -8,25 +9,28 @@ type Environment = { [name: string]: string | undefined }
 
 const WORD = '(?:password|passwd|passphrase|(?<![a-z])pass|_pwd|secret|token|(?:api|access|secret|private)[_-]?key)'
 const SECRET_VARIABLE = new RegExp(`${WORD}(_\\d+)?$`, 'i')
-/** Shorter values of variables would match by chance. */
+/** Environment values shorter than this are not hidden, because they would match ordinary text by chance. */
 const LENGTH_MIN = 4
 const PLACEHOLDER = /\{secret:(\w+)\}/g
 
-/** PASSWORD=x, ?token=x, --password x */
+/** Matches the name in front of a secret, as in PASSWORD=x, ?token=x and --password x. */
 const NAMED = `(?:${WORD}=|(?:^|\\s)--?[\\w-]*${WORD}\\s+(?!-))`
-/** What the shell will expand, such as "$PASSWORD", holds no secret yet. */
+/**
+ * Matches secrets that are spelled out in a command. Text that the shell will expand, such as "$PASSWORD", is not a
+ * secret yet.
+ */
 const LITERAL = new RegExp(
   [
     `(?<=${NAMED}')[^']+`,
     `(?<=${NAMED}")(?![$\`])(?:\\\\.|[^"\\\\])+`,
     `(?<=${NAMED})(?![$\`])(?:\\\\.|[^\\s'";&|<>()\\\\])+`,
-    '(?<=://[^\\s/:@]*:)(?!\\$)[^\\s/]+(?=@)', // scheme://user:x@host
+    '(?<=://[^\\s/:@]*:)(?!\\$)[^\\s/]+(?=@)', // This matches x in scheme://user:x@host.
     '(?<=Authorization: ?(?:Bearer|Basic) )[\\w.~+/=-]+',
   ].join('|'),
   'gi',
 )
 
-/** Replaces the values of variables with names such as PGPASSWORD or API_TOKEN. */
+/** Replaces the values of environment variables with names such as PGPASSWORD or API_TOKEN by placeholders. */
 export function hideSecrets(text: string, environment: Readonly<Environment>): string {
   const found = secretsOf(environment).filter(({ value }) => value.length >= LENGTH_MIN && text.includes(value))
   if (found.length === 0) return text
@@ -37,7 +41,10 @@ export function hideSecrets(text: string, environment: Readonly<Environment>): s
   })
 }
 
-/** The same for a shell command. Secrets that are spelled out in it are added to `environment`, as ORDEAL_SECRET_1, ... */
+/**
+ * Hides the secrets in a shell command. Secrets that are spelled out in it are added to `environment` as
+ * ORDEAL_SECRET_1 and so on.
+ */
 export function moveSecrets(command: string, environment: Environment): string {
   const moved = command.replace(LITERAL, (value) => {
     if (value.includes('{secret:')) return value
@@ -50,7 +57,9 @@ export function moveSecrets(command: string, environment: Environment): string {
   return hideSecrets(moved, environment)
 }
 
-/** The command as it was typed. Throws UsageError SECRET_MISSING. */
+/**
+ * Replaces the placeholders in a stored command by the secrets from the environment. Throws UsageError SECRET_MISSING.
+ */
 export function restoreSecrets(command: string, environment: Readonly<Environment>): string {
   return command.replace(PLACEHOLDER, (_, name: string) => {
     const value = environment[name]
@@ -61,7 +70,7 @@ export function restoreSecrets(command: string, environment: Readonly<Environmen
   })
 }
 
-/** The longest first, since one may contain another. */
+/** Returns the secret environment variables, longest value first, since one value may contain another. */
 function secretsOf(environment: Readonly<Environment>): readonly { readonly name: string; readonly value: string }[] {
   return Object.keys(environment)
     .filter((name) => SECRET_VARIABLE.test(name) && /^\w+$/.test(name))

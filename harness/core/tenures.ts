@@ -1,4 +1,7 @@
-/** Reads from a history of the workload `leadership` when each node believed that it led. Checker and report both use it. */
+/**
+ * Derives, from a history of the `leadership` workload, when each node believed that it was the leader. The checker and
+ * the report both use this.
+ */
 import type { Claim } from './election.ts'
 import { type History, NEMESIS } from './history/history.ts'
 import { isFaultOp } from './history/op.ts'
@@ -13,7 +16,10 @@ export type Answer<Value> = {
   readonly value: Value
 }
 
-/** Consecutive answers of one node with one token. It led at least from the end of the first to the start of the last. */
+/**
+ * A tenure is a series of consecutive answers in which one node claims to lead with the same token. The node led at
+ * least from the end of the first answer to the start of the last.
+ */
 export type Tenure = {
   readonly node: string
   readonly token: number
@@ -21,12 +27,15 @@ export type Tenure = {
   readonly last: Answer<Claim>
 }
 
-/** A period in which the number of leaders was not one. */
+/** A period with no leader or with several leaders. */
 export type Period = { readonly fromNs: number; readonly toNs: number }
 
 const OK = 1
 
-/** In the order of completion. In a history without nodes, each process is a node. */
+/**
+ * Returns the ok operations of the function `name`, in order of completion. In a history without nodes, each process
+ * counts as a node.
+ */
 export function answersOf<Value>({ columns, length }: History, name: string): Answer<Value>[] {
   const { f, functions, type, node, nodes, process, pair, time, value } = columns
   const wanted = functions.indexOf(name)
@@ -46,7 +55,7 @@ export function answersOf<Value>({ columns, length }: History, name: string): An
   return answers
 }
 
-/** The claims, each with the kill or pause that hit its node since the previous answer of that node. */
+/** Yields each leadership claim with the kill or pause, if any, that hit its node since that node's previous answer. */
 export function* claimsAfterStops(history: History, claims: readonly Answer<Claim>[]) {
   const stops = new Map<string, 'kill' | 'pause'>()
   let index = 0
@@ -63,7 +72,10 @@ export function* claimsAfterStops(history: History, claims: readonly Answer<Clai
   }
 }
 
-/** In the order of their first answers. A kill or pause ends a tenure: a node that does not run does not lead. */
+/**
+ * Returns the leaders' tenures in order of their first answers. A kill or pause ends a tenure, because a node that is
+ * not running does not lead.
+ */
 export function tenuresOf(history: History, claims = answersOf<Claim>(history, 'leads')): readonly Tenure[] {
   const tenures: Tenure[] = []
   const open = new Map<string, { readonly token: number; last: Answer<Claim> }>()
@@ -81,7 +93,7 @@ export function tenuresOf(history: History, claims = answersOf<Claim>(history, '
   return tenures
 }
 
-/** The periods with several leaders and with none, from the first leader until `endNs`. */
+/** Returns the periods with several leaders and the periods with no leader, from the first leader until `endNs`. */
 export function periodsOf(tenures: readonly Tenure[], endNs: number): { overlaps: Period[]; gaps: Period[] } {
   const changes = tenures
     .flatMap(({ first, last }) => [

@@ -1,25 +1,30 @@
-/** Verdicts: what a checker says of a run. Unknown is a verdict of its own and never counts as green. */
+/** A verdict is a checker's conclusion about a run. An unknown verdict never counts as a pass. */
 import type { Json } from './json.ts'
 import type { WatchWitness } from './watch.ts'
 
 export type Verdict = 'valid' | 'invalid' | 'unknown'
 
-/** One thing that cannot be explained if the system kept its promise. */
+/** An observation that is impossible if the system keeps its guarantee. */
 export type Anomaly = {
-  /** The literature's name in kebab-case: 'stale-read', 'nonlinearizable', 'lost-write'. */
+  /** The anomaly's name from the literature, in kebab-case, such as 'stale-read', 'nonlinearizable' or 'lost-write'. */
   readonly name: string
-  /** One sentence a person understands without the code, naming key, values and processes. */
+  /** A self-contained sentence that describes the anomaly and names the key, values and processes. */
   readonly sentence: string
-  /** Indices of the ops that form the witness: the smallest part found by sound steps that has no explanation. Sorted. */
+  /**
+   * The sorted indices of the ops that form the witness, which is the smallest part of the history that sound
+   * reductions found to show the anomaly.
+   */
   readonly ops: readonly number[]
   readonly key?: string
-  /** Found only with evidence from inside the system, not from what clients saw. */
+  /** True if the anomaly was found with evidence from inside the system, rather than from what clients saw. */
   readonly whiteBox?: boolean
-  /** Of transactions. */
+  /** The details of a transaction isolation anomaly. */
   readonly isolation?: IsolationWitness
-  /** Of watches. */
+  /** The details of a watch anomaly. */
   readonly watch?: WatchWitness
-  /** Ordeal copies these two from the declaration of a user's checker, so that a report needs no plugin. */
+  /**
+   * Ordeal copies `meaning` and `headline` from the declaration of a user's checker, so that a report needs no plugin.
+   */
   readonly meaning?: string
   readonly headline?: string
 }
@@ -27,15 +32,15 @@ export type Anomaly = {
 export type IsolationWitness = {
   /** The weakest isolation level that the transactions break. */
   readonly breaks: string
-  /** As Adya and Elle call it, such as G2-item. */
+  /** The phenomenon's name in Adya's and Elle's terms, such as G2-item. */
   readonly phenomenon: string
-  /** Why no order exists. */
+  /** A sentence on why no valid order of the transactions exists. */
   readonly conclusion: string
   /** False if the search for a minimal set of transactions reached a limit. */
   readonly isMinimal: boolean
-  /** Those of the cycle, or of the wrong read. */
+  /** The keys that are involved in the dependency cycle or in the wrong read. */
   readonly keys: readonly (string | number)[]
-  /** Empty for a read that is wrong in every order. */
+  /** The edges of the dependency cycle. The list is empty for a read that is wrong in every order. */
   readonly cycle: readonly CycleEdge[]
 }
 
@@ -45,14 +50,14 @@ export type CycleEdge = {
   readonly to: number
   readonly kind: 'ww' | 'wr' | 'rw' | 'session' | 'real-time'
   readonly key?: string | number
-  /** Of wr and rw: the place of the read in its transaction. */
+  /** For wr and rw edges, the position of the read within its transaction. */
   readonly read?: number
-  /** The history does not show this order, but every other choice gives a cycle too. */
+  /** True if the history does not show this order, but every other choice gives a cycle too. */
   readonly isAssumed?: boolean
   readonly sentence: string
 }
 
-/** What one checker found. `reason` is given when the verdict is unknown, and when the checker does not apply. */
+/** The result of one checker. `reason` is given if the verdict is unknown or the checker does not apply. */
 export type CheckResult = {
   readonly checker: string
   /** 'not-applicable' does not count towards the run's verdict. */
@@ -67,8 +72,9 @@ export type CheckResult = {
 const SEVERITY: Record<Verdict, number> = { valid: 0, unknown: 1, invalid: 2 }
 
 /**
- * The verdict of several: invalid beats unknown beats valid, since a safety witness stands whatever else went wrong
- * (Jepsen's exit codes let unknown hide invalid). Nothing at all is unknown: a run that judged nothing is not green.
+ * Combines verdicts. Invalid beats unknown, which beats valid, since a safety violation stands whatever else went wrong
+ * (Jepsen's exit codes let unknown hide invalid). An empty list gives unknown, because a run that checked nothing must
+ * not pass.
  */
 export function mergeVerdicts(verdicts: readonly Verdict[]): Verdict {
   if (verdicts.length === 0) return 'unknown'

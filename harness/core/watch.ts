@@ -3,36 +3,39 @@
 export const CHANGE = 'change'
 export const WATCH_STREAM = 'watch-stream'
 
-/** A null value deletes the key. A run writes each other value at most once. */
+/** One write of a change. A null value deletes the key, and a run writes each other value at most once. */
 export type Write = readonly [key: string, value: number | null]
 
 /** One transaction on distinct keys. The client pads each value to `valueBytes`, so that responses need fragments. */
 export type Change = { readonly writes: readonly Write[]; readonly valueBytes?: number }
 
-/** Text is a value that no client can have written. */
+/** A key's value at a revision. A string stands for a value that no client can have written. */
 export type Version = readonly [revision: number, value: number | string]
 
-/** `previous` has what each write replaced. Deleting an absent key makes no event, and a change without events makes no revision. */
+/**
+ * The result of a change. `previous` has the version that each write replaced. Deleting an absent key makes no event,
+ * and a change without events makes no revision.
+ */
 export type Changed = { readonly revision: number; readonly previous: readonly (Version | null)[] }
 
 export type WatchEvent = readonly [revision: number, key: string, value: Version[1] | null, previous: Version | null]
 
 export type WatchOptions = {
   readonly key: string
-  /** Watches all keys that begin with `key`. */
+  /** If true, the watch covers all keys that begin with `key`. */
   readonly prefix?: boolean
-  /** The first revision to deliver; 0 means from now. */
+  /** The first revision to deliver, or 0 to watch from now on. */
   readonly start: number
   readonly only?: 'put' | 'delete'
   readonly previous?: boolean
   readonly fragments?: boolean
-  /** Asks for periodic progress notifications. */
+  /** If true, the watch asks for periodic progress notifications. */
   readonly progress?: boolean
-  /** It continues a watch of an earlier stream, which had received everything before `start`. */
+  /** True if this watch continues a watch of an earlier stream, which had received everything before `start`. */
   readonly resumed?: boolean
-  /** Counted from the start of the stream. */
+  /** The delay from the start of the stream until the client creates the watch. */
   readonly createAfterMs?: number
-  /** Counted from the creation of the watch. */
+  /** The delay from the creation of the watch until the client cancels it. */
   readonly cancelAfterMs?: number
 }
 
@@ -40,7 +43,7 @@ export type StreamRequest = {
   readonly watches: readonly WatchOptions[]
   /** The client cancels the stream after this time, or shortly before the operation's deadline. */
   readonly ms: number
-  /** The client cancels it earlier when every watch has ended or reached this revision. */
+  /** The client cancels the stream early once every watch has ended or reached this revision. */
   readonly until?: number
   /** The client requests progress as soon as all watches exist, and then at this interval. */
   readonly progressEveryMs?: number
@@ -56,13 +59,19 @@ export type WatchMessage =
   | { readonly canceled: string }
   | { readonly sent: 'progress' | 'cancel' }
 
-/** `created`: the node's revision when it confirmed the watch; null if it never did. */
+/** The messages of one watch. `created` is the node's revision when it confirmed the watch, or null if it never did. */
 export type Watched = { readonly created: number | null; readonly messages: readonly WatchMessage[] }
 
-/** `watches` has the order of the request. `broken`: the error that ended the stream early. */
+/**
+ * The result of a watch stream. `watches` is in the order of the request, and `broken` is the error that ended the
+ * stream early.
+ */
 export type StreamResult = { readonly watches: readonly Watched[]; readonly broken?: string }
 
-/** The lines around the wrong one. `history` is what happened at the revision, `received` what the watch got; either may be empty. */
+/**
+ * The revisions around a watch anomaly. In each row, `history` is what happened at the revision and `received` is what
+ * the watch got. Either may be empty.
+ */
 export type WatchWitness = {
   readonly watch: string
   readonly rows: readonly {
@@ -78,13 +87,15 @@ export function selects(watch: WatchOptions, key: string, value: WatchEvent[2]):
   return watch.prefix === true ? key.startsWith(watch.key) : key === watch.key
 }
 
-/** The revision up to which the message claims that everything was delivered; 0 if it claims nothing. */
+/**
+ * Returns the revision up to which the message claims that everything was delivered, or 0 if it makes no such claim.
+ */
 export function deliveredThrough(message: WatchMessage): number {
   if ('progress' in message) return message.progress
   return 'events' in message && message.more !== true ? (message.events.at(-1)?.[0] ?? 0) : 0
 }
 
-/** Whether the server has ended the watch, or has delivered everything up to `until`. */
+/** Returns true if the server has ended the watch or has delivered everything up to `until`. */
 export function finishes(message: WatchMessage, until: number): boolean {
   return 'compacted' in message || 'canceled' in message || deliveredThrough(message) >= until
 }

@@ -1,11 +1,11 @@
-/** A node that gets little of its machine's processors, as data that runtimes share. */
+/** Describes CPU limits on nodes, as data that the runtimes share. */
 
-/** Of one processor. A server that gets less than this cannot even start in reasonable time. */
+/** The lowest limit, in percent of one CPU. With less, a server cannot even start in reasonable time. */
 export const CPU_PERCENT_MIN = 1
 
 /**
- * squeeze: from now on each of the nodes gets at most so many percent of one processor; of several faults the lowest counts,
- * and doing it again changes nothing. It stays over the restart of a process. restore: this fault's squeeze ends.
+ * `squeeze` limits each node to `percent` of one CPU. It is idempotent and survives a restart of the process. If
+ * several faults limit a node, the lowest limit applies. `restore` removes this fault's limit.
  */
 export type CpuStep =
   | {
@@ -17,5 +17,5 @@ export type CpuStep =
     }
   | { readonly port: 'cpu'; readonly do: 'restore'; readonly fault: number }
 
-/** Each of these nodes is allowed no more than so many percent of one processor, and uses no more. */
+/** A check that each of these nodes is limited to `percent` of one CPU and uses no more than that. */
 export type CpuCheck = { readonly port: 'cpu'; readonly nodes: readonly string[]; readonly percent: number }

@@ -1,62 +1,63 @@
 /**
- * Faults as plain data: what goes wrong, to whom, from when to when. A schedule is planned before the run; a target
- * such as 'leader' gets its meaning only when the fault is applied.
- * Knows no runtime.
+ * Describes faults as plain data, independent of any runtime: what goes wrong, on which nodes and when. The schedule is
+ * planned before the run, but a target such as 'leader' is resolved only when the fault is applied.
  */
 import type { Json } from '../json.ts'
 
 /**
- * - `planned`: its time has come, the target is not yet resolved.
- * - `applied`: the runtime did what was asked.
- * - `verified`: measured to be in force, as asked and nowhere else.
- * - `impugned`: applied, but the measurement says otherwise; it does not count as a fault in force.
- * - `healed`: undone.
- * - `skipped`: nothing was done, for instance since there was no leader to hit.
+ * The phases of a fault:
+ * - `planned`: the fault is due, but its target is not yet resolved.
+ * - `applied`: the runtime has injected the fault.
+ * - `verified`: a measurement confirmed that the fault is in force as requested, and nowhere else.
+ * - `impugned`: the fault was applied, but the measurement did not confirm it, so it does not count as in force.
+ * - `healed`: the fault was undone.
+ * - `skipped`: nothing was done, for instance because there was no leader to hit.
  */
 export type FaultPhase = 'planned' | 'applied' | 'verified' | 'impugned' | 'healed' | 'skipped'
 
 /**
- * Which nodes to hit: one at random, a random minority or majority, the leader of the moment, or all. Families name those
- * they can hit; one more here would change the draws of every seed.
+ * The nodes that a fault can hit: one at random, a random minority or majority, the current leader, or all. Each fault
+ * family lists the targets that it supports. Adding a target here would change the random draws of every seed.
  */
 export const TARGETS = ['one', 'minority', 'majority', 'leader', 'all'] as const
 
 /**
- * Targets by the role of the moment: the leader, or one follower. A family that can hit the leader can hit every role,
- * though it draws only what it names. A further role of some system goes here, and gets its meaning in nemesis/targets.ts.
+ * The targets that select a node by its current role. A fault family that can hit the leader can hit every role,
+ * although it picks at random only among the targets that it lists. Add a new role here and resolve it in
+ * nemesis/targets.ts.
  */
 const ROLES = ['leader', 'follower'] as const
 
 export const EVERY_TARGET = [...TARGETS, 'follower'] as const
 export type Target = (typeof EVERY_TARGET)[number]
 
-/** Whether it means a role, so that who leads must be asked. */
+/** Returns true if the target is a role, so that resolving it requires asking for the current leader. */
 export function isRole(target: Target): boolean {
   return ROLES.some((role) => role === target)
 }
 
-/** A fault as planned. `parameters` belong to the family `type`, which alone reads them. */
+/** A fault as planned. Only the fault family named in `type` interprets the `parameters`. */
 export type Fault = {
   readonly type: string
   readonly target: Target
-  /** Only nodes of this role are hit; absent: the target means all nodes. */
+  /** If set, the fault hits only nodes with this role. Otherwise the target is chosen among all nodes. */
   readonly role?: string
   readonly parameters: { readonly [name: string]: Json }
 }
 
 /** One line of schedule.json: the fault is in force from `atNs` to `atNs + durationNs`, both since the run's start. */
 export type PlannedFault = {
-  /** Numbers the faults of a run from 0, in order of `atNs`. */
+  /** The fault's number within the run, counted from 0 in order of `atNs`. */
   readonly id: number
   readonly atNs: number
   readonly durationNs: number
   readonly fault: Fault
   /**
-   * Applied not at `atNs` but so long after the next election from then on, where the runtime can tell of one; it still ends
-   * when planned, or at once. Faults planned after it wait for it.
+   * If set, the fault is applied this long after the first election that follows `atNs`, provided that the runtime can
+   * observe elections. It still ends at the planned time, or at once if that has passed. Later faults wait for it.
    */
   readonly afterElectionNs?: number
 }
 
-/** For each node, the nodes whose packets it drops on arrival. Directed: a two-way cut needs two entries. */
+/** A network partition: for each node, the nodes whose packets it drops on arrival. A two-way cut needs two entries. */
 export type Grudge = { readonly [node: string]: readonly string[] }

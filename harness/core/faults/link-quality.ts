@@ -1,26 +1,32 @@
 /**
- * How badly a directed link carries messages, and which of two is worse.
- * Pure: one rule for the simulator's links and for those of containers.
+ * Describes how degraded a directed network link is, and compares degradations. The simulator and containers share
+ * these rules.
  */
 
 import type { Grudge } from './fault.ts'
 
-/** Beside its own latency. Chances in parts per million. */
+/** The degradation of a link, in addition to its normal latency. Probabilities are in parts per million. */
 export type LinkQuality = {
   readonly lossPpm: number
   readonly duplicatePpm: number
-  /** A message so chosen is held back by up to `reorderUs`, and later ones overtake it. */
+  /** The probability that a message is held back by up to `reorderUs`, so that later messages overtake it. */
   readonly reorderPpm: number
   readonly reorderUs: number
-  /** Added to every message. */
+  /** The delay that is added to every message. */
   readonly delayUs: number
-  /** By so much the added delay is more or less, evenly spread; later ones may overtake. Absent: zero. */
+  /**
+   * The added delay varies uniformly by up to this much in either direction, which can reorder messages. The default is
+   * zero.
+   */
   readonly jitterUs?: number
-  /** Nothing moves; what was sent meanwhile arrives, in order, when the clog ends. */
+  /** A clogged link delivers nothing. Messages sent meanwhile arrive in order when the clog ends. */
   readonly clogged: boolean
 }
 
-/** Links by receiver and its senders, as a grudge has them. What the steps do is told in harness/contracts/ports.ts. */
+/**
+ * A step that degrades or restores links, which are listed as senders by receiver, as in a grudge.
+ * harness/contracts/ports.ts describes the steps.
+ */
 export type QualityStep =
   | ({ readonly port: 'quality'; readonly do: 'set'; readonly fault: number } & QualityOfLinks)
   | { readonly port: 'quality'; readonly do: 'reset'; readonly fault: number }
@@ -33,7 +39,7 @@ export type RateStep =
 export type RateCheck = { readonly port: 'rate' } & RateOfLinks
 type RateOfLinks = { readonly links: Grudge; readonly bitsPerSecond: number }
 
-/** Of several faults the worst of each field counts. Undefined where none bears on the link: it is good. */
+/** Combines the faults on one link by taking the worst value of each field. Returns undefined if there is no fault. */
 export function worst(qualities: readonly LinkQuality[]): LinkQuality | undefined {
   const [first, ...others] = qualities
   if (first === undefined) return undefined
@@ -55,7 +61,7 @@ function jitter(jitterUs: number): { readonly jitterUs?: number } {
   return jitterUs > 0 ? { jitterUs } : {}
 }
 
-/** As bad as wanted in every field. */
+/** Returns true if the link is at least as degraded as `wanted` in every field. */
 export function isAsBad(found: LinkQuality | undefined, wanted: LinkQuality): boolean {
   return (
     found !== undefined &&

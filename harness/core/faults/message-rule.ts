@@ -1,16 +1,17 @@
 /**
- * Message rules: what is to become of messages between nodes, as data. One type for simulated messages and for a real
- * system's frames, so that a script runs on both. The first rule that matches a message decides; without one it passes.
- * Pure.
+ * Message rules are data that decide what happens to messages between nodes. They apply to simulated messages and to a
+ * real system's frames alike, so that one script runs on both. The first matching rule decides, and a message that
+ * matches no rule passes.
  */
 import type { MessageType, RaftMessage } from '../raft/message.ts'
 
 /**
- * - drop: it is lost, which Raft must bear.
- * - delay: it arrives `ms` later; others may overtake it.
- * - hold: it waits until the rules no longer hold it; then it arrives, in order among those held on its link.
- * - cut: entries after `afterIndex` are taken off and the commit index is capped there. A shorter AppendEntries is a legal
- *   one, so this reaches only states that Raft allows.
+ * The actions that a rule can take on a message:
+ * - drop: the message is lost, which Raft must tolerate.
+ * - delay: the message arrives `ms` later, and others may overtake it.
+ * - hold: the message waits until no rule holds it any more. Held messages of one link then arrive in order.
+ * - cut: the entries after `afterIndex` are removed, and the commit index is capped there. A shorter AppendEntries is
+ *   still valid, so this reaches only states that Raft allows.
  */
 export type MessageAction =
   | { readonly do: 'pass' }
@@ -19,25 +20,30 @@ export type MessageAction =
   | { readonly do: 'hold' }
   | { readonly do: 'cut'; readonly afterIndex: number }
 
-/** What is absent does not matter. */
+/**
+ * A rule applies its action to the messages that meet all its conditions. An omitted condition matches every message.
+ */
 export type MessageRule = {
   readonly from?: readonly string[]
   readonly to?: readonly string[]
-  /** `connect`: a new connection between real nodes. Only a rule that names it matches it, and only `drop` has an effect. */
+  /**
+   * The message types to match. `connect` stands for a new connection between real nodes. Only a rule that lists
+   * `connect` matches a connection, and only `drop` affects it.
+   */
   readonly types?: readonly (MessageType | 'connect')[]
-  /** It matches only messages that are sent from now on, not those that earlier rules have held. */
+  /** If set, the rule matches only messages sent from now on, not those that earlier rules are holding. */
   readonly fromNow?: true
   readonly when?: {
     readonly commitAtLeast?: number
     readonly termAtLeast?: number
     readonly termAtMost?: number
-    /** Its last entry, or without entries its `index`, is at least this. */
+    /** The minimum index of the message's last entry. For a message without entries, its `index` is compared. */
     readonly lastIndexAtLeast?: number
   }
   readonly action: MessageAction
 }
 
-/** What is decided about a message; `rule` is the position of the rule that did, absent if none matched. */
+/** The action chosen for a message. `rule` is the position of the matching rule, and is absent if no rule matched. */
 export type Decision = { readonly action: MessageAction; readonly rule?: number }
 
 const PASS: MessageAction = { do: 'pass' }
@@ -48,7 +54,7 @@ export function decide(rules: readonly MessageRule[], message: RaftMessage): Dec
   return found === undefined ? { action: PASS } : { action: found.action, rule }
 }
 
-/** The rules that decide on messages which are already held when these rules are set. */
+/** Returns the rules that apply to messages which are already being held when new rules are set. */
 export function rulesForHeld(rules: readonly MessageRule[]): readonly MessageRule[] {
   return rules.filter(({ fromNow }) => fromNow !== true)
 }
@@ -77,7 +83,10 @@ function lastIndexOf({ index, entries }: RaftMessage): number {
   return entries.at(-1)?.index ?? index
 }
 
-/** Of all nodes only these may stand for election: the requests of others are dropped, their votes are not. */
+/**
+ * Returns rules under which only `candidates` can win an election. The other nodes' vote requests are dropped, but
+ * their votes still pass.
+ */
 export function onlyMayCampaign(candidates: readonly string[], nodes: readonly string[]): readonly MessageRule[] {
   const others = nodes.filter((node) => !candidates.includes(node))
   return others.length === 0 ? [] : [{ from: others, types: ['pre-vote', 'vote'], action: { do: 'drop' } }]

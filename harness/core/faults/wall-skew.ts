@@ -1,25 +1,25 @@
 /**
- * How far a wall clock is off, as data and arithmetic that both runtimes share. Offsets of several faults at one node add up.
- * Pure. After Jepsen's clock faults bump and strobe.
+ * Describes and computes wall clock skew for both runtimes, after Jepsen's clock faults bump and strobe. The offsets of
+ * several faults at one node add up.
  *
- *     jump    offsetUs ____‾‾‾‾‾‾‾‾     drift   ratePpm ____/‾ it gains     strobe   periodUs ____‾_‾_‾_‾_
+ *     jump    offsetUs ____‾‾‾‾‾‾‾‾     drift   ratePpm ____/‾ gains time     strobe   periodUs ____‾_‾_‾_‾_
  */
 
 export type WallSkew = {
-  /** Microseconds added to the true time; a whole number, below 0 for a clock that is behind. */
+  /** The whole microseconds that are added to the true time. A negative offset puts the clock behind. */
   readonly offsetUs: number
-  /** Microseconds gained in each true second, beside the offset. */
+  /** The microseconds that the clock gains in each true second, in addition to the offset. */
   readonly ratePpm: number
-  /** The offset is there for so long, then absent for so long, in turn; 0: it is always there. Microseconds. */
+  /** The offset alternates between on and off, for this many microseconds each. Zero means that it is always on. */
   readonly periodUs: number
 }
 
-/** With the true time, in microseconds of the runtime's own count, from which on it holds. */
+/** A clock skew together with the true time at which it began, in microseconds on the runtime's own clock. */
 export type SkewSince = WallSkew & { readonly sinceUs: number }
 
 /**
- * set: from now on this fault puts the wall clocks of the nodes off so; a further set by the same fault changes nothing.
- * reset: this fault's skew ends everywhere. Clocks that continue after a restart of their process stay off.
+ * `set` skews the wall clocks of the nodes, and is idempotent for one fault. `reset` ends this fault's skew on all
+ * nodes. A clock stays skewed when its process restarts.
  */
 export type WallClockStep =
   | {
@@ -31,7 +31,9 @@ export type WallClockStep =
     }
   | { readonly port: 'wall-clock'; readonly do: 'reset'; readonly fault: number }
 
-/** The clocks of the nodes are off as this fault asked, beside what other faults in force add. */
+/**
+ * A check that the nodes' clocks are skewed as this fault requested, in addition to the skew of other active faults.
+ */
 export type WallClockCheck = {
   readonly port: 'wall-clock'
   readonly fault: number
@@ -43,7 +45,7 @@ const MILLION = 1_000_000
 
 export const NO_SKEW: WallSkew = { offsetUs: 0, ratePpm: 0, periodUs: 0 }
 
-/** How far these put a clock off at the true time `nowUs`, in whole microseconds. */
+/** Returns the total clock offset that these skews cause at the true time `nowUs`, in whole microseconds. */
 export function offsetAt(skews: Iterable<SkewSince>, nowUs: number): number {
   let offsetUs = 0
   for (const skew of skews) {
@@ -54,7 +56,7 @@ export function offsetAt(skews: Iterable<SkewSince>, nowUs: number): number {
   return offsetUs
 }
 
-/** Microseconds gained in each true second under all of them. */
+/** Returns the total drift of these skews, in microseconds gained per true second. */
 export function rateOf(skews: Iterable<SkewSince>): number {
   let ratePpm = 0
   for (const skew of skews) ratePpm += skew.ratePpm
@@ -65,7 +67,9 @@ export function isSameSkew(a: WallSkew, b: WallSkew): boolean {
   return a.offsetUs === b.offsetUs && a.ratePpm === b.ratePpm && a.periodUs === b.periodUs
 }
 
-/** Exact, whatever the run's length: no product of the two as a whole. */
+/**
+ * Computes the accumulated drift. Whole seconds are multiplied separately, so that the result stays exact in long runs.
+ */
 function gainedUs(elapsedUs: number, ratePpm: number): number {
   const rest = elapsedUs % MILLION
   return ((elapsedUs - rest) / MILLION) * ratePpm + Math.floor((rest * ratePpm) / MILLION)

@@ -1,8 +1,7 @@
 /**
- * Strings that occur again and again in a text, such as keys and node names: each is decoded once, and found again by its
- * bytes without making a string.
- * A hash table with open addressing, at most half full; it keeps 65 536 names, further ones are decoded
- * each time.
+ * Caches strings that recur in a file, such as keys and node names. Each is decoded once and then looked up by its
+ * bytes, without allocating a string. The cache is a hash table with open addressing that is at most half full. It
+ * keeps 65 536 names, and further names are decoded each time.
  */
 const QUOTE = 0x22
 const BACKSLASH = 0x5c
@@ -19,7 +18,10 @@ export class ByteNames {
   readonly #decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
   #kept = 0
 
-  /** Where the JSON string from `start` ends: its closing quote. -1 if it has an escape or a control character. */
+  /**
+   * Returns the position of the closing quote of the JSON string at `start`, or -1 if the string has an escape or a
+   * control character.
+   */
   endOf(bytes: Uint8Array, start: number): number {
     for (let at = start; ; at++) {
       const byte = bytes[at]
@@ -28,9 +30,9 @@ export class ByteNames {
     }
   }
 
-  /** The text of these bytes; undefined if they are not UTF-8. */
+  /** Returns the text of these bytes, or undefined if they are not UTF-8. */
   read(bytes: Uint8Array, start: number, end: number): string | undefined {
-    let hash = 0x811c9dc5 // FNV-1a
+    let hash = 0x811c9dc5 // The hash function is FNV-1a.
     for (let at = start; at < end; at++) hash = Math.imul(hash ^ (bytes[at] as number), 0x01000193)
     const slots = this.#slots
     let slot = firstSlot(slots, hash)
@@ -65,7 +67,10 @@ function emptySlots(length: number): Slots {
   return new Array(length).fill(undefined)
 }
 
-/** The table takes the low bits, which in FNV-1a hardly depend on the first bytes' high bits: mixed once more. */
+/**
+ * The table uses the low bits of the hash, which in FNV-1a hardly depend on the high bits of the input bytes, so the
+ * hash is mixed once more.
+ */
 function firstSlot(slots: Slots, hash: number): number {
   return (hash ^ (hash >>> 15)) & (slots.length - 1)
 }

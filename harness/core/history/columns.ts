@@ -1,9 +1,9 @@
 /**
- * What a history's columns are built from: arrays of numbers that grow, names by number, numbers by process.
- * Knows no op.
+ * The building blocks of a history's columns: growable number arrays, a table of names, and a map from process to
+ * number.
  */
 
-/** Names by number, in order of first appearance. */
+/** Assigns a number to each distinct name, in order of first appearance. */
 export class NameTable {
   readonly names: string[] = []
   readonly #ids = new Map<string, number>()
@@ -19,7 +19,7 @@ export class NameTable {
 
 type NumberArray = Float64Array | Int32Array | Uint8Array
 
-/** A typed array that grows by half. */
+/** A typed array that grows by 50 % when it is full. */
 export class Column<Numbers extends NumberArray> {
   #numbers: Numbers
   #length = 0
@@ -48,7 +48,10 @@ export class Column<Numbers extends NumberArray> {
     return this.#numbers
   }
 
-  /** The memory moves instead of being copied, where the allocator can: the column is never held twice. */
+  /**
+   * Resizes the buffer with `transfer`, which avoids a copy where the allocator can, so that the column is not in
+   * memory twice.
+   */
   #resize(length: number): void {
     const bytes = length * this.#make.BYTES_PER_ELEMENT
     this.#numbers = new this.#make((this.#numbers.buffer as ArrayBuffer).transfer(bytes))
@@ -60,13 +63,16 @@ type NumberArrayConstructor<Numbers> = {
   new (buffer: ArrayBuffer): Numbers
 }
 
-/** One number per process. Our processes count up from 0 and stay in an array; those of foreign files may be anything. */
+/**
+ * Maps each process to a number. Ordeal's process ids count up from 0 and are kept in an array. Third-party histories
+ * may use any id, so large ids go into a Map.
+ */
 export class NumberByProcess {
   #near: Int32Array
   readonly #far = new Map<number, number>()
   readonly #unset: number
 
-  /** `unset` is what a process has that was given no number. */
+  /** `unset` is the value returned for a process that has no number yet. */
   constructor(unset: number) {
     this.#unset = unset
     this.#near = new Int32Array(1024).fill(unset)

@@ -1,7 +1,7 @@
 /**
- * Builds a history op by op and refuses what cannot be one: a mistake of a recorder or of a foreign file must never reach
- * a checker, where it would look like an anomaly of the system.
- * Cost: O(1) an op, about 40 bytes beside its value.
+ * Builds a history op by op and rejects malformed input. A mistake in a recorder or in a third-party file must never
+ * reach a checker, where it would look like an anomaly of the system. Each op takes O(1) time and about 40 bytes in
+ * addition to its value.
  */
 
 import { UsageError } from '../errors.ts'
@@ -12,7 +12,7 @@ import type { Op, OpError, OpType } from './op.ts'
 
 const TYPE_CODE: Readonly<Record<OpType, number>> = { invoke: 0, ok: 1, fail: 2, info: 3 }
 
-/** A process's state beside the index of its open invocation. */
+/** A process's state is the index of its open invocation, or one of these two markers. */
 const IDLE = -1
 const ENDED = -2
 
@@ -29,9 +29,12 @@ export class HistoryBuilder {
   readonly #functions = new NameTable()
   readonly #keys = new NameTable()
   readonly #nodes = new NameTable()
-  /** By key, and for ops without one: the last pair of numbers. Most reads of a versioned register see it again. */
+  /**
+   * The last two-number value seen for each key (and for ops without a key). It is shared, because most reads of a
+   * versioned register return the same pair again.
+   */
   readonly #pairs: (readonly Json[] | undefined)[] = []
-  /** Open invocation of each process, or IDLE or ENDED. */
+  /** For each process, the index of its open invocation, or IDLE or ENDED. */
   readonly #open = new NumberByProcess(IDLE)
   #lastTime = 0
 
@@ -40,9 +43,9 @@ export class HistoryBuilder {
   }
 
   /**
-   * Adds the next op. Throws UsageError HISTORY_MALFORMED, with the line (where the op comes from a file) or the op in the
-   * message, for: an index that is not the next, time going back, a completion without invocation or of another function,
-   * a second invocation while one is open, and any op of a process after its info.
+   * Adds the next op. Throws UsageError HISTORY_MALFORMED if the index is not the next one, time goes back, a
+   * completion has no matching invocation, a process invokes while it has an open invocation, or a process acts after
+   * its info. The message names the line if the op comes from a file, and otherwise the op.
    */
   add(op: Op, line?: number): void {
     const index = this.#value.length
@@ -65,7 +68,7 @@ export class HistoryBuilder {
     if ('error' in op && op.error !== undefined) this.#error.set(index, op.error)
   }
 
-  /** The history of all ops so far. Ends the builder: its columns are handed over. */
+  /** Returns the history of all added ops. The builder hands over its columns and cannot be used afterwards. */
   finish(): History {
     return new History({
       time: this.#time.finish(),
@@ -83,7 +86,7 @@ export class HistoryBuilder {
     })
   }
 
-  /** An equal pair that is held already, so that a long history holds each version once. */
+  /** Reuses the key's previous pair of numbers if it is equal, so that a long history stores each version only once. */
   #shared(value: readonly Json[], key: number): readonly Json[] {
     if (value.length !== 2 || typeof value[0] !== 'number' || typeof value[1] !== 'number') return value
     const known = this.#pairs[key - NO_NAME]
@@ -92,7 +95,7 @@ export class HistoryBuilder {
     return value
   }
 
-  /** A completion need not name the key again, but must not name another. */
+  /** A completion may omit the key, but must not name a different key than its invocation. */
   #refuseOtherKey(invocation: number, key: string, where: number | Op): void {
     const id = this.#key.get(invocation)
     const invoked = id === NO_NAME ? undefined : this.#keys.names[id]
@@ -119,14 +122,17 @@ export class HistoryBuilder {
   }
 }
 
-/** The place is made into words only here: doing it for each op of a large file costs more than the checks. */
+/**
+ * The location is formatted only on error, because formatting it for each op of a large file costs more than the
+ * checks.
+ */
 function refused(where: number | Op, why: string): UsageError {
   return malformedHistory(typeof where === 'number' ? `line ${where}` : `op ${where.index}`, why)
 }
 
 const REFUSED_WHOLE = 'A history is refused whole: a checker would take this for an anomaly of the system.'
 
-/** The error for a history that cannot be one. `where` is a line or an op. */
+/** Returns the error for a malformed history. `where` names a line or an op. */
 export function malformedHistory(where: string, why: string, hint = REFUSED_WHOLE): UsageError {
   return new UsageError('HISTORY_MALFORMED', `${where}: ${why}`, { hint, facts: { where, why } })
 }

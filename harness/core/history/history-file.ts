@@ -1,18 +1,19 @@
 /**
- * The text form of a history: one JSON object a line (history.jsonl), with Jepsen's field names in a fixed order, so that
- * equal histories are equal bytes.
- * Pure: bytes and ops; files belong to harness/run/store.ts.
+ * Encodes and parses history.jsonl, which has one JSON object per line. It uses Jepsen's field names in a fixed order,
+ * so that equal histories have equal bytes. This module does no I/O, which belongs to harness/run/store.ts.
  *
- * Reading is strict about what could make a checker lie, and lenient where a foreign file means the same:
- * - Our files: every field as written here. Fields we do not know are ignored.
- * - `index` may be absent; ops are then numbered in the order of the file. `time` may be absent from all ops of a file;
- *   each then counts as one nanosecond after the one before. Order is the file's in any case.
+ * The parser is strict about anything that could mislead a checker, and lenient where a third-party file is
+ * unambiguous:
+ * - Unknown fields are ignored.
+ * - `index` may be absent, and the ops are then numbered in file order. `time` may be absent from all ops, and each op
+ *   then counts as one nanosecond after the previous one. The file's order always applies.
  * - Names may carry the colon of an EDN keyword (`":invoke"`, `":nemesis"`, `":read"`).
- * - A nemesis op whose value is not ours is kept as a fault that was planned, its value as the detail: it is shown, but
- *   never counts as a fault in force.
- * - An `error` of another shape is kept as the message of an error 'foreign'.
- * - A number that a double cannot hold, such as 2^53 + 1, is refused: rounded, two values would become one.
- * - A last line without newline is torn if it is a proper prefix of a JSON object. Otherwise it is a line like the others.
+ * - A nemesis op whose value is not in ordeal's format becomes a planned fault, with the value as its detail. It is
+ *   shown, but never counts as a fault in force.
+ * - An `error` of another shape becomes the message of an error with the code 'foreign'.
+ * - A number that a double cannot hold, such as 2^53 + 1, is rejected, since rounding could merge two values.
+ * - A last line without a newline counts as torn if it is a proper prefix of a JSON object. Otherwise it is parsed
+ *   normally.
  */
 
 import { exactNumber, isCutObject } from 'porcupine-ts'
@@ -23,7 +24,7 @@ import { opOfLine } from './history-line.ts'
 import type { Op } from './op.ts'
 import { PlainLineReader } from './plain-line.ts'
 
-/** One line of a history file, with its newline. */
+/** Returns the op as one line of a history file, including the newline. */
 export function encodeOp(op: Op): string {
   const { index, time, process, type, f, value } = op
   if (process === 'nemesis') return `${JSON.stringify({ index, time, process, type, f, value })}\n`
@@ -33,7 +34,9 @@ export function encodeOp(op: Op): string {
 
 export type ParsedHistory = {
   readonly history: History
-  /** Bytes after the last whole line, when a crash cut the last line short; 0 if the file is whole. */
+  /**
+   * The number of bytes after the last complete line, if a crash cut the last line short. It is 0 for a complete file.
+   */
   readonly tornBytes: number
 }
 
@@ -44,17 +47,17 @@ const LINE_BYTES_MAX = 1 << 26
 const ONE_OP_A_LINE = "Write each op as a JSON object on a line of its own; of a JSON array: jq -c '.[]' FILE"
 
 /**
- * Reads a history in chunks of any size (a megabyte is good). Throws UsageError HISTORY_MALFORMED with the line number for
- * the first line that is no op or does not follow from those before. Holds columns, and one chunk.
+ * Parses a history from chunks of any size (a megabyte works well), keeping only the columns and one chunk in memory.
+ * Throws UsageError HISTORY_MALFORMED with the number of the first line that is not an op or contradicts earlier lines.
  */
 export class HistoryParser {
   readonly #builder = new HistoryBuilder()
   readonly #plain = new PlainLineReader()
   readonly #decoder = new TextDecoder('utf-8', { fatal: true })
-  /** Bytes after the last newline seen. */
+  /** The bytes after the last newline, which wait for the next chunk. */
   #rest: Uint8Array = NOTHING
   #lines = 0
-  /** Whether the ops of this file have times; the first one decides. */
+  /** True if the ops of this file have times. The first op decides for the whole file. */
   #timed: boolean | undefined
 
   push(chunk: Uint8Array): void {
@@ -69,13 +72,13 @@ export class HistoryParser {
 
   end(): ParsedHistory {
     const tail = this.#rest
-    // Not strictly, since it may end within a letter.
+    // Decode leniently, since a torn line may end in the middle of a character.
     const torn = isCutObject(new TextDecoder().decode(tail))
     if (!torn && tail.length > 0) this.#line(joined(tail, LINE_END), 0)
     return { history: this.#builder.finish(), tornBytes: torn ? tail.length : 0 }
   }
 
-  /** Adds the op of the line that starts at `start`; answers where the next one starts. */
+  /** Adds the op of the line that starts at `start`, and returns the start of the next line. */
   #line(bytes: Uint8Array, start: number): number {
     this.#lines++
     const plain = this.#timed === false ? undefined : this.#plain.read(bytes, start)
@@ -106,7 +109,7 @@ export class HistoryParser {
 
 type Fields = { readonly [field: string]: unknown }
 
-/** The object on a line; undefined for a blank line. */
+/** Returns the JSON object on a line, or undefined for a blank line. */
 function parsedLine(text: string, line: number): Fields | undefined {
   let parsed: unknown
   try {
@@ -121,7 +124,7 @@ function parsedLine(text: string, line: number): Fields | undefined {
   return parsed as Fields
 }
 
-/** Shorter ones are held by a double, whatever they are. */
+/** Matches numbers with many digits or an exponent. All other numbers fit in a double without loss. */
 const LONG_NUMBER = /[\d.]{16}|\d[eE][-+]?\d/
 
 function parsedExactly(text: string, line: number): unknown {
@@ -130,11 +133,11 @@ function parsedExactly(text: string, line: number): unknown {
       throw malformedHistory(`line ${line}`, `the number ${source} would be rounded to ${value}`)
     return value
   }
-  // The third argument is in the standard since ES2026, and in Node since 21.
+  // The reviver's third argument is standard since ES2026, and Node has it since version 21.
   return JSON.parse(text, refuseRounded as (key: string, value: unknown) => unknown)
 }
 
-/** What to do about the two other forms in which histories are passed around; undefined for anything else. */
+/** Returns advice on converting the file if the line looks like EDN or a JSON array, and otherwise undefined. */
 function formatHint(text: string): string | undefined {
   if (/^\s*\{\s*:/.test(text)) return 'This looks like EDN. Write each op as a JSON object on a line of its own.'
   return /^\s*\[/.test(text) ? ONE_OP_A_LINE : undefined
@@ -144,7 +147,7 @@ function excerpt(text: string): string {
   return JSON.stringify(text.length > 60 ? `${text.slice(0, 60)}...` : text)
 }
 
-/** Always a copy: the caller may fill its chunk anew. */
+/** Concatenates into a new array. It always copies, because the caller may reuse its chunk. */
 function joined(a: Uint8Array, b: Uint8Array): Uint8Array {
   const both = new Uint8Array(a.length + b.length)
   both.set(a)

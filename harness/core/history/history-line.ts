@@ -1,6 +1,6 @@
 /**
- * From the fields of one line of a history file to an op: each field is checked for its type, since a number that arrives
- * as a string would look to a checker like a value nobody wrote. The rules are listed in history-file.ts.
+ * Converts the fields of one line of a history file to an op. The type of each field is checked, since a number that
+ * arrives as a string would look to a checker like a value that nobody wrote. history-file.ts lists the rules.
  */
 
 import type { Json } from '../json.ts'
@@ -9,13 +9,13 @@ import type { ClientOp, FaultOp, FaultPhaseValue, Op, OpError, OpType, PhaseOp }
 
 type Fields = { readonly [field: string]: unknown }
 
-/** The process column holds 32 bits. */
+/** The largest process id, since the process column holds 32-bit integers. */
 const PROCESS_MAX = 2 ** 31 - 1
 
 const FAULT_PHASES: readonly unknown[] = ['planned', 'applied', 'verified', 'impugned', 'healed', 'skipped']
 const RUN_PHASES: readonly unknown[] = ['main', 'liveness', 'recovery', 'final']
 
-/** The op of a line. `next` is the index of the next op; `timed` says whether the ops of this file have times. */
+/** Returns the op of a line. `next` is the expected index, and `timed` is true if the ops of this file have times. */
 export function opOfLine(fields: Fields, line: number, next: number, timed: boolean): Op {
   const { value } = fields
   const index = fields['index'] === undefined ? next : natural(fields, 'index', Number.MAX_SAFE_INTEGER, line)
@@ -53,7 +53,10 @@ function typeOf(fields: Fields, line: number): OpType {
   throw wrong(fields, 'type', "'invoke', 'ok', 'fail' or 'info'", line)
 }
 
-/** Ours if it names a phase, and then it must be whole; anything else is a foreign tool's note. */
+/**
+ * A nemesis value with a `phase` field is in ordeal's format and must be complete. Any other value is kept as a note
+ * from a third-party tool.
+ */
 function nemesisValue(f: string, value: Json, index: number, line: number): FaultOp['value'] | PhaseOp['value'] {
   if (typeof value !== 'object' || value === null || !('phase' in value)) {
     return { fault: index, phase: 'planned', target: 'foreign', nodes: [], detail: value }
@@ -83,7 +86,7 @@ function errorOf(error: Json): OpError {
   return { code: 'foreign', message: typeof error === 'string' ? error : JSON.stringify(error) }
 }
 
-/** A field that must be an integer from 0 to `max`, both included. */
+/** Returns a field that must be an integer from 0 to `max`, inclusive. */
 function natural(fields: Fields, field: string, max: number, line: number, or = ''): number {
   const number = fields[field]
   if (typeof number !== 'number' || !Number.isInteger(number) || number < 0 || number > max)

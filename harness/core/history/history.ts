@@ -1,32 +1,32 @@
 /**
- * A history: all ops of a run in the order of their index, held as columns so that millions fit in memory.
- * Built once by HistoryBuilder (see history-builder.ts), never changed.
+ * A history holds all ops of a run in index order. It is stored as columns, so that millions of ops fit in memory.
+ * HistoryBuilder builds it once, and it never changes afterwards.
  */
 
 import type { Json } from '../json.ts'
 import type { ClientOp, Op, OpError, OpType } from './op.ts'
 
-/** A code per op type, for the type column. */
+/** The type column stores each op's type as an index into this list. */
 export const OP_TYPES: readonly OpType[] = ['invoke', 'ok', 'fail', 'info']
 
-/** In the process column: the op is the nemesis's. */
+/** The value in the process column for an op of the nemesis. */
 export const NEMESIS = -1
-/** In the pair column: an invocation that was never completed, or an op that has no pair by its nature. */
+/** The value in the pair column for an invocation that never completed, and for nemesis ops, which have no pair. */
 export const NO_PAIR = -1
-/** In the key and node columns: the op has none. */
+/** The value in the key or node column for an op that has no key or no node. */
 export const NO_NAME = -1
 
 /** All columns have one entry per op, at the op's index. */
 export type HistoryColumns = {
   readonly time: Float64Array
   readonly process: Int32Array
-  /** Index into OP_TYPES. */
+  /** Each op's type, as an index into OP_TYPES. */
   readonly type: Uint8Array
-  /** Indices into the name tables below. */
+  /** The columns `f`, `key` and `node` hold indices into the name tables `functions`, `keys` and `nodes`. */
   readonly f: Int32Array
   readonly key: Int32Array
   readonly node: Int32Array
-  /** For an invocation the index of its completion, for a completion that of its invocation. */
+  /** For an invocation, the index of its completion. For a completion, the index of its invocation. */
   readonly pair: Int32Array
   readonly value: readonly Json[]
   readonly error: ReadonlyMap<number, OpError>
@@ -35,11 +35,11 @@ export type HistoryColumns = {
   readonly nodes: readonly string[]
 }
 
-/** One operation: an invocation with its completion, if it has one. Indices are those of the ops. */
+/** An operation is an invocation and its completion, if it has one. Both are given as indices of ops. */
 export type Operation = {
   readonly invocation: number
   readonly completion: number | undefined
-  /** 'info' also when the history ends before any completion. */
+  /** The outcome is also 'info' if the history ends before the operation completes. */
   readonly outcome: 'ok' | 'fail' | 'info'
 }
 
@@ -52,7 +52,7 @@ export class History {
     this.length = columns.time.length
   }
 
-  /** The op at `index`, built anew from the columns at each call. */
+  /** Returns the op at `index`. Each call builds a new object from the columns. */
   op(index: number): Op {
     const { time, process, type, f, key, node, value, error, functions, keys, nodes } = this.columns
     const common = { index, time: time[index] as number, f: functions[f[index] as number] as string }
@@ -76,7 +76,7 @@ export class History {
     for (let index = 0; index < this.length; index++) yield this.op(index)
   }
 
-  /** Clients' operations in order of invocation. */
+  /** Yields the clients' operations in order of invocation. */
   *operations(): Generator<Operation> {
     const { process, type, pair } = this.columns
     for (let index = 0; index < this.length; index++) {

@@ -1,15 +1,17 @@
 /**
- * Op schemas: for each function of a workload, the shape of the value it is invoked with and of the value an `ok`
- * completion carries. They type checkers, and the conductor validates every completion against them, so that a client's
- * mistake never looks like an anomaly.
+ * An op schema gives, for each function of a workload, the shape of its argument and of its `ok` result. Checkers get
+ * their types from it, and the conductor validates every completion against it, so that a client's bug never looks like
+ * an anomaly.
  */
 import * as v from 'valibot'
 import type { Json } from '../json.ts'
 
 /**
- * `keyed` functions act on one object, named by the op's `key`. `outsideModel`: no model of the object says anything of the
- * function, as of a read that one node answers from its own state; checkers by model leave its operations out. `optional`: a
- * client may lack the function; the workload runs without it then.
+ * The schema of one function of a workload.
+ * - `keyed`: the function acts on one object, which the op's `key` names.
+ * - `outsideModel`: model-based checkers ignore the function's operations. An example is a read that one node answers
+ *   from its own state.
+ * - `optional`: a client may lack the function, and the workload then runs without it.
  */
 export type FunctionSchema = {
   readonly invoke: v.GenericSchema<Json>
@@ -21,7 +23,10 @@ export type FunctionSchema = {
 
 export type OpSchema = { readonly [f: string]: FunctionSchema }
 
-/** What is wrong with `value` as the `side` value of `f`, with the path to it; undefined if nothing. */
+/**
+ * Validates the argument or result of the function `f`. Returns the first problem with its path, or undefined if the
+ * value is valid.
+ */
 export function schemaProblem(schema: OpSchema, f: string, side: 'invoke' | 'ok', value: Json): string | undefined {
   const functionSchema = schema[f]
   if (functionSchema === undefined) return `unknown function '${f}'`

@@ -1,49 +1,57 @@
 /**
- * Ops: the one event type of a history. A client's operation is an invocation and, unless its outcome stays unknown for
- * ever, one completion; a fault leaves one op for each phase of its life.
- * Field names and types are Jepsen's (jepsen.history), so other tools read our files.
+ * An op is one event of a history. A client's operation consists of an invocation and at most one completion. A fault
+ * leaves one op for each of its phases. Field names and types follow jepsen.history, so that other tools can read the
+ * files.
  *
- * Real-time order is the order of `index`, which the one recorder hands out: an invocation is stamped before the request
- * is sent, a completion after the reply was received, so recorded intervals are never narrower than the true ones. Among
- * ops of equal `time` the index decides too: what was recorded first had happened when the other began.
+ * Real-time order is the order of `index`, which a single recorder assigns. An invocation is recorded before the
+ * request is sent, and a completion after the reply is received, so recorded intervals are never narrower than the true
+ * ones. The index also orders ops with equal `time`.
  */
 import type { FaultPhase } from '../faults/fault.ts'
 import type { Json } from '../json.ts'
 
 /**
- * - `ok`: it happened, and the value says what was seen.
- * - `fail`: it definitely did not happen, and nothing was observed. Needs proof; a refused compare-and-set is `ok`.
- * - `info`: unknown, forever open. It may take effect at any later time, or never.
+ * The ways in which an operation can end:
+ * - `ok`: the operation happened, and the value holds its result.
+ * - `fail`: the operation definitely did not happen and observed nothing. A compare-and-set whose comparison failed is
+ *   `ok`.
+ * - `info`: the outcome is unknown. The operation may take effect at any later time, or never.
  */
 export type CompletionType = 'ok' | 'fail' | 'info'
 export type OpType = 'invoke' | CompletionType
 
-/** Why an operation did not end ok: the system's own code, and its text. */
+/** The reason why an operation did not end ok, as the system's own error code and message. */
 export type OpError = { readonly code: string; readonly message: string }
 
-/** Codes of completions that the harness made, because the client gave none in time, or one that breaks its contract. */
+/**
+ * The error codes of completions that the harness writes itself when a client misses the deadline or breaks its
+ * contract.
+ */
 export const MADE_BY_HARNESS: readonly string[] = ['deadline', 'contract-breach']
 
-/** One event of a client's operation. */
+/** The invocation or the completion of a client's operation. */
 export type ClientOp = {
-  /** Position in the history: 0, 1, 2, ... without gaps. */
+  /** The op's position in the history: 0, 1, 2, ... without gaps. */
   readonly index: number
-  /** Nanoseconds since the run's start, an integer, never decreasing. Exact up to 2^53 (104 days). */
+  /** The time in whole nanoseconds since the run's start. It never decreases and is exact up to 2^53 (104 days). */
   readonly time: number
-  /** A logical single-threaded client. After `info` its worker continues under a fresh number. */
+  /** The id of a logical single-threaded client. After an `info`, the worker continues under a new id. */
   readonly process: number
   readonly type: OpType
   readonly f: string
-  /** The arguments at the invocation; what was seen at `ok`; the arguments again at `fail` and `info`. */
+  /** The result for an `ok`, and the operation's arguments for an `invoke`, `fail` or `info`. */
   readonly value: Json
-  /** The object the operation acts on, where the workload has many that are independent. */
+  /** The object that the operation acts on, if the workload has many independent objects. */
   readonly key?: string
   /** The node the request was sent to. */
   readonly node?: string
   readonly error?: OpError
 }
 
-/** One phase in the life of a fault. Exempt from pairing: faults overlap. */
+/**
+ * Records that a fault entered a phase. Fault ops are not paired like invocations and completions, because faults
+ * overlap.
+ */
 export type FaultOp = {
   readonly index: number
   readonly time: number
@@ -54,7 +62,10 @@ export type FaultOp = {
   readonly value: FaultPhaseValue
 }
 
-/** `fault` numbers the faults of a run from 0; `nodes` are those hit; `detail` is the family's own report of the phase. */
+/**
+ * The value of a fault op. `fault` numbers the run's faults from 0, `nodes` are the nodes that were hit, and `detail`
+ * is the fault family's own report on the phase.
+ */
 export type FaultPhaseValue = {
   readonly fault: number
   readonly phase: FaultPhase
@@ -63,7 +74,9 @@ export type FaultPhaseValue = {
   readonly detail: Json
 }
 
-/** The beginning of a phase of the run, so that a history tells by itself which reads came after everything was healed. */
+/**
+ * Marks the start of a phase of the run, so that the history alone shows which reads came after everything was healed.
+ */
 export type PhaseOp = {
   readonly index: number
   readonly time: number
@@ -74,8 +87,11 @@ export type PhaseOp = {
 }
 
 /**
- * `main`: clients and faults; `liveness`: a majority is healed, everything else cut off, and the majority's clients must
- * be served (campaigns only); `recovery`: all is healed and the system is waited for; `final`: the closing reads.
+ * The phases of a run:
+ * - `main`: clients run while faults are injected.
+ * - `liveness` (campaigns only): a majority is healed and must serve its clients while all other nodes are cut off.
+ * - `recovery`: all faults are healed, and the harness waits for the system to recover.
+ * - `final`: the clients make their final reads.
  */
 export type RunPhase = 'main' | 'liveness' | 'recovery' | 'final'
 

@@ -1,9 +1,9 @@
 /**
- * The quick way through a history file: reads the lines our recorder writes for usual operations straight from the bytes.
- * A million operations are read in half the time that JSON.parse alone takes for their lines.
- * Declines (undefined) whatever is not plainly such a line: another order of fields, escapes, errors,
- * the nemesis, big or fractional numbers, mistakes. The general way of history-line.ts then decides, so leniency and the
- * wording of refusals live there alone.
+ * The fast path of the history parser reads ordinary client ops, as ordeal's recorder writes them, straight from the
+ * bytes. It reads a million operations in half the time that JSON.parse alone needs.
+ * It returns undefined for any other line: a different field order, escapes, errors, nemesis ops, large or fractional
+ * numbers, or malformed text. The general parser in history-line.ts handles those, so all leniency and error messages
+ * live there.
  */
 
 import type { Json } from '../json.ts'
@@ -18,11 +18,13 @@ const CLOSE_BRACKET = 0x5d
 const OPEN_BRACE = 0x7b
 const CLOSE_BRACE = 0x7d
 
-/** Digits that a double holds whatever they are. */
+/** Every integer with at most this many digits fits exactly in a double. */
 const DIGITS_MAX = 15
 const PROCESS_MAX = 2 ** 31 - 1
 
-/** What reading a value gives when it declines; null is a value. */
+/**
+ * The result of reading a value that the fast path cannot handle. Null cannot mean that, because it is a valid value.
+ */
 const DECLINED = Symbol('declined')
 type Declined = typeof DECLINED
 
@@ -53,12 +55,15 @@ export class PlainLineReader {
   #bytes: Uint8Array = new Uint8Array(0)
   #at = 0
 
-  /** Where the next line starts, after a line was read. */
+  /** The start of the next line, after a successful `read`. */
   get next(): number {
     return this.#at
   }
 
-  /** The op on the line that starts at `start`, or undefined. The bytes must end with a newline. */
+  /**
+   * Returns the op on the line at `start`, or undefined if the line needs the general parser. The bytes must end with a
+   * newline.
+   */
   read(bytes: Uint8Array, start: number): ClientOp | undefined {
     this.#bytes = bytes
     this.#at = start
@@ -97,7 +102,10 @@ export class PlainLineReader {
     return true
   }
 
-  /** Digits without sign, point, exponent or leading zero; -1 declines, and then nothing is taken. */
+  /**
+   * Reads an integer without sign, point, exponent or leading zero. For anything else it returns -1 and consumes
+   * nothing.
+   */
   #natural(): number {
     const bytes = this.#bytes
     const start = this.#at
@@ -119,7 +127,7 @@ export class PlainLineReader {
     return undefined
   }
 
-  /** The rest of a string after its opening quote. */
+  /** Reads the rest of a string after its opening quote. */
   #name(): string | undefined {
     const end = this.#names.endOf(this.#bytes, this.#at)
     if (end === -1) return undefined
@@ -144,7 +152,10 @@ export class PlainLineReader {
     return this.#skip(FALSE) ? false : DECLINED
   }
 
-  /** One or two scalars, made as a literal: an array that grew by push takes four times the memory. */
+  /**
+   * Reads an array of one or two scalars. It builds a literal, because an array that grew by push takes four times the
+   * memory.
+   */
   #shortArray(): Json | Declined {
     this.#at++
     const first = this.#scalar()
@@ -155,7 +166,10 @@ export class PlainLineReader {
     return second !== DECLINED && this.#take(CLOSE_BRACKET) ? [first, second] : DECLINED
   }
 
-  /** Scalars and short arrays by name. Names beginning with '_' are declined: '__proto__' is no ordinary one. */
+  /**
+   * Reads an object whose values are scalars or short arrays. Names that begin with '_' are declined, because
+   * '__proto__' is special.
+   */
   #flatObject(): Json | Declined {
     const object: { [name: string]: Json } = {}
     let opening = FIRST_NAME

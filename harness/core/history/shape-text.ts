@@ -1,11 +1,11 @@
 /**
- * The shape of an op's value as a line of text, printed from the schema that validates it: `[integer >= 1, null]`.
- * Pure. Knows the kinds of schema that op schemas are made of; of any other it prints valibot's own word.
+ * Prints the schema of an op's value as one line of text, such as `[integer >= 1, null]`. For kinds of schema that op
+ * schemas do not use, it prints valibot's own description.
  */
 import type { GenericSchema } from 'valibot'
 import type { Json } from '../json.ts'
 
-/** What valibot's schemas hold beside their types: absent where a kind has no such part. */
+/** The runtime properties of valibot schemas. Each kind of schema has only some of them. */
 type Parts = {
   readonly type: string
   readonly expects: string | null

@@ -1,48 +1,53 @@
 /**
- * All that is known of a Raft cluster from inside, after a run: its members' logs, the messages between them, digests of
- * their states. Collected at the edge, judged by pure code.
+ * Defines the white-box evidence about a Raft cluster after a run: the members' logs, their messages and hashes of
+ * their states. The runtime collects it, and pure functions check it.
  */
 import type { RaftLogEvent } from './log.ts'
 import type { Trace } from './message.ts'
 
-/** Events in the order in which they were written. `problem`: why the log could not be read at all; events are then none. */
+/**
+ * A member's log events in the order in which they were written. If the log is unreadable, `problem` gives the reason
+ * and `events` is empty.
+ */
 export type MemberLog = {
   readonly node: string
   readonly events: readonly RaftLogEvent[]
   readonly problem?: string
 }
 
-/** A node's state by its own digest. Two may be compared only where `revision` and `compactRevision` are equal. */
+/** A node's own hash of its state. Two hashes are comparable only if `revision` and `compactRevision` are equal. */
 export type StateHash = {
   readonly node: string
-  /** At which the digest was taken. */
+  /** The revision at which the hash was taken. */
   readonly revision: number
-  /** The last revision that the node has; members at rest that have applied the same log must not differ in it. */
+  /** The node's latest revision. It must be equal on idle members that have applied the same log. */
   readonly latestRevision: number
-  /** The last compaction that is finished; -1 if there was none. */
+  /** The revision of the last finished compaction, or -1 if there was none. */
   readonly compactRevision: number
   readonly hash: string
 }
 
 export type RaftEvidence = {
-  /** One for each node of the cluster, in order. */
+  /** The log of each node of the cluster, in node order. */
   readonly members: readonly MemberLog[]
   readonly trace?: Trace
   readonly stateHashes?: readonly StateHash[]
   /**
-   * Whether, when the logs were copied, every client connection was closed and every member stopped. Otherwise a proposal
-   * may still have been under way, and "it is in no log" proves nothing.
+   * True if every client connection was closed and every member was stopped when the logs were copied. Otherwise a
+   * proposal may still have been in flight, and its absence from all logs proves nothing.
    */
   readonly atRest: boolean
 }
 
-/** What a node says of itself. Numbers are those of its applied state, which may be behind its log. */
+/**
+ * The status that a node reports about itself. The numbers describe its applied state, which may lag behind its log.
+ */
 export type NodeStatus = {
   readonly node: string
-  /** The node it takes for the leader; absent if none. */
+  /** The node that this node believes to be the leader. It is absent if it knows no leader. */
   readonly leader?: string
   readonly term: number
-  /** Last index of its log, as far as it says. */
+  /** The last index of the node's log, as the node reports it. */
   readonly lastIndex: number
   readonly appliedIndex: number
 }

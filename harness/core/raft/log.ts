@@ -1,31 +1,39 @@
 /**
- * What a member of a Raft cluster wrote to its log, in the order in which it wrote it: the evidence that no client can
- * give. A log has no clock; order is known within one log, and between logs only by terms.
- * Terms and indexes are integers below 2^53.
+ * Defines the events that a Raft member writes to its log, which is evidence that no client can give. A log has no
+ * timestamps, so events are ordered within one log, and across logs only by their terms. Terms and indexes are integers
+ * below 2^53.
  */
 
-/** Where it is written. `offset` in bytes from the file's beginning, of the record's frame. */
+/** The location of a log record. `offset` is the byte position of the record's frame in the file. */
 export type LogPlace = { readonly file: string; readonly offset: number }
 
-/** One key written by a request, in the system's own terms, as text; `value` null: it is deleted. */
+/** One key that a request writes, as text in the system's own notation. A null `value` deletes the key. */
 export type LoggedWrite = { readonly key: string; readonly value: string | null }
 
-/** 'r/k3=17', 'delete l/m'. */
+/** Formats a logged write, for example as 'r/k3=17' or 'delete l/m'. */
 export function writeText({ key, value }: LoggedWrite): string {
   return value === null ? `delete ${key}` : `${key}=${value}`
 }
 
-/** A client's request as the log has it. `conditional`: in the log is not yet took effect, since a comparison decides. */
+/**
+ * A client's request as it is stored in the log. A `conditional` request takes effect only if its comparison succeeds,
+ * so being in the log is not enough.
+ */
 export type LogRequest = {
-  /** The system's word: 'put', 'txn', 'compaction', ... */
+  /** The system's name for the kind of request, such as 'put', 'txn' or 'compaction'. */
   readonly kind: string
   readonly writes: readonly LoggedWrite[]
   readonly conditional: boolean
-  /** Names the command, where the system applies it once however often it is in the log (sessions, Raft paper section 8). */
+  /**
+   * The id of the command, if the system applies it only once however often it is in the log (client sessions, Raft
+   * paper section 8).
+   */
   readonly once?: string
 }
 
-/** `no-op`: empty, as a new leader appends it; `membership`: a change of configuration. */
+/**
+ * A Raft log entry. A `no-op` is the empty entry that a new leader appends, and `membership` is a configuration change.
+ */
 export type LogEntry = {
   readonly type: 'entry'
   readonly term: number
@@ -35,7 +43,10 @@ export type LogEntry = {
   readonly place: LogPlace
 }
 
-/** Durable promises (Figure 2, "Persistent state"). `commit` may be written late, never early. `vote`: a member's id. */
+/**
+ * Raft's persistent state (Figure 2 of the paper). `commit` may be written late, but never early. `vote` is a member's
+ * id.
+ */
 export type HardState = {
   readonly type: 'hard-state'
   readonly term: number
@@ -44,20 +55,23 @@ export type HardState = {
   readonly place: LogPlace
 }
 
-/** The entry (`oldTerm`, `index`) was overwritten, directly or since one before it was. Comes before the entry that did it. */
+/**
+ * Records that the entry (`oldTerm`, `index`) was overwritten, either directly or because an earlier entry was. This
+ * event precedes the overwriting entry.
+ */
 export type Truncation = {
   readonly type: 'truncation'
   readonly index: number
   readonly oldTerm: number
   readonly newTerm: number
-  /** The index at which the overwriting began; its entry follows in the log. */
+  /** The index at which the overwriting began. The new entry for that index follows in the log. */
   readonly from: number
   readonly oldRequest?: LogRequest
   readonly oldPlace: LogPlace
   readonly place: LogPlace
 }
 
-/** The log up to here is in a snapshot: entries before it may be missing. */
+/** Records that a snapshot covers the log up to this index, so earlier entries may be missing. */
 export type LogSnapshot = {
   readonly type: 'snapshot'
   readonly index: number
@@ -65,7 +79,7 @@ export type LogSnapshot = {
   readonly place: LogPlace
 }
 
-/** Who wrote the log; ids as the system prints them. */
+/** Identifies the member and cluster that wrote the log, with ids as the system prints them. */
 export type LogIdentity = {
   readonly type: 'identity'
   readonly member: string
@@ -73,10 +87,16 @@ export type LogIdentity = {
   readonly place: LogPlace
 }
 
-/** The last of a log that can be read to its end. `torn`: the last record was not finished, as a crash leaves it. */
+/**
+ * The last event of a log that is readable to its end. `torn` means that the last record is incomplete, as after a
+ * crash.
+ */
 export type LogEnd = { readonly type: 'end'; readonly state: 'clean' | 'torn'; readonly place: LogPlace }
 
-/** The last of a log that cannot: what is there no crash explains. A finding, not an error. */
+/**
+ * The last event of a log with damage that no crash explains. It is a finding about the system, not an error of the
+ * harness.
+ */
 export type LogCorruption = { readonly type: 'corruption'; readonly what: string; readonly place: LogPlace }
 
 export type RaftLogEvent = LogEntry | HardState | Truncation | LogSnapshot | LogIdentity | LogEnd | LogCorruption

@@ -1,10 +1,13 @@
 /**
- * What the nodes of a Raft cluster say to one another, in the paper's terms, and the trace of it. The same values for
- * simulated messages and for a real system's frames.
- * Terms and indexes are integers below 2^53, 0 where the message has none.
+ * Defines the messages between Raft nodes, in the paper's terms, and the trace that records them. Simulated messages
+ * and a real system's frames use the same types. Terms and indexes are integers below 2^53, and are 0 if the message
+ * has none.
  */
 
-/** Pre-votes are the dissertation's section 9.6. `other`: a frame whose meaning is not known; it is never changed. */
+/**
+ * The types of Raft messages. Section 9.6 of the Raft dissertation describes pre-votes. `other` is an unrecognised
+ * frame, which is never modified.
+ */
 const MESSAGE_TYPES = [
   'append',
   'append-reply',
@@ -24,7 +27,7 @@ const MESSAGE_TYPES = [
 ] as const
 export type MessageType = (typeof MESSAGE_TYPES)[number]
 
-/** Names an entry: by Log Matching (section 5.3) two entries with the same term and index are the same. */
+/** Identifies a log entry. By Log Matching (section 5.3), two entries with the same term and index are the same. */
 export type EntryId = { readonly term: number; readonly index: number }
 
 export type RaftMessage = {
@@ -33,46 +36,64 @@ export type RaftMessage = {
   readonly type: MessageType
   readonly term: number
   /**
-   * append: of the entry before the first one sent. append-reply: last index that matches, or the refused one.
-   * vote and pre-vote: last index of the candidate. snapshot: last index it covers.
+   * A log index whose meaning depends on the message type:
+   * - append: the index of the entry before the first one sent.
+   * - append-reply: the last matching index, or the rejected index.
+   * - vote and pre-vote: the candidate's last index.
+   * - snapshot: the last index that the snapshot covers.
    */
   readonly index: number
-  /** Term of the entry at `index`; 0 where the message does not say. */
+  /** The term of the entry at `index`, or 0 if the message does not carry it. */
   readonly logTerm: number
   readonly commit: number
   readonly reject: boolean
   readonly entries: readonly EntryId[]
-  /** Of a real system, in hexadecimal: the ReadIndex request that this is, answers or confirms. */
+  /**
+   * The hexadecimal id of the ReadIndex request that this message makes, answers or confirms. Only real systems have
+   * it.
+   */
   readonly readId?: string
 }
 
-/** What became of a message: `cut` passed without the entries a rule cut off; `link-cut` fell to a partition. */
+/**
+ * The outcome of a message. `cut` means that it passed with some entries removed by a rule, and `link-cut` that a
+ * partition dropped it.
+ */
 export type MessageFate = 'passed' | 'dropped' | 'delayed' | 'held' | 'released' | 'cut' | 'link-cut'
 
 export type TraceRecord = {
-  /** Numbers the records of a trace from 0, in order. */
+  /** The record's position in the trace, counted from 0. */
   readonly n: number
-  /** When it was decided on, by the machine's monotonic clock in ns; in stored evidence, since the run's start. */
+  /**
+   * The time in ns at which the message's fate was decided. It is on the machine's monotonic clock, but relative to the
+   * run's start in stored evidence.
+   */
   readonly timeNs: number
-  /** As it was sent; where a rule cut it, with the commit index that got through. */
+  /** The message as it was sent. If a rule removed entries, it has the capped commit index that was delivered. */
   readonly message: RaftMessage
   readonly fate: MessageFate
-  /** Entries that really travelled, where a rule cut some off. */
+  /** The entries that were actually delivered, if a rule removed some. */
   readonly delivered?: readonly EntryId[]
 }
 
-/** A trace says what it leaves out: heartbeats that say nothing new are counted only, and a full trace stops growing. */
+/**
+ * The recorded messages of a run, with counts of what was omitted. Heartbeats with no new information are only counted,
+ * and a full trace stops growing.
+ */
 export type Trace = {
   readonly records: readonly TraceRecord[]
-  /** Messages seen in all, by type. */
+  /** The total number of messages seen, by type. */
   readonly counts: { readonly [type: string]: number }
-  /** Frames whose meaning is not known, with a sample of why. Passed on unchanged. */
+  /** The number of unrecognised frames, which were forwarded unchanged. */
   readonly unknownFrames: number
-  /** Records that found no room. A fact that needs the absence of a message is unknown when this is not 0. */
+  /**
+   * The number of records dropped because the trace was full. If it is not 0, a fact that relies on the absence of a
+   * message is unknown.
+   */
   readonly notKept: number
 }
 
-/** Conditions on a record; those absent do not matter. */
+/** Conditions that a trace record must meet. An omitted condition matches every record. */
 export type MessagePattern = {
   readonly type: MessageType
   readonly from?: readonly string[]
@@ -82,19 +103,21 @@ export type MessagePattern = {
   readonly indexAtLeast?: number
   readonly commitAtLeast?: number
   readonly reject?: boolean
-  /** At least one entry travelled with it; true or absent. */
+  /** If true, the message must have carried at least one entry. */
   readonly withEntries?: boolean
-  /** It has a `readId`, and none of these. */
+  /** The message must have a `readId` that is not in this list. */
   readonly readIdNotIn?: readonly string[]
-  /** Only records from this time on. In a script: a time that a step returned. */
+  /** Only records from this time on match. A script passes a time that an earlier step returned. */
   readonly sinceNs?: number
-  /** Absent: it reached its receiver, whole or cut. */
+  /** The fates to match. By default, the message must have reached its receiver, whole or with entries removed. */
   readonly fates?: readonly MessageFate[]
 }
 
 const ARRIVED: readonly MessageFate[] = ['passed', 'delayed', 'released', 'cut']
 
-/** Whether the message got to its receiver in some form. A delayed one will. */
+/**
+ * Returns true if the message reached its receiver, whole or shortened. A delayed message counts, since it will arrive.
+ */
 export function arrived(record: TraceRecord): boolean {
   return ARRIVED.includes(record.fate)
 }

@@ -1,31 +1,40 @@
 /**
- * A window on one Raft node's state, for monitors that look after every step. Nothing is copied: a view is valid until the
- * node's next step, except `log`, which is a value of its own.
- * Terms and indexes are integers below 2^53; the paper's words.
+ * A read-only view of one Raft node's state, for monitors that inspect it after every step. Nothing is copied, so a
+ * view is valid only until the node's next step. The exception is `log`, which is immutable. Names follow the Raft
+ * paper, and terms and indexes are integers below 2^53.
  */
 import type { EntryId } from './message.ts'
 
 export type RaftView = {
   readonly role: 'follower' | 'pre-candidate' | 'candidate' | 'leader'
   readonly term: number
-  /** Whom it voted for in `term`. */
+  /** The candidate that the node voted for in `term`. */
   readonly vote: string | undefined
   readonly commitIndex: number
   readonly appliedIndex: number
   readonly log: LogView
-  /** Digest of the applied state: equal states have equal ones. O(1), kept up to date by the node. */
+  /**
+   * A hash of the applied state, which is equal for equal states. The node updates it incrementally, so reading it is
+   * O(1).
+   */
   readonly digest: number
-  /** Voters of the configuration in force, the latest in the log; two lists while it is a joint one. */
+  /** The voters of the latest configuration in the log. A joint configuration has two lists. */
   readonly voters: readonly (readonly string[])[]
 }
 
-/** A log as a value: the same object as long as the log is the same. */
+/** An immutable view of a log. It remains the same object as long as the log does not change. */
 export type LogView = {
-  /** The last entry that a snapshot replaced; (0, 0) without one. */
+  /** The last entry that a snapshot replaced, or (0, 0) if there is no snapshot. */
   readonly snapshot: EntryId
   readonly lastIndex: number
-  /** Undefined before the snapshot's last entry and after lastIndex; the snapshot's term at its index. */
+  /**
+   * Returns the term at `index`. It is defined from the snapshot's last entry up to `lastIndex`, and undefined
+   * elsewhere.
+   */
   termAt(index: number): number | undefined
-  /** The command at an index above the snapshot: the same object wherever it was replicated to, unless it was changed. */
+  /**
+   * Returns the command at an index after the snapshot. Replicas return the same object unless the command was
+   * modified.
+   */
   commandAt(index: number): unknown
 }

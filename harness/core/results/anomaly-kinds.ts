@@ -1,12 +1,16 @@
 /**
- * Ranks anomalies across checkers, and gives those of one rank a common headline. A run may break several guarantees at once: its
- * report has the headline of the worst. Each checker declares what its anomalies mean (contracts/checker.ts).
+ * Ranks anomalies across checkers and gives anomalies of the same rank a common headline. If a run breaks several
+ * guarantees, its report has the headline of the worst. Each checker declares what its anomalies mean
+ * (contracts/checker.ts).
  */
 import type { Anomaly } from '../verdict.ts'
 
 export type AnomalyKind = { readonly headline: string; readonly names: readonly string[] }
 
-/** The worst first: data that is gone, data that differs, data that nobody wrote, then old, repeated and reordered data. */
+/**
+ * The kinds are ordered worst first: lost data, diverging data, data that nobody wrote, then stale, duplicated and
+ * reordered data.
+ */
 const KINDS = [
   {
     headline: 'An acknowledged write was lost',
@@ -88,16 +92,19 @@ export const ANOMALY_KINDS: readonly AnomalyKind[] = KINDS
 
 export type AnomalyName = (typeof KINDS)[number]['names'][number]
 
-/** One that has a rank. */
+/** An anomaly whose name is in the severity ranking. */
 export type KnownAnomaly = Anomaly & { readonly name: AnomalyName }
 
-/** 0 is the worst. Names without a rank come last. */
+/** Returns the anomaly's rank, where 0 is the worst. Unranked names come last. */
 export function severityOf(anomaly: string): number {
   const at = ANOMALY_KINDS.findIndex(({ names }) => names.includes(anomaly))
   return at === -1 ? ANOMALY_KINDS.length : at
 }
 
-/** Pass the anomaly itself where there is one: its checker may have declared a headline. */
+/**
+ * Returns the report headline for an anomaly. Prefer passing the anomaly to passing its name, since its checker may
+ * have declared a headline.
+ */
 export function headlineOf(anomaly: string | Pick<Anomaly, 'name' | 'headline'>): string {
   if (typeof anomaly !== 'string') return anomaly.headline || headlineOf(anomaly.name)
   return ANOMALY_KINDS[severityOf(anomaly)]?.headline ?? `A guarantee is broken: ${anomaly}`

@@ -1,31 +1,37 @@
 /**
- * What clients had of a system while faults were in force, and the errors they met: figures beside the verdict, never a part
- * of it.
+ * Describes how available the system was to clients during faults, and which errors they got. These figures never
+ * affect the verdict.
  */
 
-/** Of the operations that were invoked in a window. */
+/** Counts the operations that were invoked in a time window, and how many of them ended ok. */
 export type Served = { readonly ok: number; readonly all: number }
 
-/** A fault that was in force, from when it was applied to when it was healed, in ns since the run's start. */
+/**
+ * The availability during one fault, from when it was applied until it was healed. Times are in ns since the run's
+ * start.
+ */
 export type FaultAvailability = {
-  /** Its number in the schedule. */
+  /** The fault's number in the schedule. */
   readonly fault: number
   readonly type: string
   readonly fromNs: number
-  /** The run's end where it was never healed. */
+  /** The time at which the fault was healed, or the run's end if it never was. */
   readonly toNs: number
   readonly byFunction: { readonly [f: string]: Served }
-  /** The longest stretch of the window in which no operation ended ok. */
+  /** The longest time during the fault in which no operation ended ok. */
   readonly longestGapNs: number
-  /** By client: from the healing to its first ok after that; null where there was none. Empty if it was never healed. */
+  /**
+   * For each client, the time from the heal to its first ok operation, or null if it had none. The list is empty if the
+   * fault was never healed.
+   */
   readonly recoveryNs: readonly (number | null)[]
 }
 
-/** Operations that ended in an error of this code and in this way. */
+/** A group of operations that ended with the same error code and the same completion type. */
 export type ErrorClass = {
   readonly code: string
   readonly type: 'fail' | 'info'
   readonly count: number
-  /** The first of them. `op`: the index of its completion. */
+  /** The first operation with this error. `op` is the index of its completion. */
   readonly example: { readonly op: number; readonly f: string; readonly message: string }
 }

@@ -1,4 +1,4 @@
-/** What a campaign came to: many cases, one a seed, in the order of their seeds. */
+/** Defines the result of a campaign, which runs one simulated case for each seed, in seed order. */
 
 import type { Verdict } from '../verdict.ts'
 import type { FoundAnomaly } from './case-result.ts'
@@ -7,37 +7,37 @@ import type { OpCounts } from './record.ts'
 export type FailingSeed = {
   readonly seed: number
   readonly verdict: Verdict
-  /** The first one, where it is invalid. */
+  /** The first anomaly of the case, if its verdict is invalid. */
   readonly anomaly?: FoundAnomaly
-  /** Where it is unknown. */
+  /** The reason for the verdict, if it is unknown. */
   readonly reason?: string
-  /** The folder of its run, if it was kept. */
+  /** The folder of this seed's run, if the run was kept. */
   readonly folder?: string
-  /** What the report of a kept run says. */
+  /** The explanation from the run's report, if the run was kept. */
   readonly cause?: { readonly headline: string; readonly what: string; readonly why?: string }
 }
 
 export type CampaignRecord = {
   readonly system: string
-  /** Of every case; the others were drawn. */
+  /** The system settings that were fixed for every case. All other settings were chosen at random. */
   readonly settings: { readonly [name: string]: string }
   readonly firstSeed: number
   readonly seeds: number
-  /** The worst of all; unknown if there was none. */
+  /** The worst verdict of all cases, or unknown if there were no cases. */
   readonly verdict: Verdict
   readonly verdicts: { readonly [verdict in Verdict]: number }
-  /** All that are not valid, in order; of more than `FAILING_MAX` the first. */
+  /** The first `FAILING_MAX` seeds whose verdict is not valid, in order. */
   readonly failing: readonly FailingSeed[]
   readonly simulatedNs: number
   readonly events: number
   readonly operations: { readonly [f: string]: OpCounts }
-  /** Faults measured to be in force. */
+  /** The number of verified faults, by family. */
   readonly faults: { readonly [family: string]: number }
-  /** How often each mark was made; those never made are there, with 0. */
+  /** The hit count of each coverage mark. Marks that were never hit are listed with 0. */
   readonly marks: { readonly [mark: string]: number }
-  /** Over the event hashes of all cases in order: two campaigns with the same hash saw the same events. */
+  /** A hash over the event hashes of all cases in order. Two campaigns with the same hash had the same events. */
   readonly hash: string
 }
 
-/** Failing seeds listed; of the rest their number is known. */
+/** The maximum number of failing seeds that a campaign lists. Further ones are only counted. */
 export const FAILING_MAX = 100

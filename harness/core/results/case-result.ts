@@ -1,35 +1,41 @@
-/** What a case came to, as plain data: small enough to hand from thread to thread, and to keep as result.json. */
+/**
+ * The result of one simulated case, as plain data that is small enough to pass between threads. It is stored as
+ * result.json.
+ */
 
 import type { Anomaly, CheckResult, Verdict } from '../verdict.ts'
 import type { OpCounts } from './record.ts'
 
 export type CaseResult = {
   readonly verdict: Verdict
-  /** One for each checker, monitor and condition, in a fixed order. */
+  /** One result for each checker, monitor and condition, in a fixed order. */
   readonly results: readonly CheckResult[]
-  /** Of all events; equal runs have equal ones. */
+  /** A hash of all simulator events. Identical runs have the same hash. */
   readonly eventHash: string
   readonly events: number
-  /** To the end of the run's last operation, in simulated ns. */
+  /** The simulated time in ns until the end of the run's last operation. */
   readonly simulatedNs: number
   readonly operations: { readonly [f: string]: OpCounts }
-  /** How often each mark of the system was made. */
+  /** The hit count of each of the system's coverage marks. */
   readonly marks: { readonly [mark: string]: number }
-  /** Faults by family that were measured to be in force. */
+  /** The number of verified faults, by family. */
   readonly faults: { readonly [family: string]: number }
 }
 
-/** Which guarantee was broken, and how. */
+/** A summary of an anomaly together with the checker that found it. */
 export type FoundAnomaly = Pick<CheckResult, 'checker'> & Pick<Anomaly, 'name' | 'sentence'>
 
-/** Every anomaly, in the order of the rows. */
+/** Returns the anomalies of all checkers, in the order of their results. */
 export function anomaliesOf({ results }: Pick<CaseResult, 'results'>): readonly FoundAnomaly[] {
   return results.flatMap(({ checker, anomalies }) =>
     anomalies.map(({ name, sentence }) => ({ checker, name, sentence })),
   )
 }
 
-/** Whether the same checker names the same anomaly, be it about other operations or entries. */
+/**
+ * Returns true if the same checker reports an anomaly of the same name, even if it concerns other operations or
+ * entries.
+ */
 export function showsSame(
   result: Pick<CaseResult, 'results'>,
   { checker, name }: Omit<FoundAnomaly, 'sentence'>,

@@ -1,36 +1,43 @@
 /**
- * What speaks for a verdict of invalid beside the checker that gave it: a second decider, and further runs of the same
- * plan. A part of the record; it never changes the verdict. (What a twin can take back, it took back before: checkers/checker-recheck.ts.)
+ * Defines the corroboration of an invalid verdict: a recheck by an independent algorithm, and reruns of the same plan.
+ * It is part of the record and never changes the verdict. A recheck that can retract a finding does so earlier, in
+ * checkers/checker-recheck.ts.
  */
 import type { Verdict } from '../verdict.ts'
 
-/** Of one key that a checker found violated. */
+/** The result of rechecking, with an independent algorithm, one key on which a checker found a violation. */
 export type Recheck = {
   readonly checker: string
   readonly key?: string
-  /** `disagrees`: it finds nothing wrong, so one of the two is mistaken. `undecided`: it ran out of steps. */
+  /**
+   * `disagrees` means that the recheck found no violation, so it or the checker has a bug. `undecided` means that it
+   * ran out of steps.
+   */
   readonly opinion: 'agrees' | 'disagrees' | 'undecided'
-  /** Of linearizability, where it agrees: the op, a completion, up to which no order is left. */
+  /**
+   * If the recheck confirms a linearizability violation, this is the index of the completion at which no valid order
+   * remains.
+   */
   readonly op?: number
   readonly steps: number
 }
 
 export type Rerun = {
-  /** Relative to the folder of the run; absent where it ended in an error. */
+  /** The rerun's folder, relative to the original run's folder. It is absent if the rerun ended in an error. */
   readonly folder?: string
-  /** Absent where the run came to none. */
+  /** The rerun's verdict. It is absent if the rerun reached none. */
   readonly verdict?: Verdict
-  /** Why it came to none. */
+  /** The error that kept the rerun from reaching a verdict. */
   readonly error?: string
-  /** Whether the same checker names one of the same anomalies. */
+  /** True if, in the rerun, the same checker reported one of the original anomalies again. */
   readonly same: boolean
-  /** Of a simulated run: whether its history has the same bytes. */
+  /** True if the rerun's history is byte-identical to the original. Only simulated runs have this field. */
   readonly sameHistory?: boolean
 }
 
 export type Confirmation = {
-  /** Empty where the checkers that found something have no twin. */
+  /** The results of the rechecks. The list is empty if the checkers that found a violation have no recheck. */
   readonly twin: readonly Recheck[]
-  /** Absent where none were asked for. */
+  /** The results of running the same plan again. It is absent if no reruns were requested. */
   readonly reruns?: readonly Rerun[]
 }

@@ -1,36 +1,42 @@
-/** The result of `ordeal elections`, as in elections.json. */
+/** Defines the result of `ordeal elections`, which is stored as elections.json. */
 import type { ElectionFacts, LeadershipFigures } from '../election.ts'
 import type { Verdict } from '../verdict.ts'
 
-/** One run that shows an anomaly. */
+/** An example of an anomaly, with the command that repeats the run that showed it. */
 export type Example = { readonly name: string; readonly sentence: string; readonly command: string }
 
-/** One system under one choice of faults. The figures are sums over its runs, except the longest times. */
+/**
+ * The results for one system under one choice of faults. The figures are sums over its runs, except the longest times,
+ * which are maxima.
+ */
 export type ElectionRow = {
   readonly system: string
-  /** Absent for a simulated system. */
+  /** The system's version. It is absent for a simulated system. */
   readonly version?: string
   readonly faults: string
   readonly runs: { readonly [verdict in Verdict]: number }
-  /** Absent if no run could be measured. */
+  /** The leadership measurements. They are absent if no run could be measured. */
   readonly figures?: LeadershipFigures
   /** The first example of each anomaly. */
   readonly violations: readonly Example[]
   readonly allowed: readonly Example[]
-  /** Why the first unknown run is unknown. */
+  /** The reason given by the first run whose verdict is unknown. */
   readonly reason?: string
-  /** The whole error that ended the run. It has the only log lines of a node that did not start. */
+  /**
+   * The full text of the error that ended the run. It is the only place that has the log lines of a node that did not
+   * start.
+   */
   readonly error?: string
-  /** Repeats every figure of the row. */
+  /** The command that reproduces every figure of this row. */
   readonly command: string
-  /** The report of a single run, relative to the table's folder. */
+  /** The path of the run's report, relative to the table's folder, if the row has a single run. */
   readonly report?: string
 }
 
 export type DefectRow = {
   readonly system: string
   readonly defect: string
-  /** The seeds that were tried, including the one that found it. */
+  /** The number of seeds that were tried, including the one that found the defect. */
   readonly seeds: number
   readonly found?: Example
 }
@@ -40,11 +46,11 @@ export type ElectionTable = {
   readonly rows: readonly ElectionRow[]
   readonly defects: readonly DefectRow[]
   readonly promises: readonly (ElectionFacts & { readonly system: string })[]
-  /** Systems that were not run, with the reason. */
+  /** The systems that were not run, each with the reason. */
   readonly leftOut: readonly string[]
 }
 
-/** The worst of its runs. */
+/** Returns the worst verdict of the row's runs. */
 export function verdictOfRow({ runs }: ElectionRow): Verdict {
   if (runs.invalid > 0) return 'invalid'
   return runs.unknown > 0 || runs.valid === 0 ? 'unknown' : 'valid'

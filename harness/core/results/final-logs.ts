@@ -5,23 +5,23 @@ import type { InsideEntry } from './inside-record.ts'
 
 export type FinalLog = {
   readonly node: string
-  /** Why the log is incomplete or unreadable. */
+  /** The reason why the log is incomplete or unreadable. */
   readonly problem?: string
   readonly term: number
   readonly commit: number
   readonly lastIndex: number
   readonly snapshotIndex: number
-  /** How many of its entries the node overwrote during the run. */
+  /** The number of log entries that the node overwrote during the run. */
   readonly overwritten: number
-  /** Its entries at the `indexes` of the summary. */
+  /** The node's log entries at the indexes listed in `FinalLogs.indexes`. */
   readonly entries: readonly InsideEntry[]
 }
 
-/** What became of a write that the witness made or saw. */
+/** Shows which nodes kept or overwrote a write that the witness of a violation made or observed. */
 export type WriteInLogs = {
-  /** In the system's words, such as 'r/k3=17'. */
+  /** The write in the system's own notation, such as 'r/k3=17'. */
   readonly write: string
-  /** Absent if no log has it. */
+  /** The log entry that holds the write. It is absent if no node's log has it. */
   readonly entry?: EntryId
   readonly keptBy: readonly string[]
   readonly overwrittenBy: readonly string[]
@@ -29,7 +29,10 @@ export type WriteInLogs = {
 
 export type FinalLogs = {
   readonly logs: readonly FinalLog[]
-  /** Ascending: those of the writes, or else the last ones. */
+  /**
+   * The log indexes to show, ascending. They are the indexes of the witness's writes, or else the last indexes of the
+   * logs.
+   */
   readonly indexes: readonly number[]
   readonly writes: readonly WriteInLogs[]
 }

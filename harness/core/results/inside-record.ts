@@ -1,62 +1,68 @@
 /**
- * What happened inside the nodes of a simulated Raft cluster around a violation, as one plain value: what the page of the
- * run draws. Bounded whatever the run's length: the neighbourhood of the violation is kept, the rest is thinned.
- * Times are simulated ns since the run's start, integers; terms and indexes are Raft's. Texts come from
- * the system and are not escaped.
+ * Describes what happened inside the nodes of a simulated Raft cluster around a violation, for the run's report to
+ * draw. Its size is bounded for any run length: the time around the violation is kept in full, and the rest is thinned
+ * out.
+ * Times are whole simulated ns since the run's start. Texts come from the system and are not escaped.
  */
 import type { EntryId, RaftMessage } from '../raft/message.ts'
 import type { RaftView } from '../raft/view.ts'
 
 export type InsideRole = RaftView['role']
 
-/** One node in one role and term. Spans of a node follow one another without gaps or overlaps. */
+/** A period in which a node had one role and term. The spans of a node follow each other without gaps or overlaps. */
 export type InsideSpan = {
   readonly fromNs: number
   readonly toNs: number
-  /** `down`: its process does not run. */
+  /** The node's Raft role, or `down` if its process is not running. */
   readonly role: InsideRole | 'down'
-  /** While it is down the last one it was known to be in. */
+  /** The node's term. For a node that is down, it is the last known term. */
   readonly term: number
-  /** It stood still: it was in this role when it was paused, and continues in it. */
+  /** True if the node was paused. `role` is then the role that it had when it was paused, and in which it resumes. */
   readonly paused: boolean
 }
 
-/** Spans in which a node leads are never thinned, so all changes of leader are told. */
+/** A node's roles over time. Spans as leader are never thinned out, so every change of leader is recorded. */
 export type InsideNode = { readonly node: string; readonly spans: readonly InsideSpan[] }
 
 /**
- * - fault: one began or ended to act.
+ * The kinds of event on the timeline of a violation:
+ * - fault: a fault began or ended.
  * - election: a node became leader.
- * - operation: one of the witness; `op` is the index of its invocation in the history.
- * - log: an entry that all is about was appended, committed, applied or overwritten.
- * - finding: a monitor found a guarantee of Raft broken, or a checker one of the clients'.
+ * - operation: a client operation of the witness. `op` is the index of its invocation in the history.
+ * - log: an entry involved in the violation was appended, committed, applied or overwritten.
+ * - finding: a monitor found a Raft invariant broken, or a checker found a client guarantee broken.
  */
 export type InsideEventKind = 'fault' | 'election' | 'operation' | 'log' | 'finding'
 
 export type InsideEvent = {
   readonly timeNs: number
   readonly kind: InsideEventKind
-  /** On whose lanes it belongs; none: on all. */
+  /** The nodes on whose timeline lanes the event is drawn. An empty list means all nodes. */
   readonly nodes: readonly string[]
-  /** What happened, for a reader who knows Raft. */
+  /** A description of the event for a reader who knows Raft. */
   readonly sentence: string
   readonly op?: number
-  /** Raft does not allow it, or it explains how a client came to see what it must not see. */
+  /** True if Raft does not allow the event, or if the event explains how a client got a wrong result. */
   readonly wrong: boolean
 }
 
 export type InsideEntry = EntryId & {
-  /** The command in the system's own words, such as 'r3=17'; 'no-op'. */
+  /** The entry's command in the system's own notation, such as 'r3=17' or 'no-op'. */
   readonly what: string
-  /** All is about this entry: the witness wrote it, or it is one of those that contradict each other. */
+  /** True if the entry is involved in the violation: the witness wrote it, or it is one of the conflicting entries. */
   readonly subject: boolean
-  /** Another node holds another entry at this index. Nothing unusual while neither of them is committed. */
+  /** True if another node has a different entry at this index. That is normal while neither entry is committed. */
   readonly differs: boolean
-  /** Both nodes take theirs for committed, or applied it: what Raft must never let happen (section 5.4.3). */
+  /**
+   * True if two nodes have committed or applied different entries at this index, which Raft forbids (section 5.4.3).
+   */
   readonly contradicts: boolean
 }
 
-/** One node's log at a moment. A node that is down: as it was when it went down, which need not be what its disk kept. */
+/**
+ * One node's log at one moment. For a node that is down, it is the log from just before it went down, which may differ
+ * from what its disk kept.
+ */
 export type InsideLog = {
   readonly node: string
   readonly role: InsideRole | 'down'
@@ -65,62 +71,74 @@ export type InsideLog = {
   readonly commit: number
   readonly applied: number
   readonly lastIndex: number
-  /** The last index that a snapshot stands for; 0 without one. */
+  /** The last index that a snapshot covers, or 0 if there is no snapshot. */
   readonly snapshotIndex: number
-  /** Of the moment's `indexes` those that it holds, in order. */
+  /** The entries that the node has at the indexes listed in `InsideMoment.indexes`, in order. */
   readonly entries: readonly InsideEntry[]
 }
 
-/** Logs side by side, all at the same simulated time. */
+/** The logs of the nodes at one simulated time, for showing side by side. */
 export type InsideMoment = {
   readonly timeNs: number
   readonly title: string
-  /** Whom the title speaks of. */
+  /** The nodes that the title refers to. */
   readonly of: readonly string[]
-  /** Shown, ascending; between two that are not neighbours nothing differs that all is about. */
+  /**
+   * The log indexes to show, ascending. The omitted indexes between them have no difference that matters to the
+   * violation.
+   */
   readonly indexes: readonly number[]
   readonly logs: readonly InsideLog[]
 }
 
-/** A message that never arrived and was not lost was still under way when the recording ended. */
+/**
+ * A message between nodes. If it has neither an arrival time nor a loss time, it was still in flight when the recording
+ * ended.
+ */
 export type InsideMessage = {
   readonly sentNs: number
   readonly arrivedNs?: number
   readonly lostNs?: number
-  /** `cut`: by a partition; `down`: the receiver did not run; `link`: by the link's bad quality; `rule`: by a message rule. */
+  /**
+   * The cause of the message's loss: a partition (`cut`), a receiver that was not running (`down`), a degraded link
+   * (`link`) or a message rule (`rule`).
+   */
   readonly lost?: 'cut' | 'down' | 'link' | 'rule'
-  /** As it was sent. */
+  /** The message as it was sent. */
   readonly message: RaftMessage
-  /** Entries that arrived, where a rule cut some off. */
+  /** The entries that arrived, if a message rule removed some. */
   readonly delivered?: readonly EntryId[]
 }
 
-/** A node gained or lost an entry. `restarted`: its disk did not have the entry; `overwrote`: it removed the entry while it ran. */
+/**
+ * Records that a node gained or lost a log entry. `restarted` means that its disk did not have the entry after a
+ * restart, and `overwrote` that it removed the entry while running.
+ */
 export type CopyChange = {
   readonly timeNs: number
   readonly node: string
   readonly how: 'appended' | 'restarted' | 'overwrote'
 }
 
-/** An entry that the witness wrote, and all changes of its copies until the violation, in order of time. */
+/** A log entry that the witness wrote, with every gain and loss of a replica until the violation, in order of time. */
 export type TrackedEntry = EntryId & { readonly what: string; readonly changes: readonly CopyChange[] }
 
 export type InsideRecord = {
   readonly nodes: readonly InsideNode[]
-  /** When the recording ended. */
+  /** The time at which the recording ended. */
   readonly endNs: number
-  /** What all is about: when the violation showed. */
+  /** The time at which the violation became visible. */
   readonly violationNs: number
-  /** One sentence that says what went wrong inside, where that is known. */
+  /** One sentence on what went wrong inside the nodes, if that is known. */
   readonly gist?: string
-  /** Absent in records of version 0.1.0. */
+  /** The log entries that the witness wrote. Records of version 0.1.0 lack this field. */
   readonly tracked?: readonly TrackedEntry[]
-  /** In order of time. */
+  /** The events of the timeline, in order of time. */
   readonly events: readonly InsideEvent[]
-  /** In order of time. */
+  /** The nodes' logs at selected moments, in order of time. */
   readonly moments: readonly InsideMoment[]
-  /** In the order of sending: what matters of what the nodes said to one another around the violation. */
+  /** The relevant messages between nodes around the violation, in the order in which they were sent. */
   readonly messages: readonly InsideMessage[]
-  /** Messages of the whole run that are not among them. */
+  /** The number of messages in the whole run that `messages` omits. */
   readonly messagesLeftOut: number
 }

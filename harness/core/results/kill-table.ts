@@ -1,25 +1,25 @@
-/** The kill table: of each deliberate defect, what catches it. */
+/** The kill table shows which checks catch each deliberately planted defect, as in mutation testing. */
 import type { Verdict } from '../verdict.ts'
 
-/** What checkers said of a directed script. */
+/** The checkers' results for the directed script that triggers a planted defect. */
 export type ScriptKill = {
-  /** That named an anomaly, in the order of their rows. */
+  /** The checkers that reported an anomaly, in the order of their results. */
   readonly fired: readonly string[]
-  /** That must have fired and did not. */
+  /** The checkers that should have reported an anomaly but did not. */
   readonly missed: readonly string[]
-  /** That must have been silent and were not. */
+  /** The checkers that reported an anomaly although they should not have. */
   readonly wronglyFired: readonly string[]
-  /** That fired on the same script with the defect switched off. */
+  /** The checkers that reported an anomaly on the same script with the defect switched off. */
   readonly firedHealthy: readonly string[]
 }
 
-/** A seed of random search. */
+/** The result of running a planted defect under one seed of the random search. */
 export type SeedKill = {
   readonly seed: number
   readonly verdict: Verdict
-  /** What it was caught by; absent if it was not. */
+  /** The checker and anomaly that caught the defect. It is absent if the defect was not caught. */
   readonly caughtBy?: { readonly checker: string; readonly anomaly: string }
-  /** Of the same case with the defect switched off. */
+  /** The verdict of the same case with the defect switched off. */
   readonly healthy: Verdict
 }
 
@@ -27,9 +27,9 @@ export type KillRow = {
   readonly number: number
   readonly bug: string
   readonly script: ScriptKill
-  /** Absent where no seed is known, or none was found. */
+  /** The result of the random search. It is absent if no seed that exposes the defect is known or was found. */
   readonly seed?: SeedKill
-  /** Seeds that were searched to find it; absent where a known one was replayed. */
+  /** The number of seeds that were searched for the defect. It is absent if a known seed was replayed. */
   readonly searched?: number
 }
 

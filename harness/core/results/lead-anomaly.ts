@@ -1,9 +1,15 @@
-/** The anomaly that a report explains first. Recorders look at the same one, so that all parts of the report agree. */
+/**
+ * Chooses the anomaly that a report explains first. Recorders focus on the same anomaly, so that all parts of the
+ * report agree.
+ */
 
 import type { Anomaly } from '../verdict.ts'
 import { severityOf } from './anomaly-kinds.ts'
 
-/** The worst one that has operations of clients, since it needs no knowledge of the nodes; else the worst one. */
+/**
+ * Returns the worst anomaly that has client operations, since it needs no knowledge of the nodes' internals. If none
+ * has any, returns the worst anomaly.
+ */
 export function leadAnomaly(anomalies: readonly Anomaly[]): Anomaly | undefined {
   const worstFirst = anomalies.toSorted((a, b) => severityOf(a.name) - severityOf(b.name))
   return worstFirst.find(({ ops }) => ops.length > 0) ?? worstFirst[0]

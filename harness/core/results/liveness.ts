@@ -1,21 +1,24 @@
 /**
- * Whether a system came back after the last heal, and what was done for it. Beside the verdict, which is of safety alone.
- * Times in ns since the run's start.
+ * Records whether the system recovered after the last heal, and what the harness did to help. It does not affect the
+ * verdict, which is about safety only. Times are in ns since the run's start.
  */
 
-/** A node that keeps the system from being available, and what shows it. */
+/** A node that keeps the system from becoming available, with the evidence for that. */
 export type StuckNode = { readonly node: string; readonly reason: string }
 
-/** The server of one node killed and started again, as an operator would, because it hung. */
+/** Records that the harness killed and restarted a hung server, as an operator would. */
 export type RecoveryStep = StuckNode & { readonly do: 'restart'; readonly timeNs: number }
 
 export type Liveness = {
-  /** When everything was healed. */
+  /** The time at which all faults were healed. */
   readonly healedNs: number
-  /** How long the system was waited for, from the heal and from each step. */
+  /** The time that the system was given to recover, after the heal and again after each restart. */
   readonly withinMs: number
-  /** In order; none: it came back by itself, or nobody could be named. */
+  /**
+   * The restarts of hung nodes, in order. The list is empty if the system recovered by itself or no hung node could be
+   * identified.
+   */
   readonly steps: readonly RecoveryStep[]
-  /** When it was available again; absent: never. */
+  /** The time at which the system was available again. It is absent if the system never recovered. */
   readonly backNs?: number
 }

@@ -1,6 +1,6 @@
 /**
- * The record of a run: the one value that reports are made from, written as record.json. A report is a function of it
- * (and of the history for pictures); a report can never change it.
+ * The record of a run is stored as record.json. Reports are computed from the record alone, plus the history for
+ * charts, and can never change it.
  */
 
 import type { FaultPhase, PlannedFault } from '../faults/fault.ts'
@@ -17,7 +17,7 @@ export const RECORD_FORMAT = 1
 
 export type OpCounts = { readonly ok: number; readonly fail: number; readonly info: number }
 
-/** One fault as it went. Times in ns since the run's start; a phase that never came is absent. */
+/** The course of one fault. `phases` gives the time of each phase that occurred, in ns since the run's start. */
 export type FaultSummary = {
   readonly fault: number
   readonly type: string
@@ -27,12 +27,15 @@ export type FaultSummary = {
   readonly detail: Json
 }
 
-/** Seen in office from `timeNs` on, as asked twice a second, until the next one is. */
+/** A node that was seen as leader from `timeNs` until the next leader was seen. The leader is polled twice a second. */
 export type LeaderSeen = { readonly timeNs: number; readonly leader: string }
 
 export const LEADERS_KEPT = 1000
 
-/** A violation seen while a run continues: from this op on, at this time in ns since the run's start, the history is illegal. */
+/**
+ * A violation that was detected while the run was still going. The history is illegal from this op on. `timeNs` counts
+ * from the run's start.
+ */
 export type Sighting = {
   readonly op: number
   readonly timeNs: number
@@ -42,50 +45,59 @@ export type Sighting = {
 
 export type RunRecord = {
   readonly format: typeof RECORD_FORMAT
-  /** Versions of what took part: ordeal, node, the system under test, the engine, the kernel. */
+  /** The versions of ordeal, Node, the system under test, the container engine and the kernel. */
   readonly versions: { readonly [name: string]: string }
   readonly scenario: Scenario
-  /** Wall clock at the run's start, ISO 8601 in UTC; before the cluster was started. */
+  /** The wall clock time at which the run began, before the cluster was started, in ISO 8601 and UTC. */
   readonly startedAt: string
-  /** From the start to the end of the last operation, in run time (simulated time in the simulator). */
+  /** The time from the run's start to the end of its last operation. In the simulator this is simulated time. */
   readonly durationNs: number
   readonly verdict: Verdict
-  /** Why the verdict is unknown, or what else a reader must know; plain sentences. */
+  /** Sentences that explain an unknown verdict or give other caveats about the run. */
   readonly reasons: readonly string[]
   readonly results: readonly CheckResult[]
   readonly counts: { readonly all: OpCounts; readonly byFunction: { readonly [f: string]: OpCounts } }
   readonly faults: readonly FaultSummary[]
-  /** What clients had while each fault was in force; absent where none was. */
+  /** The availability to clients during each fault. It is absent if no fault was in force. */
   readonly availability?: readonly FaultAvailability[]
-  /** Errors that operations ended in, by class, the most frequent first; absent where there were none. */
+  /** The operations' errors, grouped by class with the most frequent first. It is absent if there were no errors. */
   readonly errors?: readonly ErrorClass[]
-  /** Changes of leader seen between the faults; absent where the system has no leader to ask for. */
+  /** The number of leader changes that polling observed. It is absent if the system cannot report a leader. */
   readonly leaderChanges?: number
-  /** The first leader seen and each after it, in order of time; at most LEADERS_KEPT. Times in ns since the run's start. */
+  /** The observed leaders in order of time, up to LEADERS_KEPT of them. Times are in ns since the run's start. */
   readonly leaders?: readonly LeaderSeen[]
-  /** Whether and how the system came back after the last heal; absent where nobody can tell which node hangs. */
+  /** The system's recovery after the last heal. It is absent if the system cannot identify hung nodes. */
   readonly liveness?: Liveness
-  /** Wall clock at time 0 of the history, ISO 8601 in UTC, of a run in containers: what relates their logs to it. */
+  /**
+   * The wall clock time at time 0 of the history (ISO 8601, UTC), which relates server logs to the history. Only runs
+   * in containers have it.
+   */
   readonly zeroAt?: string
-  /** Of a simulated run that is invalid, where it was repeated to be looked at: what happened inside. */
+  /**
+   * The nodes' internal events around the violation. Only an invalid simulated run that was repeated to record them has
+   * this field.
+   */
   readonly inside?: InsideRecord
   /** The roles and terms of simulated Raft nodes over the whole run. */
   readonly nodeRoles?: readonly InsideNode[]
   /** The Raft logs of real nodes at the end of the run. */
   readonly finalLogs?: FinalLogs
-  /** Of a run that is invalid: what a second decider and further runs say. */
+  /** The results of the recheck and the reruns, if the run is invalid. */
   readonly confirmation?: Confirmation
-  /** The main phase was ended here, at the first violation seen while the run continued. Absent of a run that went to its end. */
+  /** The violation at which the main phase was stopped early. It is absent if the run went to its end. */
   readonly stopped?: Sighting
-  /** What the limits of the nodes did to them, as `reasons` has it, too; absent where no node reached one. */
+  /**
+   * Sentences on the resource limits that nodes reached, which also appear in `reasons`. It is absent if no node
+   * reached a limit.
+   */
   readonly limitsReached?: readonly string[]
-  /** What was requested and left out, and why. */
+  /** Sentences on what was requested but left out of the run, and why. */
   readonly leftOut: readonly string[]
-  /** The command that runs this again. */
+  /** The command that repeats this run. */
   readonly replay: string
-  /** Whether the verdict is what `--expect` asked for; absent if nothing was asked. */
+  /** True if the verdict matches `--expect`. It is absent if that option was not given. */
   readonly expectationMet?: boolean
 }
 
-/** The whole plan of faults, written as schedule.json. */
+/** The complete plan of a run's faults, stored as schedule.json. */
 export type Schedule = readonly PlannedFault[]

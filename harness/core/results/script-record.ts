@@ -1,6 +1,6 @@
 /**
- * The record of one play of a directed scenario: the one value that its report is made from, written as record.json. A
- * report is a function of it, and can never change it.
+ * The record of one attempt at a directed scenario is stored as record.json. The attempt's report is computed from the
+ * record alone and can never change it.
  */
 import type { Fact, ScenarioOutcome } from '../fact.ts'
 import type { NodeLimits } from '../node-limits.ts'
@@ -10,10 +10,12 @@ import type { CheckResult, Verdict } from '../verdict.ts'
 
 export const SCRIPT_RECORD_FORMAT = 1
 
-/** What is played, with every choice made: written as script.json before anything starts. */
+/** The fully resolved options of an attempt, written as script.json before anything starts. */
 export type ScriptPlan = {
   readonly format: typeof SCRIPT_RECORD_FORMAT
-  /** Files or packages of the user's that hold the scenario or the system, as typed; absent: both are ordeal's own. */
+  /**
+   * The user's files or packages that define the scenario or the system, as typed. It is absent if both are built in.
+   */
   readonly plugins?: readonly string[]
   readonly scenario: string
   readonly form: string
@@ -22,15 +24,18 @@ export type ScriptPlan = {
   readonly image?: string
   readonly settings: { readonly [name: string]: string }
   readonly nodes: number
-  /** What each node may take of the machine, where the user said so. */
+  /** The resource limits of each node, if the user set any. */
   readonly limits?: NodeLimits
-  /** Of a simulated play: with the attempt it fixes every byte. */
+  /** The seed of a simulated attempt. Together with the attempt number, it determines every byte of the result. */
   readonly seed?: number
-  /** 1 is the first try; a scenario that was not reached is tried again on a fresh cluster. */
+  /** The attempt's number, from 1. A scenario that did not reach its situation is tried again on a fresh cluster. */
   readonly attempt: number
 }
 
-/** One member's log at a moment: entries from the first of interest on. `commit` as its log says, undefined before any. */
+/**
+ * One member's log at one moment, from the first relevant entry on. `commit` is the commit index in that log, and is
+ * absent if none was written yet.
+ */
 export type LogAtMoment = {
   readonly node: string
   readonly term: number
@@ -39,8 +44,8 @@ export type LogAtMoment = {
 }
 
 /**
- * Logs of all members side by side. Logs have no clock: a moment is named by what each log itself shows, as "when it
- * entered term 4"; a member that never came to it is absent.
+ * The logs of all members side by side. Logs have no timestamps, so a moment is defined by an event in each log, such
+ * as entering term 4. A member whose log lacks that event is omitted.
  */
 export type LogMoment = { readonly title: string; readonly members: readonly LogAtMoment[] }
 
@@ -49,26 +54,29 @@ export type ScriptTimings = { readonly startMs: number; readonly scriptMs: numbe
 export type ScriptRecord = {
   readonly format: typeof SCRIPT_RECORD_FORMAT
   readonly plan: ScriptPlan
-  /** The guarantee in one sentence. */
+  /** The tested guarantee, in one sentence. */
   readonly summary: string
   readonly upstream?: string
-  /** Wall clock at the start, ISO 8601 in UTC. */
+  /** The wall clock time at which the attempt began, in ISO 8601 and UTC. */
   readonly startedAt: string
   readonly outcome: ScenarioOutcome
-  /** Why the script stopped short, if it did. */
+  /** The reason why the script stopped early, if it did. */
   readonly stopped?: string
-  /** held: valid. Violated, or a checker of the clients' history says invalid: invalid. Everything else: unknown. */
+  /**
+   * The verdict is invalid if the guarantee was violated or a checker rejects the clients' history. Otherwise it is
+   * valid if the guarantee held, and unknown in all other cases.
+   */
   readonly verdict: Verdict
   readonly facts: readonly Fact[]
   readonly story: ScriptNotes
-  /** What checkers say of the clients' history alone. */
+  /** The checkers' results, which are based on the clients' history alone. */
   readonly results: readonly CheckResult[]
   readonly logs: readonly LogMoment[]
-  /** The part of the trace that tells the story, in order; heartbeats and repetitions left out. */
+  /** The relevant messages of the trace, in order, without heartbeats and repetitions. */
   readonly messages: readonly TraceRecord[]
   readonly messagesLeftOut: number
   readonly versions: { readonly [name: string]: string }
   readonly timings: ScriptTimings
-  /** The command that plays it again. */
+  /** The command that repeats this attempt. */
   readonly replay: string
 }

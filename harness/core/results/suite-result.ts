@@ -3,15 +3,17 @@ import type { Verdict } from '../verdict.ts'
 
 export const SUITE_FORMAT = 1
 
-/** `index` counts from 1. */
+/** One of the `total` parts into which a suite is split. `index` counts from 1. */
 export type Shard = { readonly index: number; readonly total: number }
 
-/** Worst first. A run passes if it is valid, or has the verdict that `expect` asks for. */
+/** The statuses, ordered worst first. A run passes if it is valid, or has the verdict that `expect` asks for. */
 export const STATUSES = ['failed', 'unknown', 'incomplete', 'passed'] as const
 export type Status = (typeof STATUSES)[number]
 
 export type Failure = {
-  /** The name of the anomaly or fact, else the verdict. Baselines compare it. */
+  /**
+   * The name of the anomaly or fact that failed, or else the verdict. The comparison with a baseline uses this field.
+   */
   readonly kind: string
   readonly cause: string
   readonly witness: string
@@ -24,26 +26,29 @@ export type JudgedRun = {
   readonly seed: number
   readonly verdict: Verdict
   readonly status: Exclude<Status, 'incomplete'>
-  /** Of every run that did not pass. */
+  /** The details of the failure. Every run that did not pass has them. */
   readonly failure?: Failure
-  /** Of a simulated run: equal runs have equal ones. */
+  /** A hash of a simulated run. Identical runs have the same fingerprint. */
   readonly fingerprint?: string
-  /** Absent if the files were not kept. In a stored result it is relative to the folder of that result. */
+  /** The run's folder, if its files were kept. In a stored result, the path is relative to that result's folder. */
   readonly folder?: string
 }
 
 export type TimedRun = JudgedRun & { readonly seconds: number }
 
-/** Runs of one cell that reached no verdict for one reason. Without seeds: the cell draws them, and has no run at all. */
+/**
+ * The runs of one cell that reached no verdict for the same reason. `seeds` is empty if the cell draws random seeds and
+ * has no run at all.
+ */
 export type NotRun = { readonly why: string; readonly seeds: readonly number[] }
 
 export type CellResult = {
   readonly name: string
-  /** In the suite's file. */
+  /** The line of the suite file that defines the cell. */
   readonly line: number
   readonly drawsSeeds: boolean
   readonly status: Status
-  /** By seed. Of several attempts at one seed, the worst. */
+  /** The cell's runs, ordered by seed. If a seed was attempted several times, the worst attempt is kept. */
   readonly runs: readonly TimedRun[]
   readonly notRun: readonly NotRun[]
 }
@@ -63,21 +68,24 @@ export type Change = {
 export type SuiteResult = {
   readonly format: typeof SUITE_FORMAT
   readonly name: string
-  /** Relative to the root of the repository. */
+  /** The path of the suite file, relative to the root of the repository. */
   readonly file: string
-  /** Of a result that covers one shard only. */
+  /** The shard that this result covers. It is absent for the result of a whole suite. */
   readonly shard?: Shard
   readonly status: Status
   readonly cells: readonly CellResult[]
-  /** Sentences that keep the suite from passing: shards that are missing, attempts that disagree. */
+  /** Descriptions of problems that keep the suite from passing, such as missing shards or attempts that disagree. */
   readonly problems: readonly string[]
-  /** Sentences that do not: errors that a retry overcame, drawn seeds that the budget cut off. */
+  /**
+   * Remarks that do not keep the suite from passing, such as errors that a retry overcame or random seeds that the time
+   * budget cut off.
+   */
   readonly notes: readonly string[]
-  /** Since the baseline, if there is one. */
+  /** The changes since the baseline result, if there is a baseline. */
   readonly changes?: readonly Change[]
 }
 
-/** Nothing at all is incomplete. */
+/** Returns the worst of the statuses, or 'incomplete' for an empty list. */
 export function worstStatus(statuses: readonly Status[]): Status {
   return STATUSES.find((status) => statuses.includes(status)) ?? 'incomplete'
 }
@@ -86,7 +94,7 @@ export function shardText({ index, total }: Shard): string {
   return `${index}/${total}`
 }
 
-/** '1..4,9' for sorted seeds, as `--seeds` takes them. */
+/** Formats sorted seeds in the syntax of `--seeds`, such as '1..4,9'. */
 export function seedsText(seeds: readonly number[]): string {
   const ranges: { first: number; last: number }[] = []
   for (const seed of seeds) {

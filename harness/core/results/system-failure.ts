@@ -1,22 +1,22 @@
 /**
- * What goes wrong in the code of a simulated system: a node that throws, and a cluster that never comes to answer. Both are
- * findings about the tested system, not errors of the harness.
+ * Describes failures in the code of a simulated system: a node throws, or the cluster never becomes ready. Both are
+ * findings about the system under test, not errors of the harness.
  */
 import type { Anomaly, CheckResult } from '../verdict.ts'
 
 export type SystemFailure = {
   readonly name: 'node-crashed' | 'never-ready'
   readonly sentence: string
-  /** Where a node threw; for its author, and not part of any verdict. */
+  /** The stack trace of the node's exception. It helps the system's author and does not affect the verdict. */
   readonly stack?: string
 }
 
 const CRASH = 'crash'
 
-/** More are counted: a node that throws whenever it is started does so once a second. */
+/** Failures beyond this number are only counted, because a node that throws at every start fails once a second. */
 const SHOWN_MAX = 20
 
-/** The row of a run in which the system itself failed; none where it did not. */
+/** Returns one invalid check result that lists the system's failures, or an empty list if there were none. */
 export function failureRows(failures: readonly SystemFailure[]): readonly CheckResult[] {
   if (failures.length === 0) return []
   const anomalies = failures
