@@ -269,5 +269,5 @@ it.each(PLANTS)('$name', async (plant) => {
 
 /** After a change `npx vitest run test/checkers/porcupine-ts/planted.test.ts -u` writes it anew. */
 it('planted-errors.md lists them all', async () => {
-  await expect(plantedPage(PLANTS)).toMatchFileSnapshot('../../../scripts/acceptance/results/planted-errors.md')
+  await expect(plantedPage(PLANTS)).toMatchFileSnapshot('../../../docs/measured/results/planted-errors.md')
 })

@@ -1,6 +1,6 @@
 /**
  * Every shipped model on random histories with crashed operations, refusals and empty answers: small ones against plain
- * enumeration, long ones that are legal or illegal by construction. scripts/measure-porcupine-shipped.js does it at length.
+ * enumeration, long ones that are legal or illegal by construction. test/acceptance/porcupine/measure-shipped.ts does it at length.
  */
 import { SHIPPED_MODELS } from 'porcupine-ts'
 import { describe, expect, it } from 'vitest'

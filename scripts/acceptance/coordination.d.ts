@@ -1,2 +1,0 @@
-/** The case that tests call. */
-export const CASES: { readonly 'zookeeper-fenced-holder': (out: string) => { readonly met: boolean } }

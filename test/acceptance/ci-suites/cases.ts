@@ -1,0 +1,147 @@
+/** Suites, shards on other machines, annotations in vitest, bisect, and clients beside the nodes. */
+import { execFileSync, spawnSync } from 'node:child_process'
+import { readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { ordeal, ROOT } from '../support/ordeal.ts'
+import { withSecondMachine } from './second-machine.ts'
+import { kubernetes, swarm } from './jobs.ts'
+
+export const CASES = {
+  'suite-matrix': matrix,
+  'suite-swarm': swarm,
+  'suite-kubernetes': kubernetes,
+  'suite-vitest': vitest,
+  'suite-bisect': bisect,
+  'suite-beside': beside,
+}
+
+const MATRIX = `seeds: [1, 2]
+rate: 200
+matrix:
+  system:
+    - raft-kv
+    - etcd
+    - { system: rabbitmq, workload: queue, image: 'ordeal-test/missing:1' }
+  nemesis: [kill, pause, partition]
+exclude:
+  - { system: etcd, nemesis: partition }
+`
+const FAILING_CELL = `include:
+  - { system: etcd, nemesis: partition, settings: { reads: serializable } }
+`
+
+function matrix(out) {
+  const run = (name, text) => {
+    writeFileSync(join(out, `${name}.yaml`), text)
+    const github = { GITHUB_ACTIONS: 'true', GITHUB_STEP_SUMMARY: join(out, `${name}.md`) }
+    return ordeal(`suite ${name}.yaml --time 15s --budget 10m --out ${name} --json`, out, github)
+  }
+  const [whole, without] = [run('whole', MATRIX + FAILING_CELL), run('without', MATRIX)]
+  const read = (file) => readFileSync(join(out, file), 'utf8')
+  const rowsOf = (pattern) =>
+    read('whole.md')
+      .split('<details>')[0]
+      .split('\n')
+      .filter((line) => pattern.test(line))
+  const [failing, notRun] = [rowsOf(/^\| ✗/), rowsOf(/^\| !/)]
+  const junit = /tests="\d+" failures="\d+" errors="\d+"/.exec(read('whole/junit.xml'))[0]
+  const checks = [
+    whole.status === 1 && without.status === 5,
+    failing.length === 1 && failing[0].split('|')[3].includes('reads=serializable'),
+    notRun.length === 1 && /6 not run(.*seeds 1,2){3}.*has no image/.test(notRun[0]),
+    junit === 'tests="18" failures="2" errors="6"',
+    read('whole/index.html').includes('2 failed, 6 not run, 10 passed'),
+    whole.stderr.includes('::error file=whole.yaml,line=12,'),
+  ]
+  return {
+    figures: { exit: whole.status, exitWithout: without.status, seconds: whole.seconds, junit, failing, notRun },
+    met: checks.every(Boolean),
+  }
+}
+
+function vitest(out) {
+  const options =
+    "{ system: 'etcd', settings: { reads: 'serializable' }, nemesis: 'partition', time: '15s', rate: 200 }"
+  writeFileSync(
+    join(out, 'etcd.test.ts'),
+    `import { scenario } from '${ROOT}/harness/vitest.ts'\n\nscenario('etcd', ${options})\n`,
+  )
+  writeFileSync(
+    join(out, 'vitest.config.mjs'),
+    "export default { ssr: { resolve: { conditions: ['ordeal-source', 'node'] } } }\n",
+  )
+  symlinkSync(join(ROOT, 'node_modules'), join(out, 'node_modules'))
+  const env = { ...process.env, GITHUB_ACTIONS: 'true', NO_COLOR: '1' }
+  const { status, stdout } = spawnSync(process.execPath, ['node_modules/vitest/vitest.mjs', 'run'], {
+    cwd: out,
+    env,
+    encoding: 'utf8',
+  })
+  const annotation = (/^::error .*/m.exec(stdout)?.[0] ?? '').replaceAll(`${out}/`, '')
+  const { results } = JSON.parse(readFileSync(join(out, 'runs/latest/record.json'), 'utf8'))
+  const hasSentence = results
+    .flatMap(({ anomalies }) => anomalies)
+    .some(({ sentence }) => annotation.includes(sentence))
+  return {
+    figures: { exit: status, annotation: annotation.split('%0AWitness')[0] },
+    met: status === 1 && /^::error file=etcd.test.ts,.*line=3,/.test(annotation) && hasSentence,
+  }
+}
+
+/** 3.5.28 has the first fix. 3.5.30 is the next version that ordeal builds. */
+function bisect(out) {
+  const versions = ['3.5.16', '3.5.30', '3.5.35', '3.5.36']
+  ordeal(`images build ${versions.map((version) => `etcd:${version}`).join(' ')}`, out)
+  const { status, record, seconds } = ordeal(
+    `bisect stale-read-after-retry stale-read-at-removed-leader --versions ${versions} --json`,
+    out,
+  )
+  const searches = record.map(({ subject, boundaries, versions: tested }) => ({
+    subject,
+    found: boundaries.map((boundary) => `${boundary.change} in ${boundary.in}`).join(),
+    attempts: tested.map(
+      ({ version, invalid, valid, unknown }) => `${version}: ${invalid} invalid, ${valid} valid, ${unknown} unknown`,
+    ),
+  }))
+  return {
+    figures: { exit: status, seconds, searches },
+    met: status === 0 && searches.map(({ found }) => found).join() === 'fixed in 3.5.30,fixed in 3.5.36',
+  }
+}
+
+/** On the first engine from the host, and by a docker context on the second one, whose nodes the host cannot reach. */
+function beside(out) {
+  return withSecondMachine(out, ({ host }) => {
+    const context = { DOCKER_HOST: '', DOCKER_CONFIG: join(out, 'docker'), DOCKER_CONTEXT: 'second' }
+    execFileSync(
+      'docker',
+      ['--config', context.DOCKER_CONFIG, 'context', 'create', 'second', '--docker', `host=${host}`],
+      { stdio: 'ignore' },
+    )
+    const both = (words) => [ordeal(`${words} --json`, out), ordeal(`beside ${words} --json`, out, context)]
+    const faulty = 'run --system etcd --nemesis partition --time 15s --rate 200 --seed 1'
+    const exitsOf = (words) => both(words).map(({ status }) => status)
+    const exits = {
+      linearizable: exitsOf(faulty),
+      serializable: exitsOf(`${faulty} --set reads=serializable`),
+      proxied: exitsOf('guarantees leader-crash-after-commit:full'),
+    }
+    // A rate that no client reaches, so that the clients are the limit.
+    const rounds = [1, 2, 3].map((seed) =>
+      both(`run --system etcd --nemesis none --time 5s --rate 100000 --seed ${seed}`).map(({ record }) =>
+        Math.round(record.counts.all.ok / 5),
+      ),
+    )
+    const [onHost, inContainer] = [0, 1].map((side) => rounds.map((round) => round[side]))
+    const ratio = Number(
+      rounds
+        .map(([first, second]) => second / first)
+        .sort((a, b) => a - b)[1]
+        .toFixed(2),
+    )
+    return {
+      figures: { exits, perSecond: { onHost, inContainer }, ratio },
+      met: Object.values(exits).join() === '0,0,1,1,0,0' && ratio >= 0.5,
+    }
+  })
+}

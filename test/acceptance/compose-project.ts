@@ -1,0 +1,93 @@
+/**
+ * A store of three nodes in a compose project, tested from an empty folder by a client in Python: what
+ * docs/guide/test-your-own-system.md promises, with compose itself, built from its Go module. The store is wrong on purpose; with
+ * QUORUM=yes it is right. Needs Go, Python and a container engine.
+ */
+import { execFileSync, spawnSync } from 'node:child_process'
+import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { homedir } from 'node:os'
+import { join } from 'node:path'
+import { ROOT } from './support/ordeal.ts'
+import { tarball } from './installation.ts'
+
+const COMPOSE = { module: 'github.com/docker/compose/v5', version: 'v5.6.0' }
+const EXAMPLE = join(ROOT, 'docs/examples/kv')
+const IMAGE = 'ordeal-acceptance/kv:latest'
+const FIVE_MINUTES_S = 300
+
+/** In the range for tests, beside the networks of ordeal. */
+const PROJECT = `services:
+  kv:
+    image: ${IMAGE}
+    environment: { PEERS: 'shop-kv-1:7100,shop-kv-2:7100,shop-kv-3:7100', QUORUM: '\${QUORUM:-no}' }
+    deploy: { replicas: 3 }
+networks:
+  default: { ipam: { config: [{ subnet: 198.19.253.0/24 }] } }
+`
+
+/** The program, built once and kept in Go's own cache folder. */
+function composeProgram() {
+  const folder = join(homedir(), '.cache', 'ordeal-acceptance', COMPOSE.version)
+  const program = join(folder, 'docker-compose')
+  if (existsSync(program)) return program
+  mkdirSync(folder, { recursive: true })
+  const go = (...words) => execFileSync('go', words, { cwd: folder, stdio: ['ignore', 'ignore', 'inherit'] })
+  if (!existsSync(join(folder, 'go.mod'))) go('mod', 'init', 'compose')
+  go('get', `${COMPOSE.module}/cmd@${COMPOSE.version}`)
+  go('build', '-o', program, `${COMPOSE.module}/cmd`)
+  return program
+}
+
+/** The client of the page, word for word. */
+function clientOfPage() {
+  const page = readFileSync(join(ROOT, 'docs/guide/test-your-own-system.md'), 'utf8')
+  return /^```py\n(.*?)^```$/ms.exec(page)[1]
+}
+
+function store(quorum, seeds) {
+  return (out) => {
+    const program = composeProgram()
+    const server = join(out, 'server')
+    execFileSync('go', ['build', '-o', server, join(EXAMPLE, 'server.go')], {
+      env: { ...process.env, CGO_ENABLED: '0' },
+    })
+    copyFileSync(join(EXAMPLE, 'Dockerfile'), join(out, 'Dockerfile'))
+    execFileSync('docker', ['build', '--quiet', '--tag', IMAGE, out], { stdio: 'ignore' })
+    const source = tarball(out)
+    const folder = join(out, 'empty')
+    mkdirSync(folder)
+    writeFileSync(join(folder, 'compose.yaml'), PROJECT)
+    const compose = (...words) =>
+      execFileSync(program, ['--project-name', 'shop', ...words], {
+        cwd: folder,
+        env: { ...process.env, QUORUM: quorum },
+        stdio: 'ignore',
+      })
+    compose('up', '--detach')
+    try {
+      const began = performance.now()
+      writeFileSync(join(folder, 'client.py'), clientOfPage())
+      execFileSync('npm', ['install', source], { cwd: folder, stdio: 'ignore' })
+      const runs = seeds.map((seed) => runAt(folder, seed))
+      const seconds = Math.round((performance.now() - began) / 1_000)
+      const wanted = quorum === 'yes' ? 'valid' : 'invalid'
+      const met = runs.every(({ verdict }) => verdict === wanted) && seconds / seeds.length <= FIVE_MINUTES_S
+      return { figures: { quorum, clientLines: clientOfPage().trimEnd().split('\n').length, runs, seconds }, met }
+    } finally {
+      compose('down', '--volumes')
+      execFileSync('docker', ['rmi', '--force', IMAGE], { stdio: 'ignore' })
+    }
+  }
+}
+
+function runAt(folder, seed) {
+  const line = `npx ordeal run --compose shop:kv --port 7100 --client 'python3 client.py' --nemesis partition --time 20s --seed ${seed}`
+  const { status, stderr } = spawnSync('sh', ['-c', line], { cwd: folder, encoding: 'utf8' })
+  const path = join(folder, 'runs/latest/record.json')
+  if (!existsSync(path)) return { seed, status, said: stderr.slice(-400) }
+  const { verdict, reasons, results } = JSON.parse(readFileSync(path, 'utf8'))
+  const anomalies = [...new Set(results.flatMap((result) => result.anomalies.map(({ name }) => name)))]
+  return { seed, status, verdict, anomalies, ...(reasons.length > 0 && { reasons }) }
+}
+
+export const CASES = { 'compose-wrong': store('no', [1]), 'compose-right': store('yes', [1, 2, 3]) }

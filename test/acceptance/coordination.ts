@@ -1,0 +1,75 @@
+/** ZooKeeper's reads and ZOOKEEPER-4925, and the writes of a paused leader on ZooKeeper and the Kinesis Client Library. */
+import { loadavg } from 'node:os'
+import { ordeal } from './support/ordeal.ts'
+
+const REGISTER = '--workload register --rate 100'
+const PAUSED_LEADER = '--workload leadership --nemesis pause:leader --rate 40'
+
+function systemWords(image, out) {
+  const { status, stderr } = ordeal(`images build ${image}`, out)
+  if (status !== 0) throw new Error(stderr)
+  return `--system ${image.replace(':', ' --version ')}`
+}
+
+/** `expected` is `valid`, or the name of an anomaly. In no run may a stale write pass the resource that checks tokens. */
+function runs(image, words, expected, times, least = times) {
+  return (out) => {
+    const command = `run ${systemWords(image, out)} ${words}`
+    const all = Array.from({ length: times }, (_, at) => ordeal(`${command} --seed ${at + 1} --json`, out))
+    const outcomes = all.map(({ record, status }) => [
+      record?.verdict ?? `exit ${status}`,
+      ...new Set(record?.results.flatMap(({ anomalies }) => anomalies.map(({ name }) => name))),
+    ])
+    const stats = all.flatMap(
+      ({ record }) => record?.results.find(({ checker }) => checker === 'leadership')?.stats ?? [],
+    )
+    const [unfenced, fenced] = ['staleEffectsUnfenced', 'staleEffectsFenced'].map((name) =>
+      stats.map((each) => each[name]),
+    )
+    const asExpected = outcomes.filter((outcome) => outcome.includes(expected)).length
+    const figures = {
+      command,
+      expected,
+      asExpected,
+      outcomes: outcomes.map((outcome) => outcome.join(' ')),
+      ...(stats.length > 0 && { staleEffectsUnfenced: unfenced, staleEffectsFenced: fenced }),
+      seconds: all.map(({ seconds }) => seconds),
+      load: Math.round(loadavg()[1]),
+    }
+    // A valid run shows nothing about fencing unless a stale write arrived.
+    const isShown = expected !== 'valid' || unfenced.every((count) => count > 0)
+    return { figures, met: asExpected >= least && isShown && fenced.every((count) => count === 0) }
+  }
+}
+
+function laggingNodeLeads(image, expected, least) {
+  return (out) => {
+    const command = `guarantees lagging-node-leads ${systemWords(image, out)} --repeat 10`
+    const { record, seconds, stderr } = ordeal(`${command} --json`, out)
+    if (record === undefined) throw new Error(stderr)
+    const outcomes = record.map((attempts) => attempts.at(-1).outcome)
+    const asExpected = outcomes.filter((outcome) => outcome === expected).length
+    return {
+      figures: { command, expected, asExpected, outcomes, attempts: record.flat().length, seconds },
+      met: asExpected >= least,
+    }
+  }
+}
+
+const ZOOKEEPER = 'zookeeper:3.9.5'
+
+export const CASES = {
+  'zookeeper-4925': laggingNodeLeads('zookeeper:3.9.3', 'violated', 8),
+  'zookeeper-4925-control': laggingNodeLeads('zookeeper:3.9.4', 'held', 10),
+  // A node behind bad links lags and still answers. One that is cut off soon blocks all its workers in writes.
+  'zookeeper-stale-read': runs(
+    ZOOKEEPER,
+    '--workload register --set reads=local --nemesis packet:follower --time 40s',
+    'stale-read',
+    10,
+  ),
+  'zookeeper-sync': runs(ZOOKEEPER, `${REGISTER} --set reads=sync --nemesis kill --time 30s`, 'valid', 3),
+  'zookeeper-stale-holder': runs(ZOOKEEPER, `${PAUSED_LEADER} --set fencing=off --time 20s`, 'stale-effect', 10),
+  'zookeeper-fenced-holder': runs(ZOOKEEPER, `${PAUSED_LEADER} --set fencing=on --time 20s`, 'valid', 3),
+  'kcl-paused-worker': runs('kcl:3.2.1', `${PAUSED_LEADER} --set fencing=off --time 24s`, 'stale-effect', 10, 8),
+}

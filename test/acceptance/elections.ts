@@ -1,0 +1,94 @@
+/** Elections: the six simulated algorithms, five real tools, and the locks and leases of etcd. */
+import { copyFileSync } from 'node:fs'
+import { loadavg } from 'node:os'
+import { join } from 'node:path'
+import { ordeal, RESULTS } from './support/ordeal.ts'
+
+const TOOLS = ['etcd', 'zookeeper', 'dynamodb', 'kcl', 'patroni']
+const EARLY = 'lease-ended-early'
+const WITHOUT_QUORUM = ['bully', 'ring', 'store-lease']
+
+function recordOf(words, out) {
+  const ended = ordeal(`${words} --json`, out)
+  if (ended.record === undefined) throw new Error(`exit code ${ended.status}: ${ended.stderr.slice(-400)}`)
+  return ended
+}
+
+/** Keeps the table beside the results. */
+function tableOf(words, name, out) {
+  const { status: exit, record, seconds } = recordOf(`elections ${words}`, out)
+  copyFileSync(join(out, 'runs', 'elections.md'), join(RESULTS, `elections-${name}.md`))
+  const rows = record.rows.map(({ system, faults, runs, figures }) => ({ system, faults, ...runs, ...figures }))
+  return { record, figures: { exit, seconds, load: Math.round(loadavg()[0]), rows } }
+}
+
+function simulated(out) {
+  const { record, figures } = tableOf('--faults mixed --seeds 1000', 'simulated', out)
+  const found = record.defects.filter(({ found }) => found !== undefined)
+  const overlaps = record.rows.filter(({ allowed }) => allowed.some(({ name }) => name === 'overlap'))
+  const isShown = WITHOUT_QUORUM.every((name) => overlaps.some(({ system }) => system === name))
+  const isValid = figures.rows.filter(({ valid }) => valid === 1000).length === 6
+  return {
+    figures: { ...figures, defectsFound: found.length, mostSeedsToFind: Math.max(...found.map(({ seeds }) => seeds)) },
+    met: isValid && isShown && found.length === 19 && figures.seconds < 180,
+  }
+}
+
+function real(tools, name, out) {
+  const { record, figures } = tableOf(`${tools.join(' ')} --time 60s`, name, out)
+  const measured = figures.rows.filter(({ unknown, elections }) => unknown === 0 && elections > 0)
+  const violations = record.rows.flatMap((row) => row.violations.map(({ name }) => `${row.system} ${name}`))
+  // etcd's own defect, which the case etcd-leases-paused-leader measures.
+  const areKnown = violations.every((violation) => violation === `etcd ${EARLY}`)
+  return { figures: { ...figures, violations }, met: measured.length === 3 * tools.length && areKnown }
+}
+
+/** Ten runs with one pause each, half with Lock and half with Campaign. In each a stale write must reach the resource. */
+function staleHolder(fencing) {
+  return (out) => {
+    const runs = Array.from({ length: 10 }, (_, i) => {
+      const settings = `--set fencing=${fencing} --set recipe=${i % 2 === 0 ? 'lock' : 'election'}`
+      const words = `run --system etcd --workload leadership ${settings} --nemesis pause:leader --time 15s --seed ${i + 1}`
+      const { verdict, results } = recordOf(words, out).record
+      return { ...results.find(({ checker }) => checker === 'leadership'), verdict }
+    })
+    const arrived = runs.filter(({ stats }) => stats.staleEffectsUnfenced > 0).length
+    const accepted = runs.filter(({ anomalies }) => anomalies.some(({ name }) => name === 'stale-effect')).length
+    // etcd's own defect, which the case etcd-leases-paused-leader measures.
+    const endedEarly = runs.filter(({ anomalies }) => anomalies.map(({ name }) => name).join() === EARLY).length
+    const valid = runs.filter(({ verdict }) => verdict === 'valid').length
+    return {
+      figures: { runs: 10, arrived, accepted, valid, endedEarly },
+      met: arrived === 10 && (fencing === 'on' ? valid + endedEarly : accepted) === 10,
+    }
+  }
+}
+
+/** Without `pause`, under which etcd has the defect of the next case. */
+function leases(out) {
+  const { record } = recordOf('run --system etcd --workload lease --nemesis kill,partition --time 120s --seed 1', out)
+  const { stats } = record.results.find(({ checker }) => checker === 'lease-expiry')
+  return { figures: { verdict: record.verdict, ...stats }, met: record.verdict === 'valid' }
+}
+
+/** A Raft leader that resumes after a pause may revoke leases that its successor has renewed. */
+function pausedLeader(out) {
+  const { record } = recordOf('run --system etcd --workload lease --nemesis pause:leader --time 180s --seed 1', out)
+  const { stats, anomalies } = record.results.find(({ checker }) => checker === 'lease-expiry')
+  const figures = {
+    version: record.scenario.version,
+    pauses: record.faults.length,
+    ...stats,
+    first: anomalies[0]?.sentence,
+  }
+  return { figures, met: stats.early > 0 }
+}
+
+export const CASES = {
+  'elections-simulated': simulated,
+  'elections-real': (out) => real(TOOLS, 'real', out),
+  'etcd-stale-holder': staleHolder('off'),
+  'etcd-fenced-holder': staleHolder('on'),
+  'etcd-leases': leases,
+  'etcd-leases-paused-leader': pausedLeader,
+}

@@ -1,0 +1,62 @@
+/** The table of docs/findings/etcd-bugs.md: each scenario ten times on a release that has its bug, and ten times on one that has the fix. */
+import { ordeal } from './support/ordeal.ts'
+
+const RUNS = 10
+const FOUND_MIN = 8
+const SECONDS_MAX = 60
+const FIXED = '3.5.36'
+
+/** By upstream number. `signs`: the anomalies or refuted facts that identify the bug; a run must show all of them. */
+const BUGS = {
+  13766: { scenario: 'crash-during-apply', bad: '3.5.2', signs: ['acknowledged-writes-survive'] },
+  14685: { scenario: 'crash-after-defragmentation', bad: '3.5.5', signs: ['revision-continues'] },
+  15220: { scenario: 'watch-progress-request', bad: '3.5.7', signs: ['false-progress'] },
+  15271: { scenario: 'watch-across-snapshot', bad: '3.5.7', signs: ['duplicate-event'] },
+  17529: { scenario: 'watch-on-blocked-stream', bad: '3.5.12', signs: ['missing-event'] },
+  17780: { scenario: 'crash-during-compaction', bad: '3.5.12', signs: ['revision-continues'] },
+  18089: { scenario: 'watch-compacted-delete', bad: '3.5.12', signs: ['missing-event'] },
+  18667: { scenario: 'txn-compacted-range-diverges', bad: '3.5.36', fixed: '3.7.3', signs: ['reads-agree'] },
+  19179: { scenario: 'watch-after-compaction-crash', bad: '3.5.16', signs: ['missing-event'] },
+  20221: {
+    scenario: 'watch-from-future-revision',
+    bad: '3.5.16',
+    signs: ['no-event-before-its-revision', 'no-progress-before-its-revision'],
+  },
+}
+
+/** Seconds are those of the whole command, without the build of its image. */
+function measure({ scenario, signs }, version, out) {
+  ordeal(`images build etcd:${version}`, out)
+  const runs = Array.from({ length: RUNS }, () => ordeal(`guarantees ${scenario} --version ${version} --json`, out))
+  const found = runs.filter((run) => run.status === 1 && signs.every((sign) => signsIn(run.record).includes(sign)))
+  const seconds = runs.map((run) => run.seconds).sort((a, b) => a - b)
+  return {
+    version,
+    found: found.length,
+    foundInTime: found.filter((run) => run.seconds <= SECONDS_MAX).length,
+    held: runs.filter(({ status }) => status === 0).length,
+    medianSeconds: seconds[RUNS / 2],
+    maxSeconds: seconds.at(-1),
+  }
+}
+
+function signsIn(printed) {
+  const { facts, results } = (printed.plays ?? printed)[0].at(-1)
+  return [...facts.filter(({ status }) => status === 'refuted'), ...results.flatMap(({ anomalies }) => anomalies)].map(
+    ({ name }) => name,
+  )
+}
+
+function caseOf(bug, version, isMet) {
+  return (out) => {
+    const figures = measure(bug, version, out)
+    return { figures, met: isMet(figures) }
+  }
+}
+
+export const CASES = Object.fromEntries(
+  Object.entries(BUGS).flatMap(([number, bug]) => [
+    [`etcd-${number}`, caseOf(bug, bug.bad, ({ foundInTime }) => foundInTime >= FOUND_MIN)],
+    [`etcd-${number}-fixed`, caseOf(bug, bug.fixed ?? FIXED, ({ held }) => held === RUNS)],
+  ]),
+)

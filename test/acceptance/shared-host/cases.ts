@@ -1,0 +1,204 @@
+/**
+ * A host that others use, too: whatever ends a run, nothing of it stays and nobody else's cluster is touched; and two runs
+ * side by side do not disturb each other. Needs root, for the listings and for another host's name.
+ */
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as later } from 'node:timers/promises'
+import { Random } from '../../../harness/core/random.ts'
+import { withListings } from '../support/left-behind.ts'
+import { changesWithoutCause, mayChange, nodesOf, stateOf } from './node-states.ts'
+import { COMMIT, RESULTS, SHIM } from '../support/ordeal.ts'
+
+const ROWS = join(RESULTS, 'shared-host-ends.jsonl')
+const COUNT = 50
+const SEED = 18
+const SHORT = 'run --system etcd --nodes 3 --time 1s --rate 100 --seed 7'
+const EXIT_CODES = { SIGTERM: 143, SIGHUP: 129, SIGINT: 130 }
+const SIGNALS = ['SIGTERM', 'SIGKILL', 'SIGHUP', 'SIGINT']
+
+const AFTER_ITS_END = 'after its end'
+
+const running = new Set()
+
+/** When this script is ended, the command is, too: each removes what it made. */
+function endWithUs(child) {
+  if (running.size === 0) for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, endAll)
+  running.add(child)
+  child.on('exit', () => {
+    running.delete(child)
+    if (running.size === 0) for (const signal of ['SIGINT', 'SIGTERM']) process.off(signal, endAll)
+  })
+}
+
+function endAll(signal) {
+  for (const child of running) child.kill(signal)
+  process.exit(1)
+}
+
+/** The command, while the caller does other things. `ended` resolves with its exit code, or the signal that ended it. */
+function start(words, out, { environment = {}, before = [] } = {}) {
+  const [program, ...rest] = [...before, process.execPath, SHIM, ...words.split(' ')]
+  const child = spawn(program, rest, { cwd: out, env: { ...process.env, ...environment } })
+  endWithUs(child)
+  const said = { stdout: '', stderr: '' }
+  for (const name of ['stdout', 'stderr']) child[name].on('data', (text) => (said[name] += text))
+  const ended = once(child, 'close').then(([code, signal]) => code ?? signal)
+  return { child, said, ended }
+}
+
+/**
+ * Ends a run by a signal, 50 times, at a random moment between its first message and its end. Where the run was faster and had
+ * ended before the signal, another moment is drawn. Each row is kept when it is known, and those of this commit are not done again.
+ */
+async function fiftyEnds(out) {
+  const known = existsSync(ROWS) ? readFileSync(ROWS, 'utf8').trim().split('\n').filter(Boolean).map(JSON.parse) : []
+  const rows = known.filter(({ commit }) => commit === COMMIT)
+  if (rows.length < COUNT) {
+    const other = await startOther(out)
+    const whole = start(SHORT, out)
+    await once(whole.child.stderr, 'data')
+    const wholeMs = await timed(() => whole.ended)
+    for (let i = 1; i <= COUNT; i++) {
+      if (rows.some((row) => row.row === i)) continue
+      const random = Random.stream(SEED, `moments of row ${i}`)
+      const signal = SIGNALS[i % SIGNALS.length]
+      let ended
+      do ended = await endAt(signal, Math.round(random.fraction() * wholeMs), wholeMs, out, other)
+      while (ended.met && ended.during === AFTER_ITS_END)
+      const row = { row: i, ...ended, commit: COMMIT }
+      appendFileSync(ROWS, `${JSON.stringify(row)}\n`)
+      rows.push(row)
+    }
+    await other.end()
+  }
+  const missed = rows.filter(({ met }) => !met)
+  const by = (key) =>
+    Object.fromEntries([...Map.groupBy(rows, (row) => row[key])].map(([name, of]) => [name, of.length]))
+  const figures = {
+    rows: rows.length,
+    asBefore: rows.length - missed.length,
+    signals: by('signal'),
+    during: by('during'),
+  }
+  return {
+    figures: { ...figures, missed: missed.map(({ row }) => row) },
+    met: rows.length === COUNT && missed.length === 0,
+  }
+}
+
+async function timed(action) {
+  const began = performance.now()
+  await action()
+  return performance.now() - began
+}
+
+async function endAt(signal, atMs, wholeMs, out, other) {
+  const temporary = join(out, 'tmp')
+  mkdirSync(temporary, { recursive: true })
+  const { answer, left } = await withListings(async (mark) => {
+    const environment = { ...mark, TMPDIR: temporary }
+    const { child, said, ended } = start(SHORT, out, { environment })
+    await once(child.stderr, 'data')
+    await Promise.race([later(atMs), ended])
+    const wasOver = child.exitCode !== null
+    const during = wasOver ? AFTER_ITS_END : momentOf(said.stderr)
+    child.kill(signal)
+    const exit = await ended
+    // A handler removes everything; after a SIGKILL the next start does, or this.
+    if (signal === 'SIGKILL') await start('clean', out, { environment }).ended
+    return { exit, during, wasOver }
+  })
+  const { exit, during, wasOver } = answer
+  const files = readdirSync(temporary)
+  const isRight = wasOver ? [0, 5].includes(exit) : [EXIT_CODES[signal], signal].includes(exit)
+  const others = other.isUntouched()
+  const met = isRight && others && files.length === 0 && Object.keys(left).length === 0
+  return { met, signal, atMs, wholeMs: Math.round(wholeMs), during, exit, left, files, othersUntouched: others }
+}
+
+/** The last step that it told of. */
+function momentOf(stderr) {
+  const last = stderr.trim().split('\n').at(-1) ?? ''
+  return (
+    /^(running|making|starting|waiting|main|recovery|final|checking|removed)/.exec(last)?.[0] ?? 'before its first word'
+  )
+}
+
+/** The run of another user, by the labels of another host, for as long as the case takes. */
+async function startOther(out) {
+  const before = ['unshare', '--uts', 'sh', '-c', 'hostname another-host && exec "$@"', 'sh']
+  const folder = join(out, 'other')
+  const words = `run --system etcd --nodes 3 --nemesis none --time 60m --rate 5 --seed 1 --out ${folder}`
+  const run = start(words, out, { before })
+  const history = join(folder, 'latest', 'history.jsonl')
+  const isOver = () => run.child.exitCode !== null
+  while (!(existsSync(history) && readFileSync(history, 'utf8').includes('"type":"ok"')) && !isOver()) await later(200)
+  const nodes = nodesOf(run.said.stderr)
+  const listing = () => JSON.stringify(nodes.map(stateOf))
+  const first = listing()
+  return {
+    isUntouched: () => !isOver() && nodes.length === 3 && listing() === first,
+    end: async () => {
+      run.child.kill('SIGTERM')
+      await run.ended
+    },
+  }
+}
+
+const BOTH = 'run --system etcd --nodes 3 --nemesis all --time 60s --json'
+const SAMPLE_MS = 1_000
+
+/**
+ * Two runs at once. Every second all that faults change is listed for each node of both, from outside: whether its server
+ * runs, since when and with how much of a processor, and the rules and queues of its network. While no fault of its own run that could
+ * change one of these is being made, in force or being healed, by the run's record, it must stay as it is; that says something where a
+ * fault of the other run began or ended meanwhile. Clocks cannot be listed from outside.
+ */
+async function sideBySide(out) {
+  const runs = [1, 2].map((seed) => start(`${BOTH} --seed ${seed} --out ${join(out, `run${seed}`)}`, out))
+  const samples = []
+  const ended = Promise.all(runs.map((run) => run.ended))
+  let isOver = false
+  void ended.then(() => {
+    isOver = true
+  })
+  while (!isOver) {
+    const fromMs = Date.now()
+    const states = runs.map(({ said }) => nodesOf(said.stderr).map(stateOf))
+    samples.push({ fromMs, toMs: Date.now(), states })
+    await Promise.race([later(SAMPLE_MS), ended])
+  }
+  const exits = await ended
+  const records = runs.map(({ said }) => (said.stdout.startsWith('{') ? JSON.parse(said.stdout) : undefined))
+  const verdicts = records.map((record) => record?.verdict ?? 'none')
+  if (records.includes(undefined))
+    return { figures: { exits, errors: runs.map(({ said }) => said.stderr.slice(-400)) }, met: false }
+  const found = records.map((record, i) => {
+    const parts = ['n1', 'n2', 'n3'].flatMap((node, place) =>
+      ['server', 'network'].map((part) =>
+        changesWithoutCause(
+          { ...record, faults: record.faults.filter((fault) => mayChange(fault, node, part)) },
+          records[1 - i],
+          samples.map(({ states, ...times }) => ({ ...times, state: states[i][place]?.[part] ?? 'none' })),
+        ),
+      ),
+    )
+    const sum = (name) => parts.reduce((total, part) => total + part[name], 0)
+    return { quiet: sum('quiet'), telling: sum('telling'), changed: parts.flatMap(({ changed }) => changed) }
+  })
+  const inForce = records.map(({ faults }) => faults.filter(({ phases }) => phases.verified !== undefined).length)
+  const figures = {
+    verdicts,
+    exits,
+    inForce,
+    samples: samples.length,
+    reasons: records.flatMap(({ reasons }) => reasons),
+  }
+  const isFine = found.every(({ changed, telling }) => changed.length === 0 && telling > 0)
+  return { figures: { ...figures, nodes: found }, met: verdicts.every((verdict) => verdict === 'valid') && isFine }
+}
+
+export const CASES = { 'fifty-ends': fiftyEnds, 'side-by-side': sideBySide }

@@ -1,0 +1,38 @@
+import { expect, it } from 'vitest'
+import { changesWithoutCause, mayChange } from './node-states.ts'
+
+const ZERO = Date.parse('2026-01-01T00:00:00.000Z')
+const record = (...faults: readonly (readonly [number, number])[]) => ({
+  zeroAt: '2026-01-01T00:00:00.000Z',
+  durationNs: 30e9,
+  faults: faults.map(([planned, healed]) => ({ phases: { planned: planned * 1e9, healed: healed * 1e9 } })),
+})
+/** One a second; `states` by the second from which they hold. */
+const listings = (states: Readonly<Record<number, string>>) =>
+  Array.from({ length: 30 }, (_, second) => ({
+    fromMs: ZERO + second * 1_000,
+    toMs: ZERO + second * 1_000 + 200,
+    state: Object.entries(states).findLast(([from]) => Number(from) <= second)?.[1] ?? '',
+  }))
+
+it('a change of a node while only the other run had a fault is found', () => {
+  const found = changesWithoutCause(
+    record([5, 8]),
+    record([15.5, 18.5]),
+    listings({ 0: 'well', 16: 'paused', 19: 'well' }),
+  )
+  expect(found).toMatchObject({ telling: 2, changed: [{ before: 'well', after: 'paused' }, { before: 'paused' }] })
+})
+
+it('what a run does to its own nodes is none', () => {
+  const found = changesWithoutCause(record([5, 8]), record([15.5, 18.5]), listings({ 0: 'well', 5: 'dead', 8: 'well' }))
+  expect(found).toMatchObject({ telling: 2, changed: [] })
+})
+
+it('a fault is no cause for what it does not touch', () => {
+  const pause = { type: 'pause', nodes: ['n1'] }
+  expect(mayChange(pause, 'n1', 'server')).toBe(true)
+  expect([mayChange(pause, 'n2', 'server'), mayChange(pause, 'n1', 'network')]).toEqual([false, false])
+  expect(mayChange({ type: 'partition', nodes: ['n1'] }, 'n2', 'network')).toBe(true)
+  expect(mayChange({ type: 'wall-jump', nodes: ['n1'] }, 'n1', 'server')).toBe(false)
+})
