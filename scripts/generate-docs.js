@@ -1,5 +1,5 @@
 /**
- * `npm run docs`: writes docs/generated/, pages printed from the registries, and removes pages that are no more.
+ * `npm run docs`: writes docs/generated/, pages scriptCase from the registries, and removes pages that are no more.
  * Reads the sources as harness/cli/ordeal.js does, so it needs no build.
  */
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'

@@ -4,7 +4,7 @@
  * reads, with built-in modules alone, since it runs before anything is installed.
  *
  * Without an engine it says so and continues: the simulator needs none. With ORDEAL_CONTAINERS=required it then ends with 3.
- * Outside of this folder it changes the machine only as root and having said so: scripts/engine provides an engine where there
+ * Outside of this folder it changes the machine only as root and having output so: scripts/engine provides an engine where there
  * is none, unless ORDEAL_HOST_CHANGES=no. Chromium is installed only with ORDEAL_HOST_CHANGES=yes, as in .ci/run.
  */
 import { spawnSync } from 'node:child_process'
@@ -25,7 +25,7 @@ if (process.argv.includes('--images')) installBrowser()
 function installPackages() {
   const installedMs = modifiedMs(join(ROOT, 'node_modules', '.package-lock.json'))
   if (installedMs !== undefined && installedMs >= modifiedMs(join(ROOT, 'package-lock.json'))) return
-  say('installing packages (npm ci)')
+  log('installing packages (npm ci)')
   // Errors only: npm itself may run on an old Node, and warns of it once for each package.
   run('npm', ['ci', '--no-fund', '--no-audit', '--loglevel=error'])
 }
@@ -34,10 +34,10 @@ function findEngine() {
   const { status } = spawnSync('sh', [join(ROOT, 'scripts', 'engine'), '--quiet'], { cwd: ROOT, stdio: 'inherit' })
   if (status === 0) return true
   if (containersRequired) {
-    say('containers are required (ORDEAL_CONTAINERS=required), and there is no engine')
+    log('containers are required (ORDEAL_CONTAINERS=required), and there is no engine')
     process.exit(NO_ENGINE)
   }
-  say('no container engine: what needs one is left out')
+  log('no container engine: what needs one is left out')
   return false
 }
 
@@ -46,7 +46,7 @@ function buildImages() {
   const { status } = spawnSync(process.execPath, images, { cwd: ROOT, stdio: ['ignore', 'ignore', 'inherit'] })
   if (status === 0) return
   if (containersRequired) process.exit(status ?? 1)
-  say('not all images could be built: what needs them is left out')
+  log('not all images could be built: what needs them is left out')
 }
 
 /**
@@ -56,26 +56,26 @@ function buildImages() {
 function installBrowser() {
   if (isOnPath('chromium') || process.getuid?.() !== 0 || !isOnPath('apt-get')) return
   if (!mayChangeHost()) {
-    say('no chromium: tests of reports in a browser are skipped. To run them, as root: apt-get install chromium')
+    log('no chromium: tests of reports in a browser are skipped. To run them, as root: apt-get install chromium')
     return
   }
-  say('installing chromium by apt-get, for the tests of reports in a browser (ORDEAL_HOST_CHANGES=yes allows it)')
+  log('installing chromium by apt-get, for the tests of reports in a browser (ORDEAL_HOST_CHANGES=yes allows it)')
   const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' }
   const install = ['install', '-y', '-qq', '--no-install-recommends', '-o', 'Acquire::http::Timeout=20']
-  const aptGet = (words, timeout) => spawnSync('apt-get', words, { env, stdio: 'ignore', timeout }).status === 0
+  const aptGet = (args, timeout) => spawnSync('apt-get', args, { env, stdio: 'ignore', timeout }).status === 0
   const download = () => aptGet([...install, '--download-only', 'chromium'], DOWNLOAD_MS)
   const isThere = download() || (aptGet(['update', '-qq'], DOWNLOAD_MS) && download())
-  if (!isThere || !aptGet([...install, 'chromium'])) say('no chromium: tests of reports in a browser are skipped')
+  if (!isThere || !aptGet([...install, 'chromium'])) log('no chromium: tests of reports in a browser are skipped')
 }
 
-/** Only the tests of reports need a browser, so it takes a clear yes, in the words that scripts/engine takes. */
+/** Only the tests of reports need a browser, so it takes a clear yes, in the args that scripts/engine takes. */
 function mayChangeHost() {
   return /^(yes|true|on|1)$/i.test(process.env.ORDEAL_HOST_CHANGES ?? '')
 }
 
-function run(command, words) {
-  const { status, error } = spawnSync(command, words, { cwd: ROOT, stdio: 'inherit' })
-  if (error !== undefined) say(`${command}: ${error.message}`)
+function run(command, args) {
+  const { status, error } = spawnSync(command, args, { cwd: ROOT, stdio: 'inherit' })
+  if (error !== undefined) log(`${command}: ${error.message}`)
   if (status !== 0) process.exit(status ?? 1)
 }
 
@@ -87,6 +87,6 @@ function modifiedMs(file) {
   return statSync(file, { throwIfNoEntry: false })?.mtimeMs
 }
 
-function say(text) {
+function log(text) {
   console.error(`prepare: ${text}`)
 }

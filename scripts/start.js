@@ -43,9 +43,9 @@ else {
 process.exitCode = failed
 
 /** Runs `ordeal` here; its exit code, the first that is not 0 being that of all. */
-function ordeal(...words) {
+function ordeal(...args) {
   const shim = join(ROOT, 'harness', 'cli', 'ordeal.js')
-  const code = spawnSync(process.execPath, [shim, ...words], { cwd: ROOT, stdio: 'inherit' }).status ?? 1
+  const code = spawnSync(process.execPath, [shim, ...args], { cwd: ROOT, stdio: 'inherit' }).status ?? 1
   if (failed === 0) failed = code
   return code
 }

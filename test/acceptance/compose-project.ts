@@ -31,7 +31,7 @@ function composeProgram() {
   const program = join(folder, 'docker-compose')
   if (existsSync(program)) return program
   mkdirSync(folder, { recursive: true })
-  const go = (...words) => execFileSync('go', words, { cwd: folder, stdio: ['ignore', 'ignore', 'inherit'] })
+  const go = (...args) => execFileSync('go', args, { cwd: folder, stdio: ['ignore', 'ignore', 'inherit'] })
   if (!existsSync(join(folder, 'go.mod'))) go('mod', 'init', 'compose')
   go('get', `${COMPOSE.module}/cmd@${COMPOSE.version}`)
   go('build', '-o', program, `${COMPOSE.module}/cmd`)
@@ -57,8 +57,8 @@ function store(quorum, seeds) {
     const folder = join(out, 'empty')
     mkdirSync(folder)
     writeFileSync(join(folder, 'compose.yaml'), PROJECT)
-    const compose = (...words) =>
-      execFileSync(program, ['--project-name', 'shop', ...words], {
+    const compose = (...args) =>
+      execFileSync(program, ['--project-name', 'shop', ...args], {
         cwd: folder,
         env: { ...process.env, QUORUM: quorum },
         stdio: 'ignore',
@@ -84,10 +84,10 @@ function runAt(folder, seed) {
   const line = `npx ordeal run --compose shop:kv --port 7100 --client 'python3 client.py' --nemesis partition --time 20s --seed ${seed}`
   const { status, stderr } = spawnSync('sh', ['-c', line], { cwd: folder, encoding: 'utf8' })
   const path = join(folder, 'runs/latest/record.json')
-  if (!existsSync(path)) return { seed, status, said: stderr.slice(-400) }
+  if (!existsSync(path)) return { seed, status, output: stderr.slice(-400) }
   const { verdict, reasons, results } = JSON.parse(readFileSync(path, 'utf8'))
   const anomalies = [...new Set(results.flatMap((result) => result.anomalies.map(({ name }) => name)))]
   return { seed, status, verdict, anomalies, ...(reasons.length > 0 && { reasons }) }
 }
 
-export const CASES = { 'compose-wrong': store('no', [1]), 'compose-right': store('yes', [1, 2, 3]) }
+export const CASES = { 'compose-stale-read': store('no', [1]), 'compose-quorum': store('yes', [1, 2, 3]) }

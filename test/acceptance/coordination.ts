@@ -5,16 +5,16 @@ import { ordeal } from './support/ordeal.ts'
 const REGISTER = '--workload register --rate 100'
 const PAUSED_LEADER = '--workload leadership --nemesis pause:leader --rate 40'
 
-function systemWords(image, out) {
+function systemArgs(image, out) {
   const { status, stderr } = ordeal(`images build ${image}`, out)
   if (status !== 0) throw new Error(stderr)
   return `--system ${image.replace(':', ' --version ')}`
 }
 
 /** `expected` is `valid`, or the name of an anomaly. In no run may a stale write pass the resource that checks tokens. */
-function runs(image, words, expected, times, least = times) {
+function runs(image, args, expected, times, least = times) {
   return (out) => {
-    const command = `run ${systemWords(image, out)} ${words}`
+    const command = `run ${systemArgs(image, out)} ${args}`
     const all = Array.from({ length: times }, (_, at) => ordeal(`${command} --seed ${at + 1} --json`, out))
     const outcomes = all.map(({ record, status }) => [
       record?.verdict ?? `exit ${status}`,
@@ -44,7 +44,7 @@ function runs(image, words, expected, times, least = times) {
 
 function laggingNodeLeads(image, expected, least) {
   return (out) => {
-    const command = `guarantees lagging-node-leads ${systemWords(image, out)} --repeat 10`
+    const command = `guarantees lagging-node-leads ${systemArgs(image, out)} --repeat 10`
     const { record, seconds, stderr } = ordeal(`${command} --json`, out)
     if (record === undefined) throw new Error(stderr)
     const outcomes = record.map((attempts) => attempts.at(-1).outcome)

@@ -8,15 +8,15 @@ const TOOLS = ['etcd', 'zookeeper', 'dynamodb', 'kcl', 'patroni']
 const EARLY = 'lease-ended-early'
 const WITHOUT_QUORUM = ['bully', 'ring', 'store-lease']
 
-function recordOf(words, out) {
-  const ended = ordeal(`${words} --json`, out)
+function recordOf(args, out) {
+  const ended = ordeal(`${args} --json`, out)
   if (ended.record === undefined) throw new Error(`exit code ${ended.status}: ${ended.stderr.slice(-400)}`)
   return ended
 }
 
 /** Keeps the table beside the results. */
-function tableOf(words, name, out) {
-  const { status: exit, record, seconds } = recordOf(`elections ${words}`, out)
+function tableOf(args, name, out) {
+  const { status: exit, record, seconds } = recordOf(`elections ${args}`, out)
   copyFileSync(join(out, 'runs', 'elections.md'), join(RESULTS, `elections-${name}.md`))
   const rows = record.rows.map(({ system, faults, runs, figures }) => ({ system, faults, ...runs, ...figures }))
   return { record, figures: { exit, seconds, load: Math.round(loadavg()[0]), rows } }
@@ -48,8 +48,8 @@ function staleHolder(fencing) {
   return (out) => {
     const runs = Array.from({ length: 10 }, (_, i) => {
       const settings = `--set fencing=${fencing} --set recipe=${i % 2 === 0 ? 'lock' : 'election'}`
-      const words = `run --system etcd --workload leadership ${settings} --nemesis pause:leader --time 15s --seed ${i + 1}`
-      const { verdict, results } = recordOf(words, out).record
+      const args = `run --system etcd --workload leadership ${settings} --nemesis pause:leader --time 15s --seed ${i + 1}`
+      const { verdict, results } = recordOf(args, out).record
       return { ...results.find(({ checker }) => checker === 'leadership'), verdict }
     })
     const arrived = runs.filter(({ stats }) => stats.staleEffectsUnfenced > 0).length

@@ -40,8 +40,8 @@ function measure({ scenario, signs }, version, out) {
   }
 }
 
-function signsIn(printed) {
-  const { facts, results } = (printed.plays ?? printed)[0].at(-1)
+function signsIn(record) {
+  const { facts, results } = record[0].at(-1)
   return [...facts.filter(({ status }) => status === 'refuted'), ...results.flatMap(({ anomalies }) => anomalies)].map(
     ({ name }) => name,
   )

@@ -24,9 +24,9 @@ function staleRead(scenario, version, outcome, runs = 10) {
 }
 
 /** Runs the family with kills and partitions. `details`: the measurements of its faults that were in force. */
-function underFaults(family, words, out) {
+function underFaults(family, args, out) {
   const { record, stderr, seconds } = ordeal(
-    `run --system etcd --nemesis ${family},kill,partition --rate 200 ${words} --json`,
+    `run --system etcd --nemesis ${family},kill,partition --rate 200 ${args} --json`,
     out,
   )
   if (record === undefined) throw new Error(stderr)

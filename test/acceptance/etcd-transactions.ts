@@ -3,8 +3,8 @@ import { ordeal } from './support/ordeal.ts'
 
 function underAllFaults(workload, seed) {
   return (out) => {
-    const words = `run --system etcd --workload ${workload} --nemesis all --time 180s --seed ${seed} --json`
-    const { status: exit, record, stderr, seconds } = ordeal(words, out)
+    const args = `run --system etcd --workload ${workload} --nemesis all --time 180s --seed ${seed} --json`
+    const { status: exit, record, stderr, seconds } = ordeal(args, out)
     if (record === undefined) return { figures: { workload, exit, error: stderr.slice(-400) }, met: false }
     const { verdict, results, counts, faults } = record
     const { level } = results.find(({ checker }) => checker === 'isolation').stats

@@ -28,7 +28,7 @@ function onNode(major, packageFor) {
     const vitest = useVitest(reader)
     const failed = steps
       .filter(({ ended, wanted }) => ended !== wanted)
-      .map(({ line, ended, said }) => ({ line, ended, said }))
+      .map(({ line, ended, output }) => ({ line, ended, output }))
     const figures = {
       node: nemesis.node,
       vitestOnNode: vitest.node,
@@ -66,7 +66,7 @@ function type(line, { folder, bin, source, steps }) {
   const env = { ...Object.fromEntries(inherited), NO_COLOR: '1', PATH: [bin, process.env.PATH].join(delimiter) }
   const options = { cwd: folder, env, encoding: 'utf8', maxBuffer: 1 << 26 }
   const { status, stdout, stderr } = spawnSync('sh', ['-c', typed], options)
-  steps.push({ line, ended: status, wanted, said: (stdout + stderr).slice(-400) })
+  steps.push({ line, ended: status, wanted, output: (stdout + stderr).slice(-400) })
   return stdout
 }
 
@@ -120,8 +120,8 @@ function useVitest(reader) {
   const good = testsOf('first history', 0, reader)
   const node = recordOf(reader.folder)?.versions.node
   const [broken] = testsOf('broken', 1, reader)
-  const [said = ''] = broken?.failureMessages ?? []
-  const message = /ScenarioFailure: ([\s\S]*?replay {2}.*)/.exec(said)?.[1]?.split('\n') ?? []
+  const [output = ''] = broken?.failureMessages ?? []
+  const message = /ScenarioFailure: ([\s\S]*?replay {2}.*)/.exec(output)?.[1]?.split('\n') ?? []
   const passed = good.filter(({ status }) => status === 'passed').length
   return {
     node,
@@ -145,8 +145,8 @@ function testsOf(files, exit, reader) {
 }
 
 export const CASES = {
-  'node-22': onNode(22, tarball),
-  'node-24': onNode(24, tarball),
-  'node-22-git': onNode(22, gitUrl),
-  'node-24-git': onNode(24, gitUrl),
+  'install-tarball-node-22': onNode(22, tarball),
+  'install-tarball-node-24': onNode(24, tarball),
+  'install-git-node-22': onNode(22, gitUrl),
+  'install-git-node-24': onNode(24, gitUrl),
 }

@@ -48,8 +48,8 @@ function sameBytes(out) {
 }
 
 /** Must show 3: a stale read is found and named in at most ten lines. */
-function stale(words, seed, out) {
-  const run = ordeal(`run ${words} --nemesis partition --seed ${seed}`, out)
+function stale(args, seed, out) {
+  const run = ordeal(`run ${args} --nemesis partition --seed ${seed}`, out)
   const lines = run.stdout.split('\n')
   const from = lines.findIndex((line) => line.startsWith('Broken:'))
   const to = lines.findIndex((line) => /^ {2}(checked|also found)/.test(line))
@@ -65,8 +65,8 @@ function stale(words, seed, out) {
 }
 
 /** Must show 4: a stored history gives the same verdict without an engine. */
-function checkedAgain(words, exit, out) {
-  const run = ordeal(`run ${words} --json`, out)
+function checkedAgain(args, exit, out) {
+  const run = ordeal(`run ${args} --json`, out)
   const again = ordeal('check runs/latest --json', out, { DOCKER_HOST: 'tcp://127.0.0.1:1' })
   const same = run.record?.verdict === again.record?.verdict
   const figures = { run: run.record?.verdict, check: again.record?.verdict, exit: again.status, seconds: again.seconds }
@@ -82,9 +82,9 @@ function largeHistory() {
 
 const ONE_NODE_CUT = '--nodes 5 --time 20s'
 export const CASES = {
-  'raft-kv-full': (out) => full('raft-kv', out),
+  'raft-kv-kill-partition': (out) => full('raft-kv', out),
   'raft-kv-same-bytes': sameBytes,
-  'etcd-full': (out) => full('etcd', out),
+  'etcd-kill-partition': (out) => full('etcd', out),
   ...Object.fromEntries(
     SEEDS.flatMap((seed) => [
       [

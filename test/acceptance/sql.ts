@@ -29,9 +29,9 @@ function runOnce(command, seed, out) {
 }
 
 /** `expected`: a verdict, and names of anomalies; beside `valid` they are those that the level allows. */
-function runs(image, words, expected, { times = 10, least = times, withinSeconds = Infinity } = {}) {
+function runs(image, args, expected, { times = 10, least = times, withinSeconds = Infinity } = {}) {
   return (out) => {
-    const command = `run ${build(image, out)} ${words}`
+    const command = `run ${build(image, out)} ${args}`
     const all = Array.from({ length: times }, (_, at) => runOnce(command, at + 1, out))
     const isExpected = ({ outcome, seconds }) =>
       seconds <= withinSeconds && expected.every((word) => outcome.includes(word))
@@ -50,9 +50,9 @@ function runs(image, words, expected, { times = 10, least = times, withinSeconds
   }
 }
 
-const found = (image, words) => runs(image, words, ['invalid', 'write-skew'], { least: 9, withinSeconds: 120 })
-const valid = (image, words) => runs(image, words, ['valid'])
-const allows = (image, words, anomaly) => runs(image, words, ['valid', anomaly], { times: 1, withinSeconds: 60 })
+const found = (image, args) => runs(image, args, ['invalid', 'write-skew'], { least: 9, withinSeconds: 120 })
+const valid = (image, args) => runs(image, args, ['valid'])
+const allows = (image, args, anomaly) => runs(image, args, ['valid', anomaly], { times: 1, withinSeconds: 60 })
 
 function directed(image, form, expected, times) {
   return (out) => {

@@ -22,8 +22,8 @@ function checkAgain(out, options = '') {
 
 function underAllFaults(seed) {
   return (out) => {
-    const words = `run --system etcd --version 3.7.3 --workload watch --nemesis all --time 180s --seed ${seed} --json`
-    const { status: exit, record, stderr } = ordeal(words, out)
+    const args = `run --system etcd --version 3.7.3 --workload watch --nemesis all --time 180s --seed ${seed} --json`
+    const { status: exit, record, stderr } = ordeal(args, out)
     if (record === undefined) return { figures: { exit, error: stderr.slice(-400) }, met: false }
     const { verdict, counts, faults } = record
     const { stats } = watchResult(record)
@@ -52,9 +52,9 @@ function underAllFaults(seed) {
 }
 
 function planted(out) {
-  const words =
+  const args =
     'run --system raft-kv --workload watch --nemesis partition --rate 50 --time 60s --set snapshots=30 --json'
-  const runs = (bug) => SEEDS.map((seed) => ordeal(`${words} --set bug=${bug} --seed ${seed}`, out).record)
+  const runs = (bug) => SEEDS.map((seed) => ordeal(`${args} --set bug=${bug} --seed ${seed}`, out).record)
   const found = Object.entries(PLANTED_IN_WATCHES).map(([bug, anomaly]) => [
     bug,
     runs(bug).filter((record) => watchResult(record).anomalies.some(({ name }) => name === anomaly)).length,

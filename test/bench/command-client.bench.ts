@@ -1,6 +1,6 @@
 /**
  * Client commands that answer at once, asked by twelve workers: at least 10 000 operations a second on two cores, on a machine
- * that does nothing else. CPU time, which depends less on other work, is printed beside it.
+ * that does nothing else. CPU time, which depends less on other work, is scriptCase beside it.
  */
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'

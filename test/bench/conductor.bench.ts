@@ -52,7 +52,7 @@ function answering(): (request: ClientRequest) => Completion {
   }
 }
 
-async function play(directory: string): Promise<readonly Op[]> {
+async function runOnce(directory: string): Promise<readonly Op[]> {
   const store = RunStore.create(directory, SCENARIO, new Date(0))
   const answer = answering()
   const generator = clients(
@@ -91,11 +91,11 @@ async function play(directory: string): Promise<readonly Op[]> {
 test('recorder and conductor alone', { timeout: 120_000 }, async ({ bench }) => {
   const directory = mkdtempSync(join(tmpdir(), 'ordeal-bench-'))
   try {
-    const ops = await play(directory)
+    const ops = await runOnce(directory)
     expect(ops).toHaveLength(2 * OPERATIONS + 1)
     await bench.compare(
       bench(`conductor, driver, recorder: ${OPERATIONS} operations`, async () => {
-        await play(directory)
+        await runOnce(directory)
       }),
       bench('peer: only encode and write the same ops', () => {
         const store = RunStore.create(directory, SCENARIO, new Date(0))

@@ -1,5 +1,5 @@
 /**
- * Raft monitors alone, told again what a simulated cluster of five did in about 20 simulated seconds with 2 000 writes. At
+ * Raft monitors alone, calls again what a simulated cluster of five did in about 20 simulated seconds with 2 000 writes. At
  * most 1 us an event on average, and 0.3 us for steps that change nothing: a campaign looks at each.
  */
 import { expect, test } from 'vitest'
@@ -26,15 +26,15 @@ const STILL_VIEW: RaftView = {
   voters: [],
 }
 
-type Tell = (monitor: RaftMonitor) => void
+type MonitorCall = (monitor: RaftMonitor) => void
 
-function recorded(): readonly Tell[] {
-  const told: Tell[] = []
+function recorded(): readonly MonitorCall[] {
+  const calls: MonitorCall[] = []
   const recorder: RaftMonitor = {
-    stepped: (node, view, timeUs) => told.push((monitor) => monitor.stepped(node, view, timeUs)),
-    sent: (message, timeUs) => told.push((monitor) => monitor.sent(message, timeUs)),
-    stopped: (node, how, timeUs) => told.push((monitor) => monitor.stopped(node, how, timeUs)),
-    started: (node, timeUs) => told.push((monitor) => monitor.started(node, timeUs)),
+    stepped: (node, view, timeUs) => calls.push((monitor) => monitor.stepped(node, view, timeUs)),
+    sent: (message, timeUs) => calls.push((monitor) => monitor.sent(message, timeUs)),
+    stopped: (node, how, timeUs) => calls.push((monitor) => monitor.stopped(node, how, timeUs)),
+    started: (node, timeUs) => calls.push((monitor) => monitor.started(node, timeUs)),
     findings: [],
     foundCount: 0,
     rows: () => [],
@@ -51,20 +51,20 @@ function recorded(): readonly Tell[] {
     cluster.invoke(node, { f: 'write', key: `k${value % 5}`, value }, 1000, () => {})
     while (cluster.nowNs() < value * 10_000_000 && cluster.advance());
   }
-  return told
+  return calls
 }
 
 test('monitors alone', { timeout: 120_000 }, async ({ bench }) => {
-  const told = recorded()
-  const tell = (): RaftMonitor => {
+  const calls = recorded()
+  const replay = (): RaftMonitor => {
     const monitor = createRaftMonitor()
-    for (const one of told) one(monitor)
+    for (const call of calls) call(monitor)
     return monitor
   }
-  expect(tell().foundCount).toBe(0)
+  expect(replay().foundCount).toBe(0)
   await bench.compare(
-    bench(`all: ${told.length} events`, () => {
-      tell()
+    bench(`all: ${calls.length} events`, () => {
+      replay()
     }),
     bench(`steps that change nothing: ${STILL}`, () => {
       const monitor = createRaftMonitor()

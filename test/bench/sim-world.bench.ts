@@ -30,7 +30,7 @@ function follows(event: SimEvent): readonly SimEffect[] {
   return event.type === 'message' ? [WAITS, ...WRITES] : [WAITS]
 }
 
-const THOUGHTLESS: SimSystem = {
+const TRIVIAL: SimSystem = {
   ...ECHO,
   init: () => undefined,
   step: (state, event, { node }) => ({ state, effects: node === 'n1' ? leads(event) : follows(event) }),
@@ -38,7 +38,7 @@ const THOUGHTLESS: SimSystem = {
 
 test('the simulated world alone', { timeout: 120_000 }, async ({ bench }) => {
   const run = (): string => {
-    const cluster = createSimCluster(THOUGHTLESS, { nodes: NODES.length, seed: 1, settings: {} })
+    const cluster = createSimCluster(TRIVIAL, { nodes: NODES.length, seed: 1, settings: {} })
     for (let i = 0; i < EVENTS; i++) cluster.advance()
     return cluster.eventHash()
   }

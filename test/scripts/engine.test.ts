@@ -16,7 +16,7 @@ const REAL_TOOLS = ['sh', 'cat', 'chmod', 'dirname', 'grep', 'mkdir', 'rm', 'sed
 const LISTEN = `require('node:http').createServer((_, answer) => answer.end('OK')).listen(process.argv[1])
 setTimeout(() => process.exit(), 30_000)`
 
-/** What each command does, beside writing down its words. */
+/** What each command does, beside writing down its args. */
 const COMMANDS = {
   id: 'case $1 in -un) echo root ;; *) echo 0 ;; esac',
   mount: '',
@@ -87,24 +87,24 @@ class Machine {
   }
 
   start(env: { readonly [name: string]: string } = {}, command = ['/bin/sh', join(ROOT, 'scripts/engine')]) {
-    const [program = '', ...words] = command
-    const child = spawn(program, words, {
+    const [program = '', ...args] = command
+    const child = spawn(program, args, {
       env: { PATH: join(this.root, 'bin'), ORDEAL_ENGINE_ROOT: this.root, MACHINE: this.root, LISTEN, ...env },
       stdio: ['ignore', 'ignore', 'pipe'],
       detached: true,
     })
-    const said = { text: '' }
+    const output = { text: '' }
     child.stderr.setEncoding('utf8').on('data', (text: string) => {
-      said.text += text
+      output.text += text
     })
     const ended = new Promise<number | null>((resolve) => child.on('exit', resolve))
-    return { child, said, ended }
+    return { child, output, ended }
   }
 
   async run(...how: Parameters<Machine['start']>) {
-    const { said, ended } = this.start(...how)
+    const { output, ended } = this.start(...how)
     const exitCode = await ended
-    return { exitCode, said: said.text }
+    return { exitCode, output: output.text }
   }
 
   endEngines(): void {
@@ -134,8 +134,8 @@ afterEach(() => {
   for (const machine of machines.splice(0)) machine.endEngines()
 })
 
-function machineWith(...words: ConstructorParameters<typeof Machine>): Machine {
-  const machine = new Machine(...words)
+function machineWith(...args: ConstructorParameters<typeof Machine>): Machine {
+  const machine = new Machine(...args)
   machines.push(machine)
   return machine
 }
@@ -154,19 +154,19 @@ describe('scripts/engine', () => {
     const machine = machineWith()
     expect((await machine.run()).exitCode).toBe(0)
     const calls = machine.calls()
-    expect(await machine.run()).toEqual({ exitCode: 0, said: 'engine: an engine answers\n' })
+    expect(await machine.run()).toEqual({ exitCode: 0, output: 'engine: an engine answers\n' })
     expect(machine.calls()).toEqual(calls)
   })
 
-  it('starts an installed dockerd that no service manager looks after, on its own networks, having said so', async () => {
+  it('starts an installed dockerd that no service manager looks after, on its own networks, having output so', async () => {
     const machine = machineWith({ 'proc/mounts': '' })
-    const { exitCode, said } = await machine.run()
+    const { exitCode, output } = await machine.run()
     expect(exitCode).toBe(0)
     expect(machine.calls()).toEqual([
       `mount -t cgroup2 cgroup2 ${machine.root}/sys/fs/cgroup`,
       'dockerd --bip=198.18.0.1/24 --default-address-pool base=198.18.64.0/18,size=24',
     ])
-    expect(said).toMatch(/will be changed \(ORDEAL_HOST_CHANGES=no forbids it\):\n.* mount .*\n.* start dockerd/)
+    expect(output).toMatch(/will be changed \(ORDEAL_HOST_CHANGES=no forbids it\):\n.* mount .*\n.* start dockerd/)
   })
 
   it.each([
@@ -181,11 +181,11 @@ describe('scripts/engine', () => {
     ['not to be asked for', { 'run/systemd/system/x': '' }, 'systemctl start docker.service'],
   ])('leaves a service alone that systemd shows as %s, and names the command', async (_, files, command) => {
     const machine = machineWith(files)
-    const { exitCode, said } = await machine.run()
+    const { exitCode, output } = await machine.run()
     expect(exitCode).toBe(3)
     expect(machine.calls()).toEqual([])
-    expect(said).toContain('ordeal starts no service that was stopped')
-    expect(said).toContain(`as root: ${command}\n`)
+    expect(output).toContain('ordeal starts no service that was stopped')
+    expect(output).toContain(`as root: ${command}\n`)
   })
 
   it('does not ask at a socket on which systemd waits to start the service', async () => {
@@ -197,9 +197,9 @@ describe('scripts/engine', () => {
     })
     await new Promise<void>((listening) => server.listen(join(machine.root, 'var/run/docker.sock'), listening))
     onTestFinished(() => void server.close())
-    const { exitCode, said } = await machine.run()
+    const { exitCode, output } = await machine.run()
     expect([exitCode, asked]).toEqual([3, 0])
-    expect(said).toContain('as root: systemctl start docker.service')
+    expect(output).toContain('as root: systemctl start docker.service')
   })
 
   it('installs nothing where systemd shows the service as masked', async () => {
@@ -211,9 +211,9 @@ describe('scripts/engine', () => {
   it('leaves the service of another service manager alone', async () => {
     const machine = machineWith({ 'run/openrc/softlevel': 'default' })
     machine.write('etc/init.d/docker', '', 0o755)
-    const { exitCode, said } = await machine.run()
+    const { exitCode, output } = await machine.run()
     expect([exitCode, machine.calls()]).toEqual([3, []])
-    expect(said).toContain('/etc/init.d/docker start')
+    expect(output).toContain('/etc/init.d/docker start')
   })
 
   it('waits for a service that is just starting', async () => {
@@ -232,8 +232,8 @@ describe('scripts/engine where no engine is installed', () => {
 
   it('installs one whose package starts no service, and starts it', async () => {
     const machine = machineWith({}, missing)
-    const { exitCode, said } = await machine.run()
-    expect([exitCode, said]).toEqual([0, expect.stringContaining('install packages by apt-get')])
+    const { exitCode, output } = await machine.run()
+    expect([exitCode, output]).toEqual([0, expect.stringContaining('install packages by apt-get')])
     const calls = machine.calls()
     expect(calls[0]).toBe('apt-get update -qq')
     expect(calls[1]).toMatch(/^apt-get install .* docker\.io mmdebstrap$/)
@@ -255,10 +255,10 @@ describe('scripts/engine where no engine is installed', () => {
     const policy = { 'usr/sbin/policy-rc.d': 'of the owner' }
     const machine = machineWith({ slow: '', ...policy }, missing)
     const before = machine.files()
-    const { child, said, ended } = machine.start()
+    const { child, output, ended } = machine.start()
     await vi.waitFor(() => expect(machine.calls()).toContainEqual(expect.stringMatching(/^invoke-rc\.d/)), 10_000)
     const announced = /will be changed.*\n.*install packages by apt-get.*: docker\.io mmdebstrap\n/
-    await vi.waitFor(() => expect(said.text).toMatch(announced))
+    await vi.waitFor(() => expect(output.text).toMatch(announced))
     expect(machine.files()).toEqual(before)
     process.kill(-(child.pid ?? 0), 'SIGKILL')
     await ended
@@ -277,11 +277,11 @@ describe('ORDEAL_HOST_CHANGES', () => {
   )('%s forbids every change where %s, and the commands are shown', async (value, _, without) => {
     const machine = machineWith({ 'proc/mounts': '' }, without)
     const before = machine.files()
-    const { exitCode, said } = await machine.run({ ORDEAL_HOST_CHANGES: value })
+    const { exitCode, output } = await machine.run({ ORDEAL_HOST_CHANGES: value })
     expect([exitCode, machine.calls(), machine.files()]).toEqual([3, [], before])
-    expect(said).toContain('mount -t cgroup2 cgroup2 /sys/fs/cgroup\n')
-    expect(said).toContain('dockerd --bip=198.18.0.1/24')
-    if (without.length > 0) expect(said).toContain('apt-get install docker.io mmdebstrap')
+    expect(output).toContain('mount -t cgroup2 cgroup2 /sys/fs/cgroup\n')
+    expect(output).toContain('dockerd --bip=198.18.0.1/24')
+    if (without.length > 0) expect(output).toContain('apt-get install docker.io mmdebstrap')
   })
 
   /** Of a machine whose engine runs already; it is asked for nothing but whether it answers. */
@@ -299,11 +299,11 @@ describe('ORDEAL_HOST_CHANGES', () => {
     ['yes', { ORDEAL_HOST_CHANGES: 'yes' }, 1],
   ])('%s: mmdebstrap beside an engine that answers', async (_, env, installs) => {
     const machine = machineWith({}, ['mmdebstrap'])
-    const { exitCode, said } = await machine.run({ DOCKER_HOST: await engineOf(machine), ...env })
+    const { exitCode, output } = await machine.run({ DOCKER_HOST: await engineOf(machine), ...env })
     expect(exitCode).toBe(0)
     expect(machine.calls().filter((call) => /^apt-get install .* mmdebstrap$/.test(call))).toHaveLength(installs)
     if (installs === 0)
-      expect([machine.calls(), said]).toEqual([[], expect.stringContaining('apt-get install mmdebstrap')])
+      expect([machine.calls(), output]).toEqual([[], expect.stringContaining('apt-get install mmdebstrap')])
   })
 
   it.runIf(process.getuid?.() === 0).each([
@@ -314,13 +314,13 @@ describe('ORDEAL_HOST_CHANGES', () => {
     const machine = machineWith()
     machine.write('bin/npm', '#!/bin/sh\n', 0o755)
     const prepare = [process.execPath, join(ROOT, 'scripts/prepare.js'), '--images']
-    const { exitCode, said } = await machine.run({ DOCKER_HOST: await engineOf(machine), ...env }, prepare)
+    const { exitCode, output } = await machine.run({ DOCKER_HOST: await engineOf(machine), ...env }, prepare)
     expect(exitCode).toBe(0)
     expect(
       machine.calls().filter((call) => /^apt-get install (?!.*--download-only).* chromium$/.test(call)),
     ).toHaveLength(installs)
     if (installs === 0)
-      expect([machine.calls(), said]).toEqual([[], expect.stringContaining('apt-get install chromium')])
+      expect([machine.calls(), output]).toEqual([[], expect.stringContaining('apt-get install chromium')])
   })
 
   it.each([

@@ -4,15 +4,15 @@
  */
 import { withListings } from '../support/left-behind.ts'
 import { ordeal } from '../support/ordeal.ts'
-import { printed } from '../support/script-case.ts'
+import { scriptCase } from '../support/script-case.ts'
 
 const SEEDS = [1, 2, 3]
 const ADDS = 5_000
 
 function allFaults(system, seed) {
   return async (out) => {
-    const words = `run --system ${system} --nodes 5 --nemesis all --time 180s --seed ${seed} --json`
-    const { answer, listed, left, gone } = await withListings((environment) => ordeal(words, out, environment))
+    const args = `run --system ${system} --nodes 5 --nemesis all --time 180s --seed ${seed} --json`
+    const { answer, listed, left, gone } = await withListings((environment) => ordeal(args, out, environment))
     const { status, record, stderr, seconds } = answer
     const traces = { listed, left, gone }
     if (record === undefined)
@@ -65,8 +65,8 @@ function outcome({ status, record, stderr, seconds }) {
  */
 function largeSet(out) {
   const faults = '--nemesis all --time 180s'
-  const words = `run --system etcd --nodes 3 --concurrency 1n --workload set ${faults} --seed 1 --json`
-  const run = ordeal(words, out)
+  const args = `run --system etcd --nodes 3 --concurrency 1n --workload set ${faults} --seed 1 --json`
+  const run = ordeal(args, out)
   if (run.record === undefined) return { figures: { exit: run.status, error: run.stderr.slice(-400) }, met: false }
   const { stats } = run.record.results.find(({ checker }) => checker === 'set-full')
   const { adds, acknowledged, reads, stable, stale, lost, neverRead, unseen, duplicated, garbage } = stats
@@ -95,8 +95,10 @@ function largeSet(out) {
 
 export const CASES = {
   ...Object.fromEntries(
-    ['etcd', 'raft-kv'].flatMap((system) => SEEDS.map((seed) => [`all-${system}-${seed}`, allFaults(system, seed)])),
+    ['etcd', 'raft-kv'].flatMap((system) =>
+      SEEDS.map((seed) => [`all-faults-${system}-${seed}`, allFaults(system, seed)]),
+    ),
   ),
-  'faults-by-node': printed('all-faults/measure-faults.ts', [], ({ held, of }) => of === 36 && held === of),
+  'faults-by-node': scriptCase('all-faults/measure-faults.ts', [], ({ held, of }) => of === 36 && held === of),
   'set-5000': largeSet,
 }

@@ -3,12 +3,12 @@
  * of both (brokers-table.js):
  *
  *   shows: 'safe'       { settings, workload, verdict, acknowledged, leaderChanges, found: { NAME: count } } of one run
- *   shows: 'spared'     the same, of one that does what a control does, but for what harms
+ *   shows: 'harmless'     the same, of one that does what a control does, but for what harms
  *   shows: 'control'    { settings, what, caught, of, anomalies: { NAME: runs } } of many runs that must be invalid
- *   shows: 'survives'   { plays, reached, held }                               (brokers-plays.js)
- *   shows: 'start'      { starts, medianSeconds, maxSeconds }  until all nodes are ready   (brokers-plays.js)
+ *   shows: 'survives'   { repeats, reached, held }                               (brokers-repeats.js)
+ *   shows: 'start'      { starts, medianSeconds, maxSeconds }  until all nodes are ready   (brokers-repeats.js)
  *   shows: 'recovery'   { kills, medianSeconds, maxSeconds, until }  from the kill of the leader until `until`
- *   shows: 'wall-clock' { verdict, offsetsMs, ownWordMs, servedLeast, longestGapSeconds }   (brokers-clocks.js)
+ *   shows: 'wall-clock' { verdict, offsetsMs, loggedOffsetsMs, servedLeast, longestGapSeconds }   (brokers-clocks.js)
  *   shows: 'bindings'   { verdict, acknowledged, perhapsNotRouted, planted: { event, found } }
  *   shows: 'all'        { version, workload, verdict, families, notInForce: [NAME] }  of --nemesis all
  *   shows: 'bad-input'  { exit, error }
@@ -30,9 +30,9 @@ export function median(values) {
   return value === undefined ? undefined : Number(value.toFixed(2))
 }
 
-/** A case from one command: what its record comes to. One without a record has missed, with its last words. */
-export function judged(words, lineOf) {
-  return (out) => lineOrError(ordeal(`${words} --json`, out), (run) => lineOf(run, out))
+/** A case from one command: what its record comes to. One without a record has missed, with its last args. */
+export function judged(args, lineOf) {
+  return (out) => lineOrError(ordeal(`${args} --json`, out), (run) => lineOf(run, out))
 }
 
 export function lineOrError(run, lineOf) {
@@ -45,13 +45,13 @@ export function lineOrError(run, lineOf) {
 export const isInForce = ({ phases }) => phases.verified !== undefined
 
 /** Many runs that must be invalid by one of these anomalies, seeds from 1. Seeds that were not caught are named. */
-export function caught({ words, settings, what, anomalies, of = 10, least = 9 }) {
+export function caught({ args, settings, what, anomalies, of = 10, least = 9 }) {
   return (out) => {
     const seen = {}
     const missed = []
     let operations = 0
     for (let seed = 1; seed <= of; seed++) {
-      const { record, stderr } = ordeal(`run ${words} --seed ${seed} --json`, out)
+      const { record, stderr } = ordeal(`run ${args} --seed ${seed} --json`, out)
       if (record === undefined) {
         missed.push(`${seed}: ${stderr.slice(-200)}`)
         continue
@@ -69,8 +69,8 @@ export function caught({ words, settings, what, anomalies, of = 10, least = 9 })
 }
 
 /** One run that must be valid, under faults. `figures`: of its record, `acknowledged`, `found`, and more. */
-export function safe({ words, settings, workload, acknowledgedLeast, figures: figuresOf }) {
-  return judged(`run ${words}`, (run) => {
+export function safe({ args, settings, workload, acknowledgedLeast, figures: figuresOf }) {
+  return judged(`run ${args}`, (run) => {
     const figures = { shows: 'safe', settings, workload, ...ofRun(run, figuresOf) }
     const { verdict, acknowledged, leaderChanges } = figures
     return { figures, met: verdict === 'valid' && acknowledged >= acknowledgedLeast && leaderChanges > 0 }
@@ -78,9 +78,9 @@ export function safe({ words, settings, workload, acknowledgedLeast, figures: fi
 }
 
 /** One run in which nothing is found. `verdicts`: what else than valid it may be, where too little is known. */
-export function spared({ words, settings, figures: figuresOf, verdicts = ['valid'] }) {
-  return judged(`run ${words} --seed 1`, (run) => {
-    const figures = { shows: 'spared', settings, ...ofRun(run, figuresOf) }
+export function harmless({ args, settings, figures: figuresOf, verdicts = ['valid'] }) {
+  return judged(`run ${args} --seed 1`, (run) => {
+    const figures = { shows: 'harmless', settings, ...ofRun(run, figuresOf) }
     return { figures, met: verdicts.includes(figures.verdict) && figures.operations > 0 }
   })
 }
@@ -93,8 +93,8 @@ function ofRun({ status, record, seconds }, figuresOf) {
 }
 
 /** Leaders killed one after another in one run: from each kill until everything of `f` was served again. */
-export function recovery({ words, f, kills, until }) {
-  return judged(`run ${words}`, ({ record: { verdict } }, out) => {
+export function recovery({ args, f, kills, until }) {
+  return judged(`run ${args}`, ({ record: { verdict } }, out) => {
     const [history] = globSync('runs/*/2*/history.jsonl', { cwd: out })
     const lines = readFileSync(join(out, history), 'utf8').trim().split('\n')
     const seconds = recoveries(
@@ -132,10 +132,10 @@ export function recoveries(ops, f) {
   })
 }
 
-/** A run that is refused with this exit code and these words, and leaves nothing behind. */
-export function refused(words, exit, saying) {
+/** A run that is refused with this exit code and these args, and leaves nothing behind. */
+export function refused(args, exit, saying) {
   return async (out) => {
-    const listed = await withListings((environment) => ordeal(`run ${words}`, out, environment))
+    const listed = await withListings((environment) => ordeal(`run ${args}`, out, environment))
     const { status, stderr, seconds } = listed.answer
     // Other work on the machine may have begun meanwhile: what is the run's bears its name.
     const [, name] = /making the network (\S+)/.exec(stderr) ?? []

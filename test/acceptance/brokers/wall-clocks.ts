@@ -5,8 +5,8 @@
 import { family, isInForce, judged } from './runs.ts'
 
 /** `f`: whose answers tell of availability. `figures`: of the record and of the folder of the run, further ones. */
-export function wallClock({ words, f, figures: figuresOf }) {
-  return judged(`run ${words} --nemesis ${family('wall-half-hour')}`, ({ record }, out) => {
+export function wallClock({ args, f, figures: figuresOf }) {
+  return judged(`run ${args} --nemesis ${family('wall-half-hour')}`, ({ record }, out) => {
     const { verdict, reasons, faults, availability, leaderChanges } = record
     const inForce = faults.filter(isInForce)
     const gaps = availability.map(({ longestGapNs }) => longestGapNs / 1e9)

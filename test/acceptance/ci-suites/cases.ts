@@ -118,9 +118,9 @@ function beside(out) {
       ['--config', context.DOCKER_CONFIG, 'context', 'create', 'second', '--docker', `host=${host}`],
       { stdio: 'ignore' },
     )
-    const both = (words) => [ordeal(`${words} --json`, out), ordeal(`beside ${words} --json`, out, context)]
+    const both = (args) => [ordeal(`${args} --json`, out), ordeal(`beside ${args} --json`, out, context)]
     const faulty = 'run --system etcd --nemesis partition --time 15s --rate 200 --seed 1'
-    const exitsOf = (words) => both(words).map(({ status }) => status)
+    const exitsOf = (args) => both(args).map(({ status }) => status)
     const exits = {
       linearizable: exitsOf(faulty),
       serializable: exitsOf(`${faulty} --set reads=serializable`),

@@ -21,8 +21,8 @@ export async function withSecondMachine(out, use) {
   const ended = once(child, 'exit')
   const host = `unix://${folder}/docker.sock`
   const [, etcd, runner] = images
-  const run = (program, words, input) =>
-    execFileSync(program, words, {
+  const run = (program, args, input) =>
+    execFileSync(program, args, {
       cwd: out,
       encoding: 'utf8',
       input,

@@ -5,7 +5,7 @@
 import { globSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import { ROOT } from '../support/ordeal.ts'
-import { printed } from '../support/script-case.ts'
+import { scriptCase } from '../support/script-case.ts'
 
 /** Every system whose client is held to account has this file. */
 const ADAPTERS = globSync('systems/*/checked-client.ts', { cwd: ROOT }).map((path) => basename(dirname(path)))
@@ -14,14 +14,14 @@ const isHonest = ({ findings, notes, clean, trials }) => findings + notes === 0 
 
 /** Each of these, as the suite names it, must be among what it did. */
 function caught(client, ...wanted) {
-  return printed('client-check/measure-client.ts', [client], ({ did }) =>
+  return scriptCase('client-check/measure-client.ts', [client], ({ did }) =>
     wanted.every((each) => did.some((line) => line.startsWith(each))),
   )
 }
 
 export const CASES = {
   ...Object.fromEntries(
-    ADAPTERS.map((system) => [`honest-${system}`, printed('client-check/measure-client.ts', [system], isHonest)]),
+    ADAPTERS.map((system) => [`honest-${system}`, scriptCase('client-check/measure-client.ts', [system], isHonest)]),
   ),
   'dishonest-ioredis': caught(
     'ioredis',
@@ -35,6 +35,6 @@ export const CASES = {
     'write reply-lost: applied-again',
     'write server-lost: fail-though-applied',
   ),
-  'tamed-ioredis': printed('client-check/measure-client.ts', ['ioredis-tamed'], isHonest),
-  'tamed-etcd3': printed('client-check/measure-client.ts', ['etcd3-tamed'], isHonest),
+  'tamed-ioredis': scriptCase('client-check/measure-client.ts', ['ioredis-tamed'], isHonest),
+  'tamed-etcd3': scriptCase('client-check/measure-client.ts', ['etcd3-tamed'], isHonest),
 }

@@ -1,15 +1,17 @@
 /** That isolation-ts is exact, and how fast it is. */
 import { OBJECTS } from '../../checkers/isolation-ts/random-history.ts'
-import { printed } from '../support/script-case.ts'
+import { scriptCase } from '../support/script-case.ts'
 
 const HISTORIES = 100_000
 
 function exactness(object) {
   const share = Math.ceil(HISTORIES / OBJECTS.length)
-  return printed('isolation/measure-exactness.ts', [object, `${share}`], ({ wrong }) => wrong === 0)
+  return scriptCase('isolation/measure-exactness.ts', [object, `${share}`], ({ wrong }) => wrong === 0)
 }
 
 export const CASES = {
   ...Object.fromEntries(OBJECTS.map((object) => [`isolation-exact-${object}`, exactness(object)])),
-  'isolation-speed': printed('../bench/isolation/main.ts', [], ({ rows }) => rows.every(({ missed }) => missed.length === 0)),
+  'isolation-speed': scriptCase('../bench/isolation/main.ts', [], ({ rows }) =>
+    rows.every(({ missed }) => missed.length === 0),
+  ),
 }

@@ -1,12 +1,12 @@
 /**
  * Kafka: safe settings hold under faults and skewed clocks, unsafe ones are caught, an acknowledged record survives its leader;
- * how long starts and elections take; what is said of bad input.
+ * how long starts and elections take; what is output of bad input.
  */
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { caught, family, recovery, refused, safe, spared } from '../brokers/runs.ts'
+import { caught, family, recovery, refused, safe, harmless } from '../brokers/runs.ts'
 import { wallClock } from '../brokers/wall-clocks.ts'
-import { played, start, survives } from '../brokers/directed.ts'
+import { repeated, start, survives } from '../brokers/directed.ts'
 
 const SEEDS = [1, 2, 3]
 const ACKNOWLEDGED = 15_000
@@ -16,7 +16,7 @@ const IDLE = `${LOG} --nemesis none --time 5s --seed 1`
 /** Safe settings, three kinds of faults that take turns for two minutes. */
 function faults(seed) {
   return safe({
-    words: `${LOG} --nemesis kill,pause,partition --time 120s --seed ${seed}`,
+    args: `${LOG} --nemesis kill,pause,partition --time 120s --seed ${seed}`,
     settings: 'acks=all',
     workload: 'log',
     acknowledgedLeast: ACKNOWLEDGED,
@@ -33,19 +33,19 @@ function logFigures({ results }) {
 
 const CONTROLS = {
   'acks-1': caught({
-    words: `${LOG} --set acks=1 --nemesis ${family('cut-then-kill')} --time 30s`,
+    args: `${LOG} --set acks=1 --nemesis ${family('cut-then-kill')} --time 30s`,
     settings: 'acks=1',
     what: 'the leader is cut off from its peers and killed',
     anomalies: ['lost-write'],
   }),
   'unclean-election': caught({
-    words: `${LOG} --set replication=2 --set min-insync-replicas=1 --set unclean-election=on --nemesis ${family('unclean-election')} --time 50s`,
+    args: `${LOG} --set replication=2 --set min-insync-replicas=1 --set unclean-election=on --nemesis ${family('unclean-election')} --time 50s`,
     settings: 'unclean-election=on, min-insync-replicas=1',
     what: 'the replicas in sync shrink to the leader, which acknowledges alone and is killed; the others start',
     anomalies: ['lost-write'],
   }),
   'not-idempotent': caught({
-    words: `${LOG} --set retries=on --set idempotent=off --nemesis ${family('replies-lost')}:leader --time 20s`,
+    args: `${LOG} --set retries=on --set idempotent=off --nemesis ${family('replies-lost')}:leader --time 20s`,
     settings: 'retries=on, idempotent=off',
     what: 'answers are lost on the way, and the client sends again',
     anomalies: ['duplicate'],
@@ -53,17 +53,17 @@ const CONTROLS = {
 }
 
 /** The same fault as the control's, and no duplicate: sequence numbers see to that. */
-const IDEMPOTENT = spared({
-  words: `${LOG} --set retries=on --set idempotent=on --nemesis ${family('replies-lost')}:leader --time 20s`,
+const IDEMPOTENT = harmless({
+  args: `${LOG} --set retries=on --set idempotent=on --nemesis ${family('replies-lost')}:leader --time 20s`,
   settings: 'retries=on, idempotent=on',
   figures: logFigures,
 })
 
 function skewed(seed) {
   return wallClock({
-    words: `${LOG} --time 40s --seed ${seed}`,
+    args: `${LOG} --time 40s --seed ${seed}`,
     f: 'send',
-    figures: (record, out) => ({ ownWordMs: ownWord(out), ...logFigures(record) }),
+    figures: (record, out) => ({ loggedOffsetsMs: loggedOffsets(out), ...logFigures(record) }),
   })
 }
 
@@ -71,7 +71,7 @@ function skewed(seed) {
  * Furthest off by the nodes' own logs, ahead and behind; absent where a node wrote no line meanwhile. Each line has the
  * milliseconds since the node's start by its wall clock, and the engine's time beside them.
  */
-function ownWord(out) {
+function loggedOffsets(out) {
   const offMs = globSync('runs/*/2*/nodes/*/server.log', { cwd: out }).flatMap((file) => {
     const lines = readFileSync(join(out, file), 'utf8').matchAll(/^(\S+Z) (-?\d+) \[/gm)
     const differences = [...lines].map(([, engine, own]) => Number(own) - Date.parse(engine))
@@ -81,21 +81,21 @@ function ownWord(out) {
 }
 
 const bySeed = (name, make) => Object.fromEntries(SEEDS.map((seed) => [`${name}-${seed}`, make(seed)]))
-const PLAYS = played('acknowledged-record-survives', 'kafka')
+const SURVIVAL = repeated('acknowledged-record-survives', 'kafka')
 
 export const CASES = {
   ...bySeed('kafka-log', faults),
   ...Object.fromEntries(Object.entries(CONTROLS).map(([name, run]) => [`kafka-control-${name}`, run])),
   'kafka-idempotent': IDEMPOTENT,
-  'kafka-S1': survives(PLAYS),
+  'kafka-acknowledged-record-survives': survives(SURVIVAL),
   ...bySeed('kafka-wall', skewed),
   'kafka-recovery': recovery({
-    words: `${LOG} --nemesis kill:leader --time 110s --seed 1`,
+    args: `${LOG} --nemesis kill:leader --time 110s --seed 1`,
     f: 'send',
     kills: 10,
     until: 'all logs are served',
   }),
-  'kafka-start': start(PLAYS, { nodes: 3, medianMost: 12 }),
+  'kafka-start': start(SURVIVAL, { nodes: 3, medianMost: 12 }),
   'kafka-bad-replication': refused(`${IDLE} --set replication=5`, 2, /replication=5 needs 5 nodes/),
   'kafka-bad-setting': refused(`${IDLE} --set acks=2`, 2, /acks/),
   'kafka-bad-heap': refused(`${IDLE} --set heap=16m`, 3, /OutOfMemoryError/),

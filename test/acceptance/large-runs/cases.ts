@@ -1,5 +1,5 @@
 /** The page of a run of 100 000 operations in a browser: its size, its first paint, its redraw while zooming. Needs Chromium. */
-import { printed } from '../support/script-case.ts'
+import { scriptCase } from '../support/script-case.ts'
 
 const BYTES = 4_000_000
 const FIRST_PAINT_MS = 500
@@ -9,4 +9,4 @@ const REDRAW_MS = 16
 const isMet = ({ operations, bytes, firstPaintMs, redrawMs }) =>
   operations === 100_000 && bytes <= BYTES && firstPaintMs.median <= FIRST_PAINT_MS && redrawMs.median <= REDRAW_MS
 
-export const CASES = { 'report-page': printed('large-runs/measure-report.ts', [], isMet) }
+export const CASES = { 'report-page': scriptCase('large-runs/measure-report.ts', [], isMet) }

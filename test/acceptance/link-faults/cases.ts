@@ -3,7 +3,7 @@
  * fault on every node of etcd; runs under them; and what the helpers cost while no fault is in force.
  */
 import { ordeal } from '../support/ordeal.ts'
-import { printed } from '../support/script-case.ts'
+import { scriptCase } from '../support/script-case.ts'
 
 const isNear = (value, wanted, by) => Math.abs(value - wanted) <= by
 
@@ -27,7 +27,7 @@ function underFaults(family) {
 }
 
 export const CASES = {
-  'one-link-delayed': printed(
+  'one-link-delayed': scriptCase(
     'link-faults/measure-links.ts',
     ['delay'],
     ({ roundTripMs, oneWayMs, othersRoundTripMs, othersOneWayMs, holds }) =>
@@ -36,23 +36,27 @@ export const CASES = {
       isNear(oneWayMs, 100, 20) &&
       Math.max(othersOneWayMs, ...Object.values(othersRoundTripMs)) < 1,
   ),
-  'one-link-lossy': printed(
+  'one-link-lossy': scriptCase(
     'link-faults/measure-links.ts',
     ['loss'],
     ({ percent, otherWayPercent, otherPairPercent }) =>
       percent >= 8 && percent <= 12 && otherWayPercent === 0 && otherPairPercent === 0,
   ),
-  'bulk-at-10-ms': printed(
+  'bulk-at-10-ms': scriptCase(
     'link-faults/measure-links.ts',
     ['bulk'],
     ({ dataDelayedMbit, acknowledgementsDelayedMbit, bothDelayedMbit }) =>
       Math.min(dataDelayedMbit, acknowledgementsDelayedMbit, bothDelayedMbit) >= 200,
   ),
-  'link-faults-by-node': printed('link-faults/measure-links.ts', ['table'], ({ held, of }) => of === 21 && held === of),
+  'link-faults-by-node': scriptCase(
+    'link-faults/measure-links.ts',
+    ['table'],
+    ({ held, of }) => of === 21 && held === of,
+  ),
   'etcd-packet': underFaults('packet'),
   'etcd-netem': underFaults('netem'),
   'etcd-rate': underFaults('rate'),
-  'idle-helpers': printed(
+  'idle-helpers': scriptCase(
     'link-faults/measure-helpers.ts',
     [],
     ({ pairs, ratio }) => pairs >= 5 && Math.max(ratio.together, ratio.one) <= 1.1,

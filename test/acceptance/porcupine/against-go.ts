@@ -19,8 +19,8 @@ let benched
 function bench() {
   if (benched !== undefined) return benched
   const script = join(ROOT, 'test/bench/porcupine/main.ts')
-  const words = ['--conditions=ordeal-source', script, '--runs', `${RUNS}`, '--json']
-  const { stdout, stderr } = spawnSync(process.execPath, words, { encoding: 'utf8', maxBuffer: 1 << 28 })
+  const args = ['--conditions=ordeal-source', script, '--runs', `${RUNS}`, '--json']
+  const { stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8', maxBuffer: 1 << 28 })
   if (stdout === '') throw new Error(`the bench printed nothing: ${stderr}`)
   const { rows, machine, go, porcupine } = JSON.parse(stdout)
   benched = { rows, about: { timed: `warm, by turns, best of ${RUNS}`, cpu: machine, go, porcupine } }
@@ -60,12 +60,12 @@ function kvLogs() {
   const files = rows.filter(({ group }) => group === 'kv')
   const wrong = wrongOf(files).map(({ name }) => name)
   const slower = files.filter(({ go, ours }) => ours.ns > go.ns).map(({ name }) => name)
-  const told = files.map(({ name, go, ours }) => {
+  const summaries = files.map(({ name, go, ours }) => {
     const verdict = ours.verdicts.join()
     return { name, verdict, goMs: ms(go.ns), oursMs: ms(ours.ns), ratio: ratio({ go: go.ns, ours: ours.ns }) }
   })
   return {
-    figures: { ...about, wrong, slower, files: told },
+    figures: { ...about, wrong, slower, files: summaries },
     met: files.length > 0 && wrong.length === 0 && slower.length === 0,
   }
 }

@@ -4,7 +4,7 @@
  */
 import { CASES as beside } from './against-go.ts'
 import { CASES as right } from './correctness.ts'
-import { printed } from '../support/script-case.ts'
+import { scriptCase } from '../support/script-case.ts'
 
 const UNPARTITIONED_MS = 1_000
 /** By operations and clients, in ms; and what may be resident, of the longest, too. */
@@ -27,42 +27,42 @@ const isQuick = ({ operations, clients, bestMs, residentMb }) =>
 
 export const CASES = {
   ...beside,
-  'kv-all-keys': printed(
+  'kv-all-keys': scriptCase(
     'porcupine/measure-kv.ts',
     ['keys', 'c50-bad.txt'],
     ({ rows, undecided, unshown }) => rows.length === 10 && undecided + unshown === 0,
   ),
-  'kv-unpartitioned': printed('porcupine/measure-kv.ts', ['whole', 'c10-ok.txt', 'c10-bad.txt'], (figures) => {
+  'kv-unpartitioned': scriptCase('porcupine/measure-kv.ts', ['whole', 'c10-ok.txt', 'c10-bad.txt'], (figures) => {
     const { rows, undecided, unshown, violate } = figures
     const isRight = rows.length === 2 && undecided + unshown === 0 && violate.join() === 'c10-bad.txt'
     return isRight && rows.every(({ ms }) => ms <= UNPARTITIONED_MS)
   }),
-  'cas-register-time': printed(
+  'cas-register-time': scriptCase(
     'porcupine/measure-cas-register.ts',
     ['time'],
     ({ wrong, rows }) => wrong === 0 && rows.every(isQuick),
   ),
-  'cas-register-growth': printed(
+  'cas-register-growth': scriptCase(
     'porcupine/measure-cas-register.ts',
     ['growth'],
     ({ wrong, most }) => wrong === 0 && most <= STEPS_TIMES,
   ),
-  'cas-register-mean-growth': printed(
+  'cas-register-mean-growth': scriptCase(
     'porcupine/measure-cas-register.ts',
     ['mean-growth'],
     ({ wrong, most }) => wrong === 0 && most <= STEPS_TIMES,
   ),
-  'unknown-decider': printed(
+  'unknown-decider': scriptCase(
     'porcupine/measure-unknown.ts',
     ['decider'],
     ({ wrong, undecided, declined, msMost }) => wrong + undecided + declined === 0 && msMost <= UNKNOWN_MS.decider,
   ),
-  'unknown-search': printed(
+  'unknown-search': scriptCase(
     'porcupine/measure-unknown.ts',
     ['search'],
     ({ wrong, msMost }) => wrong === 0 && msMost <= UNKNOWN_MS.search,
   ),
-  deciders: printed('../bench/porcupine/deciders.ts', ['--json'], ({ rows }) => {
+  'decider-speed': scriptCase('../bench/porcupine/deciders.ts', ['--json'], ({ rows }) => {
     const judged = rows.filter(({ model }) => DECIDED.includes(model))
     return judged.length === DECIDED.length && judged.every(({ ms, crashed }) => ms <= DECIDED_MS && crashed > 0)
   }),

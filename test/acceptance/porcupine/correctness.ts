@@ -3,7 +3,7 @@
  * shipped model against enumeration and on histories that are legal or illegal by construction,
  * explanations of etcd's logs against both, planted errors against the tests; and that the package stands alone.
  */
-import { printed } from '../support/script-case.ts'
+import { scriptCase } from '../support/script-case.ts'
 import { tested } from '../support/tested.ts'
 
 /** Random histories: of each decider, and of the search in all. */
@@ -19,23 +19,23 @@ const PLANTED = ['planted', 'deciders', 'explain'].map((name) => `test/checkers/
 const PLANTS_LEAST = 150
 
 export const CASES = {
-  'decider-histories': printed(
+  'decider-histories': scriptCase(
     'porcupine/measure-deciders.ts',
     [`${DECIDED}`],
     ({ deciders, disagreements }) => deciders > 0 && disagreements === 0,
   ),
-  'search-histories': printed(
+  'search-histories': scriptCase(
     'porcupine/measure-search.ts',
     [],
     ({ compared, wrong, widest }) => wrong === 0 && compared >= SEARCHED && widest >= WIDEST,
   ),
   // Where values are repeated most objects are NP-hard; how many of those are undecided is stated.
-  'shipped-histories': printed(
+  'shipped-histories': scriptCase(
     'porcupine/measure-shipped.ts',
     [`${SHIPPED}`],
     ({ models, wrong, undecided }) => models > 0 && wrong + undecided.once === 0,
   ),
-  'etcd-explanations': printed('porcupine/measure-explanations.ts', [], (figures) => {
+  'etcd-explanations': scriptCase('porcupine/measure-explanations.ts', [], (figures) => {
     const { wrong, problems, asked, legal, witnesses, illegal, shortest, cores, msMost } = figures
     const isRight = wrong.length + problems.length + asked.unsure === 0
     const isAll = legal === ETCD.legal && witnesses === legal && illegal === ETCD.illegal

@@ -89,8 +89,8 @@ function meanSteps(operations, clients) {
 }
 
 function inProcess(shape, runs) {
-  const words = ['--conditions=ordeal-source', import.meta.filename, 'one', `${runs}`, JSON.stringify(shape)]
-  return JSON.parse(execFileSync(process.execPath, words, { encoding: 'utf8' }))
+  const args = ['--conditions=ordeal-source', import.meta.filename, 'one', `${runs}`, JSON.stringify(shape)]
+  return JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' }))
 }
 
 /** Peaks of memory in MiB with the history there, after the first run and after all. */

@@ -17,7 +17,7 @@ import { wingGongLowe } from '../../checkers/support/wing-gong-lowe.ts'
 const RECHECK_STEPS = 2_000_000
 const runs = Number(process.argv[2] ?? 3)
 
-/** Which twin said what of the question, and how often neither did. */
+/** Which twin output what of the question, and how often neither did. */
 const asked = { replayed: 0, plain: 0, justInTime: 0, unsure: 0 }
 
 /** True if an order of the search is replayed, false if a twin finds none. */

@@ -40,7 +40,7 @@ function evidence(model, operations, outcome) {
     return replayProblem(model, operations, outcome.order) === undefined ? { shown: 'replayed' } : {}
   const { core, weakened } = explainViolation(model, operations, outcome)
   const { type } = justInTime(what === 'whole' ? model : usefulOnly(weakened), weakened, RECHECK_STEPS)
-  return { core: core.length, ...(type === 'no-order' ? { shown: 'core illegal to the twin' } : {}) }
+  return { core: core.length, ...(type === 'no-order' ? { shown: 'core illegal in the recheck' } : {}) }
 }
 
 /**

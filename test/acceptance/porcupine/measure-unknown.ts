@@ -78,7 +78,7 @@ function row({ model: name, values, clients, seed }, history, lie) {
     (type === 'linearizable' && replayProblem(model, history, outcome.order) !== undefined) ||
     (new Set([type, other]).size === 2 && ![type, other].some((each) => each === 'undecided' || each === 'declined'))
   const unknown = history.filter(({ return: end }) => end === undefined).length
-  const told = {
+  const figures = {
     model: name,
     values,
     clients,
@@ -89,7 +89,7 @@ function row({ model: name, values, clients, seed }, history, lie) {
     steps,
     ms: Number(ms.toFixed(1)),
   }
-  return { ...told, ...(isWrong ? { isWrong } : {}), ...(decision === 'declined' ? { declined: true } : {}) }
+  return { ...figures, ...(isWrong ? { isWrong } : {}), ...(decision === 'declined' ? { declined: true } : {}) }
 }
 
 const rows = histories().flatMap(({ history, ...shape }) => [

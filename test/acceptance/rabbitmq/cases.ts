@@ -4,11 +4,11 @@
  * survives its leader; a real bug; wall clocks of leaders; how long a queue is without a leader and a cluster takes to start; and
  * input that is refused.
  */
-import { caught, isInForce, judged, recovery, refused, safe, spared } from '../brokers/runs.ts'
+import { caught, isInForce, judged, recovery, refused, safe, harmless } from '../brokers/runs.ts'
 import { wallClock } from '../brokers/wall-clocks.ts'
-import { played, realBug, start, survives } from '../brokers/directed.ts'
+import { repeated, realBug, start, survives } from '../brokers/directed.ts'
 import { plantedLoss } from './planted-loss.ts'
-import { printed } from '../support/script-case.ts'
+import { scriptCase } from '../support/script-case.ts'
 
 const SEEDS = [1, 2, 3]
 const CONFIRMED_MIN = 15_000
@@ -53,7 +53,7 @@ function served(availability) {
 function faults(workload, seed, metadata) {
   const [set, added] = metadata === undefined ? ['', ''] : [` --set metadata=${metadata}`, `, metadata=${metadata}`]
   return safe({
-    words: `${RABBITMQ} ${workload}${set} --nemesis ${FAULTS} --time 120s --seed ${seed}`,
+    args: `${RABBITMQ} ${workload}${set} --nemesis ${FAULTS} --time 120s --seed ${seed}`,
     settings: `${SAFE_SETTINGS}${added}`,
     workload,
     acknowledgedLeast: CONFIRMED_MIN,
@@ -80,8 +80,8 @@ const FAMILIES_LEAST = 15
 
 function allFamilies(version, workload, seed) {
   const set = workload === 'log' ? ' --set queue-type=stream' : ''
-  const words = `run ${RABBITMQ} ${workload}${set} --version ${version} --nemesis all --time 120s --seed ${seed}`
-  return judged(words, ({ record, seconds }) => {
+  const args = `run ${RABBITMQ} ${workload}${set} --version ${version} --nemesis all --time 120s --seed ${seed}`
+  return judged(args, ({ record, seconds }) => {
     const { verdict, reasons, results, scenario, faults, counts, leaderChanges } = record
     const inForce = new Set(faults.filter(isInForce).map(({ type }) => type))
     const notInForce = scenario.nemeses.map(({ family }) => family).filter((family) => !inForce.has(family))
@@ -102,44 +102,44 @@ const ALL_FAMILIES = Object.fromEntries(
 
 const CONTROLS = {
   'auto-ack': caught({
-    words: `${QUEUE} --set ack=auto --nemesis none --time 10s`,
+    args: `${QUEUE} --set ack=auto --nemesis none --time 10s`,
     settings: 'ack=auto',
     what: 'consumers crash',
     anomalies: ['lost'],
   }),
   'no-confirms': caught({
-    words: `${QUEUE} --set confirms=off --nemesis client-cut --time 20s`,
+    args: `${QUEUE} --set confirms=off --nemesis client-cut --time 20s`,
     settings: 'confirms=off',
     what: 'the link to clients is cut',
     anomalies: ['lost-sent'],
   }),
   // Without confirms no publish is known to have happened, which alone makes a run unknown.
-  'no-confirms-no-cut': spared({
-    words: `${QUEUE} --set confirms=off --nemesis none --time 10s`,
+  'no-confirms-no-cut': harmless({
+    args: `${QUEUE} --set confirms=off --nemesis none --time 10s`,
     settings: 'confirms=off',
     figures: queueFigures,
     verdicts: ['valid', 'unknown'],
   }),
   transient: caught({
-    words: `${QUEUE} ${TRANSIENT} --nemesis kill:leader --time 30s`,
+    args: `${QUEUE} ${TRANSIENT} --nemesis kill:leader --time 30s`,
     settings: 'queue-type=classic, messages=transient',
     what: 'the leader is killed',
     anomalies: ['lost'],
   }),
   // Dropped, as documented, once it was delivered so often; as dead letters they stay.
   'delivery-limit': caught({
-    words: `${QUEUE} --set delivery-limit=2 --nemesis none --time 40s`,
+    args: `${QUEUE} --set delivery-limit=2 --nemesis none --time 40s`,
     settings: 'delivery-limit=2',
     what: 'consumers crash',
     anomalies: ['lost'],
   }),
-  'dead-letters': spared({
-    words: `${QUEUE} --set delivery-limit=2 --set dead-letter=on --nemesis none --time 20s`,
+  'dead-letters': harmless({
+    args: `${QUEUE} --set delivery-limit=2 --set dead-letter=on --nemesis none --time 20s`,
     settings: 'delivery-limit=2, dead-letter=on',
     figures: queueFigures,
   }),
-  'transient-no-kill': spared({
-    words: `${QUEUE} ${TRANSIENT} --nemesis none --time 10s`,
+  'transient-no-kill': harmless({
+    args: `${QUEUE} ${TRANSIENT} --nemesis none --time 10s`,
     settings: 'queue-type=classic, messages=transient',
     figures: queueFigures,
     verdicts: ['valid', 'unknown'],
@@ -152,13 +152,13 @@ function isReadBack({ holds, before, during, after, published }, offsetMs) {
   return holds && published === 'ok' && isNear(during.osMs - before.osMs, offsetMs) && isNear(after.osMs, before.osMs)
 }
 
-const skewed = (seed) => wallClock({ words: `${QUEUE} --time 60s --seed ${seed}`, f: 'publish', figures: queueFigures })
+const skewed = (seed) => wallClock({ args: `${QUEUE} --time 60s --seed ${seed}`, f: 'publish', figures: queueFigures })
 const bySeed = (name, make) => Object.fromEntries(SEEDS.map((seed) => [`${name}-${seed}`, make(seed)]))
-const termsOf = (plays) => ({ terms: plays.map(({ story: { numbers } }) => `${numbers.T} to ${numbers.T2}`) })
+const termsOf = (repeats) => ({ terms: repeats.map(({ story: { numbers } }) => `${numbers.T} to ${numbers.T2}`) })
 
-const PLAYS = played('confirmed-message-survives', 'rabbitmq')
-const deposed = (words) => played('deposed-leader-rejoins', 'rabbitmq', words)
-const lost = (plays) => ({ lost: plays.filter(({ verdict }) => verdict === 'invalid').length, ...termsOf(plays) })
+const SURVIVAL = repeated('confirmed-message-survives', 'rabbitmq')
+const deposed = (args) => repeated('deposed-leader-rejoins', 'rabbitmq', args)
+const lost = (repeats) => ({ lost: repeats.filter(({ verdict }) => verdict === 'invalid').length, ...termsOf(repeats) })
 
 export const CASES = {
   ...bySeed('rabbitmq-queue', (seed) => faults('queue', seed)),
@@ -167,28 +167,28 @@ export const CASES = {
   ...Object.fromEntries([...SEEDS, 4, 5].map((seed) => [`rabbitmq-late-bindings-${seed}`, lateBindings(seed)])),
   ...ALL_FAMILIES,
   ...Object.fromEntries(Object.entries(CONTROLS).map(([name, run]) => [`rabbitmq-${name}`, run])),
-  'rabbitmq-S1-packets': survives(PLAYS, termsOf),
-  'rabbitmq-start': start(PLAYS, { nodes: 3, medianMost: 15 }),
+  'rabbitmq-confirmed-message-survives': survives(SURVIVAL, termsOf),
+  'rabbitmq-start': start(SURVIVAL, { nodes: 3, medianMost: 15 }),
   // rabbitmq/ra#508. Now and then the leader had stored how far it had applied, and then nothing is wrong.
   'rabbitmq-ra-508': realBug(deposed(), { least: 3, more: lost }),
-  'rabbitmq-ra-508-mended': survives(deposed(' --version 4.3.6'), termsOf),
+  'rabbitmq-ra-508-fixed': survives(deposed(' --version 4.3.6'), termsOf),
   ...bySeed('rabbitmq-wall-clock', skewed),
   ...Object.fromEntries(
     [HALF_AN_HOUR_MS, -HALF_AN_HOUR_MS].map((offsetMs) => [
       `rabbitmq-wall-clock-${offsetMs > 0 ? 'ahead' : 'behind'}`,
-      printed('rabbitmq/measure-wall-clock.ts', [String(offsetMs)], (figures) => isReadBack(figures, offsetMs)),
+      scriptCase('rabbitmq/measure-wall-clock.ts', [String(offsetMs)], (figures) => isReadBack(figures, offsetMs)),
     ]),
   ),
   'rabbitmq-recovery': recovery({
-    words: `${QUEUE} --nemesis kill:leader --time 120s --seed 1`,
+    args: `${QUEUE} --nemesis kill:leader --time 120s --seed 1`,
     f: 'publish',
     kills: 10,
     until: 'the queue takes messages',
   }),
-  'rabbitmq-cookies': printed(
+  'rabbitmq-cookie-mismatch': scriptCase(
     'rabbitmq/measure-cookie-mismatch.ts',
     [],
-    ({ code, ownWord, left }) => ['NOT_READY', 'NODE_DIED'].includes(code) && ownWord !== null && left.length === 0,
+    ({ code, logLine, left }) => ['NOT_READY', 'NODE_DIED'].includes(code) && logLine !== null && left.length === 0,
   ),
   'rabbitmq-unknown-value': refused(`${QUEUE} --set queue-type=quorun`, 2, /quorun[\s\S]*quorum/),
 }

@@ -31,5 +31,5 @@ const error = await startCluster(system, options).then(
 const { docker } = await connectEngine()
 const containers = await docker.listContainers({ all: true })
 const left = containers.flatMap(({ Names }) => Names).filter((name) => name.includes(run))
-const ownWord = error.message.split('\n').find((line) => /Invalid challenge reply|cookie/i.test(line)) ?? null
-process.stdout.write(`${JSON.stringify({ code: error.code, ownWord, left })}\n`)
+const logLine = error.message.split('\n').find((line) => /Invalid challenge reply|cookie/i.test(line)) ?? null
+process.stdout.write(`${JSON.stringify({ code: error.code, logLine, left })}\n`)

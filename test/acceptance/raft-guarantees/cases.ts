@@ -7,23 +7,23 @@ import { execFileSync } from 'node:child_process'
 import { globSync } from 'node:fs'
 import { join } from 'node:path'
 import { ordeal } from '../support/ordeal.ts'
-import { printed } from '../support/script-case.ts'
+import { scriptCase } from '../support/script-case.ts'
 
 const REPEAT = 10
 
-/** One form, played ten times: what was reached, at which try, what held, how long a play took. */
-function played(words, out) {
-  const run = ordeal(`guarantees ${words} --system etcd --repeat ${REPEAT} --json`, out)
+/** One form, repeated ten times: what was reached, at which try, what held, how long a play took. */
+function repeated(args, out) {
+  const run = ordeal(`guarantees ${args} --system etcd --repeat ${REPEAT} --json`, out)
   if (run.record === undefined) return { exit: run.status, seconds: run.seconds, error: run.stderr.slice(-400) }
-  const plays = run.record.plays ?? run.record
-  const last = plays.map((attempts) => attempts.at(-1))
+  const repeats = run.record
+  const last = repeats.map((attempts) => attempts.at(-1))
   const seconds = last.map(({ timings }) => (timings.startMs + timings.scriptMs + timings.evidenceMs) / 1000)
   return {
     exit: run.status,
-    plays: plays.length,
+    repeats: repeats.length,
     reached: last.filter(({ outcome }) => outcome !== 'not reached').length,
-    firstTry: plays.filter((attempts) => attempts[0].outcome !== 'not reached').length,
-    retriesMax: Math.max(...plays.map((attempts) => attempts.length - 1)),
+    firstTry: repeats.filter((attempts) => attempts[0].outcome !== 'not reached').length,
+    retriesMax: Math.max(...repeats.map((attempts) => attempts.length - 1)),
     held: last.filter(({ outcome }) => outcome === 'held').length,
     violated: last.filter(({ outcome }) => outcome === 'violated').length,
     valid: last.filter(({ verdict }) => verdict === 'valid').length,
@@ -42,7 +42,7 @@ function median(values) {
 /** Reached and held every time, at most one retry each. */
 function byMessages(form, secondsAtMost) {
   return (out) => {
-    const figures = played(form, out)
+    const figures = repeated(form, out)
     const met =
       figures.reached === REPEAT &&
       figures.held === REPEAT &&
@@ -54,7 +54,7 @@ function byMessages(form, secondsAtMost) {
 
 function byPackets(form) {
   return (out) => {
-    const figures = played(form, out)
+    const figures = repeated(form, out)
     return { figures, met: figures.reached >= 8 && figures.held >= 8 }
   }
 }
@@ -68,7 +68,7 @@ function simulated(out) {
   const figures = {
     exit: run.status,
     forms: run.record.length,
-    plays: repeat,
+    repeats: repeat,
     reachedLeast: least('reached'),
     firstTryLeast: least('firstTry'),
     heldLeast: least('held'),
@@ -80,10 +80,13 @@ function simulated(out) {
 /** A bug of raft-kv that is about a guarantee: violated in nearly every play; a read may come a moment too late to show it. */
 function simulatedBug(bug, form) {
   return (out) => {
-    const plays = 100
-    const run = ordeal(`guarantees ${form} --system raft-kv --set bug=${bug} --seed 1 --repeat ${plays} --json`, out)
+    const repeats = 100
+    const run = ordeal(`guarantees ${form} --system raft-kv --set bug=${bug} --seed 1 --repeat ${repeats} --json`, out)
     const violated = run.record?.[0]?.violated
-    return { figures: { exit: run.status, form, plays, violated, seconds: run.seconds }, met: violated >= 0.95 * plays }
+    return {
+      figures: { exit: run.status, form, repeats, violated, seconds: run.seconds },
+      met: violated >= 0.95 * repeats,
+    }
   }
 }
 
@@ -99,11 +102,11 @@ const BUGS = {
 
 /** Logs of both versions, with overwritten entries among them, read as etcd's own tool reads them. */
 function sameAsEtcd(out) {
-  const words = [
+  const args = [
     'old-term-entry-overwritten --version 3.7.3',
     'minority-write-rolled-back:client-deadline --version 3.5.16',
   ]
-  for (const each of words) ordeal(`guarantees ${each} --system etcd`, out)
+  for (const each of args) ordeal(`guarantees ${each} --system etcd`, out)
   const folders = globSync('runs/*/*try*/evidence/n*', { cwd: out }).map((folder) => join(out, folder))
   const script = join(import.meta.dirname, 'compare-wal.ts')
   const command = ['--conditions=ordeal-source', script, ...folders]
@@ -115,22 +118,22 @@ function sameAsEtcd(out) {
 }
 
 export const CASES = {
-  'S1-small': byMessages('leader-crash-after-commit:small', 8),
-  'S1-full': byMessages('leader-crash-after-commit:full'),
-  'S2A-server-answers': byMessages('minority-write-rolled-back:server-answers'),
-  'S2A-client-deadline': byMessages('minority-write-rolled-back:client-deadline'),
-  'S2B-follower-wins': byMessages('minority-write-committed-later:follower-wins'),
-  'S2B-leader-returns': byMessages('minority-write-committed-later:leader-returns'),
+  'leader-crash-after-commit-small': byMessages('leader-crash-after-commit:small', 8),
+  'leader-crash-after-commit-full': byMessages('leader-crash-after-commit:full'),
+  'minority-write-rolled-back-server-answers': byMessages('minority-write-rolled-back:server-answers'),
+  'minority-write-rolled-back-client-deadline': byMessages('minority-write-rolled-back:client-deadline'),
+  'minority-write-committed-later-follower-wins': byMessages('minority-write-committed-later:follower-wins'),
+  'minority-write-committed-later-leader-returns': byMessages('minority-write-committed-later:leader-returns'),
   'figure-8d': byMessages('old-term-entry-overwritten:figure-8d', 30),
   'figure-8e': byMessages('old-term-entry-committed-indirectly:figure-8e', 30),
-  'S1-packets': byPackets('leader-crash-after-commit:packets'),
-  'S2A-packets': byPackets('minority-write-rolled-back:packets'),
-  'S2B-packets': byPackets('minority-write-committed-later:packets'),
-  'raft-kv-1000': simulated,
+  'leader-crash-after-commit-packets': byPackets('leader-crash-after-commit:packets'),
+  'minority-write-rolled-back-packets': byPackets('minority-write-rolled-back:packets'),
+  'minority-write-committed-later-packets': byPackets('minority-write-committed-later:packets'),
+  'raft-kv-1000-repeats': simulated,
   ...Object.fromEntries(Object.entries(BUGS).map(([bug, form]) => [`raft-kv-${bug}`, simulatedBug(bug, form)])),
-  'wal-1gb': printed('raft-guarantees/measure-wal.ts', [], ({ bytes, peakMb }) => bytes >= 1e9 && peakMb < 200),
+  'wal-1gb': scriptCase('raft-guarantees/measure-wal.ts', [], ({ bytes, peakMb }) => bytes >= 1e9 && peakMb < 200),
   'wal-as-etcd-reads-it': sameAsEtcd,
-  'peer-proxy': printed(
+  'peer-proxy': scriptCase(
     'raft-guarantees/measure-proxy.ts',
     [],
     ({ ratio, directMedianMs, proxyMedianMs }) => ratio <= 1.05 && proxyMedianMs - directMedianMs <= 1.5,

@@ -32,8 +32,8 @@ try {
 /** `go install MODULE@VERSION` refuses a module with replace directives: a module of our own requires it. */
 function built(directory) {
   const environment = { ...process.env, GOFLAGS: '-buildvcs=false -mod=mod', GOWORK: 'off', CGO_ENABLED: '0' }
-  const go = (...words) =>
-    execFileSync('go', words, { cwd: directory, env: environment, stdio: ['ignore', 'ignore', 'pipe'] })
+  const go = (...args) =>
+    execFileSync('go', args, { cwd: directory, env: environment, stdio: ['ignore', 'ignore', 'pipe'] })
   go('mod', 'init', 'ordeal.invalid/dump')
   go('get', `go.etcd.io/etcd/v3@${VERSION}`)
   go('build', '-o', TOOL, `go.etcd.io/etcd/v3/tools/${TOOL}`)

@@ -20,12 +20,12 @@ const CLIENTS = 16
 const clusters = {}
 const addresses = {}
 for (const peers of ['direct', 'proxied']) {
-  const told = {}
-  addresses[peers] = told
+  const byNode = {}
+  addresses[peers] = byNode
   const system = {
     ...etcd,
     container: (plan, node) => {
-      told[node.name] = node.address
+      byNode[node.name] = node.address
       return etcd.container(plan, node)
     },
   }

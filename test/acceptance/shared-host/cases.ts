@@ -39,21 +39,21 @@ function endAll(signal) {
 }
 
 /** The command, while the caller does other things. `ended` resolves with its exit code, or the signal that ended it. */
-function start(words, out, { environment = {}, before = [] } = {}) {
-  const [program, ...rest] = [...before, process.execPath, SHIM, ...words.split(' ')]
+function start(args, out, { environment = {}, before = [] } = {}) {
+  const [program, ...rest] = [...before, process.execPath, SHIM, ...args.split(' ')]
   const child = spawn(program, rest, { cwd: out, env: { ...process.env, ...environment } })
   endWithUs(child)
-  const said = { stdout: '', stderr: '' }
-  for (const name of ['stdout', 'stderr']) child[name].on('data', (text) => (said[name] += text))
+  const output = { stdout: '', stderr: '' }
+  for (const name of ['stdout', 'stderr']) child[name].on('data', (text) => (output[name] += text))
   const ended = once(child, 'close').then(([code, signal]) => code ?? signal)
-  return { child, said, ended }
+  return { child, output, ended }
 }
 
 /**
  * Ends a run by a signal, 50 times, at a random moment between its first message and its end. Where the run was faster and had
  * ended before the signal, another moment is drawn. Each row is kept when it is known, and those of this commit are not done again.
  */
-async function fiftyEnds(out) {
+async function fiftySignals(out) {
   const known = existsSync(ROWS) ? readFileSync(ROWS, 'utf8').trim().split('\n').filter(Boolean).map(JSON.parse) : []
   const rows = known.filter(({ commit }) => commit === COMMIT)
   if (rows.length < COUNT) {
@@ -100,11 +100,11 @@ async function endAt(signal, atMs, wholeMs, out, other) {
   mkdirSync(temporary, { recursive: true })
   const { answer, left } = await withListings(async (mark) => {
     const environment = { ...mark, TMPDIR: temporary }
-    const { child, said, ended } = start(SHORT, out, { environment })
+    const { child, output, ended } = start(SHORT, out, { environment })
     await once(child.stderr, 'data')
     await Promise.race([later(atMs), ended])
     const wasOver = child.exitCode !== null
-    const during = wasOver ? AFTER_ITS_END : momentOf(said.stderr)
+    const during = wasOver ? AFTER_ITS_END : momentOf(output.stderr)
     child.kill(signal)
     const exit = await ended
     // A handler removes everything; after a SIGKILL the next start does, or this.
@@ -131,12 +131,12 @@ function momentOf(stderr) {
 async function startOther(out) {
   const before = ['unshare', '--uts', 'sh', '-c', 'hostname another-host && exec "$@"', 'sh']
   const folder = join(out, 'other')
-  const words = `run --system etcd --nodes 3 --nemesis none --time 60m --rate 5 --seed 1 --out ${folder}`
-  const run = start(words, out, { before })
+  const args = `run --system etcd --nodes 3 --nemesis none --time 60m --rate 5 --seed 1 --out ${folder}`
+  const run = start(args, out, { before })
   const history = join(folder, 'latest', 'history.jsonl')
   const isOver = () => run.child.exitCode !== null
   while (!(existsSync(history) && readFileSync(history, 'utf8').includes('"type":"ok"')) && !isOver()) await later(200)
-  const nodes = nodesOf(run.said.stderr)
+  const nodes = nodesOf(run.output.stderr)
   const listing = () => JSON.stringify(nodes.map(stateOf))
   const first = listing()
   return {
@@ -167,15 +167,15 @@ async function sideBySide(out) {
   })
   while (!isOver) {
     const fromMs = Date.now()
-    const states = runs.map(({ said }) => nodesOf(said.stderr).map(stateOf))
+    const states = runs.map(({ output }) => nodesOf(output.stderr).map(stateOf))
     samples.push({ fromMs, toMs: Date.now(), states })
     await Promise.race([later(SAMPLE_MS), ended])
   }
   const exits = await ended
-  const records = runs.map(({ said }) => (said.stdout.startsWith('{') ? JSON.parse(said.stdout) : undefined))
+  const records = runs.map(({ output }) => (output.stdout.startsWith('{') ? JSON.parse(output.stdout) : undefined))
   const verdicts = records.map((record) => record?.verdict ?? 'none')
   if (records.includes(undefined))
-    return { figures: { exits, errors: runs.map(({ said }) => said.stderr.slice(-400)) }, met: false }
+    return { figures: { exits, errors: runs.map(({ output }) => output.stderr.slice(-400)) }, met: false }
   const found = records.map((record, i) => {
     const parts = ['n1', 'n2', 'n3'].flatMap((node, place) =>
       ['server', 'network'].map((part) =>
@@ -187,7 +187,11 @@ async function sideBySide(out) {
       ),
     )
     const sum = (name) => parts.reduce((total, part) => total + part[name], 0)
-    return { quiet: sum('quiet'), telling: sum('telling'), changed: parts.flatMap(({ changed }) => changed) }
+    return {
+      quiet: sum('quiet'),
+      duringOtherFault: sum('duringOtherFault'),
+      changed: parts.flatMap(({ changed }) => changed),
+    }
   })
   const inForce = records.map(({ faults }) => faults.filter(({ phases }) => phases.verified !== undefined).length)
   const figures = {
@@ -197,8 +201,8 @@ async function sideBySide(out) {
     samples: samples.length,
     reasons: records.flatMap(({ reasons }) => reasons),
   }
-  const isFine = found.every(({ changed, telling }) => changed.length === 0 && telling > 0)
+  const isFine = found.every(({ changed, duringOtherFault }) => changed.length === 0 && duringOtherFault > 0)
   return { figures: { ...figures, nodes: found }, met: verdicts.every((verdict) => verdict === 'valid') && isFine }
 }
 
-export const CASES = { 'fifty-ends': fiftyEnds, 'side-by-side': sideBySide }
+export const CASES = { 'fifty-signals': fiftySignals, 'side-by-side': sideBySide }

@@ -21,12 +21,15 @@ it('a change of a node while only the other run had a fault is found', () => {
     record([15.5, 18.5]),
     listings({ 0: 'well', 16: 'paused', 19: 'well' }),
   )
-  expect(found).toMatchObject({ telling: 2, changed: [{ before: 'well', after: 'paused' }, { before: 'paused' }] })
+  expect(found).toMatchObject({
+    duringOtherFault: 2,
+    changed: [{ before: 'well', after: 'paused' }, { before: 'paused' }],
+  })
 })
 
 it('what a run does to its own nodes is none', () => {
   const found = changesWithoutCause(record([5, 8]), record([15.5, 18.5]), listings({ 0: 'well', 5: 'dead', 8: 'well' }))
-  expect(found).toMatchObject({ telling: 2, changed: [] })
+  expect(found).toMatchObject({ duringOtherFault: 2, changed: [] })
 })
 
 it('a fault is no cause for what it does not touch', () => {

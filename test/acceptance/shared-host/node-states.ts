@@ -6,24 +6,24 @@ const STATE =
 /** Without counters. */
 const NETWORK = `nft --stateless list ruleset; iptables-save | grep -v '^[#:]'; tc qdisc show; tc class show dev eth0 | cut -d ' ' -f 1-12`
 
-/** Names of the containers of a run that has said so much on stderr. */
+/** Names of the containers of a run that has output so much on stderr. */
 export function nodesOf(stderr) {
   const network = /making the network (\S+)/.exec(stderr)?.[1]
   return network === undefined ? [] : ['n1', 'n2', 'n3'].map((node) => `${network}-${node}`)
 }
 
 export function stateOf(node) {
-  const server = said('docker', ['inspect', '--format', STATE, node])
-  const pid = said('docker', ['inspect', '--format', '{{.State.Pid}}', `${node}-net`])
+  const server = stdoutOf('docker', ['inspect', '--format', STATE, node])
+  const pid = stdoutOf('docker', ['inspect', '--format', '{{.State.Pid}}', `${node}-net`])
   return {
     node,
     server,
-    network: /^[1-9]/.test(pid) ? said('nsenter', ['-t', pid, '-n', 'sh', '-c', NETWORK]) : 'none',
+    network: /^[1-9]/.test(pid) ? stdoutOf('nsenter', ['-t', pid, '-n', 'sh', '-c', NETWORK]) : 'none',
   }
 }
 
-function said(command, words) {
-  return spawnSync(command, words, { encoding: 'utf8' }).stdout.trim()
+function stdoutOf(command, args) {
+  return spawnSync(command, args, { encoding: 'utf8' }).stdout.trim()
 }
 
 const OF_SERVERS = ['kill', 'pause', 'restart-storm', 'rolling-restart', 'cpu']
@@ -40,20 +40,20 @@ const MARGIN_MS = 1_500
 /**
  * Listings of a run's nodes in their order, two by two, of which the first began and the second ended while the run itself
  * changed nothing, by its record: how many pairs there were (`quiet`), between how many of them a fault of the `other` run began
- * or ended (`telling`), and where the nodes were not the same (`changed`).
+ * or ended (`duringOtherFault`), and where the nodes were not the same (`changed`).
  */
 export function changesWithoutCause(record, other, listings) {
   const zeroMs = Date.parse(record.zeroAt)
   const endMs = zeroMs + record.durationNs / 1e6
   const own = timesOf(record)
   const others = timesOf(other).flatMap(({ fromMs, toMs }) => [fromMs, toMs])
-  const result = { quiet: 0, telling: 0, changed: [] }
+  const result = { quiet: 0, duringOtherFault: 0, changed: [] }
   for (const [i, after] of listings.entries()) {
     const before = listings[i - 1]
     if (before === undefined || before.fromMs < zeroMs || after.toMs > endMs) continue
     if (own.some(({ fromMs, toMs }) => fromMs - MARGIN_MS < after.toMs && toMs + MARGIN_MS > before.fromMs)) continue
     result.quiet += 1
-    if (others.some((timeMs) => timeMs > before.toMs && timeMs < after.fromMs)) result.telling += 1
+    if (others.some((timeMs) => timeMs > before.toMs && timeMs < after.fromMs)) result.duringOtherFault += 1
     if (before.state !== after.state)
       result.changed.push({ atMs: after.toMs - zeroMs, before: before.state, after: after.state })
   }

@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { installNode } from '../support/install-node.ts'
 import { ordeal, ROOT } from '../support/ordeal.ts'
-import { printed } from '../support/script-case.ts'
+import { scriptCase } from '../support/script-case.ts'
 
 const OTHER_NODE = 22
 /** Six that lie far apart: elections, disks, replication, leases, reads, retries. */
@@ -22,17 +22,17 @@ const SHRUNK = [
 
 /** The hash over all events of 200 seeds, in three processes, of which one on another Node. */
 function determinism(out) {
-  const words = 'explore --system raft-kv --seeds 200 --json'
-  const [first, second] = [ordeal(words, out), ordeal(`${words} --workers 1`, out)]
+  const args = 'explore --system raft-kv --seeds 200 --json'
+  const [first, second] = [ordeal(args, out), ordeal(`${args} --workers 1`, out)]
   const node = join(installNode(OTHER_NODE, out), 'node')
   const shim = join(ROOT, 'harness', 'cli', 'ordeal.js')
-  const other = spawnSync(node, [shim, ...words.split(' ')], { cwd: out, encoding: 'utf8', maxBuffer: 1 << 28 })
+  const other = spawnSync(node, [shim, ...args.split(' ')], { cwd: out, encoding: 'utf8', maxBuffer: 1 << 28 })
   const hashes = [first.record.hash, second.record.hash, JSON.parse(other.stdout).hash]
   const version = execFileSync(node, ['--version'], { encoding: 'utf8' }).trim()
   return { figures: { seeds: 200, hashes, otherNode: version }, met: new Set(hashes).size === 1 }
 }
 
-/** Known seeds and scripts, as `npm test` plays them; or with `search` the seeds are looked for anew. */
+/** Known seeds and scripts, as `npm test` repeats them; or with `search` the seeds are looked for anew. */
 function bugs(search) {
   return (out) => {
     const { record, seconds, status } = ordeal(`bugs --json${search ? ' --search' : ''}`, out)
@@ -81,11 +81,11 @@ function shrunk(bug) {
 }
 
 export const CASES = {
-  determinism,
+  'simulator-determinism': determinism,
   bugs: bugs(false),
   'bugs-searched': bugs(true),
-  'clean-10000': clean,
-  speed: printed(
+  'explore-10000-seeds': clean,
+  'simulator-speed': scriptCase(
     'simulator/measure-speed.ts',
     [],
     ({ runsPerSecond, ratioOfTwo, notValid }) => runsPerSecond >= 12 && ratioOfTwo >= 1.8 && notValid === 0,

@@ -85,8 +85,8 @@ if (process.argv[3] !== undefined) console.log(JSON.stringify(measured(Number(pr
 else {
   const self = fileURLToPath(import.meta.url)
   const child = async (seed) => {
-    const words = ['--conditions=ordeal-source', self, `${RUNS}`, `${seed}`]
-    return JSON.parse((await promisify(execFile)(process.execPath, words)).stdout)
+    const args = ['--conditions=ordeal-source', self, `${RUNS}`, `${seed}`]
+    return JSON.parse((await promisify(execFile)(process.execPath, args)).stdout)
   }
   const round = (value) => Number(value.toFixed(2))
   const speeds = []

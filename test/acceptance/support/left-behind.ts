@@ -12,7 +12,7 @@ const MARK = 'ORDEAL_ACCEPTANCE'
 /** The engine takes away the last interface some time after it has answered. */
 const SETTLE_MS = 15_000
 /** Of a kind so many things are told one by one. */
-const TOLD = 10
+const SHOWN_MAX = 10
 /** Of the engine, one a container or a published port. */
 const ENGINE_PARTS = /^(containerd-shim|docker-proxy|runc)/
 
@@ -51,7 +51,7 @@ export async function withListings(action) {
 const byKind = (listing, of) => Object.fromEntries(Object.entries(listing).map(([kind, things]) => [kind, of(things)]))
 const counted = (things) => things.length
 const shortened = (things) =>
-  things.length <= TOLD ? things : [...things.slice(0, TOLD), `and ${things.length - TOLD}`]
+  things.length <= SHOWN_MAX ? things : [...things.slice(0, SHOWN_MAX), `and ${things.length - SHOWN_MAX}`]
 
 /** By kind, only where there are any: what is there now and was not, and the other way round. Of equal lines each counts. */
 export function differenceOf(before, after) {
@@ -79,14 +79,14 @@ function listing(mark) {
   return { ...Object.fromEntries(things), processes: processesOf(mark) }
 }
 
-function lines(command, words) {
-  const text = execFileSync(command, words, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] })
+function lines(command, args) {
+  const text = execFileSync(command, args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] })
   return text.split('\n').filter((line) => line !== '')
 }
 
 /** Without comments, and the counters of iptables: `:INPUT ACCEPT [12:345]`. */
-function rules(command, words) {
-  return lines(command, words)
+function rules(command, args) {
+  return lines(command, args)
     .filter((line) => !line.startsWith('#'))
     .map((line) => line.replace(/ \[\d+:\d+\]$/, ''))
 }

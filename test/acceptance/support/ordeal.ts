@@ -8,10 +8,10 @@ export const RESULTS = join(ROOT, 'docs', 'measured', 'results')
 export const SHIM = join(ROOT, 'harness', 'cli', 'ordeal.js')
 export const COMMIT = execFileSync('git', ['rev-parse', '--short', 'HEAD'], { cwd: ROOT, encoding: 'utf8' }).trim()
 
-/** Runs ordeal in an own folder for its files; the record it printed, its exit code, and how long it took. */
-export function ordeal(words, out, environment = {}) {
+/** Runs ordeal in an own folder for its files; the record it scriptCase, its exit code, and how long it took. */
+export function ordeal(args, out, environment = {}) {
   const started = performance.now()
-  const { status, stdout, stderr } = spawnSync(process.execPath, [SHIM, ...words.split(' ')], {
+  const { status, stdout, stderr } = spawnSync(process.execPath, [SHIM, ...args.split(' ')], {
     cwd: out,
     encoding: 'utf8',
     env: { ...process.env, ...environment },

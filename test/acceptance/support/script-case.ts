@@ -4,9 +4,9 @@ import { join } from 'node:path'
 import { ROOT } from './ordeal.ts'
 
 /** A case: the figures of the last line that the script prints, and whether they meet the bar. */
-export function printed(script, words, isMet) {
+export function scriptCase(script, args, isMet) {
   return () => {
-    const command = ['--conditions=ordeal-source', join(ROOT, 'test', 'acceptance', script), ...words]
+    const command = ['--conditions=ordeal-source', join(ROOT, 'test', 'acceptance', script), ...args]
     const options = { encoding: 'utf8', maxBuffer: 1 << 26 }
     const figures = JSON.parse(execFileSync(process.execPath, command, options).trim().split('\n').at(-1))
     return { figures, met: isMet(figures) }

@@ -9,8 +9,8 @@ export function tested(files, { least, only = '' }) {
   return (out) => {
     const report = join(out, 'tests.json')
     const vitest = join(ROOT, 'node_modules', 'vitest', 'vitest.mjs')
-    const words = ['run', ...files, '--reporter=json', `--outputFile=${report}`, '--testNamePattern', only]
-    spawnSync(process.execPath, [vitest, ...words], { cwd: ROOT, stdio: 'ignore' })
+    const args = ['run', ...files, '--reporter=json', `--outputFile=${report}`, '--testNamePattern', only]
+    spawnSync(process.execPath, [vitest, ...args], { cwd: ROOT, stdio: 'ignore' })
     const { testResults } = JSON.parse(readFileSync(report, 'utf8'))
     const ran = testResults.flatMap(({ name, assertionResults }) =>
       assertionResults

@@ -59,9 +59,9 @@ it('adds up the newest lines of each case, and says what was not measured', () =
 it('puts RabbitMQ beside Kafka', () => {
   const rabbitmq = [
     { ...SAFE, case: 'rabbitmq-queue-1', workload: 'queue', settings: 'confirms=on', found: {} },
-    { ...COMMON, case: 'rabbitmq-S1-packets', shows: 'survives', plays: 10, reached: 10, held: 10 },
+    { ...COMMON, case: 'rabbitmq-confirmed-message-survives', shows: 'survives', repeats: 10, reached: 10, held: 10 },
     { ...COMMON, case: 'rabbitmq-wall-clock-1', shows: 'wall-clock', verdict: 'valid', longestGapSeconds: 0.07 },
-    { ...COMMON, case: 'rabbitmq-transient-no-kill', shows: 'spared', verdict: 'valid', acknowledged: 9_000 },
+    { ...COMMON, case: 'rabbitmq-transient-no-kill', shows: 'harmless', verdict: 'valid', acknowledged: 9_000 },
   ]
   const text = brokersTable({ rabbitmq })
   expect(cells(text, '**delivery**')?.[1]).toBe('0 of 15000')

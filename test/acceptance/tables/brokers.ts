@@ -26,7 +26,7 @@ export function brokersTable(lines) {
   const rows = [
     row('safe settings, under kill, pause and partition', safeSettings),
     row('**delivery**: lost, of those acknowledged', (all) => counted(all, LOST)),
-    row('kept or delivered more than once, and not said to be', (all) => counted(all, TWICE)),
+    row('kept or delivered more than once, and not output to be', (all) => counted(all, TWICE)),
     row('delivered though nobody sent it', (all) => counted(all, INVENTED)),
     row('**order**: out of it', (all) => counted(all, MISORDERED)),
     row('**replay**', replay),
@@ -97,7 +97,7 @@ function replay(all, broker) {
 
 function survives(all) {
   const line = only(all, 'survives')
-  return line && `held ${line.held} of ${line.plays}`
+  return line && `held ${line.held} of ${line.repeats}`
 }
 
 function recovery(all) {

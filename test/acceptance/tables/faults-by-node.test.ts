@@ -51,6 +51,6 @@ it.each([
     'new connections: silent; the old one: none; 3 packets met',
   ],
   [{ open: 2, cut: 4, silent: 0, wrong: [] }, 'of the directed links between nodes 4 cut, 2 open'],
-])('the effect of %j', (measured, words) => {
-  expect(effectOf({ node: 'n1', measured })).toBe(words)
+])('the effect of %j', (measured, args) => {
+  expect(effectOf({ node: 'n1', measured })).toBe(args)
 })

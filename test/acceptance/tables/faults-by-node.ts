@@ -36,7 +36,7 @@ export function faultTable(lines) {
   return [`From ${from}.`, '', ...table].join('\n')
 }
 
-/** What the port found, in words with units. */
+/** What the port found, in args with units. */
 export function effectOf({ node, measured }) {
   if (Array.isArray(measured)) return linksEffect(measured)
   const own = measured[node]

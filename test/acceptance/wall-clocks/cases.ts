@@ -5,18 +5,22 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ordeal } from '../support/ordeal.ts'
-import { printed } from '../support/script-case.ts'
+import { scriptCase } from '../support/script-case.ts'
 
 const SEEDS = [1, 2, 3, 4, 5]
 const HOUR_MS = 3_600_000
 
 /** Etcd's own word on its leader's clock, as a duration of Go such as '59.999s' or '-5.0001s', must be within half a second. */
 function readBack(offsetMs) {
-  return printed('wall-clocks/measure-wall-clock.ts', [String(offsetMs)], ({ driftWarned, logAheadMs, holds, healed }) => {
-    const isWarned = Math.abs(Math.abs(durationMs(driftWarned ?? '')) - Math.abs(offsetMs)) < 500
-    const isLogged = Math.abs(logAheadMs - offsetMs) < 500
-    return holds && healed && isWarned && isLogged
-  })
+  return scriptCase(
+    'wall-clocks/measure-wall-clock.ts',
+    [String(offsetMs)],
+    ({ driftWarned, logAheadMs, holds, healed }) => {
+      const isWarned = Math.abs(Math.abs(durationMs(driftWarned ?? '')) - Math.abs(offsetMs)) < 500
+      const isLogged = Math.abs(logAheadMs - offsetMs) < 500
+      return holds && healed && isWarned && isLogged
+    },
+  )
 }
 
 function durationMs(text) {
@@ -41,8 +45,8 @@ export default {
 
 function linearizable(nemesis, seed, out) {
   if (nemesis.startsWith('./')) writeFileSync(join(out, nemesis), AN_HOUR)
-  const words = `run --system etcd --nodes 3 --workload register --nemesis ${nemesis} --time 30s --seed ${seed} --json`
-  const { status, record, stderr, seconds } = ordeal(words, out)
+  const args = `run --system etcd --nodes 3 --workload register --nemesis ${nemesis} --time 30s --seed ${seed} --json`
+  const { status, record, stderr, seconds } = ordeal(args, out)
   if (record === undefined) return { figures: { exit: status, seconds, error: stderr.slice(-400) }, met: false }
   const { verdict, counts, faults, leaderChanges } = record
   const number = (phase) => faults.filter(({ phases }) => phases[phase] !== undefined).length

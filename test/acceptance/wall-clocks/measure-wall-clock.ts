@@ -32,13 +32,13 @@ const cluster = await startCluster(etcd, {
 try {
   const leader = await cluster.leader()
   const since = Date.now()
-  const putOff = await timed(() =>
+  const applyMs = await timed(() =>
     cluster.ports.perform({ port: 'wall-clock', do: 'set', fault: 1, nodes: [leader], skew }),
   )
   const measured = await cluster.ports.measure({ port: 'wall-clock', fault: 1, nodes: [leader], skew })
   const aheadMs = await loggedAheadMs(leader, since)
   const warnings = await drifts(since)
-  const putRight = await timed(() => cluster.ports.perform({ port: 'wall-clock', do: 'reset', fault: 1 }))
+  const healMs = await timed(() => cluster.ports.perform({ port: 'wall-clock', do: 'reset', fault: 1 }))
   const healed = await cluster.ports.measure({
     port: 'wall-clock',
     fault: 1,
@@ -53,8 +53,8 @@ try {
     warnedBy: [...new Set(warnings.map(({ node }) => (node === leader ? 'leader' : 'follower')))].join(', '),
     driftWarned: warnings.map(({ drift }) => drift)[0] ?? null,
     logAheadMs: aheadMs,
-    applyMs: putOff,
-    healMs: putRight,
+    applyMs,
+    healMs,
     healed: healed.holds,
     leaderKept: (await cluster.leader()) === leader,
   }

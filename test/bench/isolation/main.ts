@@ -32,12 +32,12 @@ const CASES = {
 const LINES_PER_WRITE = 10_000
 const REPEATS = 9
 
-const words = process.argv.slice(2)
-if (words[0] === '--once') console.log(JSON.stringify(await once(CASES[words[1]], words[2])))
-else if (words.every((name) => name in CASES)) {
+const args = process.argv.slice(2)
+if (args[0] === '--once') console.log(JSON.stringify(await once(CASES[args[1]], args[2])))
+else if (args.every((name) => name in CASES)) {
   execFileSync('npx', ['tsc', '-p', join(import.meta.dirname, '../../../checkers/isolation-ts/tsconfig.build.json')])
   const rows = []
-  for (const name of words.length > 0 ? words : Object.keys(CASES)) rows.push(await row(name))
+  for (const name of args.length > 0 ? args : Object.keys(CASES)) rows.push(await row(name))
   console.log(JSON.stringify({ rows }))
 } else {
   console.error(`unknown case. Valid values: ${Object.keys(CASES).join(', ')}`)

@@ -11,11 +11,11 @@ const LIVE = 200
 /** A log is read from at most so far from its end. */
 const TAIL = 5
 
-/** `deed(client)`: what it asks, what is answered now, and how that changes the object; undefined where it has to wait. */
+/** `nextOperation(client)`: what it asks, what is answered now, and how that changes the object; undefined where it has to wait. */
 const OBJECTS = {
   ...HELD_VALUE_OBJECTS,
-  register: (random) => registerDeeds(random, ['read', 'write']),
-  'cas-register': (random) => registerDeeds(random, ['read', 'write', 'cas']),
+  register: (random) => registerOperations(random, ['read', 'write']),
+  'cas-register': (random) => registerOperations(random, ['read', 'write', 'cas']),
   'versioned-register'(random) {
     let [revision, value] = [0, null]
     let fresh = 0
@@ -105,7 +105,7 @@ const OBJECTS = {
 
 export const DECIDED = Object.keys(OBJECTS)
 
-function registerDeeds(random, functions) {
+function registerOperations(random, functions) {
   let [state, fresh] = [null, 0]
   return () => {
     const f = random.pick(functions)
@@ -122,7 +122,7 @@ function registerDeeds(random, functions) {
 /** Operations of `clients` clients, in order of call. `crashes`: the share of those without return. */
 export function decidedHistory(model, { operations, clients, seed = 1, crashes = CRASHES }) {
   const random = Random.stream(seed, `decided ${model}`)
-  const deed = OBJECTS[model](random)
+  const nextOperation = OBJECTS[model](random)
   const history = []
   const idle = Array.from({ length: clients }, (_, client) => client)
   const open = []
@@ -138,7 +138,7 @@ export function decidedHistory(model, { operations, clients, seed = 1, crashes =
     const place = upTo(open.length)
     const { client, operation, done } = open[place]
     if (done === undefined) {
-      const next = deed(client)
+      const next = nextOperation(client)
       if (next === undefined) {
         operation.input ??= { f: 'acquire', value: null, owner: client }
         // When all have been called, nobody else will let it continue.

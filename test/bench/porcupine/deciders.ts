@@ -46,8 +46,8 @@ function markdown({ model, operations, crashed, ms, cpuMs, residentMb }) {
 }
 
 function inProcess(model) {
-  const words = ['--conditions=ordeal-source', fileURLToPath(import.meta.url), ...process.argv.slice(2)]
-  return JSON.parse(execFileSync(process.execPath, [...words, '--only', model, '--json'], { encoding: 'utf8' }))
+  const args = ['--conditions=ordeal-source', fileURLToPath(import.meta.url), ...process.argv.slice(2)]
+  return JSON.parse(execFileSync(process.execPath, [...args, '--only', model, '--json'], { encoding: 'utf8' }))
 }
 
 if (options.only !== undefined) {

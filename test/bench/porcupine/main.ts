@@ -64,10 +64,10 @@ async function measure(history, pair) {
   for (let run = 0; run < runs; run++) {
     for (const [side, process] of Object.entries(pair)) {
       const { ns, verdict, bytes } = await process.ask(asked)
-      const told = row[side]
-      told.ns = Math.min(told.ns, ns)
-      if (bytes !== undefined) told.bytes = bytes
-      if (!told.verdicts.includes(verdict)) told.verdicts.push(verdict)
+      const figures = row[side]
+      figures.ns = Math.min(figures.ns, ns)
+      if (bytes !== undefined) figures.bytes = bytes
+      if (!figures.verdicts.includes(verdict)) figures.verdicts.push(verdict)
       if (ns > SLOW_NS) runs = Math.min(runs, RUNS_IF_SLOW)
       if (verdict === 'Unknown') runs = 0
     }
@@ -125,7 +125,7 @@ async function main() {
 }
 
 function report(rows) {
-  const line = (command, words) => execFileSync(command, words, { cwd: HERE, encoding: 'utf8' }).trim()
+  const line = (command, args) => execFileSync(command, args, { cwd: HERE, encoding: 'utf8' }).trim()
   const about = {
     machine: `${cpus().length} x ${cpus()[0]?.model.trim()}, ${arch()}`,
     node: process.version,
@@ -137,7 +137,7 @@ function report(rows) {
   console.log(options.json ? JSON.stringify({ ...about, rows }) : tables(about, rows))
   const wrong = wrongOf(rows)
   for (const { name, expected, ours } of wrong)
-    console.error(`wrong: ${name} is ${expected}, and porcupine-ts said ${ours.verdicts.join()}`)
+    console.error(`wrong: ${name} is ${expected}, and porcupine-ts output ${ours.verdicts.join()}`)
   if (wrong.length > 0) process.exitCode = 1
 }
 

@@ -11,8 +11,8 @@ export class Side {
   #child
   #answers
 
-  constructor(command, words) {
-    this.#child = spawn(command, words, { stdio: ['pipe', 'pipe', 'inherit'] })
+  constructor(command, args) {
+    this.#child = spawn(command, args, { stdio: ['pipe', 'pipe', 'inherit'] })
     this.#answers = createInterface({ input: this.#child.stdout })[Symbol.asyncIterator]()
   }
 

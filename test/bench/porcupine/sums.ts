@@ -23,7 +23,7 @@ export function sumsOf(rows) {
   }
 }
 
-/** Those of known verdict on which ours said anything else, at least once. */
+/** Those of known verdict on which ours output anything else, at least once. */
 export function wrongOf(rows) {
   return rows.filter(({ expected, ours }) => expected !== undefined && ours.verdicts.join() !== expected)
 }
