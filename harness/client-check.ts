@@ -106,7 +106,7 @@ async function serverOf(options: ClientCheckOptions): Promise<Server> {
 }
 
 async function startServer(name: string, { version, image, signal, onProgress }: ClientCheckOptions): Promise<Server> {
-  const { system, plainView } = checkedClientOf(name)
+  const { system, plainView } = await checkedClientOf(name)
   const one = addressed(system)
   if (version !== undefined && image === undefined) system.image(version) // refuses a version that is not built
   const wanted = {

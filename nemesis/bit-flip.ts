@@ -4,15 +4,16 @@
  * After Jepsen's bitflip; what a system may do about it: "Protocol-Aware Recovery", FAST 2018.
  */
 
-import type { FaultFamily } from '../harness/contracts/nemesis.ts'
 import { TARGETS } from '../harness/core/faults/fault.ts'
+import type { BuiltInFamily } from './built-in-family.ts'
 import { integerParameter } from './parameters.ts'
 
 const RECORDS_MAX = 1_000
 
-export const bitFlip: FaultFamily = {
+export const bitFlip: BuiltInFamily = {
   type: 'bit-flip',
   summary: 'damages the last durable records of nodes permanently; takes effect when they restart',
+  group: 'none',
   needs: ['disk'],
   targets: TARGETS,
   beyondPromises: true,

@@ -4,21 +4,25 @@
  * Know no engine: they speak to the ports `clients` and `connections` alone.
  */
 
-import type { FaultFamily } from '../harness/contracts/nemesis.ts'
 import type { ClientMishap } from '../harness/core/faults/client-links.ts'
 import { TARGETS } from '../harness/core/faults/fault.ts'
+import type { BuiltInFamily } from './built-in-family.ts'
 
 export const clientCut = between('client-cut', 'cuts nodes off from clients alone', 'cut')
 
-export const clientStall = between(
-  'client-stall',
-  'lets what clients send over the connections they have wait until the fault ends; new connections work',
-  'stall',
-)
+export const clientStall: BuiltInFamily = {
+  ...between(
+    'client-stall',
+    'lets what clients send over the connections they have wait until the fault ends; new connections work',
+    'stall',
+  ),
+  effects: ['slows'],
+}
 
-export const clientReset: FaultFamily = {
+export const clientReset: BuiltInFamily = {
   type: 'client-reset',
   summary: 'resets the connections between clients and nodes; new connections work',
+  group: 'clients',
   needs: ['connections'],
   targets: TARGETS,
   plan: (_random, target) => ({ type: 'client-reset', target, parameters: {} }),
@@ -27,10 +31,11 @@ export const clientReset: FaultFamily = {
   heal: ({ id }) => [{ port: 'connections', do: 'restore', fault: id }],
 }
 
-function between(type: string, summary: string, mishap: ClientMishap): FaultFamily {
+function between(type: string, summary: string, mishap: ClientMishap): BuiltInFamily {
   return {
     type,
     summary,
+    group: 'clients',
     needs: ['clients'],
     targets: TARGETS,
     plan: (_random, target) => ({ type, target, parameters: {} }),

@@ -3,17 +3,21 @@
  * Healing ends the fault, not the offset.
  */
 
-import type { FaultFamily } from '../harness/contracts/nemesis.ts'
 import { TARGETS } from '../harness/core/faults/fault.ts'
+import type { BuiltInFamily } from './built-in-family.ts'
 import { integerParameter } from './parameters.ts'
 
 const JUMPS_US = [10_000, 150_000, 1_000_000, 10_000_000] as const
 /** An hour. */
 const JUMP_US_MAX = 3_600_000_000
 
-export const clockJump: FaultFamily = {
+export const clockJump: BuiltInFamily = {
   type: 'clock-jump',
   summary: 'makes clocks of nodes jump forward by 10 ms to 10 s',
+  group: 'none',
+  effects: ['skews-clock'],
+  sentence: 'The clock of {nodes} jumped',
+  isInstant: true,
   needs: ['clock'],
   targets: TARGETS,
   plan: (random, target) => ({ type: 'clock-jump', target, parameters: { jumpUs: random.pick(JUMPS_US) } }),

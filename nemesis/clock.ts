@@ -4,15 +4,19 @@
  * After Jepsen's clock nemesis, whose clocks are the wall's: ours are those that timers and leases use.
  */
 
-import type { AppliedFault, FaultFamily } from '../harness/contracts/nemesis.ts'
+import type { AppliedFault } from '../harness/contracts/nemesis.ts'
 import { TARGETS } from '../harness/core/faults/fault.ts'
+import type { BuiltInFamily } from './built-in-family.ts'
 import { integerParameter } from './parameters.ts'
 
 const RATES_PPM = [-500_000, -100_000, -10_000, -200, 200, 10_000, 100_000, 1_000_000] as const
 
-export const clock: FaultFamily = {
+export const clock: BuiltInFamily = {
   type: 'clock',
   summary: 'makes clocks of nodes run fast or slow, from half to twice the true rate',
+  group: 'none',
+  effects: ['skews-clock'],
+  sentence: 'The clock of {nodes} ran at a wrong rate',
   needs: ['clock'],
   targets: TARGETS,
   plan: (random, target) => ({

@@ -4,17 +4,20 @@
  * Knows no engine: it speaks to the cpu port alone.
  */
 
-import type { AppliedFault, FaultFamily } from '../harness/contracts/nemesis.ts'
+import type { AppliedFault } from '../harness/contracts/nemesis.ts'
 import { CPU_PERCENT_MIN } from '../harness/core/faults/cpu-squeeze.ts'
 import { TARGETS } from '../harness/core/faults/fault.ts'
+import type { BuiltInFamily } from './built-in-family.ts'
 import { integerParameter } from './parameters.ts'
 
 /** Enough for elections to end, too little to keep up with clients. */
 const PERCENTS = [5, 10, 25] as const
 
-export const cpu: FaultFamily = {
+export const cpu: BuiltInFamily = {
   type: 'cpu',
   summary: 'limits nodes to 5-25% of one CPU',
+  group: 'slow-node',
+  effects: ['slows'],
   needs: ['cpu'],
   targets: TARGETS,
   plan: (random, target) => ({ type: 'cpu', target, parameters: { percent: random.pick(PERCENTS) } }),

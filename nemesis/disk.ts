@@ -4,9 +4,10 @@
  * Knows no disk: it speaks to the disk port alone.
  */
 
-import type { AppliedFault, FaultFamily } from '../harness/contracts/nemesis.ts'
+import type { AppliedFault } from '../harness/contracts/nemesis.ts'
 import type { PortStep } from '../harness/contracts/ports.ts'
 import { TARGETS } from '../harness/core/faults/fault.ts'
+import type { BuiltInFamily } from './built-in-family.ts'
 import { choiceParameter, integerParameter } from './parameters.ts'
 
 const DELAYS_US = [5_000, 50_000, 200_000, 1_000_000] as const
@@ -15,9 +16,13 @@ const BEARABLE_DELAYS_US = [5_000, 50_000, 200_000] as const
 /** A minute. */
 const DELAY_US_MAX = 60_000_000
 
-export const disk: FaultFamily = {
+export const disk: BuiltInFamily = {
   type: 'disk',
   summary: 'makes fsync slow, or makes the next one fail with EIO',
+  group: 'none',
+  // A node exits when an fsync fails.
+  effects: ['slows', 'stops-node'],
+  sentence: 'The disk of {nodes} was faulty',
   needs: ['disk'],
   targets: TARGETS,
   plan(random, target) {

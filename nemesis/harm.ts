@@ -9,6 +9,7 @@
  */
 
 import type { AppliedFault, FaultFamily } from '../harness/contracts/nemesis.ts'
+import { portFacts } from '../harness/contracts/ports.ts'
 import type { Grudge } from '../harness/core/faults/fault.ts'
 
 export type Harm = {
@@ -18,17 +19,14 @@ export type Harm = {
   readonly cut: Grudge
 }
 
-const ENDS_A_NODE = ['kill', 'power', 'pause']
-
 /** Whatever the steps put in force on the way counts, as if it stayed so. */
 export function harmOf(family: Pick<FaultFamily, 'apply'>, applied: AppliedFault): readonly Harm[] {
   return family.apply(applied).flatMap((step): Harm[] => {
-    if (!('port' in step)) return []
-    if (step.port === 'process') return ENDS_A_NODE.includes(step.do) ? [{ down: step.nodes, cut: {} }] : []
-    if (step.port === 'disk') return 'nodes' in step ? [{ down: step.nodes, cut: {} }] : []
-    if (step.port === 'links') return 'grudge' in step ? [{ down: [], cut: step.grudge }] : []
-    if (step.port === 'quality') return 'links' in step ? [{ down: [], cut: step.links }] : []
-    return []
+    if (!('port' in step) || portFacts(step.port).takesNodesOut !== true) return []
+    if ('grudge' in step) return [{ down: [], cut: step.grudge }]
+    if ('links' in step) return [{ down: [], cut: step.links }]
+    const bringsBack = step.do === 'start' || step.do === 'resume'
+    return 'nodes' in step && !bringsBack ? [{ down: step.nodes, cut: {} }] : []
   })
 }
 

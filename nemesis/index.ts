@@ -4,6 +4,7 @@ import type { FaultFamily } from '../harness/contracts/nemesis.ts'
 import { unknownName } from '../harness/core/nearest.ts'
 import type { NemesisRequest } from '../harness/core/scenario.ts'
 import { bitFlip } from './bit-flip.ts'
+import type { BuiltInFamily } from './built-in-family.ts'
 import { clientCut, clientReset, clientStall } from './client-links.ts'
 import { clock } from './clock.ts'
 import { clockJump } from './clock-jump.ts'
@@ -27,7 +28,7 @@ import { wallDrift } from './wall-drift.ts'
 import { wallJump } from './wall-jump.ts'
 import { wallStrobe } from './wall-strobe.ts'
 
-export const FAULT_FAMILIES: readonly FaultFamily[] = [
+export const BUILT_IN_FAMILIES: readonly BuiltInFamily[] = [
   kill,
   pause,
   power,
@@ -58,6 +59,24 @@ export const FAULT_FAMILIES: readonly FaultFamily[] = [
   bitFlip,
   upgrade,
 ]
+
+/** The built-in families, followed by those that plugins have added. */
+export const FAULT_FAMILIES: readonly FaultFamily[] = [...BUILT_IN_FAMILIES]
+
+/** The families of the files that `--nemesis` has named in this process, by the path as it was typed. */
+const familiesOfFiles = new Map<string, readonly FaultFamily[]>()
+
+/** Makes the families of a user's file known to `familyOfRun`. Other scenarios still cannot request them by name. */
+export function rememberFile(path: string, families: readonly FaultFamily[]): void {
+  familiesOfFiles.set(path, families)
+}
+
+/** Returns a family of a run with these requests, or undefined if it belongs to a plugin that this process has not loaded. */
+export function familyOfRun(type: string, requests: readonly NemesisRequest[]): FaultFamily | undefined {
+  const from = requests.find(({ family }) => family === type)?.from
+  const own = from === undefined ? [] : (familiesOfFiles.get(from) ?? [])
+  return [...own, ...FAULT_FAMILIES].find((family) => family.type === type)
+}
 
 /** Of ours, and of `own`, a user's. Throws UsageError UNKNOWN_NEMESIS with the legal names. */
 export function faultFamily(type: string, own: readonly FaultFamily[] = []): FaultFamily {

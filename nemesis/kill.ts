@@ -4,12 +4,16 @@
  * Knows no engine: it speaks to the process port alone.
  */
 
-import type { FaultFamily } from '../harness/contracts/nemesis.ts'
 import { TARGETS } from '../harness/core/faults/fault.ts'
+import type { BuiltInFamily } from './built-in-family.ts'
 
-export const kill: FaultFamily = {
+export const kill: BuiltInFamily = {
   type: 'kill',
   summary: 'kills server processes (SIGKILL) and restarts them on their data',
+  group: 'crash',
+  effects: ['stops-node'],
+  sentence: '{nodes} {was} killed',
+  isInstant: true,
   needs: ['process'],
   targets: TARGETS,
   plan: (_random, target) => ({ type: 'kill', target, parameters: {} }),

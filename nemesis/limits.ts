@@ -7,21 +7,19 @@
  */
 
 import type { FaultFamily } from '../harness/contracts/nemesis.ts'
-import type { PortName } from '../harness/contracts/ports.ts'
+import { portFacts } from '../harness/contracts/ports.ts'
 import { isRole, type Target } from '../harness/core/faults/fault.ts'
 import { nodeNames } from '../harness/core/node-names.ts'
 import { Random } from '../harness/core/random.ts'
 import { type Harm, harmOf, mostTogether } from './harm.ts'
 import { largestMinority, resolveTarget } from './targets.ts'
 
-/** Ports by which a node can be made useless to the others: dead, paused, cut off, unheard, without a disk. */
-const OUT_BY: readonly PortName[] = ['process', 'links', 'quality', 'disk']
 /** Those that name one node. */
 const SINGLE: readonly Target[] = ['one', 'leader', 'follower']
 const WITHIN_MINORITY: readonly Target[] = [...SINGLE, 'minority']
 
 export function takesOut({ needs }: Pick<FaultFamily, 'needs'>): boolean {
-  return needs.some((port) => OUT_BY.includes(port))
+  return needs.some((port) => portFacts(port).takesNodesOut === true)
 }
 
 /** What a family may do in a cluster of so many nodes, by the targets it may hit there. */

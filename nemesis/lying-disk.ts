@@ -4,12 +4,13 @@
  * After LazyFS, as Jepsen uses it.
  */
 
-import type { FaultFamily } from '../harness/contracts/nemesis.ts'
 import { TARGETS } from '../harness/core/faults/fault.ts'
+import type { BuiltInFamily } from './built-in-family.ts'
 
-export const lyingDisk: FaultFamily = {
+export const lyingDisk: BuiltInFamily = {
   type: 'lying-disk',
   summary: 'acknowledges fsync without persisting anything; takes effect when power is lost',
+  group: 'none',
   needs: ['disk'],
   targets: TARGETS,
   beyondPromises: true,

@@ -3,11 +3,12 @@
  * membership nemesis). A simulated node keeps running and keeps its data. A real one joins as a new member without data.
  * Knows no system: it speaks to the admin port alone.
  */
-import type { FaultFamily } from '../harness/contracts/nemesis.ts'
+import type { BuiltInFamily } from './built-in-family.ts'
 
-export const members: FaultFamily = {
+export const members: BuiltInFamily = {
   type: 'members',
   summary: 'removes members from the running cluster and adds them back',
+  group: 'none',
   needs: ['admin'],
   targets: ['one', 'minority', 'leader'],
   minNodes: 2,

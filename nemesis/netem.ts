@@ -5,9 +5,9 @@
  * netem reorders by letting packets go ahead of a delay; here each packet draws for itself, and is held back by up to 50 ms.
  */
 
-import type { FaultFamily } from '../harness/contracts/nemesis.ts'
 import { TARGETS } from '../harness/core/faults/fault.ts'
 import type { LinkQuality } from '../harness/core/faults/link-quality.ts'
+import type { BuiltInFamily } from './built-in-family.ts'
 import { GOOD, QUALITY_FAULT } from './quality-fault.ts'
 
 const BEHAVIOURS: readonly Partial<LinkQuality>[] = [
@@ -17,11 +17,12 @@ const BEHAVIOURS: readonly Partial<LinkQuality>[] = [
   { reorderPpm: 200_000, reorderUs: 50_000 },
 ]
 
-export const netem: FaultFamily = {
+export const netem: BuiltInFamily = {
   ...QUALITY_FAULT,
   type: 'netem',
   summary:
     'makes links as bad as Jepsen does: 50 ms delay, 10 ms jitter, 20% of packets dropped, duplicated or reordered',
+  group: 'bad-links',
   targets: TARGETS,
   plan(random, target) {
     const behaviours = random.shuffle(BEHAVIOURS).slice(0, random.integer(1, BEHAVIOURS.length))

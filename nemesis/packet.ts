@@ -4,16 +4,19 @@
  * After the packet faults of jepsen.nemesis.combined; clogging is FoundationDB's.
  */
 
-import type { FaultFamily } from '../harness/contracts/nemesis.ts'
 import { type Fault, TARGETS, type Target } from '../harness/core/faults/fault.ts'
 import type { LinkQuality } from '../harness/core/faults/link-quality.ts'
 import type { Random } from '../harness/core/random.ts'
+import type { BuiltInFamily } from './built-in-family.ts'
 import { GOOD, QUALITY_FAULT } from './quality-fault.ts'
 
-export const packet: FaultFamily = {
+export const packet: BuiltInFamily = {
   ...QUALITY_FAULT,
   type: 'packet',
   summary: 'drops, duplicates, reorders or delays packets between some nodes and the others, or stalls these links',
+  group: 'bad-links',
+  effects: ['slows'],
+  sentence: 'The links of {nodes} were unreliable',
   targets: TARGETS,
   plan: (random, target) => planned(random, target, MISHAPS, [1, 1, 2, 3]),
   planLasting: (random, target) => planned(random, target, BEARABLE_MISHAPS, [1, 2, 2]),

@@ -6,14 +6,17 @@
  * is left outside ('all', or a majority that is all) every node is alone.
  */
 
-import type { AppliedFault, FaultFamily } from '../harness/contracts/nemesis.ts'
+import type { AppliedFault } from '../harness/contracts/nemesis.ts'
 import { type Grudge, TARGETS } from '../harness/core/faults/fault.ts'
+import type { BuiltInFamily } from './built-in-family.ts'
 import { DIRECTIONS, isolate, separate } from './grudge.ts'
 import { choiceParameter } from './parameters.ts'
 
-export const partition: FaultFamily = {
+export const partition: BuiltInFamily = {
   type: 'partition',
   summary: 'cuts nodes off from the others, in both directions or in one',
+  group: 'partition',
+  sentence: 'A partition cut off {nodes}',
   needs: ['links'],
   targets: TARGETS,
   minNodes: 2,

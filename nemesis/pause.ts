@@ -4,12 +4,15 @@
  * After Jepsen's pause. Knows no engine: it speaks to the process port alone.
  */
 
-import type { FaultFamily } from '../harness/contracts/nemesis.ts'
 import { TARGETS } from '../harness/core/faults/fault.ts'
+import type { BuiltInFamily } from './built-in-family.ts'
 
-export const pause: FaultFamily = {
+export const pause: BuiltInFamily = {
   type: 'pause',
   summary: 'pauses server processes (SIGSTOP) and resumes them later; what arrives meanwhile waits',
+  group: 'crash',
+  effects: ['pauses-node'],
+  sentence: '{nodes} {was} paused',
   needs: ['process'],
   targets: TARGETS,
   plan: (_random, target) => ({ type: 'pause', target, parameters: {} }),

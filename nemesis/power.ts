@@ -4,12 +4,16 @@
  * Needs disks that know what was synced: on a container the kernel outlives the node and keeps all.
  */
 
-import type { FaultFamily } from '../harness/contracts/nemesis.ts'
 import { TARGETS } from '../harness/core/faults/fault.ts'
+import type { BuiltInFamily } from './built-in-family.ts'
 
-export const power: FaultFamily = {
+export const power: BuiltInFamily = {
   type: 'power',
   summary: 'kills server processes, drops some of their unsynced data, and restarts them on the rest',
+  group: 'none',
+  effects: ['stops-node'],
+  sentence: 'Power failed on {nodes}',
+  isInstant: true,
   needs: ['process', 'disk'],
   targets: TARGETS,
   plan: (_random, target) => ({ type: 'power', target, parameters: {} }),

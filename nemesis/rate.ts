@@ -4,8 +4,9 @@
  * After jepsen.net (rate 1mbit), which limits all that a node sends; here clients are spared.
  */
 
-import type { AppliedFault, FaultFamily } from '../harness/contracts/nemesis.ts'
+import type { AppliedFault } from '../harness/contracts/nemesis.ts'
 import { TARGETS } from '../harness/core/faults/fault.ts'
+import type { BuiltInFamily } from './built-in-family.ts'
 import { integerParameter } from './parameters.ts'
 import { linksOf } from './quality-fault.ts'
 
@@ -14,9 +15,11 @@ const MBIT = 1_000_000
 const SLOWEST = 8_000
 const FASTEST = 100 * MBIT
 
-export const rate: FaultFamily = {
+export const rate: BuiltInFamily = {
   type: 'rate',
   summary: 'limits links between some nodes and the others to 1 or 10 Mbit/s',
+  group: 'bad-links',
+  effects: ['slows'],
   needs: ['rate'],
   targets: TARGETS,
   minNodes: 2,

@@ -11,9 +11,10 @@
  * what a supervisor makes of a server that crashes at its start; a rolling restart is how operators upgrade, though by SIGTERM.
  */
 
-import type { FaultFamily, FaultStep } from '../harness/contracts/nemesis.ts'
+import type { FaultStep } from '../harness/contracts/nemesis.ts'
 import { TARGETS } from '../harness/core/faults/fault.ts'
 import { Random } from '../harness/core/random.ts'
+import type { BuiltInFamily } from './built-in-family.ts'
 import { integerParameter } from './parameters.ts'
 
 const ROUNDS = [2, 3, 4] as const
@@ -27,9 +28,11 @@ const ORDERS = 2 ** 32
 /** For a node to answer again before the next goes down. etcd takes about one second. */
 const READY_MS = 5_000
 
-export const restartStorm: FaultFamily = {
+export const restartStorm: BuiltInFamily = {
   type: 'restart-storm',
   summary: 'kills and restarts server processes several times in a row',
+  group: 'crash',
+  effects: ['stops-node'],
   needs: ['process'],
   targets: TARGETS,
   plan: (random, target) => ({
@@ -48,9 +51,11 @@ export const restartStorm: FaultFamily = {
   heal: ({ hit }) => [{ port: 'process', do: 'start', nodes: hit }],
 }
 
-export const rollingRestart: FaultFamily = {
+export const rollingRestart: BuiltInFamily = {
   type: 'rolling-restart',
   summary: 'kills and restarts one server process after another, and waits until all nodes answer before the next',
+  group: 'crash',
+  effects: ['stops-node'],
   needs: ['process'],
   targets: ['all'],
   minNodes: 2,

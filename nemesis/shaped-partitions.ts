@@ -17,6 +17,7 @@
 import type { AppliedFault, FaultFamily } from '../harness/contracts/nemesis.ts'
 import type { Grudge, Target } from '../harness/core/faults/fault.ts'
 import { Random } from '../harness/core/random.ts'
+import type { BuiltInFamily } from './built-in-family.ts'
 import { isolate } from './grudge.ts'
 import { bridge as bridgeOf, halves as halvesOf, minorityThird as minorityThirdOf } from './grudge-shapes.ts'
 import { majoritiesRing as majoritiesRingOf } from './majorities-ring.ts'
@@ -50,9 +51,10 @@ export const minorityThird = shaped(
   minorityThirdOf,
 )
 
-export const oneWay: FaultFamily = {
+export const oneWay: BuiltInFamily = {
   type: 'one-way',
   summary: 'cuts nodes off from the others in one direction only',
+  group: 'partition',
   needs: ['links'],
   targets: ['one', 'minority', 'leader'],
   minNodes: 2,
@@ -73,10 +75,11 @@ function shaped(
   targets: readonly Target[],
   minNodes: number,
   shape: (order: readonly string[]) => Grudge,
-): FaultFamily {
+): BuiltInFamily {
   return {
     type,
     summary,
+    group: 'partition',
     needs: ['links'],
     targets,
     minNodes,

@@ -3,11 +3,12 @@
  * what happens meanwhile is what goes wrong (dissertation, section 3.10).
  * Knows no system: it speaks to the admin port alone.
  */
-import type { FaultFamily } from '../harness/contracts/nemesis.ts'
+import type { BuiltInFamily } from './built-in-family.ts'
 
-export const transfer: FaultFamily = {
+export const transfer: BuiltInFamily = {
   type: 'transfer',
   summary: 'asks the leader to transfer leadership to another node',
+  group: 'none',
   needs: ['admin'],
   targets: ['one'],
   // A leader refuses to hand over to itself, so that a family which is dealt twice could be in force never.

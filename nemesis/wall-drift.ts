@@ -4,9 +4,9 @@
  * monotonic ones of timers and leases.
  */
 
-import type { FaultFamily } from '../harness/contracts/nemesis.ts'
 import { type Fault, TARGETS } from '../harness/core/faults/fault.ts'
 import { NO_SKEW, type WallSkew } from '../harness/core/faults/wall-skew.ts'
+import type { BuiltInFamily } from './built-in-family.ts'
 import { integerParameter } from './parameters.ts'
 import { wallClockFault } from './wall-clock-fault.ts'
 
@@ -14,7 +14,7 @@ const RATE_PPM_MIN = -500_000
 const RATE_PPM_MAX = 1_000_000
 const RATES_PPM = [RATE_PPM_MIN, -100_000, -10_000, -200, 200, 10_000, 100_000, RATE_PPM_MAX] as const
 
-export const wallDrift: FaultFamily = {
+export const wallDrift: BuiltInFamily = {
   type: 'wall-drift',
   summary: 'makes wall clocks of nodes run fast or slow, from half to twice the true rate',
   targets: TARGETS,

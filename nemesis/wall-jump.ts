@@ -4,9 +4,9 @@
  * Jepsen's clock bump, ±1.5^(6..31) ms, in eight steps; beyond its five minutes an hour and a day.
  */
 
-import type { FaultFamily } from '../harness/contracts/nemesis.ts'
 import { type Fault, TARGETS } from '../harness/core/faults/fault.ts'
 import { NO_SKEW, type WallSkew } from '../harness/core/faults/wall-skew.ts'
+import type { BuiltInFamily } from './built-in-family.ts'
 import { integerParameter } from './parameters.ts'
 import { wallClockFault } from './wall-clock-fault.ts'
 
@@ -16,7 +16,7 @@ const OFFSETS_MS = [11, 87, 657, 4_988, 37_877, 287_627, HOUR_MS, 24 * HOUR_MS].
 /** A year. */
 const OFFSET_MS_MAX = 365 * 24 * HOUR_MS
 
-export const wallJump: FaultFamily = {
+export const wallJump: BuiltInFamily = {
   type: 'wall-jump',
   summary: 'sets wall clocks of nodes ahead or back, by 11 ms to a day',
   targets: TARGETS,

@@ -5,9 +5,9 @@
  * the harness, whose timers keep no period of a few milliseconds beside its clients: ours begin at 20 ms.
  */
 
-import type { FaultFamily } from '../harness/contracts/nemesis.ts'
 import { type Fault, TARGETS } from '../harness/core/faults/fault.ts'
 import { NO_SKEW, type WallSkew } from '../harness/core/faults/wall-skew.ts'
+import type { BuiltInFamily } from './built-in-family.ts'
 import { integerParameter } from './parameters.ts'
 import { wallClockFault } from './wall-clock-fault.ts'
 
@@ -18,7 +18,7 @@ const PERIOD_MS_MIN = 20
 /** A minute. */
 const PERIOD_MS_MAX = 60_000
 
-export const wallStrobe: FaultFamily = {
+export const wallStrobe: BuiltInFamily = {
   type: 'wall-strobe',
   summary: 'makes wall clocks of nodes jump back and forth by 4 ms to 262 s, every 20 ms to 1 s',
   targets: TARGETS,

@@ -1,34 +1,23 @@
-/** The registry of clients that the client check holds to account: one line each. */
+/** Finds the systems that the client check can start, and loads their checked clients. */
 
 import type { CheckedClient } from '../harness/contracts/checked-client.ts'
+import type { ContainerSystem } from '../harness/contracts/container-system.ts'
+import { isLocal } from '../harness/contracts/system.ts'
 import { unknownName } from '../harness/core/nearest.ts'
-import { cockroachdb, cockroachdbParts } from './cockroachdb/system.ts'
-import { etcdClient } from './etcd/checked-client.ts'
-import { kafkaClient } from './kafka/checked-client.ts'
-import { mariadb, mariadbParts } from './mariadb/system.ts'
-import { connect, perform } from './postgres/client.ts'
-import { postgres } from './postgres/system.ts'
-import { rabbitmqClient } from './rabbitmq/checked-client.ts'
-import { checkedSqlClient } from './sql/checked-client.ts'
-import { zookeeperClient } from './zookeeper/checked-client.ts'
+import { SYSTEMS } from './index.ts'
 
-export const CHECKED_CLIENTS: readonly CheckedClient[] = [
-  etcdClient,
-  rabbitmqClient,
-  kafkaClient,
-  checkedSqlClient(postgres, { connect, perform }, [
-    { f: 'count-held', effect: 'none' },
-    { f: 'release-after', effect: 'uncounted' },
-  ]),
-  checkedSqlClient(mariadb, mariadbParts),
-  checkedSqlClient(cockroachdb, cockroachdbParts),
-  zookeeperClient,
-]
+/** Returns the registered systems that run in containers and bring a checked client. */
+export function checkedSystems(): readonly ContainerSystem[] {
+  return SYSTEMS.filter((system) => system.runtime === 'containers').filter(
+    (system) => system.checkedClient !== undefined && !isLocal(system),
+  )
+}
 
-/** Throws UsageError UNKNOWN_SYSTEM with the legal names. */
-export function checkedClientOf(system: string): CheckedClient {
-  const found = CHECKED_CLIENTS.find((candidate) => candidate.system.name === system)
-  if (found !== undefined) return found
-  const legal = CHECKED_CLIENTS.map((candidate) => candidate.system.name)
-  throw unknownName('UNKNOWN_SYSTEM', 'system in containers:', system, legal)
+/** Rejects with UsageError UNKNOWN_SYSTEM, which lists the valid names, if no such system brings a checked client. */
+export async function checkedClientOf(name: string): Promise<CheckedClient & { readonly system: ContainerSystem }> {
+  const systems = checkedSystems()
+  const system = systems.find((candidate) => candidate.name === name)
+  if (system?.checkedClient !== undefined) return { ...(await system.checkedClient()), system }
+  const names = systems.map((candidate) => candidate.name)
+  throw unknownName('UNKNOWN_SYSTEM', 'system in containers:', name, names)
 }

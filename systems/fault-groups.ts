@@ -1,22 +1,27 @@
-/** Families of faults in groups that rows of promises speak of alike. Names: those of nemesis/index.ts. */
+/** Lists the names of the fault families that the promises of several systems have in common. Each family names its own group. */
+import { portFacts } from '../harness/contracts/ports.ts'
+import type { BuiltInFamily, FaultGroup } from '../nemesis/built-in-family.ts'
+import { BUILT_IN_FAMILIES } from '../nemesis/index.ts'
 
-const PARTITIONS = ['partition', 'halves', 'bridge', 'majorities-ring', 'minority-third', 'one-way'] as const
-/** What TCP bears, if slowly. */
-const BAD_LINKS = ['packet', 'netem', 'rate'] as const
-const CLIENT_FAULTS = ['client-cut', 'client-stall', 'client-reset'] as const
-export const WALL_CLOCK_FAULTS = ['wall-jump', 'wall-drift', 'wall-strobe'] as const
+function familiesOf(...groups: readonly FaultGroup[]): readonly BuiltInFamily[] {
+  return groups.flatMap((wanted) => BUILT_IN_FAMILIES.filter(({ group }) => group === wanted))
+}
 
-/** What a crash-recovery quorum system is for: fewer than half of the nodes dead, silent or slow, links cut or bad. */
-export const QUORUM_FAULTS = [
-  'kill',
-  'pause',
-  'restart-storm',
-  'rolling-restart',
-  ...PARTITIONS,
-  ...BAD_LINKS,
-  ...CLIENT_FAULTS,
-  'cpu',
-] as const
+function faultsOf(...groups: readonly FaultGroup[]): readonly string[] {
+  return familiesOf(...groups).map(({ type }) => type)
+}
 
-/** The manuals of SQL systems make no exception from isolation for a crash, a bad network or a wrong clock. */
-export const ISOLATION_FAULTS = [...QUORUM_FAULTS, ...WALL_CLOCK_FAULTS] as const
+/** Returns the names of those families of the groups that the simulator can inject. */
+export function simulatedFaultsOf(...groups: readonly FaultGroup[]): readonly string[] {
+  return familiesOf(...groups)
+    .filter(({ needs }) => needs.every((port) => portFacts(port).simulator !== 'never'))
+    .map(({ type }) => type)
+}
+
+export const WALL_CLOCK_FAULTS = faultsOf('wall-clock')
+
+/** The faults that a crash-recovery quorum system is designed for: nodes are dead, frozen or slow, and links are cut or bad. */
+export const QUORUM_FAULTS = faultsOf('crash', 'partition', 'bad-links', 'clients', 'slow-node')
+
+/** The faults under which SQL systems promise isolation. Their manuals make no exception for crashes, bad networks or wrong clocks. */
+export const ISOLATION_FAULTS: readonly string[] = [...QUORUM_FAULTS, ...WALL_CLOCK_FAULTS]

@@ -4,9 +4,7 @@
  */
 
 import type { SimEffect, SimSystem } from '../contracts/sim-system.ts'
-import { CLIENT_MISHAPS } from '../core/faults/client-links.ts'
-import { portTargets } from '../runtime/sim/port-targets.ts'
-import { createSimPorts, type PortTargets } from '../runtime/sim/ports.ts'
+import { createSimPorts, type PortTargets, pictureOf, portTargets } from '../runtime/sim/ports.ts'
 import { World } from '../runtime/sim/world.ts'
 import type { FaultRig } from './fault-family-laws.ts'
 
@@ -58,25 +56,6 @@ export function simulatedRig(
   for (const node of nodes) world.invoke(node, { f: 'store', value: 1 }, 100, () => {})
   while (world.advance());
   const targets = portTargets(world)
-  const links = nodes.flatMap((from) => nodes.filter((to) => to !== from).map((to) => [from, to] as const))
   const ports = createSimPorts({ ...targets, ...broken(targets) })
-  return {
-    nodes,
-    ports,
-    picture: () => ({
-      states: nodes.map((node) => world.process(node).condition),
-      open: links.filter(([from, to]) => targets.links.passes(from, to)).map((pair) => pair.join('>')),
-      qualities: links.map(([from, to]) => targets.qualities.quality(from, to) ?? null),
-      rates: nodes.map((node) => world.process(node).clock.ratePpm),
-      jumps: nodes.map((node) =>
-        FAULTS.map((jumpedBy) => ports.measure({ port: 'clock', nodes: [node], jumpedBy }).holds),
-      ),
-      wall: nodes.map((node) =>
-        [0, 50_000, 1_000_000].map((laterUs) => targets.wallClocks.offsetUs(node, world.timeline.nowUs + laterUs)),
-      ),
-      asked: FAULTS.map((fault) => ports.measure({ port: 'admin', fault }).holds),
-      clients: nodes.map((node) => CLIENT_MISHAPS.filter((mishap) => targets.clientWays.isUnder(node, mishap))),
-      disks: nodes.map((node) => FAULTS.map((fault) => targets.disks.sufferingOf(node, fault) ?? null)),
-    }),
-  }
+  return { nodes, ports, picture: () => pictureOf(targets, ports, FAULTS) }
 }

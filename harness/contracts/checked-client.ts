@@ -4,7 +4,6 @@
  */
 import type { Json } from '../core/json.ts'
 import type { AsyncClient } from './client.ts'
-import type { ContainerSystem } from './container-system.ts'
 
 export type CheckedFunction = {
   readonly f: string
@@ -36,7 +35,6 @@ export interface ServerView {
 
 /** `target` is always an address with port. */
 export type CheckedClient = {
-  readonly system: ContainerSystem
   /** Every function of the system, in the order in which they are tried. */
   readonly functions: readonly CheckedFunction[]
   open(target: string): AsyncClient

@@ -7,6 +7,7 @@ import type { NodeStatus, StateHash } from '../core/raft/evidence.ts'
 import type { StuckNode } from '../core/results/liveness.ts'
 import type { NodeRole } from '../core/roles.ts'
 import type { Membership, Versioning } from './administration.ts'
+import type { CheckedClient } from './checked-client.ts'
 import type { AsyncClient } from './client.ts'
 import type { Settings } from './options.ts'
 import type { PeerProxy, PeerProxyPlan } from './peer-proxy.ts'
@@ -141,6 +142,8 @@ export type ContainerSystem = SystemFacts & {
   /** Whether these settings ask for the proxy. */
   usesPeerProxy?(settings: Settings): boolean
   /** Bears a monotonic clock that runs fast or slow and jumps forward, as Go does. The JVM's waits and BEAM do not: absent. */
+  readonly toleratesMonotonicSkew?: true
+  /** Another name for `toleratesMonotonicSkew`. */
   readonly bearsMonotonicSkew?: true
   /** How it comes back after the last heal; absent: it is waited for until every node is ready, and nobody is restarted. */
   readonly recover?: Recover
@@ -150,6 +153,8 @@ export type ContainerSystem = SystemFacts & {
   readonly libraries?: readonly string[]
   /** What faults can be done to its nodes; absent: what can be done to containers. */
   readonly ports?: readonly PortName[]
+  /** Loads what the client check needs to test this system's client, and a user's client against this system's server. */
+  checkedClient?(): Promise<CheckedClient>
   /** A client of this node. Must not wait for a connection: an unreachable node shows at the first operation. */
   open(node: NodeAddress, settings: Settings): AsyncClient
 }

@@ -26,6 +26,16 @@ export type FaultStep =
   | { readonly do: 'await-ready'; readonly withinMs: number }
   | { readonly do: 'measure'; readonly check: PortCheck }
 
+/**
+ * An effect that the faults of a family have on a node. Reports use it to choose the fault that most likely caused a violation.
+ * - `stops-node`: the server's process ends, so the fault can explain what a restarted node has lost.
+ * - `pauses-node`: the server's process is frozen. Such a family is left out for servers outside containers.
+ * - `slows`: the fault mostly causes delays, so a report blames it only if no other fault fits.
+ * - `skews-clock`: a clock is wrong. That explains a stale read from a leader with a lease, and little else.
+ */
+export type FaultEffect = (typeof FAULT_EFFECTS)[number]
+export const FAULT_EFFECTS = ['stops-node', 'pauses-node', 'slows', 'skews-clock'] as const
+
 export type FaultFamily = {
   readonly type: string
   /** One line for `ordeal list nemeses`. */
@@ -40,6 +50,16 @@ export type FaultFamily = {
   readonly minNodes?: number
   /** No system promises anything under it: only on request, never by draw. Absent: within what a system may promise. */
   readonly beyondPromises?: true
+  /** The effects of its faults on a node. The default is none of the listed effects, as for a partition. */
+  readonly effects?: readonly FaultEffect[]
+  /**
+   * The start of the sentence in which a report describes one fault; the report adds the time. `{nodes}` stands for the nodes that
+   * were hit, and `{was}` for "was" or "were". The default is "The fault 'TYPE' hit {nodes}".
+   * @example '{nodes} {was} paused' // n1 and n2 were paused from 3.000 s to 5.000 s.
+   */
+  readonly sentence?: string
+  /** Only the start of a fault matters, as with a kill. Its sentence then ends with "at TIME" instead of "from TIME to TIME". */
+  readonly isInstant?: true
   /** Draws the parameters of one fault. Pure but for the stream. */
   plan(random: Random, target: Target): Fault
   /** One with which a cluster can continue to work, though badly, however long it lasts; absent where every one is so. */

@@ -3,7 +3,7 @@
  * the same steps and measures the same checks, the container runtime by promises, the simulator at once.
  */
 
-import { UsageError } from '../core/errors.ts'
+import { invariant, UsageError } from '../core/errors.ts'
 import type { ClientLinksCheck, ClientLinksStep } from '../core/faults/client-links.ts'
 import type { CpuCheck, CpuStep } from '../core/faults/cpu-squeeze.ts'
 import type { Grudge } from '../core/faults/fault.ts'
@@ -12,11 +12,81 @@ import type { MessageRule } from '../core/faults/message-rule.ts'
 import type { WallClockCheck, WallClockStep } from '../core/faults/wall-skew.ts'
 import type { Json } from '../core/json.ts'
 
-/**
- * `messages` is there only where something between the nodes understands what they say. `disk` is the simulator's so far,
- * `rate` that of containers; `clock`, `admin` and `version` depend on the system; `quality` is not there behind a peer proxy.
- */
+/** The name of a port, which is one way to act on a cluster. `PORTS` says which runtimes have each port. */
 export type PortName = PortStep['port']
+
+/** The facts that planners and runtimes need to know about a port. */
+export type PortFacts = {
+  /**
+   * Says which clusters in containers have the port:
+   * - `always`: every cluster.
+   * - `direct`: clusters without a peer proxy. The port treats packets by their sender, which a proxy hides.
+   * - `proxied`: clusters with a peer proxy.
+   * - `optional`: clusters whose system and machine support it. The code that starts the cluster decides.
+   * - `never`: no cluster.
+   */
+  readonly containers: 'always' | 'direct' | 'proxied' | 'optional' | 'never'
+  /** Says whether the simulator has the port. `optional` means that it depends on the simulated system. */
+  readonly simulator: 'always' | 'optional' | 'never'
+  /** The port may act on a user's own containers (`--attach`). Set this only if attached/restore.ts can undo its steps. */
+  readonly attached?: true
+  /** The port can make a node useless to its peers, so a rotation of faults limits it to a minority of the nodes. */
+  readonly takesNodesOut?: true
+  /** The port uses the container of a server, so it must wait while an upgrade or a membership change replaces that container. */
+  readonly usesServer?: true
+  /** The port acts between clients and nodes, so its faults hit only nodes that have clients. */
+  readonly affectsClients?: true
+}
+
+/** The table of all ports. The compiler requires a row for each port of `PortStep`, and a handler in each runtime that the row names. */
+export const PORTS = {
+  process: { containers: 'always', simulator: 'always', attached: true, takesNodesOut: true, usesServer: true },
+  links: { containers: 'always', simulator: 'always', attached: true, takesNodesOut: true },
+  messages: { containers: 'proxied', simulator: 'optional' },
+  quality: { containers: 'direct', simulator: 'always', attached: true, takesNodesOut: true },
+  rate: { containers: 'direct', simulator: 'never', attached: true },
+  clock: { containers: 'optional', simulator: 'always' },
+  'wall-clock': { containers: 'optional', simulator: 'always', attached: true },
+  clients: { containers: 'always', simulator: 'always', attached: true, affectsClients: true },
+  connections: { containers: 'always', simulator: 'never', attached: true, affectsClients: true },
+  cpu: { containers: 'always', simulator: 'never', attached: true, usesServer: true },
+  disk: { containers: 'never', simulator: 'always', takesNodesOut: true },
+  admin: { containers: 'optional', simulator: 'optional' },
+  version: { containers: 'optional', simulator: 'never' },
+  exec: { containers: 'always', simulator: 'never', attached: true, usesServer: true },
+} as const satisfies { readonly [port in PortName]: PortFacts }
+
+export const PORT_NAMES = Object.keys(PORTS) as readonly PortName[]
+
+/** The names of the ports that a runtime can have. */
+export type PortOf<Runtime extends 'containers' | 'simulator'> = {
+  [Port in PortName]: (typeof PORTS)[Port][Runtime] extends 'never' ? never : Port
+}[PortName]
+
+/** The steps of one port. */
+export type StepOf<Port extends PortName> = OfPort<PortStep, Port>
+/** The checks of one port. */
+export type CheckOf<Port extends PortName> = OfPort<PortCheck, Port>
+type OfPort<Part, Port> = Part extends { readonly port: infer Named } ? (Port extends Named ? Part : never) : never
+
+/**
+ * Returns the row of a port. Throws InternalError INVARIANT if the table has none.
+ * @example
+ * portFacts('cpu').simulator // 'never'
+ */
+export function portFacts(port: PortName): PortFacts {
+  invariant(Object.hasOwn(PORTS, port), `the port '${port}' has a row in PORTS of harness/contracts/ports.ts`)
+  return PORTS[port]
+}
+
+/**
+ * Returns the names of the ports whose rows pass the test, in the order of the table.
+ * @example
+ * portsWhere(({ containers }) => containers === 'direct') // ['quality', 'rate']
+ */
+export function portsWhere(test: (facts: PortFacts) => boolean): readonly PortName[] {
+  return PORT_NAMES.filter((port) => test(PORTS[port]))
+}
 
 /**
  * - process kill: the server's process ends at once, as by SIGKILL; what it had handed to the kernel survives.

@@ -47,6 +47,8 @@ export type SystemFacts = {
   /** Functions the client carries out, by name; a workload runs here if it needs no others. */
   readonly functions: readonly string[]
   /** Nobody said what its client can do: it is asked for whatever a workload needs, beyond `functions`. */
+  readonly acceptsAnyFunction?: true
+  /** Another name for `acceptsAnyFunction`. */
   readonly doesWhatIsAsked?: true
   /** The client answers with the values of an ordinary client, without revisions; see docs/reference/plain-objects.md. */
   readonly plainValues?: true

@@ -63,7 +63,7 @@ export function optionsOfRun(system: Pick<SystemFacts, 'options'>, workload: Pic
 }
 
 /** What a system says of its client. */
-export type ClientFacts = Pick<SystemFacts, 'functions' | 'doesWhatIsAsked' | 'plainValues'>
+export type ClientFacts = Pick<SystemFacts, 'functions' | 'acceptsAnyFunction' | 'doesWhatIsAsked' | 'plainValues'>
 
 /** `missing`: the functions that the workload needs and the client lacks. */
 export type Unsupported = { readonly reason: string; readonly missing: readonly string[] }
@@ -93,6 +93,15 @@ export function workloadFor(workload: Workload, client: ClientFacts): Workload {
   }
 }
 
-function canDo({ functions, doesWhatIsAsked }: ClientFacts, f: string, schema: OpSchema): boolean {
-  return functions.includes(f) || (doesWhatIsAsked === true && schema[f]?.optional !== true)
+/**
+ * Returns whether the client may be asked for functions that its system does not list. It reads both names of that field.
+ * @example
+ * acceptsAnyFunction({ functions: [], doesWhatIsAsked: true }) // true
+ */
+export function acceptsAnyFunction(client: ClientFacts): boolean {
+  return (client.acceptsAnyFunction ?? client.doesWhatIsAsked) === true
+}
+
+function canDo(client: ClientFacts, f: string, schema: OpSchema): boolean {
+  return client.functions.includes(f) || (acceptsAnyFunction(client) && schema[f]?.optional !== true)
 }

@@ -6,9 +6,9 @@
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import * as v from 'valibot'
-import { FAULT_FAMILIES } from '../../nemesis/index.ts'
-import type { FaultFamily } from '../contracts/nemesis.ts'
-import type { PortName } from '../contracts/ports.ts'
+import { FAULT_FAMILIES, rememberFile } from '../../nemesis/index.ts'
+import { FAULT_EFFECTS, type FaultFamily } from '../contracts/nemesis.ts'
+import { PORT_NAMES } from '../contracts/ports.ts'
 import { PluginError, UsageError } from '../core/errors.ts'
 import { EVERY_TARGET } from '../core/faults/fault.ts'
 import { nearestName } from '../core/nearest.ts'
@@ -41,6 +41,7 @@ export async function loadOwnNemeses(
   // The config may list a file that `--nemesis` names, too.
   const fresh = [...own].flatMap(([path, families]) => (ofPlugins.has(resolve(path)) ? [] : families))
   refuseTwice(fresh)
+  for (const [path, families] of own) rememberFile(path, families)
   return own
 }
 
@@ -79,28 +80,10 @@ function requireScript(path: string, file: string): void {
 }
 
 const words = v.pipe(v.string(), v.minLength(1))
-/** Every port there is; each runtime has some of them. */
-const PORTS: { readonly [name in PortName]: true } = {
-  process: true,
-  links: true,
-  messages: true,
-  quality: true,
-  rate: true,
-  clock: true,
-  'wall-clock': true,
-  clients: true,
-  connections: true,
-  cpu: true,
-  disk: true,
-  admin: true,
-  version: true,
-  exec: true,
-}
-const PORT_NAMES: readonly string[] = Object.keys(PORTS)
 const port = v.pipe(
   v.string(),
   v.check(
-    (name) => PORT_NAMES.includes(name),
+    (name) => PORT_NAMES.some((known) => known === name),
     ({ input }) => noPort(input),
   ),
 )
@@ -120,6 +103,9 @@ const familySchema = v.looseObject({
   inTurns: v.optional(v.pipe(v.array(v.picklist(EVERY_TARGET)), v.minLength(1, 'name at least one target'))),
   minNodes: v.optional(v.pipe(v.number(), v.integer(), v.minValue(1))),
   beyondPromises: v.optional(v.literal(true)),
+  effects: v.optional(v.array(v.picklist(FAULT_EFFECTS))),
+  sentence: v.optional(words),
+  isInstant: v.optional(v.literal(true)),
   plan: func,
   planLasting: v.optional(func),
   apply: func,

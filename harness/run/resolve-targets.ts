@@ -9,7 +9,7 @@ import { resolveTarget } from '../../nemesis/targets.ts'
 import { SYSTEMS } from '../../systems/index.ts'
 import type { InForce, ResolveTarget } from '../conductor/nemesis-script.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'
-import type { PortName } from '../contracts/ports.ts'
+import { type PortName, portFacts } from '../contracts/ports.ts'
 import type { Fault } from '../core/faults/fault.ts'
 import { Random } from '../core/random.ts'
 import { nodesWithClients, nodesWithRole, type Roles, roleNames } from '../core/roles.ts'
@@ -51,7 +51,7 @@ function isRemoved(node: string, inForce: readonly InForce[]): boolean {
 
 /** A fault between clients and a node that none of them calls would be one of nothing. */
 function isClientPort(port: PortName): boolean {
-  return port === 'clients' || port === 'connections'
+  return portFacts(port).affectsClients === true
 }
 
 /** The nodes that a target chooses from. Only nodes of the leader's role follow it. */

@@ -4,7 +4,7 @@
  */
 import { faultFamily } from '../../nemesis/index.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'
-import type { PortName } from '../contracts/ports.ts'
+import { type PortName, portFacts } from '../contracts/ports.ts'
 import { isLocal, type System } from '../contracts/system.ts'
 import type { Scenario } from '../core/scenario.ts'
 import { CONTAINER_PORTS, PROXIED_PORTS } from '../runtime/docker/port-names.ts'
@@ -38,25 +38,29 @@ export function possibleFamilies(
   own: readonly FaultFamily[] = [],
 ): PossibleFamilies {
   const requested = [...new Set(nemeses.map(({ family }) => faultFamily(family, own)))]
-  const judged = requested.map((family) => ({
-    family,
-    lacks:
-      attached !== undefined && isAdministration(family)
-        ? ['ordeal administers only clusters that it starts']
-        : lacking(family, system, settings),
-  }))
+  const judged = requested.map((family) => {
+    const refused = attached === undefined ? [] : refusedIfAttached(family, system)
+    return { family, lacks: refused.length > 0 ? refused : lacking(family, system, settings) }
+  })
   return {
     families: judged.flatMap(({ family, lacks }) => (lacks.length === 0 ? [family] : [])),
     leftOut: judged.flatMap(({ family, lacks }) => lacks.map((lack) => `${family.type}: ${lack}`)),
   }
 }
 
+/** Returns the reasons why the family may not run on a cluster that the user started. */
+function refusedIfAttached(family: FaultFamily, system: System): readonly string[] {
+  if (isAdministration(family)) return ['ordeal administers only clusters that it starts']
+  if (system.runtime !== 'containers' || system.ports !== undefined) return []
+  return family.needs
+    .filter((port) => CONTAINER_PORTS.includes(port) && portFacts(port).attached !== true)
+    .map((port) => `attached containers have no port '${port}'`)
+}
+
 export function isAdministration({ needs }: FaultFamily): boolean {
   return needs.includes('admin') || needs.includes('version')
 }
 
-/** Commands of the user's kill and start servers outside containers; none pauses them. */
-const NOT_BY_COMMANDS = ['pause']
 const PROCESS_HINT: { readonly [port: string]: string } = { process: ' without --kill and --start' }
 
 function where(system: System, settings: Scenario['settings']): string {
@@ -66,11 +70,13 @@ function where(system: System, settings: Scenario['settings']): string {
 
 /** What the family needs and this system's runtime has not, one sentence each. */
 export function lacking(family: FaultFamily, system: System, settings: Scenario['settings']): readonly string[] {
+  for (const port of family.needs) portFacts(port) // A port without a row is a bug, and must not pass for a missing feature.
   if (isLocal(system))
     return family.needs.filter((port) => port !== 'process').map((port) => `local processes have no port '${port}'`)
   const ports = portsOf(system, settings)
   if (system.runtime === 'containers' && system.ports !== undefined) {
-    if (NOT_BY_COMMANDS.includes(family.type)) return ['no command does that to a server outside containers']
+    // The user gives commands that kill and start such servers, but none that pauses them.
+    if (family.effects?.includes('pauses-node') === true) return ['no command does that to a server outside containers']
     const missing = family.needs.find((port) => !system.ports?.includes(port))
     return missing === undefined
       ? []
@@ -87,7 +93,8 @@ export function lacking(family: FaultFamily, system: System, settings: Scenario[
 /** Clocks of containers: the wall's, and the monotonic one where the system bears it. */
 function isClockOf(system: System, port: PortName): boolean {
   if (system.runtime !== 'containers') return false
-  return port === 'wall-clock' || (port === 'clock' && system.bearsMonotonicSkew === true)
+  const toleratesSkew = system.toleratesMonotonicSkew ?? system.bearsMonotonicSkew
+  return port === 'wall-clock' || (port === 'clock' && toleratesSkew === true)
 }
 
 function portsOf(system: System, settings: Scenario['settings']): readonly PortName[] {

@@ -61,7 +61,7 @@ export function diagnosisOf(record: RunRecord, history: History): Diagnosis | un
   const { operations } = operationsOf(history, lead.anomaly.ops, MOST_OPERATIONS)
   const faults = explainingFaults(record, faultViews(record).map(fromItsBeginning), operations, contradiction, copies)
   const why = [
-    ...faults.map(faultSentence),
+    ...faults.map((fault) => faultSentence(fault, record.scenario)),
     ...(isCalm(record, operations) ? ['It happened before the first fault.'] : []),
     ...insideSentences(record, write, copies),
     ...consumerSentences(record, history, lead.anomaly),
@@ -91,7 +91,9 @@ function transactionDiagnosis(
   const why = [
     ...(cycle.length === 0 ? [] : [conclusion]),
     ...levelSentences(record),
-    ...(faults.length === 0 ? ['No fault was in force.'] : faults.map(faultSentence)),
+    ...(faults.length === 0
+      ? ['No fault was in force.']
+      : faults.map((fault) => faultSentence(fault, record.scenario))),
     ...settingSentences(record.scenario),
   ]
   const what = cycle.length === 0 ? conclusion : cycle.map(({ sentence }) => sentence).join(' ')

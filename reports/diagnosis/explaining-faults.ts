@@ -2,21 +2,19 @@
  * The faults that most likely caused a violation. A witness of two operations may lie seconds apart, with dozens of
  * faults between: the one to show is the last that hit the nodes concerned before things went wrong.
  */
+import type { FaultEffect } from '../../harness/contracts/nemesis.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
+import { familyOfRun } from '../../nemesis/index.ts'
 import type { FaultView } from '../fault-view.ts'
 import type { OperationView } from '../operation-view.ts'
 import type { Contradiction } from './contradiction.ts'
 import type { EntryCopies } from './entry-copies.ts'
 
 const MOST = 2
-/** What only slows nodes or links down seldom explains a wrong answer. */
-const HARMLESS: ReadonlySet<string> = new Set(['disk', 'packet', 'rate', 'cpu', 'client-stall'])
 /** A node that comes back from its disk shows what it lost a little after the fault has ended. */
 const AFTERMATH_NS = 2e9
-
-const CLOCKS = /^(clock|wall-)/
-/** A node ends itself when its disk fails. */
-const STOPS_A_NODE: ReadonlySet<string> = new Set(['power', 'kill', 'restart-storm', 'rolling-restart', 'disk'])
+/** A family that declares no effects, or whose plugin is not loaded, counts as a clock fault if its name starts like this. */
+const CLOCK_NAME = /^(clock|wall-)/
 
 export function explainingFaults(
   record: RunRecord,
@@ -28,7 +26,10 @@ export function explainingFaults(
   const inForce = faults.filter(({ state, startNs }) => state === 'in force' && startNs !== undefined)
   // A wrong clock explains an old value that a leader read by its lease, and little else.
   const clocksMatter = contradiction !== undefined && copies === undefined
-  const harmful = inForce.filter(({ summary: { type } }) => !HARMLESS.has(type) && (clocksMatter || !CLOCKS.test(type)))
+  // A fault that only slows nodes or links down seldom explains a wrong result.
+  const harmful = inForce.filter(
+    (fault) => !hasEffect(record, fault, 'slows') && (clocksMatter || !hasEffect(record, fault, 'skews-clock')),
+  )
   const byWitness = (some: readonly FaultView[]) =>
     contradiction === undefined ? aroundSend(some, witness) : between(some, contradiction)
   const events = record.inside?.events.filter(({ wrong, kind }) => wrong && kind !== 'operation') ?? []
@@ -47,17 +48,17 @@ export function explainingFaults(
   return guesses.find((guess) => guess.length > 0) ?? []
 }
 
+function hasEffect({ scenario }: RunRecord, { summary: { type } }: FaultView, effect: FaultEffect): boolean {
+  const effects = familyOfRun(type, scenario.nemeses)?.effects
+  return effects === undefined ? effect === 'skews-clock' && CLOCK_NAME.test(type) : effects.includes(effect)
+}
+
 /** If the node restarted at this time: the fault that had stopped it. */
-function beforeRestart(
-  faults: readonly FaultView[],
-  { inside }: RunRecord,
-  node = '',
-  timeNs = -1,
-): readonly FaultView[] {
-  const spans = inside?.nodes.find((each) => each.node === node)?.spans
+function beforeRestart(faults: readonly FaultView[], record: RunRecord, node = '', timeNs = -1): readonly FaultView[] {
+  const spans = record.inside?.nodes.find((each) => each.node === node)?.spans
   const down = spans?.find(({ role, toNs }) => role === 'down' && toNs === timeNs)
   if (down === undefined) return []
-  const stopping = faults.filter(({ summary }) => STOPS_A_NODE.has(summary.type))
+  const stopping = faults.filter((fault) => hasEffect(record, fault, 'stops-node'))
   return lastOf(hitting(stopping, [node], down.fromNs, down.fromNs)).slice(-1)
 }
 

@@ -61,5 +61,7 @@ export const cockroachdb: ContainerSystem = {
   libraries: ['pg'],
   ready: async (node, deadlineMs) =>
     void (await ask(connectTo(node), node.name === 'n1' ? CREATE_TABLES : READ_TABLES, deadlineMs)),
+  checkedClient: async () =>
+    (await import('../sql/checked-client.ts')).checkedSqlClient(cockroachdb.options, cockroachdbParts),
   open: (node, settings) => sqlClient(connectTo(node), cockroachdbParts.perform(settings)),
 }

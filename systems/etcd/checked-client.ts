@@ -5,10 +5,8 @@ import { TRANSACTION } from '../../harness/core/isolation.ts'
 import { CHANGE, WATCH_STREAM } from '../../harness/core/watch.ts'
 import { openClient } from './client.ts'
 import { adapterView, plainView } from './server-view.ts'
-import { etcd } from './system.ts'
 
 export const etcdClient: CheckedClient = {
-  system: etcd,
   functions: [
     { f: 'read', effect: 'none' },
     { f: 'write', effect: 'counted' },

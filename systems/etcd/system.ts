@@ -62,6 +62,7 @@ export const etcd: ContainerSystem = {
   raftLog: etcdRaftLog,
   bearsMonotonicSkew: true, // it is Go's
   usesPeerProxy: (settings) => setting(settings, 'peers') === 'proxied',
+  checkedClient: async () => (await import('./checked-client.ts')).etcdClient,
   open: ({ address }, settings) =>
     loadedClient(async () => {
       const { openClient } = await import('./client.ts')

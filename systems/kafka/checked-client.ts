@@ -5,10 +5,8 @@
 import type { CheckedClient } from '../../harness/contracts/checked-client.ts'
 import { openClient } from './client.ts'
 import { serverView } from './server-view.ts'
-import { kafka } from './system.ts'
 
 export const kafkaClient: CheckedClient = {
-  system: kafka,
   functions: [
     // Each asks who leads the log, which it never heard of, and then sends one Produce or Fetch.
     { f: 'send', effect: 'counted', requests: 2 },

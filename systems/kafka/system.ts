@@ -58,6 +58,7 @@ export const kafka: ContainerSystem = {
   },
   leader: async (...question) => (await import('./status.ts')).leader(...question),
   features: async (node, deadlineMs) => (await import('./status.ts')).features(node, deadlineMs),
+  checkedClient: async () => (await import('./checked-client.ts')).kafkaClient,
   open: ({ address }, settings) =>
     loadedClient(async () => {
       const { openClient } = await import('./client.ts')

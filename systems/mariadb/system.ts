@@ -49,5 +49,6 @@ export const mariadb: ContainerSystem = {
   features: async (node, deadlineMs) => ({
     server: String(await ask(connectTo(node), ['SELECT version() AS val'], deadlineMs)),
   }),
+  checkedClient: async () => (await import('../sql/checked-client.ts')).checkedSqlClient(mariadb.options, mariadbParts),
   open: (node, settings) => sqlClient(connectTo(node), mariadbParts.perform(settings)),
 }

@@ -3,7 +3,7 @@ import type { ContainerSystem } from '../../harness/contracts/container-system.t
 import { INSTALLED } from '../../harness/contracts/system.ts'
 import { TRANSACTION } from '../../harness/core/isolation.ts'
 import { sqlOutcomes } from '../sql/outcomes.ts'
-import { features, open, ready } from './client.ts'
+import { connect, features, open, perform, ready } from './client.ts'
 import { image, versions } from './images.ts'
 import { options } from './options.ts'
 import { ISOLATION_PAGE, isolation, promises } from './promises.ts'
@@ -35,6 +35,11 @@ export const postgres: ContainerSystem = {
   libraries: ['pg'],
   ready,
   features,
+  checkedClient: async () =>
+    (await import('../sql/checked-client.ts')).checkedSqlClient(options, { connect, perform }, [
+      { f: 'count-held', effect: 'none' },
+      { f: 'release-after', effect: 'uncounted' },
+    ]),
   open,
 }
 

@@ -4,10 +4,8 @@ import { resolveSettings } from '../../harness/contracts/options.ts'
 import { openClient } from './client.ts'
 import { options } from './options.ts'
 import { serverView } from './server-view.ts'
-import { rabbitmq } from './system.ts'
 
 export const rabbitmqClient: CheckedClient = {
-  system: rabbitmq,
   functions: [
     { f: 'publish', effect: 'counted' },
     { f: 'declare', effect: 'uncounted' },

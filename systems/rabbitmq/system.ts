@@ -58,6 +58,7 @@ export const rabbitmq: ContainerSystem = {
   },
   leader: async (nodes, deadlineMs) => (await import('./status.ts')).leader(nodes, deadlineMs),
   status: async (nodes, deadlineMs) => (await import('./status.ts')).status(nodes, deadlineMs),
+  checkedClient: async () => (await import('./checked-client.ts')).rabbitmqClient,
   open: ({ address }, settings) =>
     loadedClient(async () => {
       const [{ openClient }, { unacknowledged }] = await Promise.all([import('./client.ts'), import('./management.ts')])

@@ -3,30 +3,16 @@
  * within this table. Ongaro & Ousterhout 2014 is the extended paper.
  */
 import type { PromiseRow } from '../../harness/contracts/system-facts.ts'
+import { simulatedFaultsOf } from '../fault-groups.ts'
 
 const HEALTHY = 'bug=none'
 
-/** Raft's safety rests on no clock and no message; its liveness on a majority that runs and is heard (section 2). */
-const PARTITIONS = ['partition', 'halves', 'bridge', 'majorities-ring', 'minority-third', 'one-way']
-const RESTARTS = ['restart-storm', 'rolling-restart']
-/** It never reads a wall clock. */
-const WALL_CLOCK_FAULTS = ['wall-jump', 'wall-drift', 'wall-strobe']
-const CRASH_FAULTS = [
-  'none',
-  'kill',
-  'power',
-  'pause',
-  ...RESTARTS,
-  ...PARTITIONS,
-  ...WALL_CLOCK_FAULTS,
-  'client-cut',
-  'client-stall',
-  'packet',
-  'netem',
-  'disk',
-  'transfer',
-  'members',
-]
+/**
+ * Raft's safety depends on no clock and on no message delivery, and its liveness only on a connected majority (section 2). raft-kv
+ * never reads a wall clock.
+ */
+const TOLERATED = simulatedFaultsOf('crash', 'partition', 'wall-clock', 'clients', 'bad-links', 'slow-node')
+const CRASH_FAULTS = [...new Set(['none', 'kill', 'power', ...TOLERATED, 'disk', 'transfer', 'members'])]
 const CLOCK_FAULTS = ['clock', 'clock-jump']
 
 export const RAFT_KV_PROMISES: readonly PromiseRow[] = [

@@ -1,8 +1,7 @@
 /** What the client check must know of a SQL client. A checked transaction appends to a fresh list, whose length counts its effects. */
 import type { CheckedClient, CheckedFunction, ServerView } from '../../harness/contracts/checked-client.ts'
 import type { AsyncClient } from '../../harness/contracts/client.ts'
-import type { ContainerSystem } from '../../harness/contracts/container-system.ts'
-import { resolveSettings, type Settings } from '../../harness/contracts/options.ts'
+import { type OptionTable, resolveSettings, type Settings } from '../../harness/contracts/options.ts'
 import { EnvironmentError, messageOf } from '../../harness/core/errors.ts'
 import { TRANSACTION } from '../../harness/core/isolation.ts'
 import { type Perform, sqlClient } from './client.ts'
@@ -13,7 +12,7 @@ export type SqlParts = { connect(endpoint: Endpoint): Connection; perform(settin
 
 /** `others`: further functions; each takes a number and returns one. */
 export function checkedSqlClient(
-  system: ContainerSystem,
+  options: OptionTable,
   parts: SqlParts,
   others: readonly CheckedFunction[] = [],
 ): CheckedClient {
@@ -23,10 +22,9 @@ export function checkedSqlClient(
   }
   const view = (target: string) => serverView(connect(target))
   return {
-    system,
     functions: [{ f: TRANSACTION, effect: 'counted', requests: 3 }, ...others], // BEGIN, the append, COMMIT
     open: (target): AsyncClient =>
-      sqlClient(() => connect(target), labelled(parts.perform(resolveSettings(system.options, {})))),
+      sqlClient(() => connect(target), labelled(parts.perform(resolveSettings(options, {})))),
     view,
     plainView: view,
   }

@@ -4,13 +4,11 @@ import { EnvironmentError, messageOf } from '../../harness/core/errors.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { openClient, pathOf } from './client.ts'
 import { Session } from './session.ts'
-import { zookeeper } from './system.ts'
 import { create, getData, sync } from './znodes.ts'
 
 const DEADLINE_MS = 10_000
 
 export const zookeeperClient: CheckedClient = {
-  system: zookeeper,
   functions: [
     { f: 'read', effect: 'none' },
     { f: 'write', effect: 'counted' },

@@ -43,5 +43,6 @@ export const zookeeper: ContainerSystem = {
   ready,
   leader,
   status,
+  checkedClient: async () => (await import('./checked-client.ts')).zookeeperClient,
   open: (node, settings) => openClient(targetOf(node), setting(settings, 'reads') as Reads),
 }

@@ -18,10 +18,7 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
       'harness/runtime/servers/',
       'harness/client-check/',
       'harness/command-client/',
-      'systems/etcd/',
-      'systems/rabbitmq/',
-      'systems/kafka/',
-      'systems/dynamodb/lease.ts',
+      'systems/',
       'checkers/porcupine-ts/src/interruption.ts', // of a check with a deadline
     ],
   },
@@ -38,11 +35,7 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
       'harness/cli/commands/shrink.ts',
       'harness/runtime/docker/',
       'harness/runtime/servers/',
-      'systems/etcd/',
-      'systems/rabbitmq/',
-      'systems/kafka/',
-      'systems/sql/client.ts',
-      'systems/zookeeper/session.ts',
+      'systems/',
     ],
   },
   {
@@ -79,20 +72,27 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
   { what: 'promises in simulated code', pattern: /\basync\b|\bawait [\w(]|\bPromise\b/, but: [] },
 ]
 
+/** The folders of the simulated systems. No exception to a ban applies to them, although they lie in systems/. */
+const SIMULATED_SYSTEMS = sourceFiles(['systems'])
+  .filter(({ path, text }) => path.endsWith('/system.ts') && text.includes("runtime: 'sim'"))
+  .map(({ path }) => path.slice(0, -'system.ts'.length))
+
 const SIMULATED = [
   'harness/runtime/sim/',
-  'systems/raft-kv/',
-  'systems/txn-kv/',
-  'systems/elections/',
+  ...SIMULATED_SYSTEMS,
   'harness/conductor/',
   'harness/generator/',
   'harness/core/',
 ]
 
+function isIn(places: readonly string[], path: string): boolean {
+  return places.some((place) => path.startsWith(place))
+}
+
 function offenders(ban: (typeof BANS)[number]): readonly string[] {
   const inScope = ban.what.startsWith('promises')
-    ? (path: string) => SIMULATED.some((folder) => path.startsWith(folder))
-    : (path: string) => !ban.but.some((place) => path.startsWith(place))
+    ? (path: string) => isIn(SIMULATED, path)
+    : (path: string) => isIn(SIMULATED_SYSTEMS, path) || !isIn(ban.but, path)
   return sourceFiles(['harness', 'systems', 'nemesis', 'checkers', 'reports'])
     .filter(({ path }) => inScope(path))
     .flatMap(({ path, text }) =>
@@ -104,6 +104,12 @@ function offenders(ban: (typeof BANS)[number]): readonly string[] {
 }
 
 describe('bans', () => {
+  it('recognise the simulated systems, which may read no clock and set no timer', () => {
+    expect(SIMULATED_SYSTEMS).toEqual(
+      expect.arrayContaining(['systems/elections/', 'systems/raft-kv/', 'systems/txn-kv/']),
+    )
+  })
+
   it.each(BANS)('$what stay where they belong', (ban) => {
     expect(offenders(ban)).toEqual([])
   })

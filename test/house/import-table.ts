@@ -3,11 +3,14 @@
  * path prefixes in the project, packages, and node: modules. An entry that no file uses is stale and fails the test.
  * Change this table only in a commit about the table.
  */
+import manifest from '../../package.json' with { type: 'json' }
+
 export type ImportRow = { readonly of: string; readonly may: readonly string[] }
 
 const CORE = 'harness/core/'
 /** Types, and the rules of their use: all that a plugin may import, besides the core. */
 const CONTRACTS = 'harness/contracts/'
+const CLIENT_LIBRARIES = Object.keys(manifest.optionalDependencies)
 
 export const IMPORT_TABLE: readonly ImportRow[] = [
   { of: CORE, may: ['valibot', 'pure-rand/', 'porcupine-ts', 'isolation-ts'] },
@@ -103,18 +106,12 @@ export const IMPORT_TABLE: readonly ImportRow[] = [
     of: 'harness/client-check.ts',
     may: [CORE, CONTRACTS, 'harness/client-check/', 'harness/runtime/start.ts', 'systems/'],
   },
-  { of: 'systems/', may: [CORE, CONTRACTS] },
-  { of: 'systems/sql/', may: [CORE, CONTRACTS, 'pg', 'node:'] },
-  { of: 'systems/coordination/', may: [CORE, CONTRACTS, 'systems/fault-groups.ts', 'node:'] },
-  { of: 'systems/patroni/', may: [CORE, CONTRACTS, 'systems/', 'node:'] },
-  { of: 'systems/zookeeper/', may: [CORE, CONTRACTS, 'systems/', 'node:'] },
-  { of: 'systems/mariadb/', may: [CORE, CONTRACTS, 'systems/', 'mysql2/', 'node:'] },
-  { of: 'systems/etcd/', may: [CORE, CONTRACTS, 'systems/', '@grpc/', '@bufbuild/protobuf', 'node:'] },
-  { of: 'systems/rabbitmq/', may: [CORE, CONTRACTS, 'systems/', 'amqplib', 'node:'] },
-  { of: 'systems/kafka/', may: [CORE, CONTRACTS, 'systems/', '@platformatic/kafka', 'kafkajs', 'node:'] },
+  // This row covers every system in containers, so a new one needs no row. The simulated systems below may use no package.
+  { of: 'systems/', may: [CORE, CONTRACTS, ...CLIENT_LIBRARIES, '@grpc/', '@bufbuild/protobuf', 'node:'] },
+  { of: 'systems/fault-groups.ts', may: [CONTRACTS, 'nemesis/'] },
   {
     of: 'systems/raft-kv/',
-    may: [CORE, CONTRACTS],
+    may: [CORE, CONTRACTS, 'systems/fault-groups.ts'],
   },
   // A deliberate defect brings the script that exposes it.
   {
@@ -132,7 +129,15 @@ export const IMPORT_TABLE: readonly ImportRow[] = [
   { of: 'reports/chosen-settings.ts', may: [CORE, CONTRACTS, 'harness/workloads/index.ts', 'systems/index.ts'] },
   {
     of: 'reports/diagnosis/',
-    may: [CORE, 'reports/', 'systems/index.ts', 'systems/raft-kv/bugs/index.ts', 'systems/raft-kv/watch/bugs.ts'],
+    may: [
+      CORE,
+      CONTRACTS,
+      'reports/',
+      'nemesis/index.ts',
+      'systems/index.ts',
+      'systems/raft-kv/bugs/index.ts',
+      'systems/raft-kv/watch/bugs.ts',
+    ],
   },
   { of: 'reports/write', may: [CORE, 'reports/', 'node:'] },
   { of: 'reports/read-', may: [CORE, 'reports/', 'node:'] },

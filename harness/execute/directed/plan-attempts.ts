@@ -7,10 +7,10 @@ import { systemNamed } from '../../../systems/index.ts'
 import { resolveSettings, type Settings } from '../../contracts/options.ts'
 import type { DirectedScenario, ScenarioForm } from '../../contracts/script.ts'
 import type { System } from '../../contracts/system.ts'
-import { unsupported } from '../../contracts/workload.ts'
+import { acceptsAnyFunction, unsupported } from '../../contracts/workload.ts'
 import { UsageError } from '../../core/errors.ts'
 import { unknownName } from '../../core/nearest.ts'
-import { limitWords } from '../../core/replay-command.ts'
+import { limitArgs } from '../../core/replay-command.ts'
 import { SCRIPT_RECORD_FORMAT, type ScriptPlan } from '../../core/results/script-record.ts'
 import { SCENARIOS } from '../../directed/index.ts'
 import { checkCombination, checkVersion } from '../../scenario/check-scenario.ts'
@@ -84,7 +84,7 @@ export function replayOf(plan: ScriptPlan): string {
   if (version !== undefined) words.push('--version', version)
   if (image !== undefined) words.push('--image', image)
   for (const [name, value] of Object.entries(settings)) words.push('--set', `${name}=${value}`)
-  words.push(...limitWords(limits))
+  words.push(...limitArgs(limits))
   if (seed !== undefined) words.push('--seed', String(seed))
   return words.join(' ')
 }
@@ -198,7 +198,7 @@ function plannedOn(
 function whyNot(system: System, scenario: DirectedScenario, form: ScenarioForm): string | undefined {
   if (scenario.systems !== undefined && !scenario.systems.includes(system.name))
     return `it is about ${scenario.systems.join(', ')}`
-  const missing = scenario.functions.filter((f) => !system.functions.includes(f) && system.doesWhatIsAsked !== true)
+  const missing = scenario.functions.filter((f) => !system.functions.includes(f) && !acceptsAnyFunction(system))
   if (missing.length > 0) return `its client has no ${missing.join(', ')}`
   const { workload: name } = scenario
   const workload = name === undefined ? { plainValues: false } : workloadNamed(name)

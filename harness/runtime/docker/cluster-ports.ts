@@ -1,12 +1,14 @@
-/** The fault ports of a cluster in containers, put together. */
+/** Assembles the fault ports of a cluster in containers. */
 import type { PeerProxy } from '../../contracts/peer-proxy.ts'
 import {
   type AsyncPorts,
+  type CheckOf,
   type Measurement,
   noMessageRules,
   noSuchPort,
-  type PortCheck,
-  type PortStep,
+  type PortName,
+  type PortOf,
+  type StepOf,
 } from '../../contracts/ports.ts'
 import type { Grudge } from '../../core/faults/fault.ts'
 import { ClientLinksPort } from './client-links/client-links-port.ts'
@@ -21,27 +23,32 @@ import { ProxiedLinksPort } from './ports/proxied-links-port.ts'
 import { BadLinks } from './quality/bad-links.ts'
 import type { WallClockPort } from './wall-clock/wall-clock-port.ts'
 
-/** What the ports need of a node; its parts may change when it is started. */
+/** A node as the ports see it. Its containers and its address may change when it restarts, so ports read them at each use. */
 export type PortNode = DockerNode & LinkNode & CpuNode
 
-type LinksStep = Extract<PortStep, { port: 'links' }>
-type LinksCheck = Extract<PortCheck, { port: 'links' }>
-type Links = {
-  perform(step: LinksStep): Promise<void>
-  measure(check: LinksCheck): Promise<Measurement>
-  /** Packets that nodes drop now, whatever they carry; absent where links are cut elsewhere. */
+/** Performs the steps and measures the checks of one port. */
+type Handler<Port extends PortName> = {
+  perform(step: StepOf<Port>): Promise<void> | void
+  measure(check: CheckOf<Port>): Promise<Measurement> | Measurement
+}
+
+/** A handler is undefined if this cluster lacks the port. admin/administrator.ts adds `admin` and `version` later. */
+type Handlers = { readonly [Port in Exclude<PortOf<'containers'>, 'admin' | 'version'>]: Handler<Port> | undefined }
+
+type Links = Handler<'links'> & {
+  /** The packets that the nodes drop now. It is absent if a proxy cuts the links instead. */
   readonly dropped?: Grudge
   renew?(): Promise<void>
 }
 
 export type ClusterPorts = AsyncPorts & {
-  /** Puts what is in force back into a node whose network namespace is new, and which may have another address. */
+  /** Reapplies the active faults to a node that has a new network namespace, and perhaps a new address. */
   renew(node: string): Promise<void>
 }
 
 /**
- * Links are cut by packet rules in the nodes, or at the proxy where one stands between them. Then packets of peers come
- * from the proxy's address, so that none can be treated by its sender: such a cluster has no `quality` and no `rate`.
+ * Links are cut by packet rules in the nodes, or at the peer proxy if there is one. Behind a proxy all peer packets come from the
+ * proxy's address and cannot be treated by sender, so such a cluster has no `quality` and no `rate` port.
  */
 export async function clusterPorts(
   nodes: readonly PortNode[],
@@ -52,43 +59,52 @@ export async function clusterPorts(
 ): Promise<ClusterPorts> {
   const links = await linksOf(nodes, proxy)
   const clients = new ClientLinksPort(nodes, clientWay, () => links.dropped ?? {})
-  const execs = new ExecPort(nodes)
-  const cpus = new CpuPort(nodes)
   const badLinks = proxy === undefined ? new BadLinks(nodes) : undefined
+  const handlers: Handlers = {
+    process: keepingClocksSkewed(processes, wallClocks),
+    links,
+    messages: proxy && messageRules(proxy),
+    quality: badLinks,
+    rate: badLinks,
+    clock: wallClocks?.monotonic,
+    'wall-clock': wallClocks,
+    clients,
+    connections: clients,
+    cpu: new CpuPort(nodes),
+    exec: new ExecPort(nodes),
+  }
   const names = proxy === undefined ? CONTAINER_PORTS : PROXIED_PORTS
   return {
     names: wallClocks === undefined ? names : [...names, 'wall-clock', 'clock'],
-    async perform(step) {
-      if (step.port === 'process') {
-        await processes.perform(step)
-        wallClocks?.follow() // what was started has true time until then
-        return
-      }
-      if (wallClocks !== undefined && step.port === 'wall-clock') return wallClocks.perform(step)
-      if (wallClocks !== undefined && step.port === 'clock') return wallClocks.monotonic.perform(step)
-      if (step.port === 'links') return links.perform(step)
-      if (step.port === 'clients' || step.port === 'connections') return clients.perform(step)
-      if (step.port === 'exec') return execs.perform(step)
-      if (step.port === 'cpu') return cpus.perform(step)
-      if (badLinks !== undefined && (step.port === 'quality' || step.port === 'rate')) return badLinks.perform(step)
-      if (step.port !== 'messages') throw noSuchPort(step.port)
-      if (proxy === undefined) throw noMessageRules()
-      return proxy.setRules(step.rules)
-    },
+    perform: async (step) => handlerOf(handlers, step.port).perform(step),
+    measure: async (check) => handlerOf(handlers, check.port).measure(check),
     async renew(node) {
       await Promise.all([links.renew?.(), clients.renew(node), badLinks?.renew(node)])
     },
+  }
+}
+
+function handlerOf(handlers: Handlers, port: PortName): Handler<PortName> {
+  const handler = handlers[port as keyof Handlers]
+  if (handler === undefined) throw port === 'messages' ? noMessageRules() : noSuchPort(port)
+  return handler
+}
+
+/** A restarted server has the true time until the clock port has patched its new process. */
+function keepingClocksSkewed(processes: ProcessPort, wallClocks: WallClockPort | undefined): Handler<'process'> {
+  return {
+    async perform(step) {
+      await processes.perform(step)
+      wallClocks?.follow()
+    },
+    measure: (check) => processes.measure(check),
+  }
+}
+
+function messageRules(proxy: PeerProxy): Handler<'messages'> {
+  return {
+    perform: (step) => proxy.setRules(step.rules),
     async measure(check) {
-      if (check.port === 'process') return processes.measure(check)
-      if (check.port === 'links') return links.measure(check)
-      if (check.port === 'clients' || check.port === 'connections') return clients.measure(check)
-      if (wallClocks !== undefined && check.port === 'wall-clock') return wallClocks.measure(check)
-      if (wallClocks !== undefined && check.port === 'clock') return wallClocks.monotonic.measure(check)
-      if (check.port === 'exec') return execs.measure(check)
-      if (check.port === 'cpu') return cpus.measure(check)
-      if (badLinks !== undefined && (check.port === 'quality' || check.port === 'rate')) return badLinks.measure(check)
-      if (check.port !== 'messages') throw noSuchPort(check.port)
-      if (proxy === undefined) throw noMessageRules()
       const { rules } = await proxy.state()
       return { holds: JSON.stringify(rules) === JSON.stringify(check.rules), detail: { rules: rules.length } }
     },

@@ -1,22 +1,12 @@
-/** The ports of a cluster in containers. Apart, since who plans a run needs no engine. */
-import type { PortName } from '../../contracts/ports.ts'
+/** Lists the ports of clusters in containers. The lists stand apart from the ports, so that planning a run loads no engine code. */
+import { type PortName, portsWhere } from '../../contracts/ports.ts'
 
-export const CONTAINER_PORTS: readonly PortName[] = [
-  'process',
-  'links',
-  'clients',
-  'connections',
-  'cpu',
-  'quality',
-  'rate',
-  'exec',
-]
+/** The ports of every cluster without a peer proxy. */
+export const CONTAINER_PORTS: readonly PortName[] = portsWhere(
+  ({ containers }) => containers === 'always' || containers === 'direct',
+)
 
-/** Ports that treat packets by their sender. */
-export const BAD_LINKS_PORTS: readonly PortName[] = ['quality', 'rate']
-
-/** Where a proxy between the nodes understands what they say; packets of peers all come from it. */
-export const PROXIED_PORTS: readonly PortName[] = [
-  ...CONTAINER_PORTS.filter((port) => !BAD_LINKS_PORTS.includes(port)),
-  'messages',
-]
+/** The ports of every cluster with a peer proxy. */
+export const PROXIED_PORTS: readonly PortName[] = portsWhere(
+  ({ containers }) => containers === 'always' || containers === 'proxied',
+)

@@ -6,8 +6,7 @@ import type { MemberLog, RaftEvidence } from '../../core/raft/evidence.ts'
 import type { SystemFailure } from '../../core/results/system-failure.ts'
 import { errorWords, failureOf } from './node-crash.ts'
 import { refuseUnknownKnobs, type SimOptions } from './options.ts'
-import { portTargets } from './port-targets.ts'
-import { createSimPorts } from './ports.ts'
+import { createSimPorts, portTargets } from './ports.ts'
 import { World } from './world.ts'
 
 /** A cluster whose inside may be looked at, for evidence and tests. */

@@ -1,28 +1,37 @@
 /**
- * The fault ports of the simulator, put together: steps are performed and checks measured at once.
- * Each port measures what the world does, not what it was told.
+ * Assembles the fault ports of the simulator, which perform steps and measure checks synchronously. Each port measures how the
+ * simulated world behaves, and does not just remember the steps that it performed.
  */
 
 import {
+  type CheckOf,
   type Measurement,
   noAdministration,
   noMessageRules,
   noSuchPort,
   type PortName,
+  type PortOf,
+  portsWhere,
   type SimPorts,
+  type StepOf,
 } from '../../contracts/ports.ts'
 import type { SimSystem } from '../../contracts/sim-system.ts'
+import { CLIENT_MISHAPS } from '../../core/faults/client-links.ts'
 import type { MessageRule } from '../../core/faults/message-rule.ts'
+import type { Json } from '../../core/json.ts'
 import { AdminPort, type Operator } from './admin-port.ts'
 import { ClientsPort, type ClientWays } from './clients-port.ts'
 import { ClockPort, type Clocks } from './clock-port.ts'
 import { DiskPort, type Disks } from './disk-port.ts'
 import { type Links, LinksPort } from './links-port.ts'
+import type { Process } from './process.ts'
 import { type Processes, ProcessPort } from './process-port.ts'
 import { type Qualities, QualityPort } from './quality-port.ts'
+import { EPOCH_US } from './wall-clock.ts'
 import { WallClockPort, type WallClocks } from './wall-clock-port.ts'
+import type { World } from './world.ts'
 
-/** What can be done to, and asked of, the world. */
+/** The operations on the simulated world that the ports are built from. Tests replace them to simulate a broken port. */
 export type PortTargets = {
   readonly nodes: readonly string[]
   readonly processes: Processes
@@ -32,72 +41,165 @@ export type PortTargets = {
   readonly wallClocks: WallClocks
   readonly disks: Disks
   readonly clientWays: ClientWays
-  /** Absent where the system has no such functions. */
+  /** It is undefined if the system supports no leadership transfer or no membership change. */
   readonly operator: Operator | undefined
-  /** Absent where nobody understands what the nodes say. */
+  /** It is undefined if the simulator cannot decode the messages between the nodes. */
   readonly traffic: { rules: readonly MessageRule[] } | undefined
 }
 
-const EVERY: readonly PortName[] = ['process', 'links', 'quality', 'clock', 'wall-clock', 'disk', 'clients']
-/** Functions of a system that can be administered. */
-const ADMINISTRATION = ['transfer', 'members']
-
-/** `messages` where nodes can be understood, `admin` where they can be asked for another leader and other members. */
-export function simPortNames({ raft, functions }: Pick<SimSystem, 'raft' | 'functions'>): readonly PortName[] {
-  const isAdministered = ADMINISTRATION.every((f) => functions.includes(f))
-  return [...EVERY, ...names(raft !== undefined, 'messages'), ...names(isAdministered, 'admin')]
+/** Performs the steps and measures the checks of one port. */
+type Handler<Port extends PortName> = {
+  perform(step: StepOf<Port>): void
+  measure(check: CheckOf<Port>): Measurement
 }
 
-function names(isThere: boolean, name: PortName): readonly PortName[] {
-  return isThere ? [name] : []
+/** A handler is undefined if the simulated system lacks the port. */
+type Handlers = { readonly [Port in PortOf<'simulator'>]: Handler<Port> | undefined }
+
+/** A system needs both of these client functions to have the `admin` port. */
+const ADMINISTRATION = ['transfer', 'members']
+
+/** Returns the ports that the simulator has for this system. Only a system whose Raft messages it can decode has `messages`. */
+export function simPortNames({ raft, functions }: Pick<SimSystem, 'raft' | 'functions'>): readonly PortName[] {
+  const isAdministered = ADMINISTRATION.every((f) => functions.includes(f))
+  return portNames(raft !== undefined, isAdministered)
+}
+
+function portNames(hasMessages: boolean, hasAdmin: boolean): readonly PortName[] {
+  const always = portsWhere(({ simulator }) => simulator === 'always')
+  return always.concat(hasMessages ? 'messages' : [], hasAdmin ? 'admin' : [])
 }
 
 export function createSimPorts({ nodes, traffic, operator, ...targets }: PortTargets): SimPorts {
-  const processes = new ProcessPort(nodes, targets.processes)
-  const links = new LinksPort(nodes, targets.links)
-  const qualities = new QualityPort(nodes, targets.qualities)
-  const clocks = new ClockPort(nodes, targets.clocks)
-  const wallClocks = new WallClockPort(nodes, targets.wallClocks)
-  const disks = new DiskPort(nodes, targets.disks)
-  const clients = new ClientsPort(nodes, targets.clientWays)
-  const admin = operator === undefined ? undefined : new AdminPort(nodes, operator)
-  const administered = () => {
-    if (admin === undefined) throw noAdministration()
-    return admin
-  }
-  const understood = () => {
-    if (traffic === undefined) throw noMessageRules()
-    return traffic
+  const handlers: Handlers = {
+    process: new ProcessPort(nodes, targets.processes),
+    links: new LinksPort(nodes, targets.links),
+    messages: traffic && messageRules(traffic),
+    quality: new QualityPort(nodes, targets.qualities),
+    clock: new ClockPort(nodes, targets.clocks),
+    'wall-clock': new WallClockPort(nodes, targets.wallClocks),
+    clients: new ClientsPort(nodes, targets.clientWays),
+    disk: new DiskPort(nodes, targets.disks),
+    admin: operator && new AdminPort(nodes, operator),
   }
   return {
-    names: [...EVERY, ...names(traffic !== undefined, 'messages'), ...names(operator !== undefined, 'admin')],
-    perform(step) {
-      if (step.port === 'process') processes.perform(step)
-      else if (step.port === 'links') links.perform(step)
-      else if (step.port === 'quality') qualities.perform(step)
-      else if (step.port === 'clock') clocks.perform(step)
-      else if (step.port === 'wall-clock') wallClocks.perform(step)
-      else if (step.port === 'disk') disks.perform(step)
-      else if (step.port === 'clients') clients.perform(step)
-      else if (step.port === 'admin') administered().perform(step)
-      else if (step.port === 'messages') understood().rules = step.rules
-      else throw noSuchPort(step.port)
-    },
-    measure(check) {
-      if (check.port === 'process') return processes.measure(check)
-      if (check.port === 'links') return links.measure(check)
-      if (check.port === 'quality') return qualities.measure(check)
-      if (check.port === 'clock') return clocks.measure(check)
-      if (check.port === 'wall-clock') return wallClocks.measure(check)
-      if (check.port === 'disk') return disks.measure(check)
-      if (check.port === 'clients') return clients.measure(check)
-      if (check.port === 'admin') return administered().measure(check)
-      if (check.port === 'messages') return measureRules(understood().rules, check.rules)
-      throw noSuchPort(check.port)
-    },
+    names: portNames(traffic !== undefined, operator !== undefined),
+    perform: (step) => handlerOf(handlers, step.port).perform(step),
+    measure: (check) => handlerOf(handlers, check.port).measure(check),
   }
 }
 
-function measureRules(found: readonly MessageRule[], wanted: readonly MessageRule[]): Measurement {
-  return { holds: JSON.stringify(found) === JSON.stringify(wanted), detail: { rules: found.length } }
+function handlerOf(handlers: Handlers, port: PortName): Handler<PortName> {
+  const handler = handlers[port as keyof Handlers]
+  if (handler !== undefined) return handler
+  if (port === 'messages') throw noMessageRules()
+  throw port === 'admin' ? noAdministration() : noSuchPort(port)
+}
+
+function messageRules(traffic: NonNullable<PortTargets['traffic']>): Handler<'messages'> {
+  return {
+    perform({ rules }) {
+      traffic.rules = rules
+    },
+    measure: ({ rules }) => ({
+      holds: JSON.stringify(traffic.rules) === JSON.stringify(rules),
+      detail: { rules: traffic.rules.length },
+    }),
+  }
+}
+
+export function portTargets(world: World): PortTargets {
+  const { nodes, machines, deliveries } = world
+  const { network } = deliveries
+  const at = (act: (process: Process) => void) => (node: string) => act(world.process(node))
+  return {
+    nodes,
+    processes: {
+      kill: at((process) => machines.kill(process)),
+      power: at((process) => machines.power(process)),
+      start: at((process) => machines.start(process)),
+      pause: at((process) => machines.pause(process)),
+      resume: at((process) => machines.resume(process)),
+      state: (node) => world.process(node).condition,
+    },
+    links: network,
+    qualities: {
+      worsen: (fault, from, to, quality) => network.linkOf(from, to).worsen(fault, quality),
+      recover: (fault) => {
+        for (const link of network.links) link.recover(fault)
+      },
+      quality: (from, to) => network.linkOf(from, to).quality,
+      changed: () => deliveries.unclog(network.links),
+    },
+    clocks: {
+      setRate: (node, ratePpm) => machines.setClock(world.process(node), ratePpm, 0),
+      jump: (node, jumpUs) => machines.setClock(world.process(node), world.process(node).clock.ratePpm, jumpUs),
+      ratePpm: (node) => world.process(node).clock.ratePpm,
+      nowUs: (node) => world.process(node).clock.at(world.timeline.nowUs),
+    },
+    wallClocks: {
+      nowUs: () => world.timeline.nowUs,
+      set: (node, fault, skew) => world.process(node).wallClock.set(world.timeline.nowUs, fault, skew),
+      reset: (node, fault) => world.process(node).wallClock.reset(fault),
+      offsetUs: (node, timeUs) => world.process(node).wallClock.at(timeUs) - EPOCH_US - timeUs,
+    },
+    clientWays: {
+      harm: (node, fault, mishap) => world.clientLinks.harm(world.process(node), fault, mishap),
+      restore: (fault) => world.clientLinks.restore(fault),
+      isUnder: (node, mishap) => world.clientLinks.isUnder(world.process(node), mishap),
+    },
+    operator: operatorOf(world),
+    disks: {
+      slow: (node, fault, delayUs) => world.process(node).syncs.slow(fault, delayUs),
+      failNext: (node, fault) => world.process(node).syncs.failNext(fault),
+      lie: (node, fault) => world.process(node).syncs.lie(fault),
+      flip: (node, fault, records) => world.process(node).disk.flip(fault, records),
+      reset: (node, fault) => {
+        world.process(node).syncs.reset(fault)
+        world.process(node).disk.forgetFlips(fault)
+      },
+      sufferingOf: (node, fault) => {
+        const { syncs, disk } = world.process(node)
+        return syncs.sufferingOf(fault) ?? disk.flipsOf(fault)
+      },
+    },
+    traffic: deliveries.traffic,
+  }
+}
+
+/** Sends an operator's requests to the node that the system itself regards as its leader. */
+function operatorOf(world: World): PortTargets['operator'] {
+  const { system } = world
+  if (!simPortNames(system).includes('admin')) return undefined
+  return {
+    askLeader: (request) => {
+      const leader = system.leader?.(world.awakeStates())
+      return leader === undefined ? undefined : world.ask(leader, request)
+    },
+    after: (delayUs, act) => world.wakeAt(world.timeline.nowUs + delayUs, act),
+  }
+}
+
+/**
+ * Returns everything that the faults with these ids can have changed in the world. The laws of fault families compare such
+ * pictures before and after a fault. Only clock jumps and operator requests are read through `ports`, which alone remember them.
+ */
+export function pictureOf(targets: PortTargets, ports: SimPorts, faults: readonly number[]): Json {
+  const { nodes, wallClocks } = targets
+  const links = nodes.flatMap((from) => nodes.filter((to) => to !== from).map((to) => [from, to] as const))
+  return {
+    states: nodes.map((node) => targets.processes.state(node)),
+    open: links.filter(([from, to]) => targets.links.passes(from, to)).map((pair) => pair.join('>')),
+    qualities: links.map(([from, to]) => targets.qualities.quality(from, to) ?? null),
+    rates: nodes.map((node) => targets.clocks.ratePpm(node)),
+    jumps: nodes.map((node) =>
+      faults.map((jumpedBy) => ports.measure({ port: 'clock', nodes: [node], jumpedBy }).holds),
+    ),
+    wall: nodes.map((node) =>
+      [0, 50_000, 1_000_000].map((laterUs) => wallClocks.offsetUs(node, wallClocks.nowUs() + laterUs)),
+    ),
+    asked: faults.map((fault) => ports.measure({ port: 'admin', fault }).holds),
+    clients: nodes.map((node) => CLIENT_MISHAPS.filter((mishap) => targets.clientWays.isUnder(node, mishap))),
+    disks: nodes.map((node) => faults.map((fault) => targets.disks.sufferingOf(node, fault) ?? null)),
+  }
 }

@@ -6,16 +6,16 @@ import { it } from 'vitest'
 import { MODES } from '../../../harness/client-check/modes.ts'
 import { checkHonesty } from '../../../harness/client-check/suite.ts'
 import { hasImages } from '../../../harness/contracts/system.ts'
-import { CHECKED_CLIENTS } from '../../../systems/checked-clients.ts'
+import { checkedClientOf, checkedSystems } from '../../../systems/checked-clients.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 import { startServer } from './server.ts'
 
 describeWithEngine('the clients of systems in containers', () => {
   // Each function waits much and works little: the systems take their turns side by side, the functions of one in turn.
-  it.concurrent.for(CHECKED_CLIENTS.filter(({ system }) => hasImages(system)))(
-    '$system.name: each function is honest, whatever happens to it',
-    async (checked, { expect }) => {
-      const { system, functions, open, view } = checked
+  it.concurrent.for(checkedSystems().filter(hasImages))(
+    '$name: each function is honest, whatever happens to it',
+    async ({ name }, { expect }) => {
+      const { system, functions, open, view } = await checkedClientOf(name)
       const { cluster, address: server } = await startServer(system)
       const seen = view(server)
       try {

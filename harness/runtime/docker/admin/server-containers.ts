@@ -1,11 +1,12 @@
 /**
- * Replaces the containers of servers while other faults use them. The engine cannot change a container's image or command, so a
- * node gets a new container. The log of the old one waits in a temporary folder until the run saves its logs.
+ * Replaces the servers' containers while other faults use them. The engine cannot change a container's image or
+ * command, so a node gets a new container. The old container's log is kept in a temporary folder until the run saves
+ * its logs.
  */
 import { cp, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { ContainerSpec } from '../../../contracts/container-system.ts'
-import type { AsyncPorts, PortStep } from '../../../contracts/ports.ts'
+import { type AsyncPorts, type PortName, type PortStep, portFacts } from '../../../contracts/ports.ts'
 import { saveContainerLog } from '../container-logs.ts'
 import { tolerating } from '../engine/engine-errors.ts'
 import { InTurn } from '../in-turn.ts'
@@ -14,10 +15,8 @@ import { nodeNamed } from '../node-named.ts'
 import { makeTemporaryFolder } from '../temporary-folders.ts'
 import type { Replacement, Servers } from './servers.ts'
 
-/** From SIGTERM to SIGKILL. */
+/** The grace period between SIGTERM and SIGKILL. */
 const STOP_SECONDS = 5
-/** Ports that use the containers of servers. */
-const SERVER_PORTS = ['process', 'cpu', 'exec']
 
 export type ServerOf = (node: DockerNode, replacement: Replacement) => { setting: NodeSetting; spec: ContainerSpec }
 
@@ -33,27 +32,29 @@ export class ServerContainers implements Servers {
   readonly #failure = new AbortController()
   #folder: string | undefined
 
-  /** After `signal` no server is replaced. */
+  /** No server is replaced once `signal` is aborted. */
   constructor(nodes: readonly DockerNode[], serverOf: ServerOf, signal: AbortSignal) {
     this.#nodes = nodes
     this.#serverOf = serverOf
     this.#signal = signal
   }
 
-  /** Aborted when the engine could not replace a server. The node may have no container then. */
+  /**
+   * A signal that is aborted when the engine fails to replace a server, which may leave the node without a container.
+   */
   get failed(): AbortSignal {
     return this.#failure.signal
   }
 
-  /** Whether a kill, a pause or a partition is in force. */
+  /** True while a kill, a pause or a partition is in force. */
   get isDisturbed(): boolean {
     return this.#killed.size + this.#paused.size + this.#partitions.size > 0
   }
 
-  /** The same ports, but they wait while a server is being replaced. */
+  /** Wraps the ports so that their steps and checks wait while a server is being replaced. */
   guard(ports: AsyncPorts): AsyncPorts {
-    const inTurn = <Result>(port: string, act: () => Promise<Result>) =>
-      SERVER_PORTS.includes(port) ? this.#turns.take(act) : act()
+    const inTurn = <Result>(port: PortName, act: () => Promise<Result>) =>
+      portFacts(port).usesServer ? this.#turns.take(act) : act()
     return {
       names: ports.names,
       measure: (check) => inTurn(check.port, () => ports.measure(check)),
@@ -94,7 +95,7 @@ export class ServerContainers implements Servers {
     })
   }
 
-  /** As AsyncCluster.saveLogs, with the logs of each node's earlier containers first. */
+  /** Implements AsyncCluster.saveLogs. Each node's file begins with the logs of its earlier containers. */
   saveLogs(directory: string): Promise<void> {
     const save = async ({ name, server }: DockerNode) => {
       const file = join(directory, name, 'server.log')

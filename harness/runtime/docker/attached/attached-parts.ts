@@ -3,7 +3,7 @@
  * (following.ts), and what restores the containers in the end (restore.ts), or after a SIGKILL (keeper.ts).
  */
 import type Docker from 'dockerode'
-import { type AsyncPorts, noSuchPort, type PortName } from '../../../contracts/ports.ts'
+import { type AsyncPorts, noSuchPort, type PortName, portsWhere } from '../../../contracts/ports.ts'
 import { EnvironmentError } from '../../../core/errors.ts'
 import { undoLater } from '../cleanup.ts'
 import { clusterPorts } from '../cluster-ports.ts'
@@ -11,7 +11,6 @@ import type { Engine } from '../engine/engine.ts'
 import { clusterLabels, type Labels } from '../labels.ts'
 import { createLease, type Lease } from '../lease.ts'
 import { nodeNamed } from '../node-named.ts'
-import { BAD_LINKS_PORTS, CONTAINER_PORTS } from '../port-names.ts'
 import { type ProcessPort, processPort } from '../ports/process-port.ts'
 import { removeCluster } from '../reaper.ts'
 import { assertReachable, routeQuestions } from '../routes.ts'
@@ -167,8 +166,10 @@ function followed(processes: ProcessPort, following: Following): ProcessPort {
 
 /** Links are made bad by one address of each peer, and limited at the interface eth0: that needs containers on one network. */
 function namesOf(wanted: readonly PortName[], { isOnlyNetwork }: Examined): readonly PortName[] {
-  const possible: readonly PortName[] = [...CONTAINER_PORTS, 'wall-clock']
-  return possible.filter((name) => wanted.includes(name) && (isOnlyNetwork || !BAD_LINKS_PORTS.includes(name)))
+  const possible = portsWhere(
+    ({ attached, containers }) => attached === true && (isOnlyNetwork || containers !== 'direct'),
+  )
+  return possible.filter((name) => wanted.includes(name))
 }
 
 /** A port that was not asked for could do what the examination did not look at, such as a kill. */

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { PluginError, UsageError } from '../../../../harness/core/errors.ts'
-import { portTargets } from '../../../../harness/runtime/sim/port-targets.ts'
-import { createSimPorts, type PortTargets } from '../../../../harness/runtime/sim/ports.ts'
+import { createSimPorts, type PortTargets, portTargets } from '../../../../harness/runtime/sim/ports.ts'
 import { World } from '../../../../harness/runtime/sim/world.ts'
 import { ECHO } from './echo-system.ts'
 

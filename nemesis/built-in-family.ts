@@ -1,0 +1,17 @@
+/** The type of the fault families that ordeal ships. */
+import type { FaultFamily } from '../harness/contracts/nemesis.ts'
+
+/**
+ * Systems promise their guarantees under whole groups of families (systems/fault-groups.ts), so a new family of a group is covered
+ * by these promises at once.
+ * - `crash`: nodes die or freeze, and their disks keep everything.
+ * - `partition`: links between nodes are cut.
+ * - `bad-links`: links between nodes are slow or lossy, which TCP survives.
+ * - `clients`: the connections between clients and nodes fail.
+ * - `slow-node`: nodes are short of a resource, but work correctly.
+ * - `wall-clock`: the wall clocks of nodes are wrong.
+ * - `none`: a system that tolerates the family must name it in its promises.ts.
+ */
+export type FaultGroup = 'crash' | 'partition' | 'bad-links' | 'clients' | 'slow-node' | 'wall-clock' | 'none'
+
+export type BuiltInFamily = FaultFamily & { readonly group: FaultGroup }

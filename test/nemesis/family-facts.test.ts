@@ -1,0 +1,92 @@
+/** Tests the facts that a fault family or a port declares about itself, and the code that reads them. */
+import { readdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import type { FaultFamily } from '../../harness/contracts/nemesis.ts'
+import { PORT_NAMES, type PortName } from '../../harness/contracts/ports.ts'
+import type { FaultSummary, RunRecord } from '../../harness/core/results/record.ts'
+import { loadOwnNemeses } from '../../harness/plugins/load-nemeses.ts'
+import { lacking } from '../../harness/scenario/possible-families.ts'
+import { BUILT_IN_FAMILIES, faultFamily } from '../../nemesis/index.ts'
+import { explainingFaults } from '../../reports/diagnosis/explaining-faults.ts'
+import { faultSentence } from '../../reports/diagnosis/fault-sentence.ts'
+import { faultViews } from '../../reports/fault-view.ts'
+import type { OperationView } from '../../reports/operation-view.ts'
+import { etcd } from '../../systems/etcd/system.ts'
+import { temporaryFolder } from '../support/ordeal-command.ts'
+import { ROOT } from '../support/source-files.ts'
+
+/** Returns a record in which one fault of each type is in force on these nodes from 1 s to 2 s. */
+function recordOf(types: readonly string[], nodes: readonly string[], from?: string): RunRecord {
+  const phases = { applied: 1e9, verified: 1e9, healed: 2e9 }
+  const faults = types.map((type, fault): FaultSummary => ({ fault, type, target: 'one', nodes, phases, detail: null }))
+  return { faults, scenario: { nemeses: types.map((family) => ({ family, from })) } } as unknown as RunRecord
+}
+
+function sentencesOf(record: RunRecord): readonly string[] {
+  return faultViews(record).map((fault) => faultSentence(fault, record.scenario))
+}
+
+function blamed(record: RunRecord): readonly string[] {
+  const witness = [{ f: 'read', startNs: 1.2e9, endNs: 1.3e9 }] as unknown as OperationView[]
+  return explainingFaults(record, faultViews(record), witness, undefined, undefined).map(({ summary }) => summary.type)
+}
+
+/** Loads a user's file with the family 'mine', which has these further fields, and returns its path. */
+async function loadMine(fields: object): Promise<string> {
+  const path = join(temporaryFolder(), 'mine.mjs')
+  const data = JSON.stringify({ type: 'mine', summary: 'mine', needs: ['exec'], targets: ['one'], ...fields })
+  writeFileSync(path, `export default { ...${data}, plan() {}, apply() {}, verify() {}, heal() {} }`)
+  await loadOwnNemeses([path])
+  return path
+}
+
+describe('the sentence about a fault in a report', () => {
+  it.each([
+    ['kill', ['n1'], 'n1 was killed at 1.000 s.'],
+    ['pause', ['n1', 'n2'], 'n1 and n2 were paused from 1.000 s to 2.000 s.'],
+    ['bridge', ['n1'], "The fault 'bridge' hit n1 from 1.000 s to 2.000 s."],
+  ])('comes from the built-in family %s', (type, nodes, sentence) => {
+    expect(sentencesOf(recordOf([type], nodes))).toEqual([sentence])
+  })
+
+  it('comes from the family in a user’s file', async () => {
+    const path = await loadMine({ sentence: '{nodes} {was} flooded', isInstant: true })
+    expect(sentencesOf(recordOf(['mine'], ['n1'], path))).toEqual(['n1 was flooded at 1.000 s.'])
+  })
+
+  it('is generic for a stored run whose plugin is not loaded', () => {
+    const record = recordOf(['gone'], ['n1'], './gone.ts')
+    expect(sentencesOf(record)).toEqual(["The fault 'gone' hit n1 from 1.000 s to 2.000 s."])
+    expect(blamed(record)).toEqual(['gone'])
+  })
+})
+
+describe('the effects of a user’s family', () => {
+  it('keep a fault that only slows nodes from being blamed while another fault fits', async () => {
+    expect(blamed(recordOf(['kill', 'mine'], ['n1'], await loadMine({})))).toEqual(['kill', 'mine'])
+    expect(blamed(recordOf(['kill', 'mine'], ['n1'], await loadMine({ effects: ['slows'] })))).toEqual(['kill'])
+  })
+
+  it('are rejected when the file is loaded if one is misspelt', async () => {
+    await expect(loadMine({ effects: ['slow'] })).rejects.toMatchObject({ code: 'NEMESIS_SHAPE' })
+  })
+})
+
+describe('a forgotten registration', () => {
+  it('is caught for a family in nemesis/ that is missing from BUILT_IN_FAMILIES', async () => {
+    const folder = join(ROOT, 'nemesis')
+    const modules = await Promise.all(readdirSync(folder).map((file) => import(join(folder, file))))
+    const families = modules.flatMap((module) => Object.values<FaultFamily>(module)).filter((part) => part.plan)
+    expect(families.map(({ type }) => type).sort()).toEqual(BUILT_IN_FAMILIES.map(({ type }) => type).sort())
+  })
+
+  it('is caught for a port that a built-in family needs and PORTS lacks', () => {
+    expect(BUILT_IN_FAMILIES.flatMap(({ needs }) => needs).filter((port) => !PORT_NAMES.includes(port))).toEqual([])
+  })
+
+  it('ends a run with an error that names the table, instead of leaving the family out', () => {
+    const family = { ...faultFamily('cpu'), needs: ['memory' as PortName] }
+    expect(() => lacking(family, etcd, { peers: 'direct' })).toThrow(/'memory' has a row in PORTS/)
+  })
+})
