@@ -1,11 +1,14 @@
-/** How a CockroachDB node starts. The image needs `sh`, and `cockroach` on its PATH. */
+/** Describes how a CockroachDB node starts. The image needs `sh`, and `cockroach` on its PATH. */
 import type { ClusterPlan, ContainerSpec, NodeAddress } from '../../harness/contracts/container-system.ts'
 
 export const CLIENT_PORT = 26257
-/** Faults recognise clients by their port, so peers use another. */
+/** Peers use a port of their own, because faults recognise client traffic by its port. */
 const PEER_PORT = 26357
 
-/** The first node initializes the cluster, once. Arguments: its address for peers, the command of the server. */
+/**
+ * This script makes the first node initialize the cluster once. Its arguments are the node's peer address and the
+ * command that starts the server.
+ */
 const INITIALIZE = `
 peer=$1
 shift

@@ -1,4 +1,4 @@
-/** What CockroachDB promises at each level, and where that is written. */
+/** Lists the guarantees that CockroachDB documents for each isolation level, with their sources. */
 import type { PromiseRow } from '../../harness/contracts/system-facts.ts'
 import { QUORUM_FAULTS, WALL_CLOCK_FAULTS } from '../fault-groups.ts'
 

@@ -1,16 +1,16 @@
-/** How a Consul server starts. The image needs `consul` on its PATH. */
+/** Describes how a Consul server starts. The image needs `consul` on its PATH. */
 import type { ClusterPlan, ContainerSpec, NodeAddress } from '../../harness/contracts/container-system.ts'
 
 export const CLIENT_PORT = 8500
 
 const CONFIG = [
-  // By default an agent asks its vendor for updates.
+  // By default a Consul agent contacts its vendor to check for updates.
   'disable_update_check = true',
   'performance { raft_multiplier = 1 }',
   'session_ttl_min = "1s"',
   'ports { dns = -1, serf_wan = -1 }',
   'connect { enabled = false }',
-  // A server that a fault has taken out stays a voter.
+  // A server that is down because of a fault must remain a voter.
   'autopilot { cleanup_dead_servers = false, server_stabilization_time = "1s" }',
 ]
 

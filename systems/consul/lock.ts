@@ -1,4 +1,7 @@
-/** Consul's leader election: a session with a TTL acquires a key. The token is the ModifyIndex of the key, which a release changes. */
+/**
+ * Implements Consul's leader election, in which a session with a TTL acquires a key. The fencing token is the key's
+ * ModifyIndex, which changes when the key is released.
+ */
 import type { AsyncClient } from '../../harness/contracts/client.ts'
 import type { NodeAddress } from '../../harness/contracts/container-system.ts'
 import type { LockAnswer } from '../../harness/contracts/lock-client.ts'
@@ -9,7 +12,10 @@ import { CLIENT_PORT } from './container.ts'
 
 const LOCK = 'ordeal/leader'
 const TTL_MS = 2_000
-/** Without health checks only the TTL ends a session. The default lock delay would add 15 s to each election. */
+/**
+ * The session has no health checks, so only its TTL ends it. The lock delay is off because the default would add 15 s
+ * to each election.
+ */
 const SESSION = { TTL: `${TTL_MS}ms`, LockDelay: '0s', Checks: [], NodeChecks: [] }
 
 type Entry = { readonly ModifyIndex: number; readonly Session?: string }
@@ -26,7 +32,7 @@ export function openLock(node: NodeAddress): AsyncClient {
 
   async function campaign(call: Call, name: string): Promise<LockAnswer> {
     const holder = (await readLock(call))?.Session
-    // The holder is this session if the reply to its acquire was lost.
+    // This session may hold the lock already, if the reply to its acquire request was lost.
     if (holder !== undefined) return holder === session ? renew(call) : { token: null }
     session = (await call<{ ID: string }>('/v1/session/create', { method: 'PUT', body: SESSION }))?.ID
     const entry = await transact(call, { Verb: 'lock', Key: LOCK, Value: btoa(name), Session: session })
@@ -63,7 +69,7 @@ function answerOf(entry: Entry | undefined): LockAnswer {
   return entry === undefined ? { token: null } : { token: entry.ModifyIndex, ttlMs: TTL_MS }
 }
 
-/** The result of the last operation; undefined if Consul rolled the transaction back. */
+/** Runs the operations in one transaction. Returns the last operation's result, or undefined if Consul rolled back. */
 async function transact(call: Call, ...operations: readonly object[]): Promise<Entry | undefined> {
   const body = operations.map((operation) => ({ KV: operation }))
   const reply = await call<{ Results: { KV: Entry }[] }>('/v1/txn', {

@@ -1,4 +1,4 @@
-/** What Consul promises for sessions and locks, and where that is written. */
+/** Lists the guarantees that Consul documents for sessions and locks, with their sources. */
 import type { PromiseRow } from '../../harness/contracts/system-facts.ts'
 import { STALE_WRITES, WRONG_WALL_CLOCK } from '../coordination/promises.ts'
 import { QUORUM_FAULTS } from '../fault-groups.ts'

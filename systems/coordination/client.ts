@@ -1,10 +1,10 @@
-/** Makes a client for the workload `leadership` from functions that throw. */
+/** Builds a client for the `leadership` workload from functions that throw on errors. */
 import type { AsyncClient } from '../../harness/contracts/client.ts'
 import type { OutcomeRow } from '../../harness/contracts/system-facts.ts'
 import { messageOf } from '../../harness/core/errors.ts'
 import type { Json } from '../../harness/core/json.ts'
 
-/** Each keeps its deadline. `act` and `commit` send at most one request. */
+/** Each of these functions must finish within its deadline. `act` and `commit` send at most one request. */
 type Functions = { readonly [f: string]: (value: never, deadlineMs: number) => Promise<Json> }
 
 export const ELECTION_OUTCOMES: readonly OutcomeRow[] = [

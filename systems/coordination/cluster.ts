@@ -1,4 +1,4 @@
-/** A cluster of one store and three candidates, which compete for a lease in that store. */
+/** Describes a cluster of one store and three candidates, which compete for a lease in that store. */
 import type { AsyncClient } from '../../harness/contracts/client.ts'
 import type { NodeAddress } from '../../harness/contracts/container-system.ts'
 import type { SystemFacts } from '../../harness/contracts/system-facts.ts'
@@ -17,7 +17,7 @@ export function isStore({ name }: NodeAddress): boolean {
   return name === 'n1'
 }
 
-/** The candidate that claims to lead with the highest token. */
+/** Returns the candidate that claims leadership with the highest token. */
 export async function highestClaimant(
   nodes: readonly NodeAddress[],
   deadlineMs: number,

@@ -1,4 +1,4 @@
-/** JSON over HTTP to one node. It follows no redirect, uses no proxy and never resends. */
+/** Sends JSON over HTTP to one node. The connection follows no redirect, uses no proxy and never resends. */
 import { Agent, type IncomingMessage, request } from 'node:http'
 import { text } from 'node:stream/consumers'
 import type { NodeAddress } from '../../harness/contracts/container-system.ts'
@@ -7,7 +7,9 @@ type Request = {
   readonly method?: 'PUT' | 'POST'
   readonly headers?: { readonly [name: string]: string }
   readonly body?: object
-  /** Recognises an error reply that only says no. The call then resolves with undefined. */
+  /**
+   * Recognises an error reply that is an expected refusal. The call then resolves with undefined and does not throw.
+   */
   readonly isRefusal?: (status: number, body: string) => boolean
 }
 
@@ -45,7 +47,7 @@ export function httpConnection(node: NodeAddress, usualPort: number): HttpConnec
   }
 }
 
-/** Asks, and closes the connection. */
+/** Runs one query and then closes the connection. */
 export function askOnce<Answer>(
   connection: HttpConnection,
   deadlineMs: number,

@@ -1,4 +1,4 @@
-/** What no tool for elections can promise. */
+/** Lists the guarantees that no leader-election tool can give. */
 import type { PromiseRow } from '../../harness/contracts/system-facts.ts'
 import { WALL_CLOCK_FAULTS } from '../fault-groups.ts'
 

@@ -1,9 +1,12 @@
-/** DynamoDB's JSON protocol, for the stand-in. No AWS SDK takes part, so nothing looks for the user's credentials or for an endpoint. */
+/**
+ * Speaks DynamoDB's JSON protocol to a local emulator. No AWS SDK is involved, so nothing searches for the user's
+ * credentials or for an endpoint.
+ */
 import type { Call } from '../coordination/http.ts'
 
 export const CLIENT_PORT = 8000
 
-/** The stand-in checks only that a signature has this form. AWS would refuse it. */
+/** The signature is a dummy. The emulator checks only its format, and AWS would reject it. */
 const HEADERS = {
   'content-type': 'application/x-amz-json-1.0',
   'x-amz-date': '20200101T000000Z',
@@ -11,7 +14,9 @@ const HEADERS = {
     'AWS4-HMAC-SHA256 Credential=ordeal/20200101/us-east-1/dynamodb/aws4_request, SignedHeaders=host, Signature=0',
 }
 
-/** Resolves with undefined if a condition is false, or if the table to create exists. */
+/**
+ * Sends one DynamoDB request. Resolves with undefined if a condition is false or the table to create already exists.
+ */
 export function send<Reply>(call: Call, action: string, body: object): Promise<Reply | undefined> {
   return call('/', {
     method: 'POST',

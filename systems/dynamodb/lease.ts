@@ -1,6 +1,7 @@
 /**
- * A lease in one item, by conditional writes. As in awslabs/amazon-dynamodb-lock-client the item holds no time: the holder counts
- * `beat` up, and a candidate takes over once it has seen the same beat for the length of the lease. Each takeover counts `fence` up.
+ * Implements a lease in one DynamoDB item with conditional writes. As in awslabs/amazon-dynamodb-lock-client, the item
+ * holds no timestamp. The holder increments `beat`, and a candidate takes over once it has seen the same beat for the
+ * length of the lease. Each takeover increments `fence`.
  */
 import type { AsyncClient } from '../../harness/contracts/client.ts'
 import type { NodeAddress } from '../../harness/contracts/container-system.ts'
@@ -75,7 +76,7 @@ function answerOf(lease: Lease | undefined): LockAnswer {
   return lease === undefined ? { token: null } : { token: Number(lease.fence.N), ttlMs: LEASE_MS }
 }
 
-/** The item after the change; undefined if the condition is false. */
+/** Updates the lease item conditionally. Returns the updated item, or undefined if the condition is false. */
 async function update(call: Call, condition: string, change: string, values: object): Promise<Lease | undefined> {
   const reply = await send<{ Attributes: Lease }>(call, 'UpdateItem', {
     ...ITEM,

@@ -1,4 +1,4 @@
-/** What a lease by conditional writes promises, and where that is written. */
+/** Lists the guarantees of a lease built on DynamoDB's conditional writes, with their sources. */
 import type { PromiseRow } from '../../harness/contracts/system-facts.ts'
 import { STALE_WRITES, WRONG_WALL_CLOCK } from '../coordination/promises.ts'
 import { QUORUM_FAULTS } from '../fault-groups.ts'

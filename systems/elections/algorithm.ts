@@ -1,4 +1,7 @@
-/** The contract of simulated election algorithms. system.ts makes a system of each; index.ts lists them. */
+/**
+ * Defines the interface of the simulated election algorithms. index.ts lists them, and system.ts turns each into a
+ * system under test.
+ */
 import type { DiskImage, SimEffect, SimEvent, SimNodeContext } from '../../harness/contracts/sim-system.ts'
 import type { Claim, Commit, ElectionFacts } from '../../harness/core/election.ts'
 import type { Roles } from '../../harness/core/roles.ts'
@@ -6,49 +9,57 @@ import { ELECTION_TIMEOUT_US_MIN } from '../raft-kv/timing.ts'
 
 export { HEARTBEAT_US } from '../raft-kv/timing.ts'
 
-/** How long a node waits for the answer to one message. */
+/** A node waits this long for the reply to a message. */
 export const ANSWER_US = 200_000
 
 export type ElectionEvent<Message> =
   | { readonly type: 'message'; readonly from: string; readonly message: Message }
-  /** Only for a node that claims to lead. It answers with `answerCommit`, or never. */
+  /** Only a node that claims to lead receives a commit event. It replies with `answerCommit` or not at all. */
   | { readonly type: 'commit'; readonly request: number; readonly value: number }
   | Extract<SimEvent, { type: 'timer' | 'synced' | 'sync-failed' }>
 
-/** What one step knows, and the list that collects its effects. */
+/** The inputs of one step of an algorithm, and the list that collects the step's effects. */
 export type Turn<Rules = unknown> = {
   readonly context: SimNodeContext
   readonly rules: Rules
   readonly effects: SimEffect[]
 }
 
-/** `durable` survives a restart. When a step replaces it, nothing leaves the node until it is synced. */
+/**
+ * The field `durable` survives a restart. When a step replaces it, the node sends nothing until the new value is synced
+ * to disk.
+ */
 export type NodeState = { readonly durable?: unknown }
 
 export type Algorithm<State extends NodeState = NodeState, Message = { readonly type: string }, Rules = object> = {
   readonly name: string
   readonly summary: string
-  /** The paper, with its year. */
+  /** The paper that describes the algorithm, with its year. */
   readonly source: string
-  /** With `guardsCommits`, it gets commit events. */
+  /** The properties that the algorithm claims. It receives commit events only if `guardsCommits` is set. */
   readonly facts: Pick<ElectionFacts, 'token' | 'hasUniqueTokens' | 'guardsCommits' | 'exclusiveUnder'>
-  /** For the promise table: why each of these facts holds or does not. */
+  /**
+   * The reasons why each of the algorithm's properties holds or does not hold. They appear in the table of guarantees.
+   */
   readonly reasons: { readonly tokens: string; readonly commits: string; readonly overlap: string }
-  /** Absent: every node can lead. */
+  /** The roles of the nodes. If this is absent, every node can become leader. */
   readonly roles?: Roles
   /** The types of the messages that count as the cost of an election. */
   readonly electionMessages: readonly string[]
-  /** The decisions that a planted defect replaces. */
+  /** The algorithm's replaceable decisions. A planted defect overrides some of them. */
   readonly rules: Rules
   readonly defects: { readonly [name: string]: { readonly mistake: string; readonly rules: Partial<Rules> } }
-  /** `saved` is undefined at the first start. `disk` is for an algorithm that writes its own files. */
+  /**
+   * Returns a node's state when it starts. `saved` is undefined on the first start, and `disk` is for an algorithm that
+   * writes its own files.
+   */
   start(saved: State['durable'] | undefined, turn: Turn<Rules>, disk: DiskImage): State
-  /** Pure. A message that a node sends to itself arrives at once. */
+  /** Returns the node's next state and must be deterministic. A message that a node sends to itself arrives at once. */
   step(state: State, event: ElectionEvent<Message>, turn: Turn<Rules>): State
   claim(state: State, nowUs: number): Claim
 }
 
-/** `send` for one algorithm's messages. */
+/** Returns a `send` function that is typed for one algorithm's messages. */
 export function sender<Message>() {
   return (turn: Turn, to: string | readonly string[], message: Message): void => {
     for (const node of typeof to === 'string' ? [to] : to) turn.effects.push({ type: 'send', to: node, message })

@@ -1,4 +1,7 @@
-/** Bully: a node asks all higher nodes whether they run. If none answers, it halts all lower nodes and then leads. */
+/**
+ * Implements the Bully election. A node asks all higher-ranked nodes whether they are alive. If none answers, it halts
+ * all lower-ranked nodes and becomes leader.
+ */
 import { type Algorithm, ANSWER_US, rankOf, sender, setTimer, type Turn } from './algorithm.ts'
 import {
   type Coordinator,

@@ -1,15 +1,16 @@
 /**
- * What Bully and Ring do between elections. Two things are added to the papers. Heartbeats announce the leader and detect its failure.
- * A leader takes the next number after the highest that it has seen, which is the best token possible without a quorum.
+ * Implements the behaviour that Bully and Ring share between elections. It adds two things to the papers. First,
+ * heartbeats announce the leader and detect its failure. Second, a new leader's token is one more than the highest
+ * election number it has seen, which is the best token possible without a quorum.
  */
 import { HEARTBEAT_US, peersOf, rankOf, restartTimeout, sender, setTimer, type Turn } from './algorithm.ts'
 
 export type CoordinatorMessage = { readonly type: 'heartbeat' | 'outdated'; readonly number: number }
 
 export type Coordinator = {
-  /** The highest election number that it has seen. */
+  /** The highest election number that the node has seen. */
   readonly durable: number
-  /** Null: it does not lead. */
+  /** The node's token as leader, or null if it is not the leader. */
   readonly token: number | null
 }
 
@@ -47,7 +48,10 @@ export function withNumber<State extends Coordinator>(state: State, number: numb
   return number > state.durable ? { ...state, durable: number } : state
 }
 
-/** The higher of two leaders stays. It takes a new number if its own is not the highest, or fencing would refuse it permanently. */
+/**
+ * Resolves a conflict between two leaders in favour of the higher-ranked node. That node takes a new election number if
+ * its own is not the highest, because fencing would otherwise reject it permanently.
+ */
 export function onCoordinatorMessage(
   state: Coordinator,
   from: string,

@@ -1,4 +1,4 @@
-/** The registry of election algorithms: one line each. */
+/** Lists all simulated election algorithms. */
 import type { Algorithm } from './algorithm.ts'
 import { bully } from './bully.ts'
 import { multiPaxos } from './multi-paxos.ts'

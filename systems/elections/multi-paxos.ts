@@ -1,6 +1,6 @@
 /**
- * Multi-Paxos with a distinguished proposer: it runs phase 1 once for all open positions, and then only phase 2. Its accept messages
- * are also its heartbeats. As in the paper, it leads until it sees a higher ballot.
+ * Implements Multi-Paxos with a distinguished proposer, which runs phase 1 once for all open log positions and then
+ * only phase 2. Its accept messages are also its heartbeats. As in the paper, it leads until it sees a higher ballot.
  */
 import {
   type Algorithm,
@@ -15,10 +15,10 @@ import {
 } from './algorithm.ts'
 import { appended, EMPTY_LOG, longer, type ValueLog, valuesBefore } from './value-log.ts'
 
-/** A value of null is a no-op. */
+/** A proposal whose value is null is a no-op. */
 type Proposal = { readonly position: number; readonly ballot: number; readonly value: number | null }
 
-/** `accepted` has at most one proposal for each position after `chosen`. */
+/** The state of an acceptor. `accepted` holds at most one proposal for each log position after the `chosen` prefix. */
 type Acceptor = { readonly promised: number; readonly chosen: ValueLog; readonly accepted: readonly Proposal[] }
 
 type Accept = { readonly type: 'accept'; readonly chosen: ValueLog; readonly proposals: readonly Proposal[] }
@@ -34,12 +34,12 @@ type Candidate = { readonly type: 'candidate'; readonly promises: { readonly [no
 type Leader = {
   readonly type: 'leader'
   readonly chosen: ValueLog
-  /** For the positions after `chosen`, without a gap. */
+  /** The proposals that are not chosen yet. They follow the `chosen` prefix without a gap. */
   readonly open: readonly (Proposal & { readonly request?: number })[]
   readonly acceptedUpTo: { readonly [node: string]: number }
 }
 
-/** The ballot of a proposer is the one that its own acceptor has promised. */
+/** A proposer stores no ballot. Its ballot is the one that the acceptor on the same node has promised. */
 type State = { readonly durable: Acceptor; readonly proposer?: Candidate | Leader }
 
 const RULES = {
@@ -95,7 +95,7 @@ export const multiPaxos: Algorithm<State, Message, Rules> = {
   claim: ({ durable, proposer }) => ({ token: proposer?.type === 'leader' ? durable.promised : null }),
 }
 
-/** Phase 1a. */
+/** Runs Paxos phase 1a: picks a higher ballot and sends prepare to all nodes. */
 function prepare(durable: Acceptor, turn: Turn): State {
   const { nodes } = turn.context
   const ballot = (Math.floor(durable.promised / nodes.length) + 1) * nodes.length + rankOf(turn)
@@ -103,7 +103,7 @@ function prepare(durable: Acceptor, turn: Turn): State {
   return { durable: { ...durable, promised: ballot }, proposer: { type: 'candidate', promises: {} } }
 }
 
-/** Phase 2a, for all open positions. */
+/** Runs Paxos phase 2a: sends accept messages for all open log positions. */
 function propose(durable: Acceptor, proposer: Leader, turn: Turn): State {
   send(turn, turn.context.nodes, {
     type: 'accept',
@@ -137,7 +137,7 @@ function onMessage(before: State, from: string, message: Message, turn: Turn<Rul
   return { ...state, durable: accept(durable, message) }
 }
 
-/** Phase 2b. */
+/** Runs Paxos phase 2b: the acceptor stores the leader's proposals. */
 function accept(acceptor: Acceptor, message: Accept): Acceptor {
   const chosen = longer(acceptor.chosen, message.chosen)
   const upTo = message.proposals.at(-1)?.position ?? 0
@@ -146,7 +146,10 @@ function accept(acceptor: Acceptor, message: Accept): Acceptor {
   return { promised: acceptor.promised, chosen, accepted: all.filter(({ position }) => position > chosen.length) }
 }
 
-/** Section 3: each open position gets the reported value with the highest ballot, and a gap gets a no-op. */
+/**
+ * Makes the candidate leader once a majority has promised. As in section 3 of the paper, each open log position gets
+ * the reported value with the highest ballot, and a gap gets a no-op.
+ */
 function onPromises(durable: Acceptor, promises: Candidate['promises'], turn: Turn<Rules>): State {
   const acceptors = Object.values(promises)
   if (!isMajority(acceptors.length, turn)) return { durable, proposer: { type: 'candidate', promises } }

@@ -1,4 +1,7 @@
-/** Runs an algorithm on a simulated node: answers the workload, counts election messages, and keeps the durable state on disk. */
+/**
+ * Runs an election algorithm on a simulated node. The node answers the workload's requests, counts election messages
+ * and keeps the durable state on disk.
+ */
 import type { SimEffect, SimEvent } from '../../harness/contracts/sim-system.ts'
 import type { Proposal } from '../../harness/core/election.ts'
 import type { Json } from '../../harness/core/json.ts'
@@ -9,17 +12,22 @@ const RECORD_BYTES = 64
 
 type Message = { readonly type: string }
 
-/** The simulator never uses a state twice, so steps change it in place. */
+/** The simulator never uses a node's state twice, so steps change it in place. */
 export type ElectionNode = {
-  /** Undefined before the start event. */
+  /** The algorithm's state. It is undefined before the start event. */
   state: NodeState | undefined
   nowUs: number
   messages: number
-  /** The tokens that it has claimed in this life. Work that began in an earlier life ended with it. */
+  /**
+   * The tokens that the node has claimed since it last started. Work begun under earlier tokens ended with the crash.
+   */
   readonly tokens: Set<Json>
-  /** The requests without an answer. A duplicated message can make an algorithm answer twice. */
+  /**
+   * The requests that have no reply yet. They are tracked because a duplicated message can make an algorithm reply
+   * twice.
+   */
   readonly requests: Set<number>
-  /** For each sync under way, the messages and replies that wait for it. */
+  /** The messages and replies that are held back until a disk sync finishes, with one list for each pending sync. */
   readonly held: SimEffect[][]
 }
 
@@ -32,10 +40,10 @@ export function stepNode(algorithm: Algorithm, node: ElectionNode, event: SimEve
   if (saved !== undefined && event.type === 'synced') return node.held.shift() ?? []
   if (saved !== undefined && event.type === 'sync-failed') return [{ type: 'exit', reason: 'sync failed' }]
   node.nowUs = turn.context.nowUs
-  let state = happen(algorithm, node, event, turn)
+  let state = handleEvent(algorithm, node, event, turn)
   const effects: SimEffect[] = []
   const outputs: SimEffect[] = []
-  // The list grows while the node handles its messages to itself.
+  // The list of effects grows during this loop, as the node handles the messages that it sent to itself.
   for (const effect of turn.effects) {
     if (effect.type === 'reply') {
       if (node.requests.delete(effect.request)) outputs.push(effect)
@@ -58,7 +66,7 @@ export function stepNode(algorithm: Algorithm, node: ElectionNode, event: SimEve
   return effects
 }
 
-function happen(algorithm: Algorithm, node: ElectionNode, event: SimEvent, turn: Turn<object>): NodeState {
+function handleEvent(algorithm: Algorithm, node: ElectionNode, event: SimEvent, turn: Turn<object>): NodeState {
   if (event.type === 'start')
     return algorithm.start(event.disk.get(FILE)?.findLast(({ whole }) => whole)?.value, turn, event.disk)
   const state = node.state as NodeState

@@ -1,4 +1,7 @@
-/** Raft: the step function of raft-kv, with pre-vote and check-quorum. A commit is a write, and its position is the revision. */
+/**
+ * Runs raft-kv's Raft, with pre-vote and check-quorum, as an election algorithm. A commit is a write, and the commit's
+ * position is the revision of that write.
+ */
 import { resolveSettings } from '../../harness/contracts/options.ts'
 import type { SimEvent } from '../../harness/contracts/sim-system.ts'
 import { ackOnLeaderWrite } from '../raft-kv/bugs/ack-on-leader-write.ts'
@@ -11,14 +14,14 @@ import { emptyState, raftStep } from '../raft-kv/raft/step.ts'
 import { type Algorithm, answerCommit, type Turn } from './algorithm.ts'
 
 type State = {
-  /** raft-kv writes its own files. */
+  /** This field stays unused because raft-kv writes its own files. */
   readonly durable?: never
   readonly node: RaftState
-  /** The commits under way, with the term in which each was proposed. */
+  /** The pending commits, each with the term in which it was proposed. */
   readonly proposed: readonly { readonly request: number; readonly term: number }[]
 }
 
-/** With retries, a deposed leader would forward its commit to its successor. */
+/** Retries are off, because with them a deposed leader would forward its commit to its successor. */
 const features = featuresOf(resolveSettings(raftKvOptions([]), { retries: 'off', snapshots: '1000' }))
 
 export const raft: Algorithm<State, Message, Rules> = {

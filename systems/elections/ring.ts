@@ -1,6 +1,7 @@
 /**
- * Ring: candidates travel around the ring, and a node drops those below itself. The node that receives its own name leads.
- * The paper assumes an intact ring. Here each hop is acknowledged, and a node skips a successor that does not answer.
+ * Implements the Ring election. Candidates' names travel around the ring, and each node drops the names that rank below
+ * its own. The node that receives its own name becomes leader. The paper assumes an intact ring. Here each hop is
+ * acknowledged, and a node skips a successor that does not answer.
  */
 import { type Algorithm, ANSWER_US, rankOf, restartTimeout, sender, setTimer, type Turn } from './algorithm.ts'
 import {
@@ -14,15 +15,15 @@ import {
   withNumber,
 } from './coordinator.ts'
 
-/** Candidates are ranks. */
+/** Messages identify a candidate by its rank. */
 type Message =
   | CoordinatorMessage
   | { readonly type: 'candidate' | 'received'; readonly candidate: number; readonly number: number }
 
 type State = Coordinator & {
-  /** The last one that it passed on. Absent: it takes part in no election. */
+  /** The candidate that this node forwarded last. It is absent if the node is not taking part in an election. */
   readonly candidate?: number
-  /** The successor that has not acknowledged that candidate yet. */
+  /** The successor in the ring that has not yet acknowledged the forwarded candidate. */
   readonly awaited?: number | undefined
 }
 
@@ -65,7 +66,7 @@ export const ring: Algorithm<State, Message, Rules> = {
   claim: ({ token }) => ({ token }),
 }
 
-/** A leader that passes a candidate on stops leading. */
+/** Forwards a candidate to the next node in the ring. A leader that does so stops leading. */
 function passOn({ durable }: State, candidate: number, turn: Turn, after = rankOf(turn)): State {
   const { nodes } = turn.context
   const awaited = (after + 1) % nodes.length
@@ -78,7 +79,8 @@ function passOn({ durable }: State, candidate: number, turn: Turn, after = rankO
 function skipSuccessor(state: State, turn: Turn<Rules>): State {
   const { candidate, awaited } = state
   if (candidate === undefined || awaited === undefined) return state
-  // Only a candidate removes its own name from the ring, so the name of a silent one would travel forever.
+  // Only a candidate removes its own name from the ring, so the name of an unresponsive candidate would circulate
+  // forever.
   return passOn(state, candidate === awaited ? rankOf(turn) : candidate, turn, awaited)
 }
 

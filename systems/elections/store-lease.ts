@@ -1,16 +1,20 @@
 /**
- * A lease in one row of a store with conditional writes; the first node is the store. The holder raises the row's version. A contender
- * takes the lease when it has seen the same version for a whole term by its own clock, as Kubernetes' client-go does. So clocks may show
- * any time, but they must run at the same rate.
+ * Implements a lease in one row of a store with conditional writes. The first node is the store. The holder keeps
+ * incrementing the row's version. A contender takes the lease once it has seen the same version for a whole lease term
+ * by its own clock, as Kubernetes' client-go does. Clocks may therefore have any offset, but they must run at the same
+ * rate.
  */
 import { QUORUM_FAULTS, WALL_CLOCK_FAULTS } from '../fault-groups.ts'
 import { type Algorithm, answerCommit, HEARTBEAT_US, rankOf, sender, setTimer, type Turn } from './algorithm.ts'
 
-/** The mean timeout of the other algorithms. */
+/** The lease term equals the mean election timeout of the other algorithms. */
 const TERM_US = 1_500_000
 
 type Row = { readonly token: number; readonly version: number; readonly commits: number }
-/** Times and request numbers mean something only in the life of the node that sent them. */
+/**
+ * A message records which incarnation of the node sent it, because times and request numbers are meaningless after a
+ * restart.
+ */
 type Stamp = { readonly life: number; readonly sentUs: number }
 
 type Message = { readonly stamp: Stamp } & (
@@ -21,7 +25,7 @@ type Message = { readonly stamp: Stamp } & (
 )
 
 type State = {
-  /** Of the store. */
+  /** The row that holds the lease. Only the store node has it. */
   readonly durable?: Row
   readonly seen?: { readonly version: number; readonly sinceUs: number }
   readonly lease?: { readonly token: number; readonly untilUs: number }
@@ -49,7 +53,7 @@ export const storeLease: Algorithm<State, Message, Rules> = {
     overlap: 'section 5, "Leases depend on well-behaved clocks"',
   },
   roles: [{ role: 'store', clients: false }, ...Array.from({ length: 4 }, () => ({ role: 'contender' }))],
-  // As with a real lock service, only the requests of the contenders count.
+  // As with a real lock service, only the contenders' requests count as election messages.
   electionMessages: ['take'],
   rules: RULES,
   defects: {
@@ -114,7 +118,7 @@ function atContender(state: State, store: string, message: Message, turn: Turn<R
     const { request, token, position } = message
     answerCommit(turn, request, position === undefined ? null : { token, position })
   } else if ('token' in message) {
-    // The term counts from the request: the reply may have waited for any time.
+    // The lease term starts when the request was sent, because the reply may have been delayed for any length of time.
     const untilUs = message.stamp.sentUs + TERM_US
     if (untilUs > (state.lease?.untilUs ?? 0)) return { lease: { token: message.token, untilUs } }
   } else if (message.type === 'refused') return {}

@@ -1,6 +1,7 @@
 /**
- * ZAB. Votes as in ZooKeeper's FastLeaderElection name a prospective leader. It then runs the phases of the paper: discovery agrees on
- * a new epoch, synchronization copies the newest history to a quorum, and broadcast appends to it. It leads only in the last phase.
+ * Implements ZAB. The nodes vote for a prospective leader, as in ZooKeeper's FastLeaderElection. That node then runs
+ * the phases of the paper: discovery agrees on a new epoch, synchronization copies the newest history to a quorum, and
+ * broadcast appends to the history. The node counts as leader only in the last phase.
  */
 import {
   type Algorithm,
@@ -17,7 +18,10 @@ import {
 } from './algorithm.ts'
 import { appended, EMPTY_LOG, longer, type ValueLog, valuesBefore } from './value-log.ts'
 
-/** Histories of one `currentEpoch` are prefixes of one another, so their lengths order them as their last zxids would. */
+/**
+ * Histories with the same `currentEpoch` are prefixes of one another, so their lengths order them as their last zxids
+ * would.
+ */
 type Progress = { readonly currentEpoch: number; readonly history: ValueLog }
 type Durable = Progress & { readonly acceptedEpoch: number }
 type Vote = Progress & { readonly leader: string }
@@ -37,8 +41,8 @@ type Looking = { readonly type: 'looking'; readonly vote: Vote; readonly votes: 
 type Leading = {
   readonly type: 'synchronizing' | 'broadcasting'
   readonly acked: ByNode<number>
-  /** When each node last answered. */
-  readonly heardUs: ByNode<number>
+  /** The time of each node's last reply. */
+  readonly lastReplyUs: ByNode<number>
   readonly waiting: readonly { readonly request: number; readonly position: number }[]
 }
 type Role =
@@ -49,7 +53,7 @@ type Role =
   | Leading
 type State = { readonly durable: Durable; readonly round: number; readonly role: Role }
 
-/** A leader gives up after this time without a quorum. No follower gives up earlier. */
+/** A leader steps down after this long without replies from a quorum. No follower times out earlier. */
 const SYNC_LIMIT_US = 1_000_000
 
 const RULES = {
@@ -101,7 +105,7 @@ export const zab: Algorithm<State, Message, Rules> = {
 function onTimer(state: State, timer: string, turn: Turn): State {
   const { durable, round, role } = state
   if (role.type === 'broadcasting') {
-    const recent = Object.values(role.heardUs).filter((timeUs) => turn.context.nowUs - timeUs < SYNC_LIMIT_US)
+    const recent = Object.values(role.lastReplyUs).filter((timeUs) => turn.context.nowUs - timeUs < SYNC_LIMIT_US)
     return isMajority(recent.length, turn) ? heartbeat(state, turn) : look(durable, round + 1, turn)
   }
   if (timer === 'heartbeat') return heartbeat(state, turn)
@@ -140,7 +144,10 @@ function announce(round: number, vote: Vote, votes: Looking['votes'], turn: Turn
   return { type: 'looking', vote, votes }
 }
 
-/** A node adopts a vote for a newer history, or for a higher node with the same. It decides when no vote has come for a while. */
+/**
+ * Handles a vote. A node adopts a vote for a newer history, or for a higher-ranked node with an equally new history. It
+ * decides once no vote has arrived for a while.
+ */
 function onVote(state: State, role: Looking, from: string, ballot: Ballot, turn: Turn<Rules>): State {
   const { durable, round } = state
   if (ballot.round > round) {
@@ -151,7 +158,7 @@ function onVote(state: State, role: Looking, from: string, ballot: Ballot, turn:
   const votes = ballot.round < round ? role.votes : { ...role.votes, [from]: vote.leader }
   const order = turn.rules.compare(vote, role.vote) || rankOf(turn, vote.leader) - rankOf(turn, role.vote.leader)
   if (ballot.round === round && order > 0) return { durable, round, role: announce(round, vote, votes, turn) }
-  // The sender ignored votes while it still followed a leader.
+  // This node repeats its vote, because the sender ignored votes while it was still following a leader.
   if (ballot.round < round || !(from in role.votes)) send(turn, from, { type: 'vote', round, vote: role.vote })
   setTimer(turn, 'decide', ANSWER_US)
   return { durable, round, role: { ...role, votes } }
@@ -168,7 +175,7 @@ function join(state: State, leader: string, turn: Turn): State {
   return { ...state, role: { type: 'gathering', epochs: {} } }
 }
 
-/** Sends what the role repeats, since messages may be lost. */
+/** Sends the messages that a node in this role must repeat periodically, since messages may be lost. */
 function heartbeat(state: State, turn: Turn): State {
   const { role } = state
   const { acceptedEpoch: epoch, history } = state.durable
@@ -186,7 +193,7 @@ function asFollower(state: State, leader: string, message: ToFollower, turn: Tur
   const { epoch } = message
   if (epoch < durable.acceptedEpoch) return state
   if (message.type === 'new-epoch') {
-    // A second acknowledgement of one epoch could give it a second leader.
+    // A follower acknowledges each epoch only once, or the epoch could get two leaders.
     if (epoch > durable.acceptedEpoch) send(turn, leader, { type: 'ack-epoch', epoch, progress: durable })
     return { durable: { ...durable, acceptedEpoch: epoch }, round, role: { type: 'following', leader } }
   }
@@ -205,7 +212,7 @@ function asLeader(state: State, from: string, message: ToLeader, turn: Turn<Rule
   if (message.type === 'follower-info') {
     if (role.type === 'gathering') return gather(state, { ...role.epochs, [from]: message.epoch }, turn)
     if (role.type === 'looking' || 'leader' in role) return state
-    // That node could never follow this epoch.
+    // The follower has accepted a higher epoch and could never follow this leader, so a new election starts.
     if (message.epoch > epoch) return look(durable, round + 1, turn)
     send(turn, from, { type: 'new-epoch', epoch })
     return state
@@ -216,7 +223,7 @@ function asLeader(state: State, from: string, message: ToLeader, turn: Turn<Rule
   return 'acked' in role ? { durable, round, role: onAck(role, from, message.length, durable, turn) } : state
 }
 
-/** The new epoch is above every epoch that a quorum has accepted. */
+/** Picks the new epoch once a quorum has reported. It is higher than every epoch that this quorum has accepted. */
 function gather(state: State, epochs: ByNode<number>, turn: Turn<Rules>): State {
   if (!isMajority(Object.keys(epochs).length, turn)) return { ...state, role: { type: 'gathering', epochs } }
   const epoch = Math.max(...Object.values(epochs)) + 1
@@ -225,19 +232,19 @@ function gather(state: State, epochs: ByNode<number>, turn: Turn<Rules>): State 
   return discover({ ...state, durable }, { [turn.context.node]: durable }, turn)
 }
 
-/** The epoch starts with the newest history of a quorum. */
+/** Starts the epoch with the newest history among a quorum, once that quorum has acknowledged the epoch. */
 function discover(state: State, acks: ByNode<Progress>, turn: Turn<Rules>): State {
   if (!isMajority(Object.keys(acks).length, turn)) return { ...state, role: { type: 'discovering', acks } }
   const { history } = Object.values(acks).reduce((a, b) => (turn.rules.compare(b, a) > 0 ? b : a))
   const { acceptedEpoch } = state.durable
-  const role = { type: 'synchronizing', acked: {}, heardUs: {}, waiting: [] } as const
+  const role = { type: 'synchronizing', acked: {}, lastReplyUs: {}, waiting: [] } as const
   return heartbeat({ ...state, durable: { acceptedEpoch, currentEpoch: acceptedEpoch, history }, role }, turn)
 }
 
 function onAck(role: Leading, from: string, length: number, durable: Durable, turn: Turn<Rules>): Leading {
   const { acceptedEpoch: token, history } = durable
-  const heardUs = { ...role.heardUs, [from]: turn.context.nowUs }
-  if (length <= (role.acked[from] ?? -1)) return { ...role, heardUs }
+  const lastReplyUs = { ...role.lastReplyUs, [from]: turn.context.nowUs }
+  if (length <= (role.acked[from] ?? -1)) return { ...role, lastReplyUs }
   const acked = { ...role.acked, [from]: length }
   const lengths = Object.values(acked)
   const done = role.waiting.filter(({ position }) =>
@@ -246,5 +253,5 @@ function onAck(role: Leading, from: string, length: number, durable: Durable, tu
   for (const { request, position } of done)
     answerCommit(turn, request, { token, position, preceding: valuesBefore(history, position) })
   const type = isMajority(lengths.length, turn) ? 'broadcasting' : 'synchronizing'
-  return { type, acked, heardUs, waiting: role.waiting.slice(done.length) }
+  return { type, acked, lastReplyUs, waiting: role.waiting.slice(done.length) }
 }

@@ -1,6 +1,6 @@
 /**
- * From a reply of etcd to a completion: what was answered, or what an error means.
- * What an error means is decided by outcomes.ts alone.
+ * Turns a reply from etcd into the completion of an operation. Only outcomes.ts decides whether an error means `fail`
+ * or `info`.
  */
 
 import type { ClientRequest, Completion } from '../../harness/contracts/client.ts'
@@ -9,7 +9,9 @@ import type { CallError, Reply } from './connection.ts'
 import type { ResponseHeader } from './messages.ts'
 import { classify, isRead } from './outcomes.ts'
 
-/** The completion for a reply; `read` gives undefined for an answer that lacks what every answer of etcd has. */
+/**
+ * Returns the completion for a reply. `read` extracts the value, and returns undefined if the response is malformed.
+ */
 export function complete<Response>(
   request: ClientRequest,
   reply: Reply<Response>,
@@ -30,7 +32,8 @@ export function nothingWritten(value: Json, code: string, message: string): Comp
 
 export function malformed(request: ClientRequest, response: unknown): Completion {
   const answer = JSON.stringify(response)
-  // A read that was answered observed something: handed on, it is refused aloud by the conductor.
+  // An answered read has observed something. The malformed value is passed on, so that the conductor rejects it with an
+  // error.
   if (isRead(request.f)) return { type: 'ok', value: answer }
   return failed(request, { code: 'MALFORMED_ANSWER', details: answer })
 }
@@ -39,7 +42,7 @@ export function revisionOf(header: ResponseHeader | null): number | undefined {
   return header === null ? undefined : safeInteger(header.revision)
 }
 
-/** The text as a positive integer that a number holds exactly. */
+/** Parses the text as a positive safe integer. Returns undefined if it is not one. */
 export function safeInteger(text: string): number | undefined {
   const number = Number(text)
   return /^[1-9][0-9]*$/.test(text) && Number.isSafeInteger(number) ? number : undefined

@@ -1,4 +1,7 @@
-/** The client's `change`: puts and deletes of keys under w/ in one transaction, which also returns what they replaced. */
+/**
+ * Implements the client function `change`, which puts and deletes keys under w/ in one transaction and returns their
+ * previous values.
+ */
 import type { ClientRequest, Completion } from '../../harness/contracts/client.ts'
 import type { Change, Version } from '../../harness/core/watch.ts'
 import { complete, revisionOf, safeInteger } from './answers.ts'
@@ -6,7 +9,7 @@ import type { Connection } from './connection.ts'
 import { type KeyValue, type RequestOp, TXN } from './messages.ts'
 
 export const WATCHED_KEYS = 'w/'
-/** Of a value that no client wrote. */
+/** A value that no client can have written is cut to this many characters. */
 const SHOWN_CHARACTERS = 64
 
 export async function change(connection: Connection, request: ClientRequest, deadlineMs: number): Promise<Completion> {

@@ -1,11 +1,13 @@
 /**
- * The client of one etcd node: reads, writes and cas of one key, each one gRPC call that is sent once; lists (lists.ts);
- * transactions (transactions.ts); changes and watches (changes.ts, watch-stream.ts); compaction and defragmentation.
- * Never retries; what an error means is decided by outcomes.ts alone.
+ * Implements the client of one etcd node. A read, write or cas of one key is a single gRPC call. The client also
+ * supports lists (lists.ts), transactions (transactions.ts), changes and watches (changes.ts, watch-stream.ts),
+ * compaction and defragmentation. It never retries, and only outcomes.ts decides whether an error means `fail` or
+ * `info`.
  *
- * Every revision returned is the one of the very operation: a range's mod_revision, and the header of a put or
- * transaction, which the applier fills with the revision it made (etcdserver/txn/txn.go; api/v3rpc/header.go fills in the
- * store's current one only where that is 0). A later call would tell a later revision.
+ * Every returned revision belongs to the operation itself, since a separate call would return a later revision. A range
+ * reports its mod_revision. A put or transaction reports the revision in its header, which etcd sets when it applies
+ * the request (etcdserver/txn/txn.go). api/v3rpc/header.go substitutes the store's current revision only where that is
+ * 0.
  */
 
 import type { AsyncClient, ClientRequest, Completion } from '../../harness/contracts/client.ts'
@@ -24,10 +26,12 @@ import { transact } from './transactions.ts'
 import { watch } from './watch.ts'
 import { watchStream } from './watch-stream.ts'
 
-/** Where `read` gets its answer: from the leader's agreement, or from the node's own state, which may be old. */
+/**
+ * A linearizable read is confirmed by the leader. A serializable read uses the node's own state, which may be stale.
+ */
 export type ReadMode = 'linearizable' | 'serializable'
 
-/** A client of the etcd at `target`, an address with port. */
+/** Opens a client for the etcd server at `target`, which is an address with a port. */
 export function openClient(target: string, reads: ReadMode, recipe: Recipe = 'lock'): AsyncClient {
   const connection = new Connection(target)
   const lock = new LockClient(connection, recipe)
@@ -122,7 +126,10 @@ function keyOf({ f, key }: ClientRequest): string {
   return key
 }
 
-/** If the key's value is `from`, put `to`; else read the key, so that a refusal says what it saw at that moment. */
+/**
+ * Builds a transaction that writes `to` if the key's value is `from`. Otherwise it reads the key, so that a failed cas
+ * reports the value that it saw.
+ */
 function compareAndSet(key: Buffer, value: Json) {
   invariant(Array.isArray(value) && value.length === 2, 'cas is invoked with [from, to]')
   const [from, to] = value as readonly Json[]
@@ -133,7 +140,10 @@ function compareAndSet(key: Buffer, value: Json) {
   } as const
 }
 
-/** One transaction that reads the key as it was at revision 1 and then writes it: refused if that revision is gone. */
+/**
+ * Builds a transaction that reads the key at revision 1 and then writes it. etcd rejects it if that revision has been
+ * compacted.
+ */
 function writeAfterRange(key: Buffer, value: Json) {
   return {
     compare: [],
@@ -145,10 +155,13 @@ function writeAfterRange(key: Buffer, value: Json) {
   } as const
 }
 
-/** Below etcd's default of --max-txn-ops. */
+/** The number of comparisons in a slow write stays below etcd's default for --max-txn-ops. */
 const COMPARISONS = 100
 
-/** Each comparison reads all keys from w/ on, and holds if each of them was written once. The key is written in either case. */
+/**
+ * Builds a write that etcd is slow to apply. Each of its comparisons reads all keys from w/ on, and holds if each was
+ * written exactly once. The key is written whether the comparisons hold or not.
+ */
 function slowWrite(key: Buffer, value: Json) {
   const all = { key: Buffer.from(WATCHED_KEYS), range_end: Buffer.of(0) }
   const compare = Array.from(
@@ -164,7 +177,7 @@ function bytesOf(value: Json | undefined): Buffer {
   return Buffer.from(String(value))
 }
 
-/** [mod_revision, value] of the key, [0, null] if it was never written. */
+/** Returns the key's [mod_revision, value], or [0, null] if the key was never written. */
 function versioned(kvs: readonly KeyValue[] | undefined): [number, Json] | undefined {
   if (kvs === undefined) return undefined
   const [found] = kvs
@@ -174,8 +187,9 @@ function versioned(kvs: readonly KeyValue[] | undefined): [number, Json] | undef
 }
 
 /**
- * The integer a client wrote. What no client can have written is handed on as text: the conductor refuses the completion
- * aloud, whereas a failed read would hide that the system made it up.
+ * Parses the integer that a client wrote. A value that no client can have written is returned as text, so that the
+ * conductor rejects the completion with an error. Reporting a failed read would hide that the system invented the
+ * value.
  */
 function writtenValue(bytes: Buffer): Json {
   const text = bytes.toString()

@@ -1,7 +1,6 @@
 /**
- * One gRPC channel to one node, for one worker. A call ends by its deadline whatever the library does, is sent at most
- * once, and never waits for a node to come up.
- * Knows nothing of operations and outcomes: an error is handed on as code and text.
+ * Wraps one worker's gRPC channel to one node. A call ends by its deadline whatever the library does, is sent at most
+ * once, and never waits for a node to come up. Errors are passed on as code and text, without being classified.
  */
 import {
   type ClientOptions,
@@ -13,7 +12,10 @@ import {
 } from '@grpc/grpc-js'
 import type { MethodDefinition } from '@grpc/proto-loader'
 
-/** gRPC's status name, or NO_ANSWER when our own timer ended the wait. `details` is the server's or the library's text. */
+/**
+ * The error of a call. `code` is gRPC's status name, or NO_ANSWER if ordeal's own timer ended the wait. `details` is
+ * the text from the server or the library.
+ */
 export type CallError = { readonly code: string; readonly details: string }
 
 export type Reply<Response> =
@@ -24,18 +26,21 @@ export type OpenStream<Request> = {
   send(request: Request): void
   /** Runs the action later, unless the stream has ended by then. */
   after(ms: number, action: () => void): void
-  /** Reads no response for this time. */
+  /** Stops reading responses for the given time. */
   stall(ms: number): void
 }
 
 /**
- * - Retries are off: a repeated write may be applied twice, and the error of the second try would hide the fate of the
- *   first. What grpc-js still repeats by itself (gRFC A6, transparent retries) is a call that never left, or that the
- *   server's HTTP/2 layer refused before any code of etcd saw it.
- * - A subchannel pool of its own: by default all channels of a process to one address share a connection and its backoff.
- * - Short backoff: the default grows to 120 s, and a client would stay dead long after the node is back.
- * - No proxy from the environment: it would stand between the client and the node.
- * - Large messages: a watch that catches up gets up to 1000 revisions in one response, which can exceed the default of 4 MiB.
+ * These options override the gRPC defaults that would distort a test.
+ * - Retries are off, because a repeated write may be applied twice, and the second try's error would hide the outcome
+ *   of the first. grpc-js still retries (gRFC A6, transparent retries) a call that was never sent, or that the server's
+ *   HTTP/2 layer refused before etcd saw it.
+ * - Each channel has its own subchannel pool. By default, all channels from a process to one address share a connection
+ *   and its backoff.
+ * - The backoff is short. The default grows to 120 s, so a client would stay dead long after the node is back.
+ * - Proxy settings from the environment are ignored, so that nothing stands between the client and the node.
+ * - Large messages are allowed. A watch that catches up gets up to 1000 revisions in one response, which can exceed the
+ *   default limit of 4 MiB.
  */
 const CHANNEL_OPTIONS: ClientOptions = {
   'grpc.enable_retries': 0,
@@ -47,8 +52,8 @@ const CHANNEL_OPTIONS: ClientOptions = {
 }
 
 /**
- * How much earlier than our timer gRPC's own deadline comes, so that normally its answer is heard: it tells whether the
- * call had left at all (see outcomes.ts), which our timer cannot know.
+ * gRPC's deadline expires this much earlier than ordeal's own timer, so that gRPC's error normally arrives first. Only
+ * that error shows whether the request was sent at all (see outcomes.ts).
  */
 const DEADLINE_LEAD_MS = 20
 
@@ -56,7 +61,7 @@ export class Connection {
   readonly #client: GrpcClient
   readonly #underWay = new Set<ClientUnaryCall>()
 
-  /** Starts no connection: the first call does. `target` is an address with port. */
+  /** Creates the channel, which connects on the first call. `target` is an address with a port. */
   constructor(target: string) {
     this.#client = new GrpcClient(target, credentials.createInsecure(), CHANNEL_OPTIONS)
   }
@@ -72,7 +77,7 @@ export class Connection {
         this.#underWay.delete(call)
         resolve(reply)
       }
-      // The callback never comes before this returns.
+      // The callback never runs before makeUnaryRequest returns.
       const call = this.#client.makeUnaryRequest<Request, Response>(
         method.path,
         method.requestSerialize,
@@ -95,8 +100,8 @@ export class Connection {
   }
 
   /**
-   * Opens a stream by one request, or by a function that sends several. `onResponse` gets each response until it has enough.
-   * Resolves then, at the deadline, or with the error that ended the stream.
+   * Opens a stream with one request, or with a function that sends several. `onResponse` receives each response until
+   * it returns 'enough'. The promise resolves at that point, at the deadline, or with the error that ended the stream.
    */
   follow<Request extends object, Response extends object>(
     method: MethodDefinition<Request, Response>,
@@ -130,7 +135,7 @@ export class Connection {
       stream.on('data', (response: Response) => {
         if (onResponse(response, open) === 'enough') end()
       })
-      // Heard after the end as well: cancelling is reported as an error.
+      // This listener stays attached after the stream has ended, because cancelling the stream also emits an error.
       stream.on('error', (error: { readonly code?: number; readonly details?: string }) =>
         end({ code: status[error.code ?? status.UNKNOWN] ?? 'UNKNOWN', details: error.details ?? '' }),
       )
@@ -140,7 +145,7 @@ export class Connection {
     })
   }
 
-  /** Calls under way end with CANCELLED; calls after it throw. */
+  /** Closes the channel. Pending calls end with CANCELLED, and later calls throw. */
   close(): void {
     for (const call of this.#underWay) call.cancel()
     this.#client.close()

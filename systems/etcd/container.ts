@@ -1,7 +1,6 @@
 /**
- * How one etcd node is started. Heartbeat and election time are etcd's defaults (100 ms, 1000 ms) unless a setting
- * changes them: with shorter ones a busy machine causes elections.
- * Knows the plan of the cluster, not what starts it.
+ * Describes how an etcd node starts. The heartbeat interval and election timeout keep etcd's defaults (100 ms and 1000
+ * ms) unless a setting changes them, because shorter ones cause elections on a busy machine.
  */
 
 import type { ClusterPlan, ContainerSpec, NodeAddress } from '../../harness/contracts/container-system.ts'
@@ -10,16 +9,19 @@ import { setting } from '../../harness/contracts/options.ts'
 export const CLIENT_PORT = 2379
 export const PEER_PORT = 2380
 
-/** The volume; etcd makes its data directory inside by itself, with the rights it wants. */
+/** The path of the data volume. etcd creates its data directory inside it, with the permissions that it wants. */
 const VOLUME = '/var/lib/etcd'
 
-/** By the setting `snapshots`: entries between two, and entries kept behind one for those who lag. */
+/**
+ * For each value of the setting `snapshots`, `count` is the number of log entries between two snapshots, and `catchUp`
+ * is the number of entries kept for lagging followers.
+ */
 const SNAPSHOTS: { readonly [setting: string]: { readonly count: number; readonly catchUp: number } } = {
   often: { count: 100, catchUp: 10 },
   constantly: { count: 10, catchUp: 5 },
 }
 
-/** By the setting `elections`. */
+/** The etcd flags for each value of the setting `elections`. */
 const ELECTIONS: { readonly [setting: string]: readonly string[] } = {
   slow: ['--election-timeout=3000'],
   fast: ['--election-timeout=300', '--heartbeat-interval=30'],
@@ -45,9 +47,10 @@ export function container(plan: ClusterPlan, node: NodeAddress): ContainerSpec {
       `--initial-advertise-peer-urls=${peerUrl(plan, node)}`,
       `--initial-cluster=${members.join(',')}`,
       `--initial-cluster-state=${plan.joins === undefined ? 'new' : 'existing'}`,
-      // Members of another run's cluster that come upon this address are refused by its id.
+      // The token gives the cluster a unique id, so it rejects members of another run's cluster that reach this
+      // address.
       `--initial-cluster-token=${plan.run}`,
-      // 0 is no limit: the whole log from its first entry is evidence.
+      // A limit of 0 makes etcd keep all files, because the whole log is needed as evidence.
       '--max-wals=0',
       '--max-snapshots=0',
       '--log-level=info',
@@ -56,8 +59,8 @@ export function container(plan: ClusterPlan, node: NodeAddress): ContainerSpec {
       ...(ELECTIONS[setting(plan.settings, 'elections')] ?? []),
       ...(snapshots === undefined ? [] : [`--snapshot-count=${snapshots.count}`]),
     ],
-    // A flag that the version does not know ends etcd, a variable only makes it warn: 3.5 knows those with EXPERIMENTAL,
-    // 3.6 and later the others.
+    // These are environment variables because etcd exits on an unknown flag but only warns about an unknown variable.
+    // etcd 3.5 knows the names with EXPERIMENTAL, and 3.6 and later know the others.
     environment: {
       ...(snapshots !== undefined && {
         ETCD_EXPERIMENTAL_SNAPSHOT_CATCHUP_ENTRIES: String(snapshots.catchUp),
@@ -73,7 +76,7 @@ export function container(plan: ClusterPlan, node: NodeAddress): ContainerSpec {
       }),
     },
     dataPaths: [VOLUME],
-    memoryLimit: 2 ** 32, // it holds some 10 000 entries in memory, which may be long lists
+    memoryLimit: 2 ** 32, // etcd keeps about 10 000 log entries in memory, and each may hold a long list.
     rights: {
       capabilities: { DAC_OVERRIDE: 'writes to its data folder, which Debian’s package gives to a user of its own' },
       writableFolders: [],

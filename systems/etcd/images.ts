@@ -1,5 +1,6 @@
 /**
- * The versions of etcd that ordeal builds by itself: one from Debian, the others from the Go module proxy.
+ * Lists the etcd versions whose images ordeal can build. One comes from Debian, and the others from the Go module
+ * proxy.
  */
 
 import type { ImageRecipe } from '../../harness/contracts/container-system.ts'
@@ -22,7 +23,7 @@ const FROM_DEBIAN: ImageRecipe = {
   base: DEBIAN_BASE,
 }
 
-/** Releases that have a known bug, or its fix: docs/findings/etcd-bugs.md. */
+/** These releases contain a known bug or its fix (docs/findings/etcd-bugs.md). */
 const OTHERS: readonly string[] = [
   '3.7.5',
   '3.7.4',
@@ -40,7 +41,7 @@ const OTHERS: readonly string[] = [
 
 const RECIPES: readonly ImageRecipe[] = [fromGo('3.7.3'), FROM_DEBIAN, ...OTHERS.map(fromGo)]
 
-/** The default first. */
+/** The available versions. The first is the default. */
 export const versions: readonly string[] = RECIPES.map(({ version }) => version)
 
 export function image(version: string): ImageRecipe {

@@ -1,7 +1,10 @@
-/** The gRPC methods of etcd's leases, locks and elections. As in messages.ts, a 64-bit number is a decimal string. */
+/**
+ * Defines the gRPC methods of etcd's leases, locks and elections. As in messages.ts, a 64-bit number is a decimal
+ * string.
+ */
 import { method, type ResponseHeader } from './messages.ts'
 
-/** `TTL` is in seconds. A keep-alive of an expired lease gets 0. */
+/** The reply to a grant or keep-alive. `TTL` is in seconds, and is 0 if the lease has expired. */
 export type LeaseResponse = { readonly ID: string; readonly TTL: string }
 type LeaderKey = { readonly name: Buffer; readonly key: Buffer; readonly rev: string; readonly lease: string }
 type LockRequest = { readonly name: Buffer; readonly lease: string; readonly value?: Buffer }

@@ -1,4 +1,4 @@
-/** The functions of the workload `lease`. Its keys lie under l/. */
+/** Implements the client functions of the `lease` workload. Its keys have the prefix l/. */
 import { createHash } from 'node:crypto'
 import type { ClientRequest, Completion } from '../../harness/contracts/client.ts'
 import { complete, failed } from './answers.ts'
@@ -14,7 +14,7 @@ export async function invokeLease(
   deadlineMs: number,
 ): Promise<Completion> {
   const key = Buffer.from(`l/${request.key}`)
-  // The id follows from the key, so that every client can renew every lease.
+  // The lease id is derived from the key, so that every client can renew every lease.
   const id = String(createHash('sha256').update(key).digest().readBigUInt64BE() >> 1n)
   if (request.f === 'keep-alive') return complete(request, await keepAlive(connection, id, deadlineMs), ttlMsOf)
   if (request.f === 'exists') {
@@ -25,12 +25,12 @@ export async function invokeLease(
   const granted = await connection.call(GRANT, { ID: id, TTL: Math.ceil(Number(request.value) / 1000) }, deadlineMs)
   if (granted.type === 'failed') return failed(request, granted.error)
   const put = await connection.call(PUT, { key, value: key, lease: id }, Math.max(1, endMs - performance.now()))
-  // The lease exists even if the put was refused.
+  // The outcome is `info` because the lease exists even if the put was refused.
   if (put.type === 'failed') return { ...failed(request, put.error), type: 'info' }
   return complete(request, granted, ttlMsOf)
 }
 
-/** One request on a stream of its own, like KeepAliveOnce of etcd's client. */
+/** Renews a lease with one request on a new stream, like KeepAliveOnce in etcd's own client. */
 export async function keepAlive(connection: Connection, id: string, deadlineMs: number): Promise<Reply<LeaseResponse>> {
   let response: LeaseResponse | undefined
   const error = await connection.follow(KEEP_ALIVE, { ID: id }, deadlineMs, (answer) => {
@@ -41,7 +41,7 @@ export async function keepAlive(connection: Connection, id: string, deadlineMs: 
   return { type: 'failed', error: error ?? { code: 'NO_ANSWER', details: `no answer within ${deadlineMs} ms` } }
 }
 
-/** Null if the lease has expired. */
+/** Returns the lease's TTL in milliseconds, or null if the lease has expired. */
 export function ttlMsOf({ TTL }: LeaseResponse): number | null {
   return Number(TTL) > 0 ? Number(TTL) * 1000 : null
 }

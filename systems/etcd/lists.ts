@@ -1,8 +1,8 @@
 /**
- * Lists of integers, each one key of etcd that holds the whole list as JSON, for the set workload: whole reads, and adds
- * by compare-and-set (Jepsen's etcd set does the same with a loop around it; here nothing is tried twice).
- * An add is two requests, each sent once, within one deadline: a linearizable read, then a transaction
- * that puts the list with the new element if the key's mod_revision is still what was read.
+ * Implements lists of integers for the set workload. Each list is one etcd key that holds the whole list as JSON. An
+ * append sends two requests within one deadline: a linearizable read, then a transaction that writes the longer list if
+ * the key's mod_revision is unchanged. Jepsen's etcd set test does the same in a retry loop, but this client never
+ * retries.
  */
 
 import type { ClientRequest, Completion } from '../../harness/contracts/client.ts'
@@ -22,7 +22,10 @@ export async function readList(
   return complete(request, reply, ({ kvs }) => versionedList(kvs))
 }
 
-/** `fail` when the read ended without a list, since nothing was sent that changes anything, and when it was refused. */
+/**
+ * Appends an element to a list. The outcome is `fail` if the initial read fails, because no write was sent, or if the
+ * list changed before the write.
+ */
 export async function append(connection: Connection, request: ClientRequest, deadlineMs: number): Promise<Completion> {
   const { value } = request
   const key = keyOf(request)
@@ -48,7 +51,9 @@ function keyOf({ f, key }: ClientRequest): Buffer {
   return Buffer.from(`a/${key}`)
 }
 
-/** mod_revision is 0 while the key is not there. */
+/**
+ * Builds a transaction that writes the list if the key's mod_revision is unchanged. A missing key has mod_revision 0.
+ */
 function putIfUnchanged(key: Buffer, revision: number, items: readonly Json[]) {
   return {
     compare: [{ result: 'EQUAL', target: 'MOD', key, mod_revision: String(revision) }],
@@ -58,8 +63,8 @@ function putIfUnchanged(key: Buffer, revision: number, items: readonly Json[]) {
 }
 
 /**
- * [mod_revision, items], [0, []] if nothing was ever put. A value that no client can have put is handed on as text, for
- * the conductor to refuse aloud.
+ * Returns [mod_revision, items], or [0, []] if the key was never written. A value that no client can have written is
+ * returned as text, so that the conductor rejects it with an error.
  */
 function versionedList([found]: readonly KeyValue[]): [number, Json] | [] {
   if (found === undefined) return [0, []]

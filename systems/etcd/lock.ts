@@ -1,6 +1,7 @@
 /**
- * A lock client (contracts/lock-client.ts) on etcd's own Lock or Election service. Both create a key with the contender's lease, and
- * answer when no older key is left. The token is the revision that created the key.
+ * Implements a lock client (contracts/lock-client.ts) on etcd's own Lock or Election service. Both services create a
+ * key with the contender's lease, and reply once no older key is left. The fencing token is the revision that created
+ * the key.
  */
 import type { ClientRequest, Completion } from '../../harness/contracts/client.ts'
 import type { Proposal } from '../../harness/core/election.ts'
@@ -16,10 +17,10 @@ export const LOCK_FUNCTIONS: readonly string[] = ['campaign', 'renew', 'commit']
 
 const NAME = Buffer.from('ordeal-leader')
 const GUARDED_KEY = Buffer.from('ordeal-guarded')
-/** The shortest that etcd grants with its default election timeout. */
+/** This is the shortest TTL that etcd grants with its default election timeout. */
 const TTL_SECONDS = 2
 const WAITING_RENEWAL_MS = 500
-/** After this time a contender leaves the queue and joins it again. */
+/** A contender that has waited this long for the lock leaves the queue and joins it again. */
 const QUEUE_DEADLINE_MS = 3_600_000
 const READ_DEADLINE_MS = 2_000
 
@@ -43,7 +44,8 @@ export class LockClient {
     if (request.f === 'commit') return this.#commit(request, deadlineMs)
     const attempt = this.#attempt
     if (attempt === undefined || attempt.isLost) return this.#join(request, deadlineMs)
-    // Read before the keep-alive: Campaign also answers a contender whose lease expired in the queue.
+    // The win is read before the keep-alive, which then confirms it. Campaign also succeeds for a contender whose lease
+    // expired while it waited.
     const { won } = attempt
     if (won === undefined && performance.now() - attempt.renewedMs < WAITING_RENEWAL_MS) return this.#answer()
     const reply = await keepAlive(this.#connection, attempt.lease, deadlineMs)
@@ -54,7 +56,7 @@ export class LockClient {
     return this.#answer(ttlMs === null || won === undefined ? undefined : { ...won, ttlMs })
   }
 
-  /** Call it before the connection closes: a call on a closed connection throws. */
+  /** Call this before closing the connection, because a call on a closed connection throws. */
   close(): void {
     this.#isClosed = true
   }
@@ -65,7 +67,10 @@ export class LockClient {
     return { type: 'ok', value: { token: null, ...held, messages } }
   }
 
-  /** Each attempt has a new lease: after a failed call, the server may delete the key of the old one at any time. */
+  /**
+   * Joins the queue for the lock with a new lease. The old lease is not reused, because after a failed call the server
+   * may delete its key at any time.
+   */
   async #join(request: ClientRequest, deadlineMs: number): Promise<Completion> {
     const reply = await this.#connection.call(GRANT, { TTL: TTL_SECONDS }, deadlineMs)
     if (reply.type === 'failed') return failed(request, reply.error)
@@ -96,7 +101,7 @@ export class LockClient {
     this.#messages += 1
     const read = await this.#connection.call(RANGE, { key, serializable: false }, READ_DEADLINE_MS)
     const [found] = read.type === 'answered' ? read.response.kvs : []
-    // Nothing changes the key of a lock, so its last revision is the one that created it.
+    // A lock's key is never modified, so its last revision is the revision that created it.
     return found && { token: Number(found.mod_revision), handle: { key: String(key), lease } }
   }
 

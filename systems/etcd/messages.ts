@@ -1,8 +1,8 @@
 /**
- * etcd's gRPC messages as this system reads and writes them, and the methods it calls.
- * Source: etcd.proto beside this file, loaded at run time, so nothing generated is kept. A 64-bit number
- * arrives as a decimal string, since it need not fit a JavaScript number; bytes are Buffers. A message that the server
- * left out is null, a repeated field never is.
+ * Defines the etcd gRPC messages and methods that the client uses. They come from etcd.proto beside this file, which is
+ * loaded at run time, so there is no generated code. A 64-bit number arrives as a decimal string, since it may not fit
+ * a JavaScript number, and bytes arrive as Buffers. A message that the server omitted is null, but a repeated field
+ * never is.
  */
 import { existsSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
@@ -16,7 +16,7 @@ export type ResponseHeader = {
   readonly raft_term: string
 }
 
-/** `version`: how often the key was changed since it was made. */
+/** A stored key and its value. `version` counts the writes to the key since it was created. */
 export type KeyValue = {
   readonly key: Buffer
   readonly mod_revision: string
@@ -24,7 +24,7 @@ export type KeyValue = {
   readonly value: Buffer
 }
 
-/** `revision` 0 or absent: the latest. */
+/** A request to read a key. If `revision` is 0 or absent, it reads the latest revision. */
 export type RangeRequest = { readonly key: Buffer; readonly serializable: boolean; readonly revision?: number }
 export type RangeResponse = { readonly header: ResponseHeader | null; readonly kvs: readonly KeyValue[] }
 
@@ -43,7 +43,7 @@ export type DeleteResponse = {
   readonly prev_kvs: readonly KeyValue[]
 }
 
-/** `mod_revision` as a decimal string: the key's is compared, 0 while it is not there. */
+/** A condition of a transaction. `mod_revision` is a decimal string, and a missing key has mod_revision 0. */
 export type Compare = { readonly result: 'EQUAL'; readonly key: Buffer } & (
   | { readonly target: 'VERSION'; readonly version: number; readonly range_end: Buffer }
   | { readonly target: 'VALUE'; readonly value: Buffer }
@@ -79,7 +79,10 @@ export type StatusResponse = {
   readonly raftAppliedIndex: string
 }
 
-/** `revision` 0: all that the member has. Members may be compared only at equal revision and compact_revision. */
+/**
+ * Requests a hash of a member's data up to `revision`, where 0 means the latest. Members' hashes are comparable only at
+ * equal revision and compact_revision.
+ */
 export type HashKvRequest = { readonly revision: number }
 export type HashKvResponse = {
   readonly header: ResponseHeader | null
@@ -87,11 +90,11 @@ export type HashKvResponse = {
   readonly compact_revision: string
 }
 
-/** `physical`: answered when the old revisions are really gone. */
+/** Requests a compaction. With `physical`, etcd replies only once the old revisions have really been removed. */
 export type CompactionRequest = { readonly revision: number; readonly physical: boolean }
 export type CompactionResponse = { readonly header: ResponseHeader | null }
 
-/** Has exactly one of its fields. */
+/** A request on a watch stream has exactly one of these fields. */
 export type WatchRequest = {
   readonly create_request?: {
     readonly key: Buffer
@@ -106,7 +109,10 @@ export type WatchRequest = {
   readonly cancel_request?: { readonly watch_id: number }
   readonly progress_request?: object
 }
-/** Without events, not created and not canceled: a notification that everything up to the header's revision was sent. */
+/**
+ * A response that has no events and is neither `created` nor `canceled` is a progress notification: all events up to
+ * the header's revision have been sent.
+ */
 export type WatchResponse = {
   readonly header: ResponseHeader | null
   readonly watch_id: string
@@ -122,7 +128,10 @@ export type WatchResponse = {
   }[]
 }
 
-/** The sources lie beside their .proto; what was built lies in dist/, which mirrors the package, and the .proto does not. */
+/**
+ * etcd.proto is beside this file in the sources. Built code runs from dist/, where the .proto file is not copied, so it
+ * uses the second path.
+ */
 const PROTO_PLACES = ['./etcd.proto', '../../../systems/etcd/etcd.proto']
 
 export function loadProto(): PackageDefinition {
@@ -135,7 +144,7 @@ export function loadProto(): PackageDefinition {
 
 const proto = loadProto()
 
-/** A method of the loaded .proto; the message types are this file's word for what the .proto says. */
+/** Returns a method from etcd.proto. The type parameters are not checked against the .proto file. */
 export function method<Request extends object, Response extends object>(
   service: string,
   name: string,

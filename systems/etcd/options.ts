@@ -1,4 +1,4 @@
-/** etcd's settings: what `--set name=value` may say. */
+/** Defines the etcd settings that `--set name=value` accepts. */
 import type { OptionTable } from '../../harness/contracts/options.ts'
 
 export const options = {

@@ -1,16 +1,20 @@
 /**
- * What an error of a write means: `fail` where it is proved that the write never took effect and never will, else `info`.
- * Sources are etcd 3.7.3 (server/, unless another module is named), compared with 3.5.16, and grpc-js
- * 1.14.7. etcd hands a write to Raft in EtcdServer.processInternalRaftRequestOnce (etcdserver/v3_server.go): what is
- * answered before its call of Propose is definite, what comes after is not, whatever it says.
+ * Classifies etcd's errors. An error of a write is `fail` if it proves that the write never took effect and never will,
+ * and `info` otherwise. The sources are etcd 3.7.3 (server/, unless another module is named), compared with 3.5.16, and
+ * grpc-js 1.14.7. etcd passes a write to Raft in EtcdServer.processInternalRaftRequestOnce (etcdserver/v3_server.go).
+ * An error returned before that function calls Propose is definite. A later error is indefinite, whatever its text
+ * says.
  *
- * A read has no effect, so any error of it is `fail`: nothing happened, nothing was observed (Jepsen's etcd client calls
- * reads idempotent and does the same).
+ * Every error of a read is `fail`, because the read changed nothing and observed nothing. Jepsen's etcd client does the
+ * same.
  */
 import type { OutcomeRow } from '../../harness/contracts/system-facts.ts'
 import type { CallError } from './connection.ts'
 
-/** `text` is the whole of the details, their beginning, or a part of them. */
+/**
+ * A rule that classifies an error. `match` says whether `text` must be the whole error details, their prefix, or any
+ * part of them.
+ */
 type ErrorRow = {
   readonly code: string
   readonly match: 'whole' | 'prefix' | 'part'
@@ -33,9 +37,12 @@ const INTERCEPTED =
 const TIMED_OUT =
   'the proposal was made and is given up by the waiter alone; Raft may still commit it (parseProposeCtxErr)'
 
-/** The first row that matches decides; an error without a row is info. Rows of info are here to say why. */
+/**
+ * The first matching row classifies an error, and an error that matches no row is `info`. The `info` rows exist only to
+ * document their reasons.
+ */
 export const ERROR_ROWS: readonly ErrorRow[] = [
-  // --- the request never reached etcd ---
+  // In these cases the request never reached etcd.
   fail(
     'UNAVAILABLE',
     'prefix',
@@ -54,7 +61,7 @@ export const ERROR_ROWS: readonly ErrorRow[] = [
     'Stream refused by server',
     'HTTP/2 REFUSED_STREAM promises that nothing was processed (RFC 9113 section 8.7)',
   ),
-  // --- etcd answered before it proposed ---
+  // In these cases etcd replied before it proposed the write to Raft.
   fail('UNIMPLEMENTED', 'prefix', 'unknown service ', 'no handler ran (grpc-go server.go, handleStream)'),
   fail('UNIMPLEMENTED', 'prefix', 'unknown method ', 'no handler ran (grpc-go server.go, handleStream)'),
   fail(
@@ -77,7 +84,8 @@ export const ERROR_ROWS: readonly ErrorRow[] = [
     'UNKNOWN',
     'whole',
     'etcdserver: too many requests',
-    'first statement of processInternalRaftRequestOnce. Its code is UNKNOWN, not RESOURCE_EXHAUSTED: toGRPCErrorMap holds an error without gRPC status (api/v3rpc/util.go)',
+    'first statement of processInternalRaftRequestOnce. Its code is UNKNOWN, not RESOURCE_EXHAUSTED: ' +
+      'toGRPCErrorMap holds an error without gRPC status (api/v3rpc/util.go)',
   ),
   fail('RESOURCE_EXHAUSTED', 'whole', 'etcdserver: too many requests', 'the same, should the code be put right'),
   fail(
@@ -96,21 +104,23 @@ export const ERROR_ROWS: readonly ErrorRow[] = [
     'UNKNOWN',
     'whole',
     'raft proposal dropped',
-    'Propose waits for the result of Step; each return of ErrProposalDropped precedes append and forwarding (raft 3.7.0, raft.go: stepLeader, stepCandidate, stepFollower)',
+    'Propose waits for the result of Step; each return of ErrProposalDropped precedes append and forwarding ' +
+      '(raft 3.7.0, raft.go: stepLeader, stepCandidate, stepFollower)',
   ),
-  // --- etcd refused to apply it, on every member alike ---
+  // In this case every member refuses to apply the write.
   fail(
     'PERMISSION_DENIED',
     'whole',
     'etcdserver: permission denied',
     'authApplierV3 checks before it applies, from state that the log fixes (etcdserver/apply/auth.go)',
   ),
-  // --- not definite, though it looks so ---
+  // These errors leave the write's outcome unknown, although some look like definite failures.
   info(
     'RESOURCE_EXHAUSTED',
     'whole',
     'etcdserver: mvcc: database space exceeded',
-    'quotaApplierV3 first applies the write and then answers this (etcdserver/apply/quota.go); the refusals before the proposal (api/v3rpc/quota.go) and by the capped applier have the same text',
+    'quotaApplierV3 first applies the write and then answers this (etcdserver/apply/quota.go); the refusals ' +
+      'before the proposal (api/v3rpc/quota.go) and by the capped applier have the same text',
   ),
   info('UNKNOWN', 'whole', 'raft: stopped', 'node.stepWithWaitOption may see the stop after the proposal was taken in'),
   info('UNAVAILABLE', 'whole', 'etcdserver: server stopped', 'the wait for the result ended; the proposal was made'),
@@ -139,12 +149,12 @@ export const ERROR_ROWS: readonly ErrorRow[] = [
   info('UNAVAILABLE', 'whole', 'Connection dropped', 'the connection ended after the request was sent'),
 ]
 
-/** Functions without an effect. */
+/** Returns true for the client functions that change nothing. */
 export function isRead(f: string): boolean {
   return f === 'read' || f === 'read-local' || f === 'read-list' || f === 'exists'
 }
 
-/** What became of an operation of this function that ended in this error. */
+/** Decides whether an error of the function `f` means `fail` (definitely no effect) or `info` (unknown outcome). */
 export function classify(error: CallError, f: string): 'fail' | 'info' {
   if (isRead(f)) return 'fail'
   return ERROR_ROWS.find((row) => matches(row, error))?.completion ?? 'info'
@@ -156,7 +166,7 @@ function matches(row: ErrorRow, error: CallError): boolean {
   return row.match === 'prefix' ? error.details.startsWith(row.text) : error.details.includes(row.text)
 }
 
-/** The same for people: `ordeal list systems etcd` and the docs. */
+/** The classification of errors in readable form, for `ordeal list systems etcd` and the docs. */
 export const outcomes: readonly OutcomeRow[] = [
   {
     error: 'a compare-and-set whose comparison did not hold',

@@ -1,6 +1,7 @@
 /**
- * What etcd promises of the operations we use, under which settings and faults, and where that is written.
- * The pages are etcd's documentation, of version 3.6 where no other is named; 3.5 to 3.7 promise alike.
+ * Lists the guarantees that etcd documents for the tested operations, with the settings and faults under which they
+ * hold, and their sources. The cited pages are for etcd 3.6 unless another version is named. Versions 3.5 to 3.7 give
+ * the same guarantees.
  */
 
 import type { PromiseRow } from '../../harness/contracts/system-facts.ts'
@@ -10,7 +11,10 @@ import { QUORUM_FAULTS, WALL_CLOCK_FAULTS } from '../fault-groups.ts'
 const API_GUARANTEES = 'etcd.io/docs/v3.6/learning/api_guarantees'
 const FAILURES = 'etcd.io/docs/v3.6/op-guide/failures'
 
-/** Raft orders by terms and indexes; leases count the monotonic clock. */
+/**
+ * The guarantees also hold under wall-clock faults, because Raft orders by terms and indexes, and leases use the
+ * monotonic clock.
+ */
 const FAULTS = [...QUORUM_FAULTS, ...WALL_CLOCK_FAULTS, 'transfer', 'members', 'upgrade']
 
 export const election: ElectionFacts = {
@@ -18,7 +22,8 @@ export const election: ElectionFacts = {
   hasUniqueTokens: true,
   guardsCommits: true,
   electsWithinMs: 30_000,
-  // If the fault also hits the Raft leader, an election takes up to 2 s, and the new leader extends the lease of 2 s by 1 s.
+  // A fault must outlast the lease. If it also hits the Raft leader, the election takes up to 2 s, and the new leader
+  // extends the 2 s lease by 1 s.
   faultMs: 8_000,
   hasHolders: true,
 }
@@ -85,7 +90,9 @@ export const promises: readonly PromiseRow[] = [
     settings: [],
     faults: [],
     promised: 'not promised',
-    citation: `${API_GUARANTEES}, "Operation completed": a client may be uncertain of an operation that timed out or lost its connection; see outcomes.ts for what is certain`,
+    citation:
+      `${API_GUARANTEES}, "Operation completed": a client may be uncertain of an operation that timed out or ` +
+      'lost its connection; see outcomes.ts for what is certain',
   },
   {
     guarantee: 'a key lives for the TTL of its lease after the last acknowledged keep-alive',
@@ -93,7 +100,8 @@ export const promises: readonly PromiseRow[] = [
     faults: FAULTS,
     promised: 'promised',
     citation:
-      'github.com/etcd-io/etcd, api/etcdserverpb/rpc.proto, LeaseGrant: a lease "expires if the server does not receive a keepAlive within a given time to live period"',
+      'github.com/etcd-io/etcd, api/etcdserverpb/rpc.proto, LeaseGrant: a lease "expires if the server does not ' +
+      'receive a keepAlive within a given time to live period"',
   },
   {
     guarantee: 'a write that is guarded by a lock or leader key fails after the key is gone',
@@ -101,7 +109,8 @@ export const promises: readonly PromiseRow[] = [
     faults: FAULTS,
     promised: 'promised',
     citation:
-      'github.com/etcd-io/etcd, v3lock.proto, Lock: the key "can be used in conjunction with transactions to safely ensure updates to etcd only occur while holding lock ownership"',
+      'github.com/etcd-io/etcd, v3lock.proto, Lock: the key "can be used in conjunction with transactions to ' +
+      'safely ensure updates to etcd only occur while holding lock ownership"',
   },
   {
     guarantee: 'a lock protects an outside resource that has no fencing',

@@ -1,7 +1,6 @@
 /**
- * What an etcd server really did with a key, asked over a connection of its own: etcd counts the changes of a key as its
- * version, which begins at 1 and grows by one with each (api/mvccpb/kv.proto).
- * For the client check.
+ * Lets the client check see what an etcd server really did with a key, over a separate connection. It counts a key's
+ * changes by its version, which starts at 1 and grows by one with each write (api/mvccpb/kv.proto).
  */
 
 import { isDeepStrictEqual } from 'node:util'
@@ -18,22 +17,22 @@ import { storedKey } from './transaction-plan.ts'
 
 const DEADLINE_MS = 10_000
 
-/** How a client keeps its keys, and what it hands back. */
+/** Describes where a client stores its keys and how it formats its results. */
 type Layout = {
   readonly prefix: (f: string) => string
-  /** What a read saw, in the value of its completion. */
+  /** Extracts the value that a read saw from the read's completion. */
   readonly read: (value: Json) => Json | undefined
   readonly casApplied: (value: Json) => boolean
 }
 
-/** client.ts: registers under r/, lists under a/; a read gives [revision, value]. */
+/** ordeal's own client (client.ts) stores registers under r/ and lists under a/. Its reads return [revision, value]. */
 const ADAPTER: Layout = {
-  prefix: (f) => (isOfLists(f) ? 'a/' : 'r/'),
+  prefix: (f) => (isListFunction(f) ? 'a/' : 'r/'),
   read: (value) => (Array.isArray(value) ? value[1] : undefined),
   casApplied: (value) => (value as { readonly applied?: Json } | null)?.applied === true,
 }
 
-/** Some client of a user: a read gives the value, as a number or as its text. */
+/** A user's own client uses keys without a prefix. Its reads return the plain value, as a number or as text. */
 const PLAIN: Layout = { prefix: () => '', read: (value) => value, casApplied: () => true }
 
 export function adapterView(target: string): ServerView {
@@ -44,7 +43,7 @@ export function plainView(target: string): ServerView {
   return viewOf(target, PLAIN)
 }
 
-function isOfLists(f: string): boolean {
+function isListFunction(f: string): boolean {
   return f === 'append' || f === 'read-list'
 }
 
@@ -52,7 +51,7 @@ const WITHOUT_VALUE: readonly string[] = ['write', 'write-after-range', 'slow-wr
 
 function viewOf(target: string, layout: Layout): ServerView {
   const connection = new Connection(target)
-  /** By key: its name at the server, and its changes before any client's. */
+  /** For each prepared key, this holds its name on the server and the number of changes made during preparation. */
   const prepared = new Map<string, { readonly key: Buffer; readonly changes: number }>()
   let written = 0
 
@@ -61,7 +60,7 @@ function viewOf(target: string, layout: Layout): ServerView {
       prepared.set(name, { key: Buffer.from(`l/${name}`), changes: f === 'grant' ? 0 : 1 })
       return prepareLease(connection, f, name)
     }
-    // A value of its own for each, so that the answer to another operation is told apart.
+    // Each operation gets a unique value, so that a reply that belongs to another operation can be detected.
     const value = ++written
     if (f === TRANSACTION) return prepareTransaction(name, value)
     const key = Buffer.from(`${f === CHANGE || f === WATCH_STREAM ? WATCHED_KEYS : layout.prefix(f)}${name}`)
@@ -77,7 +76,10 @@ function viewOf(target: string, layout: Layout): ServerView {
     )
   }
 
-  /** The proxy recognises requests by the name of their key, so the statements have it in place of an integer. */
+  /**
+   * Prepares a transaction whose statements use the key's name instead of an integer, because the proxy recognises
+   * requests by that name.
+   */
   function prepareTransaction(key: string, element: number): PreparedOperation {
     prepared.set(key, { key: storedKey(key), changes: 0 })
     const append = ['append', key, element]
@@ -96,7 +98,7 @@ function viewOf(target: string, layout: Layout): ServerView {
   return { prepare, effects, close: () => connection.close() }
 }
 
-/** An operation on a key that was put at `revision`. Undefined for a read. */
+/** Prepares an operation on a key that was written at `revision`. Returns undefined for a read. */
 function afterPut(f: string, key: string, revision: number): PreparedOperation | undefined {
   switch (f) {
     case 'compact':
@@ -111,7 +113,7 @@ function afterPut(f: string, key: string, revision: number): PreparedOperation |
     case WATCH_STREAM:
       return {
         value: { watches: [{ key, start: revision }], ms: DEADLINE_MS, until: revision },
-        // A stream that ends early is ok, with the messages that it got.
+        // A watch stream that ends early still completes as `ok`, with the messages that it received.
         isRight: (seen) =>
           (seen as StreamResult).watches.every(({ messages }) => messages.every((each) => sees(each, key, revision))),
       }

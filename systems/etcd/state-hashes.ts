@@ -1,6 +1,7 @@
 /**
- * Digests of the members' states by etcd's own HashKV: over all keys up to a revision, from the last finished compaction on.
- * Two members may be compared only at the same revision and the same compaction (etcd: server/storage/mvcc/hash.go).
+ * Hashes each member's state with etcd's own HashKV, which covers all keys from the last finished compaction up to a
+ * revision. Two members' hashes are comparable only at the same revision and the same compaction (etcd:
+ * server/storage/mvcc/hash.go).
  */
 
 import type { NodeAddress } from '../../harness/contracts/container-system.ts'
@@ -10,8 +11,9 @@ import { CLIENT_PORT } from './container.ts'
 import { HASH_KV, type HashKvResponse } from './messages.ts'
 
 /**
- * At the smallest revision that any of them has, so that all can be compared; with it each one's own latest revision, since
- * members at rest must not differ in that. Members that do not answer are absent.
+ * Returns each member's hash at the lowest of the members' latest revisions, so that all hashes are comparable. It also
+ * returns each member's own latest revision, which must be equal in an idle cluster. Members that do not reply are left
+ * out.
  */
 export async function stateHashes(nodes: readonly NodeAddress[], deadlineMs: number): Promise<readonly StateHash[]> {
   const latest = await hashesAt(nodes, 0, deadlineMs)

@@ -1,6 +1,6 @@
 /**
- * Whether a node serves, who leads, and how far everyone is, by the members' own word. Each question opens a connection and closes it again: it
- * is asked seldom, and of nodes that may be gone.
+ * Asks etcd's members whether they are serving, who the leader is and how far their logs have advanced. Each query uses
+ * a new connection, because queries are rare and the nodes may be down.
  */
 
 import type { NodeAddress } from '../../harness/contracts/container-system.ts'
@@ -10,9 +10,12 @@ import { Connection } from './connection.ts'
 import { CLIENT_PORT } from './container.ts'
 import { RANGE, STATUS, type StatusResponse } from './messages.ts'
 
-/** Resolves when the node answers a linearizable read, which takes a leader and a quorum (ReadIndex, Raft thesis 6.4). */
+/**
+ * Resolves when the node answers a linearizable read, which requires a leader and a quorum (ReadIndex, Raft thesis
+ * 6.4).
+ */
 export async function ready(target: string, deadlineMs: number): Promise<void> {
-  const reply = await asking(target, (connection) =>
+  const reply = await withConnection(target, (connection) =>
     connection.call(RANGE, { key: Buffer.from('ready'), serializable: false }, deadlineMs),
   )
   if (reply.type === 'answered') return
@@ -23,22 +26,26 @@ export async function ready(target: string, deadlineMs: number): Promise<void> {
 }
 
 /**
- * The member that claims to lead in the highest term any member speaks of. None if nobody does: a higher term without a
- * claim is an election under way, and a claim of a lower term is that of a leader who was or is being replaced.
+ * Returns the member that claims leadership in the highest term that any member reports. Returns undefined if there is
+ * none, because an election is then in progress and any leader of a lower term is being replaced.
  */
 export async function leader(nodes: readonly NodeAddress[], deadlineMs: number): Promise<string | undefined> {
   return leaderAmong(await statuses(nodes, deadlineMs))
 }
 
 /**
- * What each node says of itself. The numbers are those of the applied state: a leader that has not yet committed anything
- * in its term still shows the term before. `lastIndex` is what it knows to be committed, which in a quiet cluster is all.
+ * Returns the status that each node reports. The numbers describe the applied state, so a leader that has committed
+ * nothing in its term still shows the previous term. `lastIndex` is the node's commit index, which in an idle cluster
+ * is the end of its log.
  */
 export async function status(nodes: readonly NodeAddress[], deadlineMs: number): Promise<readonly NodeStatus[]> {
   return nodeStatuses(await statuses(nodes, deadlineMs))
 }
 
-/** Exported for its tests. A leader that does not answer itself is unknown by name, and then none is given. */
+/**
+ * Converts etcd's status replies to node statuses. `leader` is omitted if the leader itself did not reply, because its
+ * id then cannot be mapped to a name. This function is exported for tests.
+ */
 export function nodeStatuses(members: readonly MemberStatus[]): readonly NodeStatus[] {
   const nameOf = new Map(members.map(({ name, status }) => [status.header?.member_id, name]))
   return members.map(({ name: node, status }) => {
@@ -56,7 +63,7 @@ export function nodeStatuses(members: readonly MemberStatus[]): readonly NodeSta
 async function statuses(nodes: readonly NodeAddress[], deadlineMs: number): Promise<readonly MemberStatus[]> {
   const replies = await Promise.all(
     nodes.map(({ address }) =>
-      asking(`${address}:${CLIENT_PORT}`, (connection) => connection.call(STATUS, {}, deadlineMs)),
+      withConnection(`${address}:${CLIENT_PORT}`, (connection) => connection.call(STATUS, {}, deadlineMs)),
     ),
   )
   return replies.flatMap((reply, i) => {
@@ -67,7 +74,10 @@ async function statuses(nodes: readonly NodeAddress[], deadlineMs: number): Prom
 
 export type MemberStatus = { readonly name: string; readonly status: StatusResponse }
 
-/** Exported for its tests; terms and ids are 64-bit numbers as decimal strings. */
+/**
+ * Picks the member that claims leadership in the highest term. Terms and ids are 64-bit numbers as decimal strings.
+ * This function is exported for tests.
+ */
 export function leaderAmong(members: readonly MemberStatus[]): string | undefined {
   const highest = members.map(({ status }) => BigInt(status.raftTerm)).reduce(later, 0n)
   const claims = members.filter(
@@ -81,7 +91,7 @@ function later(a: bigint, b: bigint): bigint {
   return a > b ? a : b
 }
 
-export async function asking<Answer>(
+export async function withConnection<Answer>(
   target: string,
   ask: (connection: Connection) => Promise<Answer>,
 ): Promise<Answer> {

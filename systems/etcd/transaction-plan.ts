@@ -1,7 +1,7 @@
 /**
- * Translates statements to the operations of one etcd transaction. Each key lies under t/ and holds JSON.
- * etcd refuses two puts of a key in one transaction, so only the last write of a key is sent, and the client answers the reads
- * between those writes itself.
+ * Translates statements into the operations of one etcd transaction. Each key has the prefix t/ and holds JSON. etcd
+ * rejects two puts of the same key in one transaction, so only the last write of a key is sent, and the client itself
+ * answers the reads between those writes.
  */
 import type { Statement } from '../../harness/core/isolation.ts'
 import type { LoggedWrite } from '../../harness/core/raft/log.ts'
@@ -10,7 +10,10 @@ import type { RequestOp } from './messages.ts'
 
 export type Plan = {
   readonly ops: readonly RequestOp[]
-  /** One for each statement. `op` is the place of the range that answers a read. */
+  /**
+   * There is one result for each statement. For a read that etcd answers, `op` is the index of its range request in
+   * `ops`.
+   */
   readonly results: readonly { readonly statement: Statement; readonly op?: number }[]
 }
 
@@ -18,12 +21,15 @@ export function storedKey(key: number | string): Buffer {
   return Buffer.from(`t/${key}`)
 }
 
-/** The keys whose new value depends on the old one. */
+/** Returns the keys whose new value depends on their old value. */
 export function keysToReadFirst(statements: readonly Statement[]): readonly number[] {
   return [...new Set(statements.filter(([f]) => f === 'append' || f === 'inc').map(([, key]) => key))]
 }
 
-/** `before` has the values of `keysToReadFirst`. */
+/**
+ * Plans the etcd operations for the statements. `before` holds the current values of the keys that `keysToReadFirst`
+ * returned.
+ */
 export function planOf(
   statements: readonly Statement[],
   before: ReadonlyMap<number, Value>,
@@ -50,7 +56,10 @@ export function planOf(
   return { ops, results }
 }
 
-/** A write by which the log shows the transaction. One with a comparison has none: the log holds it even if it failed. */
+/**
+ * Returns the write that identifies this transaction in etcd's Raft log. Returns undefined for a transaction with a
+ * comparison, because the log contains such a transaction even if it failed.
+ */
 export function loggedWrite(statements: readonly Statement[]): LoggedWrite | undefined {
   const last = statements.findLast(isWrite)
   if (last === undefined || keysToReadFirst(statements).length > 0) return undefined

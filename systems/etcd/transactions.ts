@@ -1,6 +1,7 @@
 /**
- * Runs the statements of a transaction as one Txn request. etcd can neither append nor increment, so for those the client reads
- * the keys first, and the Txn compares their revisions. Each request is sent once, and both share one deadline.
+ * Runs the statements of a transaction as one Txn request. etcd can neither append nor increment, so for those
+ * statements the client reads the keys first, and the Txn checks that their revisions are unchanged. Each request is
+ * sent once, and both share one deadline.
  */
 import type { ClientRequest, Completion } from '../../harness/contracts/client.ts'
 import type { Statement } from '../../harness/core/isolation.ts'
@@ -13,7 +14,10 @@ import { keysToReadFirst, type Plan, planOf, storedKey } from './transaction-pla
 
 type Before = { readonly values: Map<number, Value>; readonly compare: Compare[] }
 
-/** `serializable`: the node may answer a read-only transaction from its own state. */
+/**
+ * Runs a transaction. With `serializable`, the node may answer a read-only transaction from its own, possibly stale,
+ * state.
+ */
 export async function transact(
   connection: Connection,
   request: ClientRequest,
@@ -74,7 +78,10 @@ function completionOf(request: ClientRequest, { results }: Plan, response: TxnRe
   return value.every((each) => each !== undefined) ? { type: 'ok', value } : malformed(request, response)
 }
 
-/** Returns as text what no client can have written, so that the conductor reports it. */
+/**
+ * Parses the stored JSON value. A value that no client can have written is returned as text, so that the conductor
+ * reports it.
+ */
 function valueIn({ kvs: [found] }: RangeResponse): Json {
   const text = found?.value.toString() ?? 'null'
   try {

@@ -1,4 +1,7 @@
-/** The client's `watch-stream`: several watches on one gRPC stream. It records each response as it came and repairs nothing. */
+/**
+ * Implements the client function `watch-stream`, which runs several watches on one gRPC stream. It records each
+ * response exactly as received.
+ */
 import type { ClientRequest, Completion } from '../../harness/contracts/client.ts'
 import {
   finishes,
@@ -13,10 +16,13 @@ import type { Connection, OpenStream } from './connection.ts'
 import { WATCH, type WatchRequest, type WatchResponse } from './messages.ts'
 import { endOfPrefix, LEAD_MS, RECEIVED_MAX } from './watch.ts'
 
-/** The watch id in the answer to a progress request, which is for all watches of the stream. */
+/** etcd uses this watch id in the reply to a progress request, which applies to all watches of the stream. */
 const ALL_WATCHES = '-1'
 
-/** Ok once a watch was created, even if the stream breaks later: its events were observed. */
+/**
+ * Runs the watches. The outcome is `ok` once any watch was created, even if the stream breaks later, because its events
+ * were observed.
+ */
 export async function watchStream(
   connection: Connection,
   request: ClientRequest,
@@ -40,12 +46,12 @@ export async function watchStream(
 type Stream = OpenStream<WatchRequest>
 
 type Watch = {
-  /** Its position plus one: with 0 etcd would choose the id. */
+  /** The watch id is the watch's index plus one, because 0 would make etcd choose the id. */
   readonly id: number
   readonly options: WatchOptions
   readonly messages: WatchMessage[]
   created: number | null
-  /** Created, and neither side has canceled it. */
+  /** This is true if the watch has been created and neither side has canceled it. */
   isActive: boolean
   isFinished: boolean
 }
@@ -96,7 +102,8 @@ class Recorder {
         this.#note(watch, { sent: 'cancel' })
         stream.send({ cancel_request: { watch_id: watch.id } })
       })
-    // Not earlier: the answer names no watch, and says nothing about one that was created after the request.
+    // Progress is requested only once all watches exist, because the reply names no watch and does not cover one
+    // created after the request.
     if (this.watches.every(({ created }) => created !== null)) this.#requestProgress(stream)
   }
 

@@ -1,6 +1,6 @@
 /**
- * The client's `watch`: one watch of all registers with a prefix, from a revision on, for as long as the operation lasts.
- * Its value holds every event and every notification of progress with the time of its receipt.
+ * Implements the client function `watch`, which watches all registers with a prefix from a given revision for the
+ * duration of the operation. Its result holds every event and progress notification with the time of receipt.
  */
 
 import type { ClientRequest, Completion } from '../../harness/contracts/client.ts'
@@ -9,12 +9,12 @@ import type { Json } from '../../harness/core/json.ts'
 import type { Connection } from './connection.ts'
 import { WATCH, type WatchResponse } from './messages.ts'
 
-/** Of events and notifications together; what comes later ends the watch, and `until` is then not reached. */
+/** A watch ends early, before it reaches `until`, once it has received this many events and progress notifications. */
 export const RECEIVED_MAX = 10_000
-/** Before the operation's deadline, so that what was seen is told in time. */
+/** A watch stops this long before the operation's deadline, so that it can report its events in time. */
 export const LEAD_MS = 100
 
-/** Revisions as etcd gives them; times in ms since the watch was asked for. */
+/** The responses that a watch has received. Revisions are etcd's, and times are in ms since the watch was requested. */
 type Received = {
   created: number | null
   canceled: string | null
@@ -23,8 +23,9 @@ type Received = {
 }
 
 /**
- * Value { prefix, start, until }; ok with what was received, when something of a revision `until` or later came or the
- * deadline is near. A watch changes nothing, so any error of it is `fail`, and so is one that the server never answered.
+ * Runs a watch for the value { prefix, start, until }. It completes as `ok` with the received events once revision
+ * `until` is reached or the deadline is near. A watch changes nothing, so it completes as `fail` on any error, or if
+ * the server never replies.
  */
 export async function watch(connection: Connection, request: ClientRequest, deadlineMs: number): Promise<Completion> {
   const { prefix, start, until } = parameters(request.value)
@@ -44,7 +45,10 @@ export async function watch(connection: Connection, request: ClientRequest, dead
   return { type: 'ok', value: received as unknown as Json }
 }
 
-/** The greatest revision that the response shows to be reached; 0 for the answer to the request itself. */
+/**
+ * Records a watch response and returns the highest revision that the watch has reached. Returns 0 for the response that
+ * confirms the watch's creation.
+ */
 function note(received: Received, response: WatchResponse, timeMs: number): number {
   const current = Number(response.header?.revision ?? 0)
   const time = Math.round(timeMs)
@@ -71,7 +75,7 @@ function parameters(value: Json): { readonly prefix: string; readonly start: num
   return { prefix, start, until }
 }
 
-/** The first key after all that begin so: etcd's way to name a prefix. */
+/** Returns the first key after all keys with this prefix. etcd expresses a prefix as a range that ends there. */
 export function endOfPrefix(prefix: Buffer): Buffer {
   const end = Buffer.from(prefix)
   end[end.length - 1] = (end.at(-1) ?? 0) + 1

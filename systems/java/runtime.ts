@@ -1,4 +1,4 @@
-/** The Java runtime that images of JVM systems begin with. */
+/** Defines the Java runtime image on which the images of JVM systems are based. */
 import type { ImageRecipe } from '../../harness/contracts/container-system.ts'
 import { DEBIAN_BASE } from '../debian-base.ts'
 

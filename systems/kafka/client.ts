@@ -1,10 +1,12 @@
 /**
- * The client of one Kafka node: sends one record, or polls one log from where it stands (assign, never subscribe). It asks its
- * own node who leads a log, and speaks to that leader; for scripts it tells who that is.
- * Never retries unless the settings ask the library to; what an error means is decided by outcomes.ts alone.
+ * Implements the client of one Kafka node. It sends one record, or polls one log from its current position (with
+ * assign, never subscribe). It asks its own node for the log's leader and then talks to that leader, which directed
+ * scenarios can also query. It never retries unless the settings tell the library to, and only outcomes.ts decides
+ * whether an error means `fail` or `info`.
  *
- * A poll's value says from where: `next`, on from the last poll's end, at first from 0; `beginning`, from 0; `after-crash`, from 0
- * too, all connections dropped and all that was known of the cluster, as a client does that crashed and came back.
+ * A poll's value selects where it starts. `next` continues after the last poll, or at offset 0 the first time.
+ * `beginning` starts at 0. `after-crash` also starts at 0, and first drops all connections and cluster metadata, like a
+ * client that has restarted.
  */
 
 import type { AsyncClient, ClientRequest, Completion } from '../../harness/contracts/client.ts'
@@ -18,12 +20,12 @@ import { Session, type SessionOptions } from './session.ts'
 
 const OFFSET_OUT_OF_RANGE = 1
 
-/** How far an operation is: until its record may have been sent, nothing can have happened. */
+/** Tracks an operation's progress. A timeout is a definite failure as long as the record cannot have been sent. */
 type Stage = { isLate: boolean; maySend: boolean }
 
 type Open = { readonly session: Session; readonly sender: Sender }
 
-/** A client of the Kafka node at `target`, an address with port. */
+/** Opens a client for the Kafka node at `target`, which is an address with a port. */
 export function openClient(target: string, options: SessionOptions, library: Library = 'platformatic'): AsyncClient {
   return new KafkaClient(() => {
     const session = new Session(target, options)
@@ -34,10 +36,10 @@ export function openClient(target: string, options: SessionOptions, library: Lib
 class KafkaClient implements AsyncClient {
   readonly #connect: () => Open
   readonly #attempts: 'single' | 'several'
-  /** False with acks=0: brokers do not answer a send. */
+  /** This is false with acks=0, where brokers do not reply to a send. */
   readonly #isAnswered: boolean
   #open: Open | undefined
-  /** By log, where the next poll continues. */
+  /** The offset at which the next poll of each log continues. */
   readonly #positions = new Map<string, number>()
 
   constructor(connect: () => Open, { acks, retries, idempotent }: SessionOptions) {
@@ -59,7 +61,7 @@ class KafkaClient implements AsyncClient {
     const answer = this.#carryOut(f, key, value, stage)
     const completion = await Promise.race([answer, timeUp])
     clearTimeout(timer)
-    // What was sent and is not acknowledged may not have left yet; whoever closes this client later does no harm to it.
+    // The connections are dropped after an error, but not after a send with acks=0, whose record may not have left yet.
     if (completion.type !== 'ok' && completion.error?.code !== UNACKNOWLEDGED) void this.close()
     return completion
   }
@@ -118,7 +120,7 @@ class KafkaClient implements AsyncClient {
       if (!stage.isLate) this.#positions.set(log, next)
       return { type: 'ok', value: { from, next, records: records.map(([offset, sent]) => [offset, sent]) } }
     } catch (error) {
-      // As auto.offset.reset=earliest.
+      // The next poll starts from the beginning, as with auto.offset.reset=earliest.
       if (codesIn(error).includes(OFFSET_OUT_OF_RANGE)) this.#positions.delete(log)
       return { type: 'fail', value, error: errorOf(error, 'POLL') }
     }

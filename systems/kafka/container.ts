@@ -1,7 +1,7 @@
 /**
- * How one Kafka node is started: broker and controller in one process (KRaft), with a static quorum of all nodes. Times to
- * notice a dead node are short, so that a run sees many elections; all else that matters is Kafka's default.
- * Knows the plan of the cluster, not what starts it.
+ * Describes how a Kafka node starts: as broker and controller in one process (KRaft), with a static quorum of all
+ * nodes. The timeouts for detecting a dead node are short, so that a run sees many elections. All other relevant
+ * settings keep Kafka's defaults.
  */
 import { createHash } from 'node:crypto'
 import type { ClusterPlan, ContainerSpec, NodeAddress } from '../../harness/contracts/container-system.ts'
@@ -13,12 +13,13 @@ export const CLIENT_PORT = 9092
 const CONTROLLER_PORT = 9093
 
 const VOLUME = '/var/lib/kafka'
-/** Made inside the volume by start.sh, which formats it. */
+/** start.sh creates and formats this data directory inside the volume. */
 const DATA = `${VOLUME}/data`
 
 /**
- * 256 MB carry a node of a test; compiled by C1 alone and without parallel collectors it starts soonest. The image's archive of
- * classes was made with the same collector. Clocks that are put back must not end the JVM's waits: those are monotonic.
+ * These JVM flags make a node start as fast as possible, with only the C1 compiler and the serial collector. The
+ * image's class archive was built with the same collector. A heap of 256 MB is enough for a test node. The JVM's waits
+ * use the monotonic clock, so setting the wall clock back does not affect them.
  */
 const JVM: readonly string[] = [
   '-XX:+UseSerialGC',
@@ -28,7 +29,8 @@ const JVM: readonly string[] = [
   '-Dorg.slf4j.simpleLogger.defaultLogLevel=info',
   '-Dorg.slf4j.simpleLogger.showDateTime=true',
   '-Dorg.slf4j.simpleLogger.logFile=System.out',
-  // Five times 300 lines at each start; the record has what was set.
+  // Kafka would otherwise log 300 lines of configuration five times at each start. The run's record already holds the
+  // settings.
   '-Dorg.slf4j.simpleLogger.log.org.apache.kafka.common.config.AbstractConfig=warn',
 ]
 
@@ -41,14 +43,15 @@ export function container(plan: ClusterPlan, node: NodeAddress): ContainerSpec {
       JVM: [`-Xms${heap}`, `-Xmx${heap}`, ...JVM].join(' '),
     },
     dataPaths: [VOLUME],
-    memoryLimit: 2 ** 31, // heap and direct buffers are set by -Xmx, 512 MB each at most
+    memoryLimit: 2 ** 31, // -Xmx limits the heap and the direct buffers to at most 512 MB each.
     rights: { capabilities: {}, writableFolders: ['/tmp'] },
   }
 }
 
 /**
- * A node that is dead or cut off is fenced after the session timeout, and one that comes back may register no sooner than its
- * former self is fenced; one that lags leaves the replicas in sync after the lag time. Slow are Kafka's defaults.
+ * The broker timeouts for each value of the setting `failover`, where `slow` keeps Kafka's default session timeout and
+ * lag time. A dead or partitioned node is fenced after the session timeout, and a restarted node cannot register until
+ * its previous incarnation is fenced. A lagging node leaves the in-sync replicas after the lag time.
  */
 const FAILOVER: { readonly [setting: string]: Properties } = {
   fast: {
@@ -56,21 +59,25 @@ const FAILOVER: { readonly [setting: string]: Properties } = {
     'broker.heartbeat.interval.ms': 250,
     'replica.lag.time.max.ms': 4000,
   },
-  // A fetch that finds nothing waits long, so that what is appended next answers it; less long than a send does (5 s).
+  // A follower's empty fetch waits long, so that the next appended record answers it. The wait stays below the 5 s
+  // timeout of a send.
   slow: {
     'replica.fetch.wait.max.ms': 4000,
     'replica.socket.timeout.ms': 30000,
   },
 }
 
-/** Nodes are numbered from 1 in the order of the plan. */
+/** Returns Kafka's id for a node. Nodes are numbered from 1 in the order of the cluster plan. */
 function nodeId(nodes: readonly NodeAddress[], { name }: NodeAddress): number {
   return nodes.findIndex((each) => each.name === name) + 1
 }
 
 export type Properties = { readonly [name: string]: string | number }
 
-/** server.properties of a node. Throws UsageError REPLICATION if there are fewer nodes than replicas, or replicas than must be in sync. */
+/**
+ * Returns a node's server.properties. Throws UsageError REPLICATION if there are fewer nodes than replicas, or fewer
+ * replicas than min.insync.replicas.
+ */
 export function properties({ nodes, settings }: ClusterPlan, node: NodeAddress): Properties {
   const topic = topicArguments(settings, nodes.length)
   const internal = Math.min(3, nodes.length)
@@ -87,7 +94,7 @@ export function properties({ nodes, settings }: ClusterPlan, node: NodeAddress):
     'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT',
     'inter.broker.listener.name': 'PLAINTEXT',
     'log.dirs': DATA,
-    // A log is a topic of one partition, made when a client first asks for it.
+    // Each log is a topic with one partition, which is created when a client first uses it.
     'auto.create.topics.enable': 'true',
     'num.partitions': topic.partitions,
     'default.replication.factor': topic.replication,
@@ -101,7 +108,7 @@ export function properties({ nodes, settings }: ClusterPlan, node: NodeAddress):
     'share.coordinator.state.topic.min.isr': internalInSync,
     'controller.quorum.election.timeout.ms': 500,
     'controller.quorum.fetch.timeout.ms': 1500,
-    // Whoever waits for an answer of a node that is cut off or stands still gives that up soon, not after 10 to 30 s.
+    // Requests to a partitioned or paused node time out quickly, instead of after 10 to 30 s.
     'controller.socket.timeout.ms': 2000,
     'controller.quorum.request.timeout.ms': 1000,
     'controller.quorum.election.backoff.max.ms': 300,
@@ -110,22 +117,25 @@ export function properties({ nodes, settings }: ClusterPlan, node: NodeAddress):
     'replica.fetch.backoff.ms': 200,
     'socket.connection.setup.timeout.ms': 1000,
     'socket.connection.setup.timeout.max.ms': 2000,
-    // Of a small heap.
+    // The buffer is reduced to fit the small heap.
     'log.cleaner.dedupe.buffer.size': 16_777_216,
     'num.network.threads': 2,
     'num.io.threads': 4,
   }
 }
 
-/** What a topic is made with, and what it is to have if it is there already. */
+/** The configuration with which a topic is created, and which an existing topic must have. */
 export type TopicArguments = {
   readonly partitions: number
   readonly replication: number
-  /** As brokers tell them: texts. */
+  /** The topic's configuration values as strings, which is how brokers report them. */
   readonly configs: { readonly [name: string]: string }
 }
 
-/** Throws UsageError REPLICATION if there are fewer nodes than replicas, or replicas than must be in sync. */
+/**
+ * Returns the topic configuration for the settings. Throws UsageError REPLICATION if there are fewer nodes than
+ * replicas, or fewer replicas than min.insync.replicas.
+ */
 export function topicArguments(settings: Settings, nodes: number): TopicArguments {
   const replicas = replication(settings, nodes)
   return {
@@ -144,7 +154,9 @@ function propertiesText(lines: Properties): string {
     .join('')
 }
 
-/** How many replicas must be in sync for a send with acks=all; throws as `properties`. */
+/**
+ * Returns how many replicas must be in sync for a send with acks=all. Throws UsageError REPLICATION like `properties`.
+ */
 export function inSyncNeeded(settings: Settings, nodes: number): number {
   return minInSync(settings, replication(settings, nodes))
 }
@@ -169,7 +181,10 @@ function replicasOf(settings: Settings, nodes: number): number {
   return asked === 'up-to-3' ? Math.min(3, nodes) : Number(asked)
 }
 
-/** Fewer nodes than replicas, or fewer replicas than must be in sync. */
+/**
+ * Returns the reason to reject the settings if there are fewer nodes than replicas, or fewer replicas than
+ * min.insync.replicas.
+ */
 export function replicationRefusal(settings: Settings, nodes: number): Refusal | undefined {
   const replicas = replicasOf(settings, nodes)
   if (replicas > nodes)
@@ -189,7 +204,10 @@ function majority(of: number): number {
   return Math.floor(of / 2) + 1
 }
 
-/** 16 bytes in URL-safe base64, as Kafka writes its ids; one that begins with '-' would be taken for an option. */
+/**
+ * Derives Kafka's cluster id, 16 bytes in URL-safe base64, from the run's name. A leading '-' is replaced because it
+ * would be parsed as an option.
+ */
 function clusterId(run: string): string {
   return createHash('sha256').update(run).digest().subarray(0, 16).toString('base64url').replace(/^-/, 'A')
 }

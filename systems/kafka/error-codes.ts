@@ -1,11 +1,11 @@
-/**
- * What is in an error of the client libraries: the codes of brokers, and one line of text.
- * Pure.
- */
+/** Extracts the brokers' error codes and a one-line message from an error of the Kafka client libraries. */
 import type { OpError } from '../../harness/core/history/op.ts'
 import { ERROR_ROWS } from './outcomes.ts'
 
-/** Shapes of both libraries: @platformatic/kafka has `apiCode` in nested errors, kafkajs `code` and `type` of KafkaJSProtocolError. */
+/**
+ * Covers the errors of both libraries. @platformatic/kafka puts `apiCode` in nested errors, and kafkajs puts `code` and
+ * `type` in a KafkaJSProtocolError.
+ */
 type LibraryError = {
   readonly message?: string
   readonly name?: string
@@ -16,10 +16,13 @@ type LibraryError = {
   readonly cause?: LibraryError
 }
 
-/** Codes of brokers, of all attempts that are told. Empty if no broker said anything, as of a network error. */
+/**
+ * Returns the brokers' error codes for all tries that the error reports. The list is empty if any try got no reply, as
+ * after a network error.
+ */
 export function codesIn(error: unknown): readonly number[] {
   const all = flat(error)
-  // A network error among several is an attempt whose fate nobody told.
+  // A network error or timeout in any try leaves the outcome of that try unknown.
   const silent = all.some((each) => each.code === 'PLT_KFK_NETWORK' || each.code === 'PLT_KFK_TIMEOUT')
   return silent ? [] : all.flatMap(codeOf)
 }
@@ -29,7 +32,7 @@ function codeOf({ apiCode, code, name }: LibraryError): readonly number[] {
   return name === 'KafkaJSProtocolError' && typeof code === 'number' ? [code] : []
 }
 
-/** `otherwise`: the code where no broker gave one. */
+/** Converts a library error to an operation's error. `otherwise` is the error code to use if no broker returned one. */
 export function errorOf(error: unknown, otherwise: string): OpError {
   const all = flat(error)
   const [code] = all.flatMap(codeOf)

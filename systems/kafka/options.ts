@@ -1,10 +1,11 @@
-/** Kafka's settings: what `--set name=value` may say. */
+/** Defines the Kafka settings that `--set name=value` accepts. */
 import type { OptionTable } from '../../harness/contracts/options.ts'
 
 export const options = {
   acks: {
     summary:
-      'all: a send waits for all replicas in sync (acks=-1); 1: a send waits for the leader alone; 0: a send does not wait, so the verdict is unknown unless something is found',
+      'all: a send waits for all replicas in sync (acks=-1); 1: a send waits for the leader alone; 0: a send ' +
+      'does not wait, so the verdict is unknown unless something is found',
     values: ['all', '1', '0'],
     default: 'all',
   },

@@ -1,15 +1,15 @@
 /**
- * What an error of a send means: `fail` where it is proved that the record was not and never will be in the log, else
- * `info`. Sources are Kafka 4.3 (core/ and server/) and @platformatic/kafka 2.12.1.
+ * Classifies Kafka's errors. An error of a send is `fail` if it proves that the record is not in the log and never will
+ * be, and `info` otherwise. The sources are Kafka 4.3 (core/ and server/) and @platformatic/kafka 2.12.1.
  *
- * It is so only of a single attempt: of several, the error of the last hides the fate of the others, so with retries no error
- * of a broker is definite.
+ * This holds only for a single try. With retries, the last try's error hides the outcome of the earlier ones, so no
+ * broker error is definite.
  *
- * A poll has no effect, so any error of it is `fail`: nothing happened, nothing was observed.
+ * Every error of a poll is `fail`, because the poll changed nothing and observed nothing.
  */
 import type { OutcomeRow } from '../../harness/contracts/system-facts.ts'
 
-/** `code` is Kafka's error code (org.apache.kafka.common.protocol.Errors) with its name. */
+/** A rule that classifies an error. `code` and `name` come from org.apache.kafka.common.protocol.Errors. */
 type ErrorRow = {
   readonly code: number
   readonly name: string
@@ -27,7 +27,7 @@ function info(code: number, name: string, source: string): ErrorRow {
 
 const VALIDATED = 'the request is refused before the log is touched (KafkaApis.handleProduceRequest, LogValidator)'
 
-/** Rows of info are here to say why; a code without a row is info. */
+/** An error code without a row is `info`. The `info` rows exist only to document their reasons. */
 export const ERROR_ROWS: readonly ErrorRow[] = [
   fail(
     19,
@@ -53,17 +53,20 @@ export const ERROR_ROWS: readonly ErrorRow[] = [
   info(46, 'DUPLICATE_SEQUENCE_NUMBER', 'an earlier attempt was appended'),
 ]
 
-/** What became of a send that ended in these codes of brokers, all that were told. `attempts`: how often it may have been sent. */
+/**
+ * Decides whether a send that ended with these broker error codes is `fail` or `info`. `attempts` says whether the
+ * library may have sent the record more than once.
+ */
 export function classify(codes: readonly number[], attempts: 'single' | 'several'): 'fail' | 'info' {
   if (attempts === 'several' || codes.length === 0) return 'info'
   const definite = (code: number) => ERROR_ROWS.find((row) => row.code === code)?.completion === 'fail'
   return codes.every(definite) ? 'fail' : 'info'
 }
 
-/** Of a send that no broker answers. */
+/** The error code of a send with acks=0, to which no broker replies. */
 export const UNACKNOWLEDGED = 'UNACKNOWLEDGED'
 
-/** The same for people: `ordeal list systems kafka` and the docs. */
+/** The classification of errors in readable form, for `ordeal list systems kafka` and the docs. */
 export const outcomes: readonly OutcomeRow[] = [
   { error: 'any error of a poll', completion: 'fail', source: 'no effect and nothing observed' },
   {

@@ -1,6 +1,7 @@
 /**
- * What Kafka promises of the operations we use, under which settings and faults, and where that is written.
- * The pages are Kafka's documentation of version 4.3; the defaults of brokers and topics are in "Configuration".
+ * Lists the guarantees that Kafka documents for the tested operations, with the settings and faults under which they
+ * hold, and their sources. The cited pages are for Kafka 4.3, whose "Configuration" chapter gives the defaults of
+ * brokers and topics.
  */
 
 import type { PromiseRow } from '../../harness/contracts/system-facts.ts'
@@ -12,7 +13,7 @@ const SEMANTICS = `${DESIGN}, "Message Delivery Semantics"`
 const UNCLEAN = `${REPLICATION}, "Unclean leader election: What if they all die?"`
 const DURABILITY = `${REPLICATION}, "Availability and Durability Guarantees"`
 
-/** Faults that leave a replica in sync alive, and its disk whole. */
+/** These faults leave at least one in-sync replica alive with an intact disk. */
 const FAULTS = [...QUORUM_FAULTS, ...WALL_CLOCK_FAULTS]
 
 const SAFE = ['acks=all', 'min-insync-replicas=majority', 'unclean-election=off']
@@ -74,7 +75,9 @@ export const promises: readonly PromiseRow[] = [
     settings: ['idempotent=on', ...SAFE],
     faults: FAULTS,
     promised: 'promised',
-    citation: `${SEMANTICS}: the broker assigns each producer an ID and deduplicates messages by a sequence number sent with each; "Producer Configs", enable.idempotence`,
+    citation:
+      `${SEMANTICS}: the broker assigns each producer an ID and deduplicates messages by a sequence number sent ` +
+      'with each; "Producer Configs", enable.idempotence',
   },
   {
     guarantee: 'a record that was sent once is in the log at most once',

@@ -1,22 +1,22 @@
-/**
- * From an answer to Fetch to a poll's value.
- * Pure.
- */
+/** Converts the response to a Kafka Fetch request into the value of a poll. */
 import type { fetchV12 } from '@platformatic/kafka'
 import type { Json } from '../../harness/core/json.ts'
 
-/** Of the attributes of a batch: it holds a transaction's marker, and no records of clients. */
+/** This bit in a batch's attributes marks a control batch, which holds a transaction marker and no client records. */
 const CONTROL = 0x20
 
 export type Polled = {
   readonly from: number
-  /** Where the next poll continues. */
+  /** The offset at which the next poll continues. */
   readonly next: number
-  /** [offset, value] in the order of the answer. */
+  /** The records as [offset, value], in the order of the response. */
   readonly records: readonly (readonly [number, Json])[]
 }
 
-/** Batches are whole, so the first may begin before `from`: those records were not asked for. */
+/**
+ * Extracts the records from offset `from` on. Kafka returns whole batches, so the first batch may hold earlier records,
+ * which are skipped.
+ */
 export function polled(from: number, { records }: Pick<fetchV12.FetchResponsePartition, 'records'>): Polled {
   const found: [number, Json][] = []
   let next = from
@@ -31,7 +31,10 @@ export function polled(from: number, { records }: Pick<fetchV12.FetchResponsePar
   return { from, next, records: found }
 }
 
-/** The integer a client sent. What no client can have sent is handed on as text: the conductor refuses it aloud. */
+/**
+ * Parses the integer that a client sent. A value that no client can have sent is returned as text, so that the
+ * conductor rejects it with an error.
+ */
 function writtenValue(bytes: Buffer | null): Json {
   const text = bytes === null ? 'null' : bytes.toString()
   const number = Number(text)

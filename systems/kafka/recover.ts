@@ -1,8 +1,9 @@
 /**
- * Which nodes keep the logs from being available: those that are silent; else those that should lead a log without a leader, and
- * those that are not in sync with one that has too few in sync to append to; else leaders that answer no fetch, or acknowledge no
- * record of a log of ours.
- * Looks at workloads' logs and appends nothing to them.
+ * Finds the Kafka nodes that keep the logs unavailable. It never appends to a workload's log. It returns the first of
+ * these groups that is not empty:
+ * 1. Nodes that do not reply.
+ * 2. Nodes that could lead a leaderless log, and out-of-sync replicas of a log with too few in-sync replicas.
+ * 3. Leaders that do not answer a fetch, or do not acknowledge a record in ordeal's own probe log.
  */
 
 import type { NodeAddress, Recover } from '../../harness/contracts/container-system.ts'
@@ -13,17 +14,17 @@ import { errorOf } from './error-codes.ts'
 import type { SessionOptions } from './session.ts'
 import { type PartitionReport, partitions, READY_LOG } from './status.ts'
 
-/** Once, to all replicas in sync. */
+/** A probe record is sent once, with acks=all. */
 const PROBE: SessionOptions = { acks: -1, idempotent: false, retries: false, readCommitted: false }
 
 export const stuck: Recover['stuck'] = async (nodes, deadlineMs, settings) => {
-  const told = await Promise.allSettled(nodes.map(({ address }) => partitions(address, deadlineMs)))
+  const replies = await Promise.allSettled(nodes.map(({ address }) => partitions(address, deadlineMs)))
   const silent = nodes.flatMap(({ name }, i) => {
-    const answer = told[i]
+    const answer = replies[i]
     return answer?.status === 'rejected' ? [{ node: name, reason: errorOf(answer.reason, 'SILENT').message }] : []
   })
   if (silent.length > 0) return silent
-  const reports = told.flatMap((answer) => (answer.status === 'fulfilled' ? answer.value : []))
+  const reports = replies.flatMap((answer) => (answer.status === 'fulfilled' ? answer.value : []))
   const unserved = notInSync(nodes, reports, inSyncNeeded(settings, nodes.length))
   if (unserved.length > 0) return unserved
   const leaders = new Map(reports.map(({ log, leader }) => [log, leader]))
@@ -31,7 +32,10 @@ export const stuck: Recover['stuck'] = async (nodes, deadlineMs, settings) => {
   return found.filter((each) => each !== undefined)
 }
 
-/** Exported for its tests: each node once, with the first log that shows it. */
+/**
+ * Returns the nodes that keep a log from having a leader or enough in-sync replicas. Each node is listed once, with the
+ * first such log. This function is exported for tests.
+ */
 export function notInSync(
   nodes: readonly Pick<NodeAddress, 'name'>[],
   reports: readonly PartitionReport[],
@@ -49,7 +53,10 @@ export function notInSync(
   return [...named].map(([node, reason]) => ({ node, reason }))
 }
 
-/** Only who was in sync may lead; of a log without any it is not known who was. */
+/**
+ * Returns the nodes that may become a log's leader: its in-sync replicas, or all replicas if none is known to be in
+ * sync.
+ */
 function mayLead(replicas: readonly number[], inSync: readonly number[]): readonly number[] {
   return inSync.length > 0 ? inSync : replicas
 }

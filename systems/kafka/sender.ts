@@ -1,20 +1,20 @@
 /**
- * Who sends a client's records: the session's own library, or kafkajs.
- * Each sends a record once unless the settings let it retry.
+ * Sends a client's records, either with the session's own library or with kafkajs. Each record is sent once unless the
+ * settings allow retries.
  */
 import { createConnection } from 'node:net'
 import { Kafka, logLevel } from 'kafkajs'
 import { brokerAt, PARTITION, RETRY_AFTER_MS, type Session, type SessionOptions } from './session.ts'
 
-/** The library that sends. */
+/** The client library that sends records. */
 export type Library = 'platformatic' | 'kafkajs'
 
 export interface Sender {
-  /** All that must be known before a record can be sent. What fails here sent none. */
+  /** Does the setup that sending needs. If this fails, no record was sent. */
   prepare(): Promise<void>
-  /** The record's offset, undefined if nobody was to tell. */
+  /** Sends a record and returns its offset, or undefined if no acknowledgement was requested. */
   send(log: string, value: Buffer): Promise<number | undefined>
-  /** Never rejects. */
+  /** Closes the sender and never rejects. */
   close(): Promise<void>
 }
 
@@ -28,7 +28,7 @@ export function senderOf(library: Library, session: Session, target: string, opt
 }
 
 const RETRIES = 3
-/** Beyond any operation's deadline: that is the client's to keep. */
+/** This timeout exceeds every operation's deadline, because ordeal's client enforces deadlines itself. */
 const LONG_MS = 3_600_000
 
 function kafkajsSender(target: string, { acks, idempotent, retries, via }: SessionOptions): Sender {

@@ -1,7 +1,7 @@
 /**
- * What a Kafka server really did with a log, asked over connections of its own: a log of one partition grows by one offset with
- * each record, so its end counts them.
- * For the client check. Users' own clients see the same: a log is the topic of the key's name.
+ * Lets the client check see what a Kafka server really did with a log, over separate connections. Each record advances
+ * the end offset of a one-partition log by one, so that offset counts the records. This also works for a user's own
+ * client, because a log is simply the topic named like the key.
  */
 
 import type { PreparedOperation, ServerView } from '../../harness/contracts/checked-client.ts'
@@ -9,7 +9,7 @@ import { EnvironmentError } from '../../harness/core/errors.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { Session } from './session.ts'
 
-const PATIENCE_MS = 10_000
+const RETRY_FOR_MS = 10_000
 const POLL_MS = 50
 
 export function serverView(target: string): ServerView {
@@ -17,14 +17,14 @@ export function serverView(target: string): ServerView {
   const prepared = new Map<string, number>()
   let sent = 0
 
-  /** A log that was just made has no leader yet. */
-  async function patiently<Answer>(ask: () => Promise<Answer>): Promise<Answer> {
+  /** Retries a request for a while, because a newly created log has no leader yet. */
+  async function withRetries<Answer>(ask: () => Promise<Answer>): Promise<Answer> {
     const began = performance.now()
     for (;;) {
       try {
         return await ask()
       } catch (error) {
-        if (performance.now() - began > PATIENCE_MS)
+        if (performance.now() - began > RETRY_FOR_MS)
           throw new EnvironmentError('SERVER_LOST', `Kafka at ${target} does not answer: ${String(error)}`)
         await session.close()
         session = open(target)
@@ -33,17 +33,17 @@ export function serverView(target: string): ServerView {
     }
   }
 
-  const recordsOf = async (log: string) => Number((await patiently(() => session.fetch(log, 0))).highWatermark)
+  const recordsOf = async (log: string) => Number((await withRetries(() => session.fetch(log, 0))).highWatermark)
 
   return {
     async prepare(f, log): Promise<PreparedOperation> {
       const value = ++sent
-      await patiently(() => session.leader(log))
+      await withRetries(() => session.leader(log))
       if (f === 'leader') {
-        const led = await patiently(() => session.leadership(log))
+        const led = await withRetries(() => session.leadership(log))
         return { value: null, isRight: (answer) => JSON.stringify(answer) === JSON.stringify(led) }
       }
-      if (f === 'poll') await patiently(() => session.send(log, Buffer.from(String(value))))
+      if (f === 'poll') await withRetries(() => session.send(log, Buffer.from(String(value))))
       prepared.set(log, await recordsOf(log))
       if (f === 'poll') return { value: 'beginning', isRight: (seen) => isTheOnlyRecord(seen, value) }
       return { value, isRight: (answer) => Array.isArray(answer) && answer[1] === value }

@@ -1,7 +1,6 @@
 /**
- * What one client holds: connections, what it knows of leaders, and its producer id. Given up as a whole after any error, so
- * that nothing old is carried on.
- * Knows the library @platformatic/kafka, and nothing of operations.
+ * Holds one client's connections, cached leaders and producer id, using the library @platformatic/kafka. The whole
+ * session is discarded after any error, so that no stale state carries over.
  */
 import {
   type Broker,
@@ -17,32 +16,35 @@ import { EnvironmentError } from '../../harness/core/errors.ts'
 export type SessionOptions = {
   readonly acks: number
   readonly idempotent: boolean
-  /** Whether the library may send again by itself. */
+  /** If this is true, the library may resend a record by itself. */
   readonly retries: boolean
   readonly readCommitted: boolean
-  /** An address with port that stands for every node, where a proxy stands before the only one. */
+  /** If this address and port are given, all connections go there. It is for a proxy in front of a single node. */
   readonly via?: string
 }
 
-/** Each log is a topic of one partition. */
+/** Each log is a topic with one partition. */
 export const PARTITION = 0
 
-/** Fewer records at once than Kafka would give: a poll is one line of a history. */
+/** A fetch is smaller than Kafka's default, because each poll becomes one line of the history. */
 const FETCH_BYTES = 65_536
 const FETCH_WAIT_MS = 10
 const RETRIES = 3
 const RETRY_DELAY_MS = 100
 const CONNECT_MS = 2_000
-/** A library that retries gives a request up that is not answered so soon; 30 s of users who change nothing. */
+/** With retries on, the library gives up on a request after this long without a reply. Its default is 30 s. */
 export const RETRY_AFTER_MS = 500
-/** Beyond any operation's deadline: that is the client's to keep. */
+/** This timeout exceeds every operation's deadline, because ordeal's client enforces deadlines itself. */
 const LONG_MS = 3_600_000
 
 export class Session {
   readonly #producer: Producer<Buffer, Buffer, Buffer, Buffer>
   readonly #options: SessionOptions
 
-  /** Starts no connection: the first question does. `target` is an address with port, the one node asked who leads. */
+  /**
+   * Creates the session, which connects on the first request. `target` is the address and port of the node that is
+   * asked for the leaders of logs.
+   */
   constructor(target: string, options: SessionOptions) {
     this.#options = options
     this.#producer = new Producer({
@@ -54,14 +56,14 @@ export class Session {
       autocreateTopics: true,
       retries: options.retries ? RETRIES : 0,
       retryDelay: RETRY_DELAY_MS,
-      // It sends again on code 6 even where there are to be no retries.
+      // Otherwise the library would resend after error 6 (NOT_LEADER_OR_FOLLOWER) even with retries off.
       repeatOnStaleMetadata: options.retries,
       idempotent: options.idempotent,
     })
-    if (options.via !== undefined) goThrough(this.#producer, brokerAt(options.via))
+    if (options.via !== undefined) redirectTo(this.#producer, brokerAt(options.via))
   }
 
-  /** The leader of a log, which is made if there is none. Asks its node once, and then remembers. */
+  /** Returns the leader of a log, creating the log if necessary. The node is asked once, and the result is cached. */
   async leader(log: string): Promise<Broker> {
     const { brokers, topics } = await this.#producer.metadata({ topics: [log], autocreateTopics: true, retries: 0 })
     const id = topics.get(log)?.partitions[PARTITION]?.leader
@@ -70,7 +72,7 @@ export class Session {
     return broker
   }
 
-  /** Asks its node anew who leads a log: [number of the node, epoch]. One request. */
+  /** Asks the node for a log's current leader in one request, bypassing the cache. Returns [node id, leader epoch]. */
   async leadership(log: string): Promise<readonly [number, number]> {
     const { topics } = await this.#producer.metadata({ topics: [log], forceUpdate: true, retries: 0 })
     const partition = topics.get(log)?.partitions[PARTITION]
@@ -79,7 +81,10 @@ export class Session {
     return [partition.leader, partition.leaderEpoch]
   }
 
-  /** Appends one record; its offset, undefined if nobody was to tell. After `leader`, sends one request, Produce. */
+  /**
+   * Appends one record and returns its offset, or undefined if no acknowledgement was requested. Once `leader` has been
+   * called, this sends a single Produce request.
+   */
   async send(log: string, value: Buffer): Promise<number | undefined> {
     const { acks, idempotent } = this.#options
     const { offsets } = await this.#producer.send({
@@ -90,7 +95,7 @@ export class Session {
     return offset === undefined ? undefined : Number(offset)
   }
 
-  /** What the leader has of a log from this offset on, as one request, Fetch. */
+  /** Reads a log from this offset on, with one Fetch request to its leader. */
   async fetch(log: string, offset: number): Promise<fetchV12.FetchResponsePartition> {
     const connection = await this.connection(await this.leader(log))
     const partition = {
@@ -101,7 +106,8 @@ export class Session {
       partitionMaxBytes: FETCH_BYTES,
     }
     const isolation = this.#options.readCommitted ? 1 : 0
-    const topics = [{ topicId: log, partitions: [partition] }] // of version 12 it is the name
+    // In version 12 of Fetch, `topicId` holds the topic's name.
+    const topics = [{ topicId: log, partitions: [partition] }]
     const answer = await fetchV12.api.async(connection, FETCH_WAIT_MS, 1, FETCH_BYTES, isolation, 0, -1, topics, [], '')
     const found = answer.responses[0]?.partitions[0]
     if (found === undefined) throw new EnvironmentError('NO_PARTITION', `the answer says nothing about the log ${log}`)
@@ -112,7 +118,7 @@ export class Session {
     return this.#producer.connections.get(broker)
   }
 
-  /** Never rejects. */
+  /** Closes all connections and never rejects. */
   async close(): Promise<void> {
     for (const [, connection] of this.#producer.connections) connection.socket?.destroy()
     await this.#producer.close(true).catch(() => {})
@@ -124,13 +130,13 @@ export function brokerAt(target: string): Broker {
   return { host: target.slice(0, colon), port: Number(target.slice(colon + 1)) }
 }
 
-/** Every connection goes to this address, whatever the cluster says of its nodes' own. */
-function goThrough({ connections }: Producer<Buffer, Buffer, Buffer, Buffer>, via: Broker): void {
+/** Redirects every connection to `via`, whatever addresses the cluster advertises for its nodes. */
+function redirectTo({ connections }: Producer<Buffer, Buffer, Buffer, Buffer>, via: Broker): void {
   const get: (broker: Broker, callback: CallbackWithPromise<Connection>) => void = connections.get.bind(connections)
   const instead = (_broker: Broker, callback?: CallbackWithPromise<Connection>) => {
-    const told = callback ?? createPromisifiedCallback<Connection>()
-    get(via, told)
-    return told[kCallbackPromise]
+    const done = callback ?? createPromisifiedCallback<Connection>()
+    get(via, done)
+    return done[kCallbackPromise]
   }
   connections.get = instead as typeof connections.get
 }

@@ -1,6 +1,6 @@
 /**
- * Whether a node serves, who leads, and which features the cluster has switched on, by the nodes' own word. Each question opens a
- * connection and closes it again: it is asked seldom, and of nodes that may be gone.
+ * Asks Kafka's nodes whether they are serving, who the leader is and which features the cluster has enabled. Each query
+ * uses a new connection, because queries are rare and the nodes may be down.
  */
 import { apiVersionsV3, Connection, describeQuorumV2, metadataV12 } from '@platformatic/kafka'
 import type { NodeAddress } from '../../harness/contracts/container-system.ts'
@@ -9,15 +9,18 @@ import { EnvironmentError } from '../../harness/core/errors.ts'
 import { CLIENT_PORT } from './container.ts'
 import { PARTITION } from './session.ts'
 
-/** A log of no workload. */
+/** This log is used only for readiness probes, never by a workload. */
 export const READY_LOG = 'ordeal-ready'
-/** The one whose leader is `leader`'s answer. */
+/** The function `leader` reports the leader of this log. */
 const FIRST_LOG = 'k0'
 const METADATA_LOG = '__cluster_metadata'
 
-/** Resolves when the node knows of a leader of a log, all of whose replicas are in sync: that takes the controller and peers. */
+/**
+ * Resolves if the node reports that the probe log has a leader and all its replicas in sync, which requires a working
+ * controller and peers.
+ */
 export async function ready(address: string, deadlineMs: number): Promise<void> {
-  const { topics } = await asking(address, deadlineMs, (connection) =>
+  const { topics } = await withConnection(address, deadlineMs, (connection) =>
     metadataV12.api.async(connection, [READY_LOG], true, false),
   )
   const partition = topics[0]?.partitions[PARTITION]
@@ -25,23 +28,29 @@ export async function ready(address: string, deadlineMs: number): Promise<void> 
     throw new EnvironmentError('NOT_READY', `Kafka at ${address}: not all replicas of ${READY_LOG} are in sync`)
 }
 
-/** By the setting `leader`: the node that leads the log k0, or the active controller, in the highest epoch any node speaks of. */
+/**
+ * Returns the leader in the highest epoch that any node reports. Depending on the setting `leader`, this is the leader
+ * of the log k0 or the active controller.
+ */
 export async function leader(
   nodes: readonly NodeAddress[],
   deadlineMs: number,
   settings: Settings,
 ): Promise<string | undefined> {
   const ask = setting(settings, 'leader') === 'controller' ? controllerClaim : logClaim
-  const claims = await Promise.allSettled(nodes.map(({ address }) => asking(address, deadlineMs, ask)))
-  const heard = claims.flatMap((claim) =>
+  const claims = await Promise.allSettled(nodes.map(({ address }) => withConnection(address, deadlineMs, ask)))
+  const received = claims.flatMap((claim) =>
     claim.status === 'fulfilled' && claim.value !== undefined ? [claim.value] : [],
   )
-  return leaderAmong(nodes, heard)
+  return leaderAmong(nodes, received)
 }
 
 export type Claim = { readonly leader: number; readonly epoch: number }
 
-/** Exported for its tests. None if the newest word is that nobody leads. */
+/**
+ * Picks the leader that the claims of the highest epoch agree on. Returns undefined if they disagree or report no
+ * leader. This function is exported for tests.
+ */
 export function leaderAmong(nodes: readonly NodeAddress[], claims: readonly Claim[]): string | undefined {
   const epoch = Math.max(...claims.map((claim) => claim.epoch))
   const newest = new Set(claims.filter((claim) => claim.epoch === epoch).map((claim) => claim.leader))
@@ -62,24 +71,24 @@ async function controllerClaim(connection: Connection): Promise<Claim | undefine
   return partition === undefined ? undefined : { leader: partition.leaderId, epoch: partition.leaderEpoch }
 }
 
-/** Of what brokers have finalized these decide what transactions and elections promise. */
+/** These finalized broker features determine the guarantees of transactions and elections. */
 const FEATURES = ['metadata.version', 'transaction.version', 'eligible.leader.replicas.version']
 
-/** Levels of the features; 0 is what is not finalized. Rejects if the node does not answer. */
+/** Returns the level of each feature, or 0 if it is not finalized. Rejects if the node does not reply. */
 export async function features(
   { address }: NodeAddress,
   deadlineMs: number,
 ): Promise<{ readonly [feature: string]: string }> {
-  const { finalizedFeatures = [] } = await asking(address, deadlineMs, (connection) =>
+  const { finalizedFeatures = [] } = await withConnection(address, deadlineMs, (connection) =>
     apiVersionsV3.api.async(connection, 'ordeal', '1'),
   )
   const levelOf = (name: string) => finalizedFeatures.find((feature) => feature.name === name)?.maxVersionLevel ?? 0
   return Object.fromEntries(FEATURES.map((name) => [name, String(levelOf(name))]))
 }
 
-/** What a node knows of the logs that clients made: all but Kafka's own. */
+/** Returns a node's view of the leader and replicas of every log, except for Kafka's internal topics. */
 export async function partitions(address: string, deadlineMs: number): Promise<readonly PartitionReport[]> {
-  const { topics } = await asking(address, deadlineMs, (connection) =>
+  const { topics } = await withConnection(address, deadlineMs, (connection) =>
     metadataV12.api.async(connection, null, false, false),
   )
   return topics.flatMap(({ name, isInternal, partitions: of }) => {
@@ -89,7 +98,7 @@ export async function partitions(address: string, deadlineMs: number): Promise<r
   })
 }
 
-/** Nodes by their numbers, from 1; `leader` -1: none. */
+/** The leader and replicas of one log, as node ids that start at 1. `leader` is -1 if the log has no leader. */
 export type PartitionReport = {
   readonly log: string
   readonly leader: number
@@ -97,14 +106,14 @@ export type PartitionReport = {
   readonly inSync: readonly number[]
 }
 
-/** Opens a connection, asks, and closes it. Rejects if the node does not answer in time. */
-export async function asking<Answer>(
+/** Runs one query on a new connection and closes it. Rejects if the node does not reply in time. */
+export async function withConnection<Answer>(
   address: string,
   deadlineMs: number,
   ask: (connection: Connection) => Promise<Answer>,
 ): Promise<Answer> {
   const connection = new Connection('ordeal', { connectTimeout: deadlineMs, requestTimeout: deadlineMs })
-  // Told by the rejection of what was asked.
+  // Connection errors are ignored here because they also reject the pending request.
   connection.on('error', () => {})
   try {
     await connection.connect(address, CLIENT_PORT)

@@ -1,25 +1,25 @@
 /**
- * Whether the topics that a cluster has were made as the settings ask: a client makes no topic that is there already, and would
- * continue with one of other replicas or configurations, of which other things are promised.
+ * Checks that a cluster's existing topics match the settings. A client does not recreate an existing topic, so it would
+ * otherwise test one with a different replication or configuration, and therefore different guarantees.
  */
 import { type Connection, describeConfigsV4, metadataV12 } from '@platformatic/kafka'
 import type { ClusterPlan } from '../../harness/contracts/container-system.ts'
 import { UsageError } from '../../harness/core/errors.ts'
 import { type TopicArguments, topicArguments } from './container.ts'
-import { asking } from './status.ts'
+import { withConnection } from './status.ts'
 
-/** Of resources whose configurations are asked for. */
+/** This is the resource type of a topic in a DescribeConfigs request. */
 const TOPIC = 2
 
 /**
- * Rejects with UsageError TOPIC_ARGUMENTS if a topic differs, internal ones left aside; as any question does if the node does not
- * answer. Two requests.
+ * Rejects with UsageError TOPIC_ARGUMENTS if a topic other than an internal one differs from the settings. It sends two
+ * requests, and also rejects if the node does not reply.
  */
 export async function examineTopics({ nodes, settings }: ClusterPlan, deadlineMs: number): Promise<void> {
   const [first] = nodes
   if (first === undefined) return
   const wanted = topicArguments(settings, nodes.length)
-  const topics = await asking(first.address, deadlineMs, (connection) =>
+  const topics = await withConnection(first.address, deadlineMs, (connection) =>
     topicsOf(connection, Object.keys(wanted.configs)),
   )
   const others = [...topics].flatMap(([name, found]) => {
@@ -34,7 +34,7 @@ export async function examineTopics({ nodes, settings }: ClusterPlan, deadlineMs
     })
 }
 
-/** By name, without what brokers keep for themselves. */
+/** Returns the configuration of each topic by name, except for Kafka's internal topics. */
 async function topicsOf(
   connection: Connection,
   configurationKeys: string[],
@@ -58,7 +58,10 @@ async function topicsOf(
   )
 }
 
-/** 'partitions 2 (wanted 1)', and so on. Exported for its tests. */
+/**
+ * Describes how two topic configurations differ, such as 'partitions 2 (wanted 1)'. This function is exported for
+ * tests.
+ */
 export function differencesBetween(wanted: TopicArguments, found: TopicArguments): readonly string[] {
   const named = ({ partitions, replication, configs }: TopicArguments) => ({ partitions, replication, ...configs })
   const there: { readonly [name: string]: string | number } = named(found)

@@ -1,10 +1,11 @@
-/** What the Kinesis Client Library promises for the lease of a shard, and where that is written. */
+/** Lists the guarantees that the Kinesis Client Library documents for the lease of a shard, with their sources. */
 import type { PromiseRow } from '../../harness/contracts/system-facts.ts'
 import { STALE_WRITES, WRONG_WALL_CLOCK } from '../coordination/promises.ts'
 import { QUORUM_FAULTS } from '../fault-groups.ts'
 
 const SAME_SHARD =
-  'docs.aws.amazon.com/streams/latest/dev/troubleshooting-consumers.html, "Records Belonging to the Same Shard are Processed by Different Record Processors at the Same Time"'
+  'docs.aws.amazon.com/streams/latest/dev/troubleshooting-consumers.html, "Records Belonging to the Same Shard ' +
+  'are Processed by Different Record Processors at the Same Time"'
 
 export const promises: readonly PromiseRow[] = [
   {

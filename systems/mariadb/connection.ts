@@ -1,4 +1,4 @@
-/** A connection to MariaDB, by the library mysql2. A message holds one statement. */
+/** Connects to MariaDB with the library mysql2. Each message to the server holds one statement. */
 import { connect } from 'node:net'
 import { messageOf } from '../../harness/core/errors.ts'
 import { type Connection, type Endpoint, type Rows, ServerError } from '../sql/connection.ts'
@@ -9,10 +9,10 @@ export function mariadbConnection(endpoint: Endpoint): Connection {
     closing.signal.throwIfAborted()
     const stream = connect({ ...endpoint, noDelay: true, signal: closing.signal })
     const connection = await createConnection({ stream, user: 'ordeal', database: 'ordeal' })
-    connection.on('error', () => {}) // the next query reports it
+    connection.on('error', () => {}) // The error is ignored here because the next query reports it.
     return connection
   })
-  connecting.catch(() => {}) // the same
+  connecting.catch(() => {}) // A failure to connect is also reported by the next query.
   return {
     async send(sql) {
       try {

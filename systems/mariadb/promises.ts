@@ -1,4 +1,4 @@
-/** What MariaDB promises of InnoDB tables at each level, and where that is written. */
+/** Lists the guarantees that MariaDB documents for InnoDB tables at each isolation level, with their sources. */
 import type { Settings } from '../../harness/contracts/options.ts'
 import type { PromiseRow } from '../../harness/contracts/system-facts.ts'
 import type { IsolationName } from '../../harness/core/isolation.ts'
@@ -7,7 +7,10 @@ import { ISOLATION_FAULTS } from '../fault-groups.ts'
 const PAGE = 'mariadb.com/kb/en/set-transaction'
 const YES = { promised: 'promised', faults: ISOLATION_FAULTS } as const
 
-/** Only the plain reads of REPEATABLE READ use a snapshot, so by itself it promises no level above read committed. */
+/**
+ * Returns the isolation level to check. At REPEATABLE READ only plain reads use a snapshot, so without the setting
+ * `snapshot-isolation` that level guarantees only read committed.
+ */
 export function isolation({ isolation: level, 'snapshot-isolation': snapshots }: Settings): IsolationName {
   if (level !== 'repeatable-read') return level as IsolationName
   return snapshots === 'on' ? 'snapshot-isolation' : 'read-committed'

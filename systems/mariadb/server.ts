@@ -1,4 +1,4 @@
-/** The image of MariaDB, and how its one node starts. */
+/** Defines the MariaDB image and how its single node starts. */
 import type { ClusterPlan, ContainerSpec, ImageRecipe, NodeAddress } from '../../harness/contracts/container-system.ts'
 import { setting } from '../../harness/contracts/options.ts'
 import { unknownName } from '../../harness/core/nearest.ts'
@@ -6,7 +6,9 @@ import { DEBIAN_BASE } from '../debian-base.ts'
 
 export const CLIENT_PORT = 3306
 
-/** Debian has one patch release at a time; the record of a run names it. */
+/**
+ * The version has no patch level, because Debian offers only one patch release at a time. The run's record names it.
+ */
 export const versions: readonly string[] = ['10.11']
 
 export function image(version: string): ImageRecipe {
@@ -14,7 +16,10 @@ export function image(version: string): ImageRecipe {
   return { name: 'mariadb', version, directory: 'systems/mariadb/image', base: DEBIAN_BASE }
 }
 
-/** An image of the user's has no system tables in /data. The user `ordeal` has rights on its own database only. */
+/**
+ * The start script creates the system tables if /data has none, as with a user's own image. The database user `ordeal`
+ * has rights on its own database only.
+ */
 const START = `
 set -eu
 [ -d /data/mysql ] || mariadb-install-db --no-defaults --datadir=/data --skip-test-db --force
@@ -28,9 +33,9 @@ export function container({ settings }: ClusterPlan, { address }: NodeAddress): 
     '--pid-file=/tmp/pid',
     '--skip-name-resolve',
     '--log-warnings=1',
-    '--max-connect-errors=4294967295', // faults break many handshakes
+    '--max-connect-errors=4294967295', // Faults interrupt many handshakes, which must not get a client's host blocked.
     '--innodb-log-file-size=16M',
-    '--idle-transaction-timeout=10', // frees the locks of a client that is cut off
+    '--idle-transaction-timeout=10', // The timeout frees the locks of a client that is cut off.
     `--transaction-isolation=${setting(settings, 'isolation').toUpperCase()}`,
     `--innodb-snapshot-isolation=${setting(settings, 'snapshot-isolation').toUpperCase()}`,
   ]

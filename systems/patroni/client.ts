@@ -1,4 +1,7 @@
-/** Asks PostgreSQL, not Patroni: a node leads while it accepts writes, and its timeline is the token. The tables are in image/schema.sql. */
+/**
+ * Implements the client for Patroni clusters, which talks to PostgreSQL directly. A node counts as leader while it
+ * accepts writes, and its timeline is the fencing token. The tables are defined in image/schema.sql.
+ */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { AsyncClient, Completion } from '../../harness/contracts/client.ts'
 import type { NodeAddress } from '../../harness/contracts/container-system.ts'
@@ -9,18 +12,20 @@ import { pgConnection } from '../sql/pg-connection.ts'
 import { CLIENT_PORT } from './container.ts'
 
 const READ_ONLY = '25006'
-/** Longer than a fault. */
+/** The deadline of a write is longer than any fault. */
 const WRITE_DEADLINE_MS = 60_000
 
 const connectTo =
   ({ address, port = CLIENT_PORT }: NodeAddress) =>
   () =>
-    // Without a standby, a synchronous commit holds its lock. Those behind it must not use up the connections.
+    // Without a standby, a synchronous commit keeps its lock. The lock timeout stops the commits queued behind it from
+    // using up all connections.
     pgConnection({ host: address, port, user: 'ordeal', database: 'postgres', options: '-c lock_timeout=1s' })
 
 /**
- * The writes without an answer, by node and token. The workload repeats such an `act` on a new client, and the repeat waits for the same
- * statement. A resumed server executes that at once, whereas Patroni usually stops the server before a new connection is ready.
+ * Holds the writes that have no reply yet, by node and token. The workload repeats such an `act` on a new client, and
+ * the repeat waits for the original statement. A resumed server executes that statement at once, whereas Patroni
+ * usually stops the server before a new connection is ready.
  */
 const pendingWrites = new WeakMap<NodeAddress, Map<number, Promise<Completion>>>()
 
@@ -42,7 +47,7 @@ export function openClient(node: NodeAddress): AsyncClient {
         return completion
       }
       if (earlier === undefined) {
-        // The statement keeps its connection when this client is closed.
+        // The pending statement keeps its connection, even after this client is closed.
         pending.set(token, writing.finally(writer.close))
         writer = open()
       }
@@ -52,7 +57,10 @@ export function openClient(node: NodeAddress): AsyncClient {
   }
 }
 
-/** A primary must commit, which in synchronous mode needs its standby. A standby must have the schema. */
+/**
+ * Resolves if the node is ready. A primary must be able to commit, which in synchronous mode needs its standby. A
+ * standby must have the schema.
+ */
 export async function ready(node: NodeAddress, deadlineMs: number): Promise<void> {
   const sql = 'DO $$ BEGIN IF timeline() IS NOT NULL THEN INSERT INTO writes DEFAULT VALUES; END IF; END $$'
   await ask(connectTo(node), [sql], deadlineMs)
@@ -60,7 +68,7 @@ export async function ready(node: NodeAddress, deadlineMs: number): Promise<void
 
 const perform: Perform = async ({ f, value }, { send, commit }) => {
   if (f === 'leads') return { token: await numberFrom(send, 'SELECT timeline() AS val') }
-  // A write to an outside resource waits for no standby.
+  // This write simulates a write to an external resource, so it does not wait for a standby.
   if (f === 'act')
     return numberFrom(
       commit,
@@ -74,7 +82,10 @@ const perform: Perform = async ({ f, value }, { send, commit }) => {
   return position === null ? null : { token, position }
 }
 
-/** Null if the last statement returns none, or if a standby refuses it. */
+/**
+ * Runs the SQL and returns the number from its last statement. Returns null if there is none, or if a read-only standby
+ * rejects the statement.
+ */
 async function numberFrom(send: Send, sql: string): Promise<number | null> {
   try {
     const value = (await send(sql)).at(-1)?.[0]?.val ?? null

@@ -1,4 +1,6 @@
-/** How the nodes start: etcd on the store, and on each other node Patroni, which starts PostgreSQL. */
+/**
+ * Describes how the nodes start. The store node runs etcd, and every other node runs Patroni, which starts PostgreSQL.
+ */
 import type { ClusterPlan, ContainerSpec, NodeAddress } from '../../harness/contracts/container-system.ts'
 import { setting } from '../../harness/contracts/options.ts'
 import { isStore } from '../coordination/cluster.ts'
@@ -10,7 +12,8 @@ export const ETCD_PORT = 2379
 export function container(plan: ClusterPlan, node: NodeAddress): ContainerSpec {
   const url = `http://${node.address}:${ETCD_PORT}`
   const etcd = ['etcd', '--data-dir=/data/etcd', `--listen-client-urls=${url}`, `--advertise-client-urls=${url}`]
-  // A restarted container reuses process ids, so the old id of the server may be that of another process.
+  // The pid file is removed because a restarted container reuses process ids, so the old id may belong to another
+  // process.
   const patroni = ['sh', '-c', 'rm -f /data/pg/postmaster.pid; exec patroni']
   return {
     command: isStore(node) ? etcd : patroni,
@@ -31,12 +34,13 @@ function configuration({ nodes, settings }: ClusterPlan, { name, address }: Node
     watchdog: { mode: 'off' },
     bootstrap: {
       dcs: {
-        ttl: 20, // the least that Patroni accepts
+        ttl: 20, // This is the shortest TTL that Patroni accepts.
         loop_wait: 1,
         retry_timeout: 5,
         synchronous_mode: isSync,
         synchronous_mode_strict: isSync,
-        // An old primary takes a new base backup. If the next fault interrupts pg_rewind, the node never starts again.
+        // A former primary rejoins with a new base backup. pg_rewind is avoided because the node never starts again if
+        // the next fault interrupts it.
         postgresql: { remove_data_directory_on_diverged_timelines: true },
       },
       initdb: ['no-sync', { locale: 'C' }, { encoding: 'UTF8' }, { 'wal-segsize': '1' }],
@@ -48,7 +52,7 @@ function configuration({ nodes, settings }: ClusterPlan, { name, address }: Node
       pgpass: '/tmp/pgpass',
       basebackup: ['no-sync', { checkpoint: 'fast' }],
       authentication: { superuser: { username: 'postgres' }, replication: { username: 'replicator' } },
-      // From outside the cluster only the role `ordeal` can log in, and it is no superuser.
+      // From outside the cluster only the role `ordeal` can log in, and it is not a superuser.
       pg_hba: [
         'host postgres ordeal all trust',
         ...nodes.map((peer) => `host all,replication all ${peer.address}/32 trust`),

@@ -1,8 +1,11 @@
-/** Access paths of PostgreSQL. Each of its own two has shown a missing predicate lock: docs/systems/postgres.md. */
+/**
+ * Defines the ways in which transactions access PostgreSQL's rows. Both PostgreSQL-specific ones, `upsert` and
+ * `whole-table`, have exposed a missing predicate lock (docs/findings/postgres.md).
+ */
 import { type Access, byIndex } from '../sql/access.ts'
 import { COLUMNS, ON_CONFLICT, select, TABLES, tableOf, textOf, upsert } from '../sql/tables.ts'
 
-/** Rows or tables are created for so many keys at once. */
+/** Rows or tables are created for this many keys at once. */
 const BLOCK = 100
 const GUESSES_MAX = 10_000
 
@@ -12,8 +15,9 @@ export function accessNamed(name: string): Access {
 }
 
 /**
- * Every second read is an upsert with the condition that the value differs from a guess, the last value that this session saw.
- * If it returns no row, it changed nothing and the guess was right. Otherwise it stores the same value again and returns it.
+ * Turns every second read into an upsert whose condition is that the value differs from a guess, which is the last
+ * value that this session saw. If the upsert returns no row, it changed nothing and the guess was right. Otherwise it
+ * stores the current value again and returns it.
  */
 function byUpsert(): Access {
   const guesses = new Map<number, string>()
@@ -42,7 +46,7 @@ function byUpsert(): Access {
   }
 }
 
-/** Each key has its own table, which is empty until the first write. A read scans the whole index. */
+/** Gives each key its own table, which is empty until the first write. A read scans the table's whole index. */
 function byWholeTable(): Access {
   return {
     prepare: oncePerBlock(createTables),
@@ -54,7 +58,7 @@ function byWholeTable(): Access {
   }
 }
 
-/** Sends `create` before the session first uses a key of a block. */
+/** Sends the SQL from `create` once for each block of keys, before the session first uses a key in that block. */
 function oncePerBlock(create: (first: number) => string): NonNullable<Access['prepare']> {
   const created = new Set<number>()
   return async (statements, send) => {
@@ -66,7 +70,7 @@ function oncePerBlock(create: (first: number) => string): NonNullable<Access['pr
   }
 }
 
-/** Rows without a value, so that an upsert of a fresh key has a row to conflict with. */
+/** Returns the SQL that creates rows without values, so that an upsert of a new key has a row to conflict with. */
 function createRows(first: number): string {
   const keys = `generate_series(${first}, ${first + BLOCK - 1}) AS k`
   return TABLES.map(
@@ -75,7 +79,10 @@ function createRows(first: number): string {
   ).join('; ')
 }
 
-/** The lock keeps two sessions from creating the same tables. */
+/**
+ * Returns the SQL that creates the tables for a block of keys. An advisory lock keeps two sessions from creating the
+ * same tables.
+ */
 function createTables(first: number): string {
   return `DO $$ BEGIN
     PERFORM pg_advisory_xact_lock(${first});

@@ -1,4 +1,4 @@
-/** The client of a PostgreSQL node. */
+/** Implements the client of a PostgreSQL node. */
 import type { AsyncClient } from '../../harness/contracts/client.ts'
 import type { NodeAddress } from '../../harness/contracts/container-system.ts'
 import { type Settings, setting } from '../../harness/contracts/options.ts'
@@ -11,7 +11,10 @@ import { accessNamed } from './access.ts'
 import { CREATE_GATE, countHeld, holdSql, releaseAfter } from './holding.ts'
 import { CLIENT_PORT, PRIMARY } from './server.ts'
 
-/** The tables are so small that the planner would not use the index that `access` names. */
+/**
+ * These options force index scans. The tables are so small that the planner would otherwise ignore the index that the
+ * setting `access` selects.
+ */
 const BY_INDEX = '-c enable_seqscan=off -c enable_bitmapscan=off -c jit=off'
 
 export function connect(endpoint: Endpoint): Connection {
@@ -33,7 +36,10 @@ export function open(node: NodeAddress, settings: Settings): AsyncClient {
   return sqlClient(connectTo(node), perform(settings, node.name))
 }
 
-/** The primary creates the tables. A replica is ready when it has received them. */
+/**
+ * Resolves if the node is ready. On the primary it creates the tables, and a replica is ready once it has received
+ * them.
+ */
 export async function ready(node: NodeAddress, deadlineMs: number): Promise<void> {
   const statements = node.name === PRIMARY ? [...CREATE_TABLES, ...CREATE_GATE] : READ_TABLES
   await ask(connectTo(node), [statements.join('; ')], deadlineMs)

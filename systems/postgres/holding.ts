@@ -1,10 +1,16 @@
-/** Keeps a transaction open between its reads and its writes: for a time, or until a directed scenario releases it. */
+/**
+ * Keeps a transaction open between its reads and its writes, either for a fixed time or until a directed scenario
+ * releases it.
+ */
 import type { Perform } from '../sql/client.ts'
 
-/** An open transaction sees a sequence change, and takes no predicate lock on it. */
+/**
+ * The release signal is a sequence, because an open transaction sees a sequence change and takes no predicate lock on
+ * it.
+ */
 export const CREATE_GATE = ['CREATE SEQUENCE IF NOT EXISTS gate', 'CREATE TABLE IF NOT EXISTS filler (n int)']
 
-/** `hold`: the value of the setting. */
+/** Returns the SQL with which a transaction waits, for a value of the setting `hold`. */
 export function holdSql(hold: string): string | undefined {
   if (hold === 'none') return undefined
   // Reading pg_locks delays other sessions that take a predicate lock, which widens races around that step.
@@ -13,13 +19,15 @@ export function holdSql(hold: string): string | undefined {
   return 'DO $$ BEGIN WHILE NOT (SELECT is_called FROM gate) LOOP PERFORM pg_sleep(0.05); END LOOP; END $$'
 }
 
-/** Returns how many transactions are held. */
+/** Returns the number of transactions that are currently being held open. */
 export const countHeld: Perform = async (_request, { send }) => {
   const [rows] = await send(`SELECT count(*) AS val FROM pg_stat_activity WHERE wait_event = 'PgSleep'`)
   return Number(rows?.[0]?.val)
 }
 
-/** Commits `value` serializable transactions on a table of their own, and then releases those that are held. */
+/**
+ * Commits `value` serializable transactions on a separate table, and then releases the transactions that are held open.
+ */
 export const releaseAfter: Perform = async ({ value }, { commit }) => {
   await commit(`DO $$ BEGIN
     FOR i IN 1..${Number(value)} LOOP

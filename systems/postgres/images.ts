@@ -1,4 +1,7 @@
-/** The versions of PostgreSQL that ordeal gets by itself. Neither Debian nor conda-forge has those that come from npm. */
+/**
+ * Lists the PostgreSQL versions whose images ordeal can build. Those that neither Debian nor conda-forge offers come
+ * from npm.
+ */
 import type { ImageRecipe } from '../../harness/contracts/container-system.ts'
 import { unknownName } from '../../harness/core/nearest.ts'
 import { DEBIAN_BASE } from '../debian-base.ts'
@@ -10,7 +13,7 @@ const TOOLS = new Map([
   ['19.0', 'npm'],
 ])
 
-/** The default first. */
+/** The available versions. The first is the default. */
 export const versions: readonly string[] = [...TOOLS.keys()]
 
 export function image(version: string): ImageRecipe {

@@ -1,4 +1,4 @@
-/** PostgreSQL's settings: what `--set name=value` may say. */
+/** Defines the PostgreSQL settings that `--set name=value` accepts. */
 import type { OptionTable } from '../../harness/contracts/options.ts'
 import { ACCESS } from '../sql/access.ts'
 
@@ -10,7 +10,9 @@ export const options = {
   },
   access: {
     ...ACCESS,
-    summary: `${ACCESS.summary}; upsert: every second read is a conditional upsert that changes nothing; whole-table: each key has a fresh table, and reads scan its whole index`,
+    summary:
+      `${ACCESS.summary}; upsert: every second read is a conditional upsert that changes nothing; whole-table: ` +
+      'each key has a fresh table, and reads scan its whole index',
     values: [...ACCESS.values, 'upsert', 'whole-table'],
   },
   'replica-reads': {
@@ -21,7 +23,8 @@ export const options = {
   batch: { summary: 'on: one message carries a whole transaction', values: ['off', 'on'], default: 'off' },
   hold: {
     summary:
-      'how long a transaction that begins with a read waits before its first write; pg-locks: while it queries pg_locks five times; until-released: for directed scenarios',
+      'how long a transaction that begins with a read waits before its first write; pg-locks: while it queries ' +
+      'pg_locks five times; until-released: for directed scenarios',
     values: ['none', '100ms', '1s', '5s', 'pg-locks', 'until-released'],
     default: 'none',
   },

@@ -1,4 +1,4 @@
-/** What PostgreSQL promises at each level, and where its manual says so. */
+/** Lists the guarantees that PostgreSQL's manual gives for each isolation level, with their sources. */
 import type { Settings } from '../../harness/contracts/options.ts'
 import type { PromiseRow } from '../../harness/contracts/system-facts.ts'
 import type { IsolationName } from '../../harness/core/isolation.ts'
@@ -10,7 +10,7 @@ const STANDBY_PAGE = 'postgresql.org/docs/current/hot-standby.html'
 const YES = { promised: 'promised', faults: ISOLATION_FAULTS } as const
 const NO = { promised: 'not promised', faults: [] } as const
 
-/** The weakest level that a transaction of the run uses. */
+/** Returns the weakest isolation level that any transaction of the run uses. */
 export function isolation({ isolation: level, 'replica-reads': reads }: Settings): IsolationName {
   if (level === 'read-committed') return level
   return level === 'serializable' && reads === 'none' ? level : 'snapshot-isolation'

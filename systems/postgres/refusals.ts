@@ -1,4 +1,4 @@
-/** Settings of PostgreSQL that are valid by themselves and cannot run together. */
+/** Rejects combinations of PostgreSQL settings that are each valid but cannot be used together. */
 import type { Combination, Refusal } from '../../harness/contracts/system-facts.ts'
 
 export function refuses({ settings, nodes, version, functions }: Combination): Refusal | undefined {

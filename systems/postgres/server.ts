@@ -1,4 +1,7 @@
-/** How a PostgreSQL node starts, in a container or as a local process. The first node is the primary; the others stream from it. */
+/**
+ * Describes how a PostgreSQL node starts, in a container or as a local process. The first node is the primary, and the
+ * others are streaming replicas.
+ */
 import type {
   ClusterPlan,
   ContainerSpec,
@@ -13,8 +16,9 @@ export const CLIENT_PORT = 5432
 export const PRIMARY = 'n1'
 
 /**
- * Arguments: the folder of the node, the seed, `primary` or `replica`, the options of the server. All nodes begin as copies of one
- * seed, since the builds from npm have no pg_basebackup. Only the role `ordeal` can log in, and it is no superuser.
+ * The start script's arguments are the node's folder, the folder of an initial database (the seed), `primary` or
+ * `replica`, and the server's options. All nodes begin as copies of the seed, since the builds from npm have no
+ * pg_basebackup. Only the role `ordeal` can log in, and it is not a superuser.
  */
 const START = `
 set -eu
@@ -37,7 +41,7 @@ fi
 rm -f "$folder/data/postmaster.pid"
 exec postgres -D "$folder/data" "$@"`
 
-/** PostgreSQL refuses to run as root, and an image of the user's may start as root. */
+/** This script drops root, because PostgreSQL refuses to run as root and a user's own image may start as root. */
 const LEAVE_ROOT = `
 if [ "$(id -u)" != 0 ]; then exec "$@"; fi
 chown nobody /data
@@ -83,12 +87,12 @@ function command({ nodes, settings }: ClusterPlan, node: NodeAddress, folder: st
     listen_addresses: node.address,
     port: node.port ?? CLIENT_PORT,
     unix_socket_directories: '',
-    dynamic_shared_memory_type: 'mmap', // in the data folder, so a killed server leaves none behind
+    dynamic_shared_memory_type: 'mmap', // Shared memory is kept in the data folder, so that a killed server leaks none.
     ...(setting(settings, 'backends') === 'few' && FEW_BACKENDS),
     fsync: setting(settings, 'fsync'),
-    deadlock_timeout: '10ms', // random transactions deadlock often
-    idle_in_transaction_session_timeout: '10s', // frees the locks of a client that is cut off
-    log_min_messages: 'log', // the history has the errors of statements
+    deadlock_timeout: '10ms', // Deadlocks are detected quickly, because random transactions deadlock often.
+    idle_in_transaction_session_timeout: '10s', // The timeout frees the locks of a client that is cut off.
+    log_min_messages: 'log', // Errors of statements are not logged, because the history already has them.
     primary_conninfo: `host=${primary.address} port=${primary.port ?? CLIENT_PORT} user=ordeal connect_timeout=2`,
     wal_keep_size: '1GB',
     wal_retrieve_retry_interval: '200ms',

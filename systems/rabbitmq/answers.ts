@@ -1,4 +1,6 @@
-/** Completions that tell of something else than success; what they mean is decided by outcomes.ts alone. */
+/**
+ * Builds the completion of an unsuccessful operation. The table in outcomes.ts decides whether it is `fail` or `info`.
+ */
 import type { ClientRequest, Completion } from '../../harness/contracts/client.ts'
 import { type Code, ROWS } from './outcomes.ts'
 

@@ -1,7 +1,7 @@
 /**
- * The client of one RabbitMQ node: declares a queue or binds it to an exchange, publishes to either, consumes from the queue, and
- * drains it at the end of a run; sends to logs, which are streams, and polls them.
- * Never retries; what an error means is decided by outcomes.ts alone.
+ * Implements the client of one RabbitMQ node. It declares queues, binds them to exchanges, publishes, consumes, and
+ * drains a queue at the end of a run. It also sends to and polls logs, which are RabbitMQ streams. It never retries,
+ * and only outcomes.ts decides whether an error means `fail` or `info`.
  */
 
 import type { AsyncClient, ClientRequest, Completion } from '../../harness/contracts/client.ts'
@@ -17,10 +17,13 @@ import { emit, publish } from './publish.ts'
 import type { Consumption } from './receiver.ts'
 import { type LogMemory, poll, send } from './stream.ts'
 
-/** How much earlier than the deadline it answers. */
+/** The client completes an operation at least this long before its deadline. */
 const LEAD_MS = 10
 
-/** A client of the RabbitMQ at `target`, an address with port. `remainder` is asked at the end of a drain. */
+/**
+ * Opens a client for the RabbitMQ node at `target`, which is an address with a port. At the end of a drain, `remainder`
+ * is called to count the messages that consumers still hold.
+ */
 export function openClient(target: string, settings: Settings, remainder?: Remainder): AsyncClient {
   const connection = new Connection(target)
   const memory: LogMemory = { made: new Set(), positions: new Map(), emptyPolls: new Map() }
@@ -44,7 +47,8 @@ export function openClient(target: string, settings: Settings, remainder?: Remai
       try {
         return await carryOut(request, performance.now() + deadlineMs - LEAD_MS)
       } catch (error) {
-        // amqplib throws IllegalOperationError where a channel was closed before anything was written to it.
+        // amqplib throws IllegalOperationError if the channel was closed before anything was written to it, so nothing
+        // was sent.
         if (error instanceof NotConnected || (error instanceof Error && error.name === 'IllegalOperationError'))
           return ended(request, 'NOT_CONNECTED', messageOf(error))
         throw error

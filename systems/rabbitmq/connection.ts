@@ -1,22 +1,21 @@
 /**
- * One AMQP connection to one node, for one worker: made at the first need, and made anew once it is gone or given up. An
- * attempt to connect is made once, and ends by its deadline whatever the library does.
- * amqplib 2.3.1; knows nothing of operations and outcomes.
+ * Wraps one worker's AMQP connection to one node, using amqplib 2.3.1. The connection is opened on first use, and
+ * reopened after it was lost or dropped. Connecting is not retried, and ends by its deadline whatever the library does.
  */
 import type { Socket } from 'node:net'
 import { type Channel, type ChannelModel, type ConfirmChannel, connect } from 'amqplib'
 import { within } from './timer.ts'
 
-/** Seconds; two without a sign of life end the connection, on either side. */
+/** The heartbeat interval in seconds. Either side closes the connection after two intervals of silence. */
 const HEARTBEAT_S = 2
 
-/** For the server's answer to the end of a connection. */
-const GOODBYE_MS = 500
+/** The client waits this long for the server to confirm that the connection is closed. */
+const CLOSE_MS = 500
 
-/** What an operation works with. `lost` resolves with the reason when the channel or its connection ends. */
+/** An open channel. `lost` resolves with the reason when the channel or its connection closes. */
 export type Opened<Kind> = { readonly channel: Kind; readonly lost: Promise<string> }
 
-/** Nothing was sent for the operation: there was no connection, or no channel. */
+/** This error means that nothing was sent for the operation, because no connection or channel could be opened. */
 export class NotConnected extends Error {}
 
 export class Connection {
@@ -25,12 +24,15 @@ export class Connection {
   #publishing: Opened<ConfirmChannel> | undefined
   #closed = false
 
-  /** Starts no connection. `target` is an address with port. */
+  /** Does not connect until a channel is needed. `target` is an address with a port. */
   constructor(target: string) {
     this.#target = target
   }
 
-  /** The channel that publishes, kept from operation to operation; one without confirms is never to be asked for any. Throws NotConnected. */
+  /**
+   * Returns the publishing channel, which is reused across operations. If `confirms` is false, the caller must never
+   * wait for a confirm on it. Throws NotConnected.
+   */
   async publishing(deadlineMs: number, confirms: boolean): Promise<Opened<ConfirmChannel>> {
     if (this.#publishing !== undefined) return this.#publishing
     const make = async (model: ChannelModel) =>
@@ -43,12 +45,12 @@ export class Connection {
     return opened
   }
 
-  /** A channel for one operation: its end gives back what is unacknowledged on it. Throws NotConnected. */
+  /** Opens a channel for one operation. Closing it requeues its unacknowledged messages. Throws NotConnected. */
   async channel(deadlineMs: number): Promise<Opened<Channel>> {
     return watched(await this.#open(deadlineMs, (model) => model.createChannel()))
   }
 
-  /** Ends the connection at once, without a word to the server. */
+  /** Destroys the connection at once, without notifying the server. */
   drop(): void {
     const model = this.#model
     this.#model = undefined
@@ -56,24 +58,30 @@ export class Connection {
     if (model !== undefined) socketOf(model).destroy()
   }
 
-  /** Lets what was written reach the server, as a user's client does; a server that does not answer is left. Never rejects. */
+  /**
+   * Closes the connection gracefully, as a real application would, so that pending writes reach the server. It drops
+   * the connection if the server does not reply, and never rejects.
+   */
   async close(): Promise<void> {
     this.#closed = true
-    await within(GOODBYE_MS, this.#sayGoodbye(), undefined)
+    await within(CLOSE_MS, this.#closeGracefully(), undefined)
     this.drop()
   }
 
-  /** The channel first: the end of a connection overtakes what its channels still have to write. */
-  async #sayGoodbye(): Promise<void> {
+  /**
+   * Closes the channel before the connection, because closing the connection would overtake the channel's pending
+   * writes.
+   */
+  async #closeGracefully(): Promise<void> {
     try {
       await this.#publishing?.channel.close()
       await this.#model?.close()
     } catch {
-      // it was gone already
+      // The connection was already closed.
     }
   }
 
-  /** What comes too late is dropped. */
+  /** Opens a channel within the deadline. A connection that is established too late is dropped. */
   async #open<Kind>(deadlineMs: number, make: (model: ChannelModel) => Promise<Kind>): Promise<Kind> {
     if (deadlineMs <= 0) throw new NotConnected('no time is left to connect')
     const gaveUp = Promise.withResolvers<never>()
@@ -83,7 +91,7 @@ export class Connection {
     }, deadlineMs)
     let late = false
     const opening = this.#connected(deadlineMs, () => late).then(make)
-    opening.catch(() => {}) // heard below, unless it is too late
+    opening.catch(() => {}) // The race below reports this error, unless the deadline has already passed.
     try {
       return await Promise.race([opening, gaveUp.promise])
     } catch (error) {
@@ -96,7 +104,7 @@ export class Connection {
 
   async #connected(timeoutMs: number, isLate: () => boolean): Promise<ChannelModel> {
     if (this.#model !== undefined) return this.#model
-    // Nagle's algorithm would hold an acknowledgement back for 40 ms.
+    // `noDelay` is set because Nagle's algorithm would delay an acknowledgement by 40 ms.
     const model = await connect(`amqp://guest:guest@${this.#target}?heartbeat=${HEARTBEAT_S}`, {
       noDelay: true,
       timeout: Math.ceil(timeoutMs),
@@ -104,7 +112,7 @@ export class Connection {
     const forget = () => {
       if (this.#model === model) this.#model = undefined
     }
-    // Without a listener an error ends the process; 'close' follows it.
+    // An 'error' event without a listener would crash the process. A 'close' event follows it.
     model.on('error', forget)
     model.on('close', forget)
     if (isLate() || this.#closed) {
@@ -123,7 +131,7 @@ function watched<Kind extends Channel>(channel: Kind): Opened<Kind> {
   return { channel, lost }
 }
 
-/** amqplib has no way of its own to end a connection without a handshake. */
+/** Returns the connection's socket, because amqplib cannot close a connection without a handshake. */
 function socketOf(model: ChannelModel): Socket {
   return (model.connection as unknown as { readonly stream: Socket }).stream
 }

@@ -1,10 +1,10 @@
 /**
- * The client's `consume`: a push consumer for as long as the operation lasts, on a channel of its own. Its value holds
- * every delivery with the time of its receipt, whether the broker called it redelivered, and whether it was acknowledged.
+ * Implements the client function `consume`, which runs a push consumer on its own channel for the duration of the
+ * operation. Its result lists every delivery with the time of receipt, the broker's redelivered flag, and whether it
+ * was acknowledged.
  *
- *
- * What was received was observed, however the operation ends: it is ok with how it `ended`. Only where nothing came, and
- * the server never said that it consumes, is it a failure.
+ * Received messages count as observed however the operation ends, so the outcome is `ok` and the field `ended` gives
+ * the reason for the end. The outcome is an error only if nothing arrived and the server never confirmed the consumer.
  */
 import type { Channel } from 'amqplib'
 import type { ClientRequest, Completion } from '../../harness/contracts/client.ts'
@@ -15,7 +15,7 @@ import { queueOf } from './publish.ts'
 import { type Consumption, type Delivery, type End, Receiver } from './receiver.ts'
 import { within } from './timer.ts'
 
-/** So long before the deadline it ends, to hand on what it has and to close its channel. */
+/** Consuming stops this long before the deadline, to leave time to close the channel and report the deliveries. */
 const LEAD_MS = 300
 
 export type Received = { readonly deliveries: readonly Delivery[]; readonly ended: End }
@@ -32,7 +32,7 @@ export async function consume(
   const begun = begin(channel, queueOf(request), consumption, receiver)
   const leftMs = () => endMs - LEAD_MS - performance.now()
   const start = await within(leftMs(), begun, 'no answer' as const)
-  // What came later would be acknowledged, and nobody would know of it.
+  // The receiver is closed because it would otherwise acknowledge later deliveries that nobody records.
   if (typeof start !== 'object') receiver.close()
   if (start === 'no answer') connection.drop()
   if (typeof start !== 'object' && receiver.deliveries.length === 0)
@@ -48,7 +48,7 @@ export async function consume(
   return { deliveries: receiver.deliveries, ended: end }
 }
 
-/** The consumer's tag, or why there is none. */
+/** Starts the consumer. Returns its tag, or the error message if it could not start. */
 async function begin(
   channel: Channel,
   queue: string,
@@ -64,7 +64,10 @@ async function begin(
   }
 }
 
-/** What comes until the server has heard of the end is received as well; the rest goes back with the channel. */
+/**
+ * Cancels the consumer and closes its channel, which requeues unacknowledged messages. Deliveries are still recorded
+ * until the server has processed the cancellation.
+ */
 async function giveBack(connection: Connection, channel: Channel, tag: string, endMs: number): Promise<void> {
   const closed = channel.cancel(tag).then(() => channel.close())
   const isClosed = await within(

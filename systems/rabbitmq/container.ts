@@ -1,6 +1,6 @@
 /**
- * How one RabbitMQ node is started: a cluster of fixed members by classic_config, each node named rabbit@HOST.
- * Knows the plan of the cluster, not what starts it.
+ * Describes how a RabbitMQ node starts. The cluster has fixed members (classic_config), and each node is named
+ * rabbit@HOST.
  */
 import type { ClusterPlan, ContainerSpec, NodeAddress } from '../../harness/contracts/container-system.ts'
 import { setting } from '../../harness/contracts/options.ts'
@@ -8,19 +8,22 @@ import { hasKhepriAlone } from './metadata.ts'
 
 export const CLIENT_PORT = 5672
 
-/** The volume; the home directory, too, where Erlang looks for its cookie. */
+/** The path of the data volume. It is also the home directory, where Erlang looks for its cookie. */
 const HOME = '/var/lib/rabbitmq'
 
 const ERLANG = [
-  // Schedulers that do not spin while idle.
+  // Erlang's schedulers must not busy-wait while idle.
   '+S 2:2 +sbwt none +sbwtdcpu none +sbwtdio none',
-  // The numbers of a quorum queue renewed each second, not each 5 s.
+  // The statistics of a quorum queue are refreshed every second instead of every 5 s.
   '-rabbit quorum_tick_interval 1000',
-  // A node that boots asks its peers one after another, and waits so many seconds (not 7) for one that is silent.
+  // A booting node contacts its peers one by one. It waits 1 s for an unresponsive peer instead of the default 7 s.
   '-kernel net_setuptime 1',
 ]
 
-/** A list at the first boot replaces the default one: all stable flags of 4.0, and Khepri's. Later versions need none. */
+/**
+ * These feature flags enable Khepri on RabbitMQ 4.0. A list given at the first boot replaces the default list, so it
+ * also names the stable flags of 4.0. Later versions need no list.
+ */
 const KHEPRI = [
   'detailed_queues_endpoint',
   'message_containers_deaths_v2',
@@ -30,7 +33,10 @@ const KHEPRI = [
   'khepri_db',
 ]
 
-/** Debian's own `rabbitmq-server` on the PATH goes through su, and would not be the process that a signal reaches. */
+/**
+ * The script starts the server by its full path. Debian's `rabbitmq-server` on the PATH goes through su, so signals
+ * would not reach the server.
+ */
 const START = [
   `mkdir -p ${HOME} && cd ${HOME}`,
   'printf "%s" "$ORDEAL_CONFIGURATION" > /tmp/rabbitmq.conf',
@@ -51,11 +57,11 @@ export function container(plan: ClusterPlan, node: NodeAddress): ContainerSpec {
         ? { RABBITMQ_FEATURE_FLAGS: KHEPRI.join(',') }
         : {}),
       ORDEAL_CONFIGURATION: configuration(plan),
-      // Nodes of another run that come upon this address are refused by it.
+      // The cookie is unique to the run, so nodes of another run that reach this address are rejected.
       ORDEAL_COOKIE: `ordeal-${plan.run}`,
     },
     dataPaths: [HOME],
-    memoryLimit: 2 ** 32, // it blocks publishers at 512 MB: vm_memory_high_watermark below
+    memoryLimit: 2 ** 32, // RabbitMQ already blocks publishers at 512 MB (vm_memory_high_watermark below).
     rights: {
       capabilities: { DAC_OVERRIDE: 'writes to its data folder, which Debian’s package gives to a user of its own' },
       writableFolders: ['/tmp'],
@@ -67,7 +73,7 @@ export function erlangName(node: string): string {
   return `rabbit@${node}`
 }
 
-/** Exported for its tests: rabbitmq.conf. */
+/** Returns the contents of rabbitmq.conf. */
 function configuration({ nodes, settings, version }: ClusterPlan): string {
   const handling = setting(settings, 'partition-handling')
   return [

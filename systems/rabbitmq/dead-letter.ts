@@ -1,9 +1,9 @@
 /**
- * Where messages go that a quorum queue drops: at least once to a quorum queue of its own, by an exchange for all of them
- * (setting `dead-letter`).
+ * Implements the setting `dead-letter`. Messages that a quorum queue drops go at least once to that queue's own
+ * dead-letter quorum queue, through one shared exchange.
  *
- * At-least-once dead-lettering needs overflow=reject-publish, and keeps a message in its queue until the other one confirmed it
- * (rabbitmq.com/docs/4.0/quorum-queues, "Dead Lettering").
+ * At-least-once dead-lettering needs overflow=reject-publish, and keeps a message in its queue until the dead-letter
+ * queue has confirmed it (rabbitmq.com/docs/4.0/quorum-queues, "Dead Lettering").
  */
 import type { Channel } from 'amqplib'
 import { type Settings, setting } from '../../harness/contracts/options.ts'
@@ -16,12 +16,15 @@ export function hasDeadLetters(settings: Settings): boolean {
   return setting(settings, 'dead-letter') === 'on' && setting(settings, 'queue-type') === 'quorum'
 }
 
-/** Sorts after its queue, so that it is never the first by name. */
+/**
+ * Returns the name of a queue's dead-letter queue. It sorts after the queue's name, because leader queries use the
+ * first queue by name.
+ */
 export function deadLetterQueue(queue: string): string {
   return `${queue}-dead`
 }
 
-/** What a queue is declared with that has one. */
+/** Returns the declaration arguments that make a queue use its dead-letter queue. */
 export function deadLetterArguments(queue: string): QueueArguments {
   return {
     'x-dead-letter-exchange': EXCHANGE,
@@ -31,7 +34,10 @@ export function deadLetterArguments(queue: string): QueueArguments {
   }
 }
 
-/** Before the queue itself: what it dropped sooner would be routed nowhere. */
+/**
+ * Declares the dead-letter exchange and queue. Call it before declaring the queue itself, or early dead letters would
+ * be routed nowhere.
+ */
 export async function declareDeadLetters(channel: Channel, queue: string): Promise<void> {
   await channel.assertExchange(EXCHANGE, 'direct', { durable: true })
   const dead = deadLetterQueue(queue)

@@ -1,7 +1,7 @@
 /**
- * The client's `declare` and `subscribe`: a durable queue of the type that the settings ask for, with one for its dead letters
- * where they do; and the same with an exchange and a binding between the two.
- * Both are ok as well where all is there already, and the same.
+ * Implements the client functions `declare` and `subscribe`. `declare` creates a durable queue of the configured type,
+ * plus a dead-letter queue if that is enabled. `subscribe` also creates an exchange and binds the queue to it. Both
+ * also succeed if everything already exists with the same arguments.
  */
 import type { Channel } from 'amqplib'
 import type { ClientRequest, Completion } from '../../harness/contracts/client.ts'
@@ -25,7 +25,7 @@ export function declare(
   return make(connection, request, request.value, endMs, (channel) => assertQueue(channel, settings, queueOf(request)))
 }
 
-/** Of the log that the request names. */
+/** Declares the stream for the log that the request names. */
 export function declareStream(connection: Connection, request: ClientRequest, endMs: number): Promise<Completion> {
   return make(connection, request, request.value, endMs, (channel) =>
     channel.assertQueue(queueOf(request), { durable: true, arguments: { 'x-queue-type': 'stream' } }),
@@ -45,14 +45,14 @@ export function subscribe(
   )
   const queue = queueOf(request)
   return make(connection, request, null, endMs, async (channel) => {
-    // Both kinds of exchange have their kind's name.
+    // Each of the two exchanges is named after its type.
     await channel.assertExchange(exchange, exchange, { durable: true })
     await assertQueue(channel, settings, queue)
     await channel.bindQueue(queue, exchange, pattern)
   })
 }
 
-/** Asks on a channel of its own, which the server closes where it refuses. */
+/** Runs a declaration on a separate channel, because the server closes the channel if it refuses. */
 async function make(
   connection: Connection,
   request: ClientRequest,
@@ -82,7 +82,10 @@ async function make(
   return ended(request, REFUSAL.test(reason) ? 'REFUSED' : 'CHANNEL_LOST', reason)
 }
 
-/** Of amqplib: 'Operation failed: QueueDeclare; 406 (PRECONDITION-FAILED) with message "..."'. What is quoted is any text. */
+/**
+ * Matches a 4xx refusal in an amqplib error such as 'Operation failed: QueueDeclare; 406 (PRECONDITION-FAILED) with
+ * message "..."'. The quoted part is ignored because it can hold any text.
+ */
 const REFUSAL = /^[^"]*\b4\d\d \([A-Z-]+\)/
 
 async function assertQueue(channel: Channel, settings: Settings, queue: string): Promise<void> {
@@ -90,7 +93,7 @@ async function assertQueue(channel: Channel, settings: Settings, queue: string):
   await channel.assertQueue(queue, { durable: true, arguments: queueArguments(settings, queue) })
 }
 
-/** Exported for its tests: the arguments that a queue is declared with. */
+/** Returns the arguments with which a queue is declared. This function is exported for tests. */
 export function queueArguments(settings: Settings, queue: string): QueueArguments {
   const type = setting(settings, 'queue-type')
   if (type !== 'quorum') return { 'x-queue-type': type }

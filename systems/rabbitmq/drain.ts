@@ -1,7 +1,8 @@
 /**
- * The client's `drain`: consumes until nothing more comes, from the queue and then from that of its dead letters, and then asks
- * what is left in both: messages that are ready, by the leader's own count, and messages that some consumer holds, or that are
- * on their way to the dead letters, by the node's report. A message that is held may come back later, so it is not lost.
+ * Implements the client function `drain`. It consumes from a queue, and then from its dead-letter queue, until no more
+ * messages arrive. It then counts what is left in both. The queue's leader counts the ready messages, and the node's
+ * management API counts those that are held by a consumer or are being dead-lettered. A held message may be requeued
+ * later, so it is not lost.
  */
 
 import type { ClientRequest, Completion } from '../../harness/contracts/client.ts'
@@ -16,19 +17,25 @@ import { within } from './timer.ts'
 
 const CREDIT = 500
 const IDLE_MS = 300
-/** Of a deadline, kept for the questions at the end. */
-const QUESTIONS_MS = 500
-/** With less there is no use in beginning to consume. */
+/** This much of the deadline is reserved for counting the remaining messages at the end. */
+const COUNTING_MS = 500
+/** The client does not start consuming dead letters if less time than this is left. */
 const LEAST_MS = 500
 
-/** How many messages of the queue are not ready: held by consumers, or on their way out; rejects where nobody says. */
+/**
+ * Counts the messages of a queue that are not ready, because consumers hold them or they are being dead-lettered. It
+ * rejects if the count is not available.
+ */
 export type Remainder = (queue: string, deadlineMs: number) => Promise<number>
 
-type Left = { readonly ready: number | null; readonly held: number | null }
+type Remaining = { readonly ready: number | null; readonly held: number | null }
 
-const NOBODY_SAID: Left = { ready: null, held: null }
+const UNKNOWN_COUNTS: Remaining = { ready: null, held: null }
 
-/** `ready`, `held`: how many are left, those of the dead letters with them; null: nobody said. */
+/**
+ * Drains a queue. In the result, `ready` and `held` count the remaining messages including dead letters, and are null
+ * if the count was not available.
+ */
 export async function drain(
   connection: Connection,
   settings: Settings,
@@ -37,7 +44,7 @@ export async function drain(
   endMs: number,
 ): Promise<Completion> {
   const consumption = { credit: CREDIT, take: Number.MAX_SAFE_INTEGER, idleMs: IDLE_MS, crash: false }
-  const received = await consume(connection, settings, request, consumption, endMs - QUESTIONS_MS)
+  const received = await consume(connection, settings, request, consumption, endMs - COUNTING_MS)
   if ('type' in received) return received
   const queue = queueOf(request)
   if (!hasDeadLetters(settings))
@@ -46,10 +53,10 @@ export async function drain(
       value: { ...received, ...(await leftIn(connection, queue, remainder, endMs)) } as unknown as Json,
     }
   const letters = { ...request, key: deadLetterQueue(queue) }
-  const deadLetters = await deadLettersIn(connection, settings, letters, consumption, endMs - QUESTIONS_MS)
+  const deadLetters = await deadLettersIn(connection, settings, letters, consumption, endMs - COUNTING_MS)
   const left =
     deadLetters === undefined
-      ? NOBODY_SAID
+      ? UNKNOWN_COUNTS
       : together(
           await leftIn(connection, queue, remainder, endMs),
           await leftIn(connection, letters.key, remainder, endMs),
@@ -57,7 +64,10 @@ export async function drain(
   return { type: 'ok', value: { ...received, deadLetters: deadLetters ?? [], ...left } as unknown as Json }
 }
 
-/** Undefined: nobody answered, or there was no time left. Whatever happens, what the queue itself gave out is to be told. */
+/**
+ * Consumes the dead letters. Returns undefined if that fails or no time is left. It never throws, so the deliveries
+ * from the main queue are always reported.
+ */
 async function deadLettersIn(
   connection: Connection,
   settings: Settings,
@@ -70,11 +80,11 @@ async function deadLettersIn(
     const received = await consume(connection, settings, request, consumption, endMs)
     return 'type' in received ? undefined : received.deliveries
   } catch {
-    return undefined // there was no channel: nothing was received
+    return undefined // No channel could be opened, so nothing was received.
   }
 }
 
-function together(a: Left, b: Left): Left {
+function together(a: Remaining, b: Remaining): Remaining {
   const sum = (x: number | null, y: number | null) => (x === null || y === null ? null : x + y)
   return { ready: sum(a.ready, b.ready), held: sum(a.held, b.held) }
 }
@@ -84,8 +94,8 @@ async function leftIn(
   queue: string,
   remainder: Remainder | undefined,
   endMs: number,
-): Promise<Left> {
-  if (performance.now() >= endMs) return NOBODY_SAID
+): Promise<Remaining> {
+  if (performance.now() >= endMs) return UNKNOWN_COUNTS
   const [ready, held] = await Promise.all([
     readyIn(connection, queue, endMs),
     within(
@@ -105,6 +115,6 @@ async function readyIn(connection: Connection, queue: string, endMs: number): Pr
     else await within(endMs - performance.now(), channel.close(), undefined)
     return answer?.messageCount ?? null
   } catch {
-    return null // nobody said
+    return null // The count is not available.
   }
 }

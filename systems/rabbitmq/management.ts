@@ -1,7 +1,7 @@
 /**
- * What a node's management plugin says of queues: who leads them, in which term, and how many messages are ready or held.
- * Its numbers of a quorum queue are up to a tick old (container.ts sets it to 1 s), so they prove nothing
- * at one moment.
+ * Queries a node's management plugin for the leader and term of each queue, and for its numbers of ready and held
+ * messages. The numbers of a quorum queue are up to one tick old (1 s, set in container.ts), so they prove nothing
+ * about a particular moment.
  */
 import { get } from 'node:http'
 
@@ -9,24 +9,30 @@ const PORT = 15672
 
 export type QueueReport = {
   readonly name: string
-  /** The Erlang name of the node that leads it, or holds it alone. */
+  /** The Erlang name of the node that leads the queue, or that hosts it if the queue is not replicated. */
   readonly node?: string
-  /** `down`: that node is known to be gone. */
+  /** The queue's state. It is `down` if the queue's node is known to be gone. */
   readonly state?: string
-  /** Erlang names of a quorum queue's members, and of those that run. */
+  /** The Erlang names of a quorum queue's members. `online` lists those that are running. */
   readonly members?: readonly string[]
   readonly online?: readonly string[]
-  /** All of them: ready, held by consumers, and on their way to the dead letters. */
+  /** The total number of messages: ready, held by consumers, or being dead-lettered. */
   readonly messages?: number
   readonly messages_ready?: number
 }
 
-/** Without numbers of messages, so that it is quick while a node is dead. All reject when there is no whole answer in time. */
+/**
+ * Lists the queues without message counts, which keeps the request fast while a node is down. Like all queries here, it
+ * rejects unless a complete response arrives in time.
+ */
 export function queues(address: string, deadlineMs: number): Promise<readonly QueueReport[]> {
   return ask(address, '/api/queues?disable_stats=true', deadlineMs)
 }
 
-/** How many messages of a queue were delivered and not acknowledged. The node asks every other, and waits 10 s for one that is silent. */
+/**
+ * Returns how many messages of a queue were delivered but not acknowledged. The node asks all other nodes, and waits 10
+ * s for an unresponsive one.
+ */
 export async function unacknowledged(address: string, queue: string, deadlineMs: number): Promise<number> {
   const path = '/api/queues?disable_stats=true&enable_queue_totals=true'
   const reports = await ask<readonly QueueReport[]>(address, path, deadlineMs)
@@ -35,7 +41,7 @@ export async function unacknowledged(address: string, queue: string, deadlineMs:
   return messages - ready
 }
 
-/** A member of a quorum queue, as the node asked sees it; of one that cannot be asked there are no numbers. */
+/** The state of a quorum queue's member, as the queried node sees it. An unreachable member has no numbers. */
 export type MemberReport = {
   readonly 'Node Name': string
   readonly 'Raft State': string

@@ -1,4 +1,4 @@
-/** RabbitMQ's settings: what `--set name=value` may say. */
+/** Defines the RabbitMQ settings that `--set name=value` accepts. */
 import type { OptionTable } from '../../harness/contracts/options.ts'
 
 export const options = {
@@ -31,7 +31,8 @@ export const options = {
   },
   'partition-handling': {
     summary:
-      'what a node does that lost the others (cluster_partition_handling), on which quorum queues do not depend; by-version: pause_minority in 4.0; 4.3 has none',
+      'what a node does that lost the others (cluster_partition_handling), on which quorum queues do not depend; ' +
+      'by-version: pause_minority in 4.0; 4.3 has none',
     values: ['by-version', 'pause_minority', 'autoheal', 'ignore'],
     default: 'by-version',
   },

@@ -1,7 +1,7 @@
 /**
- * What the end of an operation means: `fail` where it is proved that nothing happened, else `info`.
- * Sources are RabbitMQ 4.0's documentation (rabbitmq.com/docs/4.0), the AMQP 0-9-1 specification, and
- * amqplib 2.3.1.
+ * Classifies RabbitMQ's errors. An error is `fail` if it proves that nothing happened, and `info` otherwise. The
+ * sources are the documentation of RabbitMQ 4.0 (rabbitmq.com/docs/4.0), the AMQP 0-9-1 specification and amqplib
+ * 2.3.1.
  */
 import type { OutcomeRow } from '../../harness/contracts/system-facts.ts'
 

@@ -1,5 +1,6 @@
 /**
- * What RabbitMQ promises of the operations we use, under which settings and faults, and where that is written. The pages are RabbitMQ's documentation of version 4.0.
+ * Lists the guarantees that RabbitMQ documents for the tested operations, with the settings and faults under which they
+ * hold, and their sources. The cited pages are for RabbitMQ 4.0.
  */
 
 import type { PromiseRow } from '../../harness/contracts/system-facts.ts'
@@ -24,7 +25,9 @@ export const promises: readonly PromiseRow[] = [
     settings: ['queue-type=quorum', 'confirms=on', 'ack=manual', 'delivery-limit=none'],
     faults: WALL_CLOCK_FAULTS,
     promised: 'unspecified',
-    citation: `${QUORUM} does not speak of clocks; timers of the Erlang runtime are monotonic (erlang.org, ERTS User's Guide, "Time and Time Correction in Erlang")`,
+    citation:
+      `${QUORUM} does not speak of clocks; timers of the Erlang runtime are monotonic (erlang.org, ERTS User's ` +
+      'Guide, "Time and Time Correction in Erlang")',
   },
   {
     guarantee: 'confirmed messages are delivered (no loss)',
@@ -52,14 +55,19 @@ export const promises: readonly PromiseRow[] = [
     settings: ['delivery-limit=20', 'dead-letter=off'],
     faults: [],
     promised: 'not promised',
-    citation: `${QUORUM}, "Poison Message Handling": a message that was redelivered more often than the limit, whichever it is, is dropped where there is no dead letter exchange; each consumer that dies with it unacknowledged counts`,
+    citation:
+      `${QUORUM}, "Poison Message Handling": a message that was redelivered more often than the limit, whichever ` +
+      'it is, is dropped where there is no dead letter exchange; each consumer that dies with it unacknowledged ' +
+      'counts',
   },
   {
     guarantee: 'confirmed messages are delivered, or drained as dead letters (no loss)',
     settings: ['queue-type=quorum', 'confirms=on', 'ack=manual', 'dead-letter=on'],
     faults: QUORUM_FAULTS,
     promised: 'promised',
-    citation: `${QUORUM}, "At-Least-Once Dead Lettering": with x-dead-letter-strategy=at-least-once and x-overflow=reject-publish a message stays in its queue until the dead letter queue confirmed it`,
+    citation:
+      `${QUORUM}, "At-Least-Once Dead Lettering": with x-dead-letter-strategy=at-least-once and ` +
+      'x-overflow=reject-publish a message stays in its queue until the dead letter queue confirmed it',
   },
   {
     guarantee: 'confirmed events reach every queue that they were routed to',
@@ -80,7 +88,9 @@ export const promises: readonly PromiseRow[] = [
     settings: ['metadata=khepri'],
     faults: [],
     promised: 'not promised',
-    citation: `${EVERYDAY}, scenario B: Khepri confirms it once a majority has it; sure is a node through which it was made, or that has caught up. So it is in 4.3, where by-version is khepri`,
+    citation:
+      `${EVERYDAY}, scenario B: Khepri confirms it once a majority has it; sure is a node through which it was ` +
+      'made, or that has caught up. So it is in 4.3, where by-version is khepri',
   },
   {
     guarantee: 'events reach only queues whose binding takes them',
@@ -108,7 +118,9 @@ export const promises: readonly PromiseRow[] = [
     settings: ['ack=manual'],
     faults: [],
     promised: 'promised',
-    citation: `${DOCS}/semantics (broker semantics), "Message ordering": those of one channel through one exchange to one queue, of deliveries that are not redelivered`,
+    citation:
+      `${DOCS}/semantics (broker semantics), "Message ordering": those of one channel through one exchange to ` +
+      'one queue, of deliveries that are not redelivered',
   },
   {
     guarantee: 'availability while a quorum is up and connected',

@@ -1,7 +1,7 @@
 /**
- * The client's `publish` and `emit`: one message to one queue through the default exchange, one event to an exchange, either
- * mandatory and with a confirm awaited.
- * Sent once; what it means that no answer comes is decided by outcomes.ts alone.
+ * Implements the client functions `publish`, which sends a message to one queue through the default exchange, and
+ * `emit`, which sends an event to an exchange. Both send once, set the mandatory flag and wait for the confirm.
+ * outcomes.ts decides what a missing reply means.
  */
 import type { ConfirmChannel } from 'amqplib'
 import type { ClientRequest, Completion } from '../../harness/contracts/client.ts'
@@ -14,7 +14,7 @@ import { within } from './timer.ts'
 
 const TIMED_OUT = Symbol('timed out')
 
-/** Where it goes, and what. */
+/** A message and its destination. */
 type Message = { readonly exchange: string; readonly routingKey: string; readonly content: Buffer }
 
 type Answer = 'acked' | 'nacked' | 'returned' | { readonly lost: string }
@@ -64,7 +64,7 @@ async function deliver(
   }
   const answer = await within(endMs - performance.now(), send(opened, message, options), TIMED_OUT)
   if (answer === TIMED_OUT) {
-    // A confirm that comes later would be taken for the next message's.
+    // The connection is dropped because a late confirm would be mistaken for that of the next message.
     connection.drop()
     return ended(request, 'NO_ANSWER', 'no confirm in time')
   }
@@ -74,7 +74,10 @@ async function deliver(
   return ended(request, 'CHANNEL_LOST', answer.lost)
 }
 
-/** One message is under way at a time, so a return is that of this message. */
+/**
+ * Publishes a message and waits for its confirm. Only one message is in flight at a time, so any basic.return belongs
+ * to this one.
+ */
 async function send(
   { channel, lost }: Opened<ConfirmChannel>,
   { exchange, routingKey, content }: Message,

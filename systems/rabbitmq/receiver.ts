@@ -1,18 +1,21 @@
 /**
- * The deliveries of one consumer: each recorded with the time of its receipt, and acknowledged at once, but for the last of
- * a client that is to die there.
+ * Records each delivery to one consumer with its time of receipt, and acknowledges it at once. A consumer that
+ * simulates a crash does not acknowledge its last delivery.
  */
 import type { Channel, ConsumeMessage } from 'amqplib'
 import type { Json } from '../../harness/core/json.ts'
 
 export type Consumption = {
-  /** How many may be unacknowledged at once (basic.qos). */
+  /** The maximum number of unacknowledged deliveries (basic.qos). */
   readonly credit: number
-  /** It ends after so many deliveries. */
+  /** The consumer stops after this many deliveries. */
   readonly take: number
-  /** It ends after so long without one. */
+  /** The consumer stops after this long without a delivery. */
   readonly idleMs: number
-  /** At the last delivery it takes, the client dies: no acknowledgement of that one, no word to the server. */
+  /**
+   * If this is true, the client simulates a crash at its last delivery: it neither acknowledges that delivery nor
+   * notifies the server.
+   */
   readonly crash: boolean
 }
 
@@ -20,7 +23,10 @@ export type Delivery = readonly [message: Json, redelivered: 0 | 1, timeMs: numb
 
 export type End = 'taken' | 'idle' | 'deadline' | 'cancelled' | 'crashed' | 'lost'
 
-/** `end` resolves when it has had enough. Nothing is recorded or acknowledged once it is closed. */
+/**
+ * Collects the deliveries to one consumer. `end` resolves with the reason when consuming should stop. Once the receiver
+ * is closed, it records and acknowledges nothing.
+ */
 export class Receiver {
   readonly deliveries: Delivery[] = []
   readonly auto: boolean
@@ -39,12 +45,12 @@ export class Receiver {
     this.auto = auto
     this.end = promise
     this.#settle = resolve
-    this.#rest()
+    this.#restartIdleTimer()
   }
 
   take(message: ConsumeMessage | null): void {
     if (message === null) this.#settle('cancelled')
-    // A dead client neither sees nor acknowledges; the record of one that was closed is closed.
+    // A closed receiver, such as that of a crashed client, neither records nor acknowledges deliveries.
     if (message === null || this.#state === 'closed') return
     const { take, crash } = this.#consumption
     const isLast = this.#state === 'taking' && this.deliveries.length + 1 >= take
@@ -53,7 +59,7 @@ export class Receiver {
     const { redelivered } = message.fields
     this.deliveries.push([messageIn(message.content), redelivered ? 1 : 0, timeMs, isAcknowledged ? 1 : 0])
     if (this.#state !== 'taking') return
-    this.#rest()
+    this.#restartIdleTimer()
     if (!isLast) return
     if (crash) this.close()
     this.#settle(crash ? 'crashed' : 'taken')
@@ -68,7 +74,7 @@ export class Receiver {
     this.#state = 'closed'
   }
 
-  #rest(): void {
+  #restartIdleTimer(): void {
     clearTimeout(this.#idle)
     this.#idle = setTimeout(() => this.#settle('idle'), this.#consumption.idleMs)
   }
@@ -78,12 +84,15 @@ export class Receiver {
       this.#channel.ack(message)
       return true
     } catch {
-      return false // the channel is gone; the broker gives the message to somebody else
+      return false // The channel has closed, so the broker will redeliver the message.
     }
   }
 }
 
-/** What no client can have sent is handed on as text, for the conductor to refuse aloud. */
+/**
+ * Parses the integer in a message. A value that no client can have sent is returned as text, so that the conductor
+ * rejects it with an error.
+ */
 export function messageIn(content: Buffer): Json {
   const text = content.toString()
   const number = Number(text)

@@ -1,9 +1,13 @@
 /**
- * Which nodes keep the queues from being available: those that open no channel; else members that are not online of a queue that
- * has lost its quorum; else those through which no publish is confirmed, or a queue of the workload does not answer.
- * Each node publishes to a queue of its own, led by itself, so that its silence is not another one's.
+ * Finds the RabbitMQ nodes that keep the queues unavailable. It returns the first of these groups that is not empty:
+ * 1. Nodes that cannot open a channel.
+ * 2. Offline members of a queue that has lost its quorum.
+ * 3. Nodes through which a publish is not confirmed, or a workload's queue does not reply.
  *
- * "A queue is available while a majority of its members is online" (rabbitmq.com/docs/4.0/quorum-queues, "Availability").
+ * Each node publishes to a probe queue that it leads itself, so that it is not blamed for another node's silence.
+ *
+ * "A queue is available while a majority of its members is online" (rabbitmq.com/docs/4.0/quorum-queues,
+ * "Availability").
  */
 
 import type { NodeAddress, Recover } from '../../harness/contracts/container-system.ts'
@@ -15,7 +19,10 @@ import { CLIENT_PORT, erlangName } from './container.ts'
 import { type QueueReport, queues } from './management.ts'
 import { within } from './timer.ts'
 
-/** After the names of workloads' queues, of which the first by name is the one whose leader is asked for. */
+/**
+ * The names of probe queues sort after those of the workloads' queues, because leader queries use the first queue by
+ * name.
+ */
 const PROBE = 'ordeal-probe-'
 
 export const stuck: Recover['stuck'] = async (nodes, deadlineMs, settings) => {
@@ -43,7 +50,10 @@ async function named(
   })
 }
 
-/** A node that hangs itself opens no channel; one that waits for another does. */
+/**
+ * Returns the reason if the node cannot open a channel. A node that is itself stuck cannot, whereas a node that only
+ * waits for another node can.
+ */
 async function unreachable({ address }: NodeAddress, deadlineMs: number): Promise<string | undefined> {
   const connection = new Connection(`${address}:${CLIENT_PORT}`)
   try {
@@ -56,7 +66,7 @@ async function unreachable({ address }: NodeAddress, deadlineMs: number): Promis
   }
 }
 
-/** Exported for its tests: the members that are not online of queues of which no more than half are. */
+/** Returns the offline members of all queues that have no majority online. This function is exported for tests. */
 export function withoutQuorum(
   nodes: readonly Pick<NodeAddress, 'name'>[],
   reports: readonly QueueReport[],
@@ -73,7 +83,7 @@ export function withoutQuorum(
   return [...lost].map(([node, reason]) => ({ node, reason }))
 }
 
-/** Why no publish was confirmed. */
+/** Publishes to the node's probe queue. Returns the reason if that was not confirmed, and undefined otherwise. */
 async function unconfirmed(
   { name, address }: NodeAddress,
   deadlineMs: number,
@@ -95,7 +105,10 @@ async function unconfirmed(
   }
 }
 
-/** Which of these queues does not say how many messages it has: that takes its leader. */
+/**
+ * Asks each queue for its message count, which requires the queue's leader. Returns a description of the first failure,
+ * if any.
+ */
 async function unanswered(
   { address }: NodeAddress,
   names: readonly string[],

@@ -1,53 +1,59 @@
 /**
- * Settings that are legal by themselves and cannot be run together: what a version, a metadata store or a kind of queue does not have,
- * and queues of another kind than a workload is about. Sources: RabbitMQ's release notes of 4.3.0, "Mnesia and Partition Handling
- * Strategies are Removed"; its documentation of streams (rabbitmq.com/docs/4.0/streams), "What is a Stream": to read takes nothing
- * away.
+ * Rejects combinations of RabbitMQ settings that are each valid but cannot be used together: features that a version,
+ * metadata store or queue type lacks, and queue types that do not suit the workload. The sources are the release notes
+ * of 4.3.0, "Mnesia and Partition Handling Strategies are Removed", and rabbitmq.com/docs/4.0/streams, "What is a
+ * Stream", which says that reading removes nothing.
  */
 import type { Settings } from '../../harness/contracts/options.ts'
 import type { Combination, Refusal } from '../../harness/contracts/system-facts.ts'
 import { hasKhepriAlone } from './metadata.ts'
 
 const PARTITION_HANDLING = { 'partition-handling': ['pause_minority', 'autoheal', 'ignore'] }
-/** What clusters with Mnesia alone have. */
-const OF_MNESIA = { metadata: ['mnesia'], ...PARTITION_HANDLING }
+/** Only clusters that use Mnesia support these setting values. */
+const MNESIA_ONLY = { metadata: ['mnesia'], ...PARTITION_HANDLING }
 
-/** What quorum queues alone have: others have no delivery limit, so they drop nothing that could be a dead letter. */
-const OF_QUORUM_QUEUES = { 'delivery-limit': ['1', '2', '5', '20'], 'dead-letter': ['on'] }
-/** What a stream does not have: acknowledgements take no message away, and all is on disk. */
-const OF_QUEUES = { ack: ['auto'], messages: ['transient'], ...OF_QUORUM_QUEUES }
+/**
+ * Only quorum queues support these setting values. Other queues have no delivery limit, so they drop nothing that could
+ * be dead-lettered.
+ */
+const QUORUM_ONLY = { 'delivery-limit': ['1', '2', '5', '20'], 'dead-letter': ['on'] }
+/**
+ * Streams do not support these setting values, because acknowledgements remove no message from a stream and everything
+ * is stored on disk.
+ */
+const NOT_FOR_STREAMS = { ack: ['auto'], messages: ['transient'], ...QUORUM_ONLY }
 
-/** A workload with this function is one of logs. */
-const OF_LOGS = 'send'
+/** A workload that uses this client function tests logs rather than queues. */
+const LOG_FUNCTION = 'send'
 
 export function refuses(combination: Combination): Refusal | undefined {
-  return ofVersion(combination) ?? ofKind(combination)
+  return versionRefusal(combination) ?? queueTypeRefusal(combination)
 }
 
-function ofKind({ settings, functions }: Combination): Refusal | undefined {
+function queueTypeRefusal({ settings, functions }: Combination): Refusal | undefined {
   const type = settings['queue-type']
-  const isOfLogs = functions.includes(OF_LOGS)
-  if (isOfLogs && type !== 'stream')
+  const isLogWorkload = functions.includes(LOG_FUNCTION)
+  if (isLogWorkload && type !== 'stream')
     return {
       message: `RabbitMQ keeps a log in a stream; from a ${type} queue what was read is gone`,
       hint: 'Add --set queue-type=stream.',
     }
-  if (!isOfLogs && type === 'stream')
+  if (!isLogWorkload && type === 'stream')
     return {
       message: 'a stream is a log: to consume takes nothing from it, so it is no queue',
       hint: 'Take --workload log, or leave out --set queue-type=stream.',
     }
-  const name = type === 'quorum' ? undefined : named(isOfLogs ? OF_QUEUES : OF_QUORUM_QUEUES, settings)
+  const name = type === 'quorum' ? undefined : named(isLogWorkload ? NOT_FOR_STREAMS : QUORUM_ONLY, settings)
   if (name === undefined) return undefined
   return {
-    message: `a ${isOfLogs ? 'stream' : `${type} queue`} has no ${name}=${settings[name]}`,
+    message: `a ${isLogWorkload ? 'stream' : `${type} queue`} has no ${name}=${settings[name]}`,
     hint: `Leave out --set ${name}.`,
   }
 }
 
-function ofVersion({ version, settings }: Combination): Refusal | undefined {
-  if (!hasKhepriAlone(version)) return ofStore(settings)
-  const name = named(OF_MNESIA, settings)
+function versionRefusal({ version, settings }: Combination): Refusal | undefined {
+  if (!hasKhepriAlone(version)) return storeRefusal(settings)
+  const name = named(MNESIA_ONLY, settings)
   if (name === undefined) return undefined
   return {
     message: `RabbitMQ ${version} has no ${name}=${settings[name]}: Mnesia and its partition handling ended with 4.2`,
@@ -55,8 +61,11 @@ function ofVersion({ version, settings }: Combination): Refusal | undefined {
   }
 }
 
-/** "The strategy used with Khepri is not configurable" (rabbitmq.com/docs/metadata-store/failure-recovery). */
-function ofStore(settings: Settings): Refusal | undefined {
+/**
+ * Rejects partition handling with Khepri: "The strategy used with Khepri is not configurable"
+ * (rabbitmq.com/docs/metadata-store/failure-recovery).
+ */
+function storeRefusal(settings: Settings): Refusal | undefined {
   const name = settings['metadata'] === 'khepri' ? named(PARTITION_HANDLING, settings) : undefined
   if (name === undefined) return undefined
   return {
@@ -65,7 +74,7 @@ function ofStore(settings: Settings): Refusal | undefined {
   }
 }
 
-/** The first setting that has one of these values. */
+/** Returns the name of the first setting that has one of the listed values. */
 function named(values: { readonly [setting: string]: readonly string[] }, settings: Settings): string | undefined {
   return Object.keys(values).find((name) => values[name]?.includes(settings[name] ?? ''))
 }

@@ -1,6 +1,6 @@
 /**
- * What a RabbitMQ server really did with a queue or a stream, asked over a connection of its own: how many messages are in it.
- * For the client check.
+ * Lets the client check see what a RabbitMQ server really did with a queue or stream, by counting its messages over a
+ * separate connection.
  */
 import type { ConfirmChannel } from 'amqplib'
 import type { PreparedOperation, ServerView } from '../../harness/contracts/checked-client.ts'
@@ -18,7 +18,9 @@ export function serverView(target: string): ServerView {
   const streams = new Set<string>()
   let messages = 0
 
-  /** Of the channel, which is closed by the server when it is asked for a queue that is not there. */
+  /**
+   * Runs a query on the shared channel. The server closes that channel if the query names a queue that does not exist.
+   */
   async function ask<Answer>(question: (channel: ConfirmChannel) => Promise<Answer>): Promise<Answer> {
     try {
       const { channel } = await connection.publishing(DEADLINE_MS, true)
@@ -31,7 +33,7 @@ export function serverView(target: string): ServerView {
   }
 
   async function prepare(f: string, queue: string): Promise<PreparedOperation> {
-    // A message of its own for each, so that the answer to another operation is told apart.
+    // Each operation gets a unique message, so that a reply that belongs to another operation can be detected.
     const message = ++messages
     if (f === 'declare') return { value: null, isRight: () => true }
     if (f === 'subscribe') return { value: { exchange: 'fanout', pattern: '' }, isRight: (value) => value === null }
@@ -56,7 +58,10 @@ export function serverView(target: string): ServerView {
     return { value, isRight: (seen) => received(seen).includes(message) }
   }
 
-  /** The server does not count the messages of a stream in its answer to queue.declare. */
+  /**
+   * Counts the messages in a queue. A stream must be read instead, because the reply to queue.declare does not count
+   * its messages.
+   */
   async function effects(queue: string): Promise<number> {
     if (streams.has(queue)) return recordsIn(connection, queue)
     return (await ask((channel) => channel.checkQueue(queue))).messageCount
@@ -65,7 +70,7 @@ export function serverView(target: string): ServerView {
   return { prepare, effects, close: () => connection.drop() }
 }
 
-/** An exchange with the queue's name, which hands all to it. */
+/** Creates a fanout exchange with the queue's name and binds the queue to it. */
 async function bindExchange(channel: ConfirmChannel, queue: string): Promise<string> {
   await channel.assertExchange(queue, 'fanout', { durable: true })
   await channel.bindQueue(queue, queue, '')

@@ -1,6 +1,6 @@
 /**
- * Whether a node serves, and who leads the queue.
- * Each question opens a connection and closes it again: it is asked seldom, and of nodes that may be gone.
+ * Asks RabbitMQ's nodes whether they are serving and which node leads the queue. Each query uses a new connection,
+ * because queries are rare and the nodes may be down.
  */
 
 import type { NodeAddress } from '../../harness/contracts/container-system.ts'
@@ -12,8 +12,8 @@ import { type MemberReport, members, type QueueReport, queues } from './manageme
 import { within } from './timer.ts'
 
 /**
- * Resolves when the node declares a queue that ends with its connection: that takes an open listener, which a node has only
- * once it joined the cluster, and a metadata store that is not paused.
+ * Resolves if the node can declare a temporary, exclusive queue. That requires an open listener, which a node has only
+ * after joining the cluster, and a metadata store that is not paused.
  */
 export async function ready({ address }: NodeAddress, deadlineMs: number): Promise<void> {
   const target = `${address}:${CLIENT_PORT}`
@@ -31,7 +31,7 @@ export async function ready({ address }: NodeAddress, deadlineMs: number): Promi
   }
 }
 
-/** The node that leads the first queue by name, if all nodes that answer agree. */
+/** Returns the node that leads the first queue by name, provided that all nodes that reply agree. */
 export async function leader(nodes: readonly NodeAddress[], deadlineMs: number): Promise<string | undefined> {
   const reports = await Promise.all(nodes.map(({ address }) => queues(address, deadlineMs).catch(() => [])))
   return leaderAmong(
@@ -40,7 +40,10 @@ export async function leader(nodes: readonly NodeAddress[], deadlineMs: number):
   )
 }
 
-/** Exported for its tests. */
+/**
+ * Picks the leader of the first queue by name from the nodes' reports, if they agree. This function is exported for
+ * tests.
+ */
 export function leaderAmong(
   nodes: readonly string[],
   reports: readonly (readonly QueueReport[])[],
@@ -52,7 +55,7 @@ export function leaderAmong(
   return leaders.size === 1 ? nodes.find((node) => erlangName(node) === only) : undefined
 }
 
-/** Durable queues alone: others end with a connection and have names that the server made. */
+/** Filters out temporary queues, which end with their connection and have server-generated names. */
 function durable(report: readonly QueueReport[]): readonly QueueReport[] {
   return report.filter(({ name }) => !name.startsWith('amq.'))
 }
@@ -61,7 +64,7 @@ function firstOf(report: readonly QueueReport[]): string | undefined {
   return report.map(({ name }) => name).sort()[0]
 }
 
-/** What each node says of its member of the first quorum queue by name. */
+/** Returns the Raft status that each node reports for its own member of the first quorum queue by name. */
 export async function status(nodes: readonly NodeAddress[], deadlineMs: number): Promise<readonly NodeStatus[]> {
   const endMs = performance.now() + deadlineMs
   const statusesOf = async ({ name, address }: NodeAddress): Promise<readonly NodeStatus[]> => {
@@ -77,7 +80,10 @@ export async function status(nodes: readonly NodeAddress[], deadlineMs: number):
   return (await Promise.all(nodes.map((node) => statusesOf(node).catch(() => [])))).flat()
 }
 
-/** Exported for its tests. Of two members that call themselves leaders the one of the higher term leads. */
+/**
+ * Extracts a node's Raft status from the member reports. If two members claim leadership, the one with the higher term
+ * counts. This function is exported for tests.
+ */
 export function memberStatus(
   nodes: readonly string[],
   node: string,

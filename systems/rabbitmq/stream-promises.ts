@@ -1,6 +1,6 @@
 /**
- * What RabbitMQ promises of streams, which are logs, when they are used by AMQP 0-9-1. The page is of RabbitMQ's
- * documentation of version 4.0.
+ * Lists the guarantees that RabbitMQ documents for streams, which are logs, when they are used over AMQP 0-9-1. The
+ * cited page is for RabbitMQ 4.0.
  */
 
 import type { PromiseRow } from '../../harness/contracts/system-facts.ts'

@@ -1,9 +1,9 @@
 /**
- * Reads a stream over AMQP 0-9-1: a consumer of its own for as long as it takes, from an offset on. Each delivery tells its offset in a
- * header.
- * After RabbitMQ's documentation of streams (rabbitmq.com/docs/4.0/streams, "Consuming").
+ * Reads a stream from a given offset over AMQP 0-9-1, with a temporary consumer. Each delivery carries its offset in a
+ * header (rabbitmq.com/docs/4.0/streams, "Consuming").
  *
- * It takes no more than its credit, so it acknowledges nothing: acknowledgements of a stream only give credit back.
+ * The reader acknowledges nothing. On a stream, acknowledgements only restore the consumer's credit, and a read never
+ * takes more records than its initial credit.
  */
 import type { Channel, ConsumeMessage } from 'amqplib'
 import type { Json } from '../../harness/core/json.ts'
@@ -11,17 +11,20 @@ import { type Connection, messageOf } from './connection.ts'
 import { messageIn } from './receiver.ts'
 import { within } from './timer.ts'
 
-/** Records of one reading at most. */
+/** One read returns at most this many records. */
 const CREDIT = 1_000
-/** Of a deadline, kept to close the channel. */
+/** This much of the deadline is reserved for closing the channel. */
 const CLOSING_MS = 100
 
 type Record = readonly [offset: number, value: Json]
 
-/** `problem`: why it ended before its time; what came until then is true all the same. */
+/**
+ * The result of a read. If it ended early, `problem` gives the reason, and the records received until then are still
+ * valid.
+ */
 type Read = { readonly records: readonly Record[]; readonly problem?: string }
 
-/** It ends after `idleMs` without a record. Throws NotConnected. */
+/** Reads a stream from offset `from` until no record has arrived for `idleMs`. Throws NotConnected. */
 export async function read(
   connection: Connection,
   log: string,
@@ -32,7 +35,7 @@ export async function read(
   const records: Record[] = []
   const enough = Promise.withResolvers<string | undefined>()
   let idle: NodeJS.Timeout | undefined
-  const rest = () => {
+  const restartIdleTimer = () => {
     clearTimeout(idle)
     idle = setTimeout(() => enough.resolve(undefined), idleMs)
   }
@@ -42,14 +45,14 @@ export async function read(
     if (message === null) return enough.resolve('the server ended the consumer')
     const offset: unknown = message.properties.headers?.['x-stream-offset']
     if (typeof offset !== 'number') return enough.resolve('a delivery without an offset')
-    // A chunk may begin before the offset that was asked for.
+    // The server delivers whole chunks, which may begin before the requested offset.
     if (offset >= from) records.push([offset, messageIn(message.content)])
     if (records.length >= CREDIT) enough.resolve(undefined)
-    else rest()
+    else restartIdleTimer()
   }
   const begun = begin(channel, log, from, take).then((problem) => {
     if (problem !== undefined) enough.resolve(problem)
-    else if (records.length === 0) rest()
+    else if (records.length === 0) restartIdleTimer()
   })
   const problem = await within(
     endMs - CLOSING_MS - performance.now(),
@@ -72,7 +75,7 @@ export async function read(
   return problem === undefined ? { records } : { records, problem }
 }
 
-/** Undefined once it consumes; else why it does not. */
+/** Starts the consumer. Returns undefined on success, and the error message otherwise. */
 async function begin(
   channel: Channel,
   log: string,

@@ -1,7 +1,7 @@
 /**
- * The client's `send` and `poll`: a log kept in a stream, a queue that loses nothing to its readers. A confirm does not tell the
- * offset; each delivery does.
- * Sent once; what it means that no answer comes is decided by outcomes.ts alone.
+ * Implements the client functions `send` and `poll` on a RabbitMQ stream, which is a queue from which reading removes
+ * nothing. A record's offset is known only from its deliveries, not from the confirm. A record is sent once, and
+ * outcomes.ts decides what a missing reply means.
  */
 import type { ClientRequest, Completion } from '../../harness/contracts/client.ts'
 import type { Settings } from '../../harness/contracts/options.ts'
@@ -11,21 +11,24 @@ import { declareStream } from './declare.ts'
 import { publish, queueOf } from './publish.ts'
 import { read } from './stream-reader.ts'
 
-/** A poll ends after so long without a record. A busy server needs longer for its first one, so each empty poll doubles the wait. */
+/**
+ * A poll ends after this long without a record. A busy server needs longer to deliver the first record, so each empty
+ * poll doubles the wait.
+ */
 const IDLE_MS = 50
 const IDLE_MS_MAX = 800
 
-/** What a client knows of the logs; gone when it crashes. */
+/** The state that a client keeps about its logs. It is lost when the client crashes. */
 export type LogMemory = {
-  /** Streams that are there. */
+  /** The streams that are known to exist. */
   readonly made: Set<string>
-  /** By log, where the next poll continues. */
+  /** The offset at which the next poll of each log continues. */
   readonly positions: Map<string, number>
-  /** By log, how many polls in a row brought nothing. */
+  /** The number of consecutive empty polls of each log. */
   readonly emptyPolls: Map<string, number>
 }
 
-/** Makes the stream first, unless it is known to be there. */
+/** Sends a record to a log, first declaring its stream unless that is known to exist. */
 export async function send(
   connection: Connection,
   settings: Settings,
@@ -64,7 +67,10 @@ export async function poll(
   return { type: 'ok', value: { from, next, records: records.map(([offset, value]) => [offset, value]) } }
 }
 
-/** Undefined once the stream is there; else why nothing was tried. */
+/**
+ * Declares the stream unless it is known to exist. Returns undefined on success, and otherwise the completion with
+ * which the operation fails.
+ */
 async function withStream(
   connection: Connection,
   request: ClientRequest,

@@ -1,6 +1,4 @@
-/** A wait that ends by itself. */
-
-/** The promise's value, or `otherwise` when it has not settled within `timeMs`. */
+/** Returns the promise's value, or `otherwise` if the promise has not settled within `timeMs`. */
 export async function within<Value, Other>(
   timeMs: number,
   promise: Promise<Value>,

@@ -1,6 +1,6 @@
 /**
- * What others may understand of raft-kv: its messages in Raft's terms, its state for monitors, its disk as evidence.
- * Contract: SimRaft in harness/contracts/sim-system.ts.
+ * Lets the harness inspect raft-kv: its messages in generic Raft terms, its state for the monitors, and its disk as
+ * evidence. It implements SimRaft in harness/contracts/sim-system.ts.
  */
 
 import type { SimRaft } from '../../harness/contracts/sim-system.ts'
@@ -43,7 +43,7 @@ export const RAFT_KV_INSIDE: SimRaft = {
   view: (state) => view(state as RaftState),
   readLog: (_node, disk) => readLog(disk),
   logged,
-  words: (command) => words(command as Entry),
+  words: (command) => entryText(command as Entry),
   timing: (settings) => ({
     electionTimeoutUs: featuresOf(settings).electionTimeoutUs,
     heartbeatUs: HEARTBEAT_US,
@@ -51,7 +51,7 @@ export const RAFT_KV_INSIDE: SimRaft = {
   }),
 }
 
-function words(entry: Entry): string {
+function entryText(entry: Entry): string {
   if (entry.type !== 'command') return entry.type
   const { kind, writes } = logRequestOf(entry.command)
   const [write] = writes
@@ -99,7 +99,10 @@ function describe(from: string, to: string, message: Message): RaftMessage {
   }
 }
 
-/** A snapshot cannot be made shorter: beyond the index nothing of it is left. */
+/**
+ * Removes everything after `afterIndex` from a message. A snapshot cannot be shortened, so one that reaches beyond that
+ * index is dropped.
+ */
 function cut(message: Message, afterIndex: number): Message | undefined {
   if (message.type === 'install-snapshot') return message.snapshot.index > afterIndex ? undefined : message
   if (message.type === 'heartbeat') return { ...message, commit: Math.min(message.commit, afterIndex) }
@@ -121,7 +124,7 @@ function status(node: string, state: RaftState): NodeStatus {
 
 function stateHash(node: string, { machine, appliedIndex }: RaftState): StateHash {
   const hash = digestOf(machine).toString(16)
-  // The digest covers the whole state, whatever was compacted; so states at one index may always be compared.
+  // The digest covers the whole state regardless of compaction, so states at the same index are always comparable.
   return { node, revision: appliedIndex, latestRevision: appliedIndex, compactRevision: -1, hash }
 }
 

@@ -1,4 +1,7 @@
-/** Settings of raft-kv: variants of the algorithm that its sources leave open, and which deliberate defect is switched on. */
+/**
+ * Defines the settings of raft-kv. They select variants of the algorithm that the Raft papers leave open, and a
+ * deliberate bug.
+ */
 import { LONG_RUN_OPERATIONS, type OptionTable, type Settings, setting } from '../../harness/contracts/options.ts'
 import { ELECTION_TIMEOUT_US_MIN } from './timing.ts'
 import { WATCH_BUGS } from './watch/bugs.ts'
@@ -39,7 +42,7 @@ export function raftKvOptions(bugs: readonly string[]): OptionTable {
       summary: `entries applied after which the log is compacted; 20 are kept. Default in runs of more than ${LONG_RUN_OPERATIONS} operations: 1000`,
       values: ['never', '1000', '100', '30'],
       default: 'never',
-      // A node holds its whole log in memory, and reads it whenever it starts.
+      // Long runs need snapshots, because a node holds its whole log in memory and reads it at every start.
       defaultOfLongRuns: '1000',
     },
     members: {
@@ -60,7 +63,7 @@ export function raftKvOptions(bugs: readonly string[]): OptionTable {
   }
 }
 
-/** The settings as the algorithm uses them. */
+/** The settings, parsed into the form that the algorithm uses. */
 export type Features = {
   readonly reads: 'linearizable' | 'lease' | 'serializable'
   readonly preVote: boolean

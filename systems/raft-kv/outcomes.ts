@@ -1,6 +1,6 @@
 /**
- * Which error of raft-kv means which completion, and why. The last three are what the simulator tells a client whose node
- * does not answer, the others the node's own answers.
+ * Lists whether each error of raft-kv means `fail` or `info`, and why. The last three errors come from the simulator
+ * when a node does not reply. The others are the node's own replies.
  */
 import type { OutcomeRow } from '../../harness/contracts/system-facts.ts'
 

@@ -1,6 +1,7 @@
 /**
- * What raft-kv promises under which settings and faults. A setting not named in a row may have any value; campaigns draw
- * within this table. Ongaro & Ousterhout 2014 is the extended paper.
+ * Lists the guarantees of raft-kv, with the settings and faults under which they hold. A setting that a row does not
+ * name may have any value. Campaigns pick their cases within this table. "Ongaro & Ousterhout 2014" is the extended
+ * Raft paper.
  */
 import type { PromiseRow } from '../../harness/contracts/system-facts.ts'
 import { simulatedFaultsOf } from '../fault-groups.ts'

@@ -1,6 +1,6 @@
 /**
- * A raft-kv node's disk as evidence: records in the order in which they were written, with what each overwrote. What was
- * written before the last compaction is gone.
+ * Reads a raft-kv node's disk as evidence. It reports the records in the order of writing, along with the entries that
+ * each one overwrote. Records from before the last compaction are gone.
  */
 
 import type { DiskImage, StoredRecord } from '../../harness/contracts/sim-system.ts'
@@ -10,7 +10,10 @@ import type { Entry } from './raft/log.ts'
 import { generationOf, plainRecords } from './raft/recovery.ts'
 import { fileOf, type LogRecord } from './raft/storage.ts'
 
-/** The newest file with a whole header. A place's offset counts records. Ends with 'end'. */
+/**
+ * Yields the events of the newest log file with an intact header, ending with an 'end' event. Offsets count records
+ * instead of bytes.
+ */
 export function* readLog(disk: DiskImage): Iterable<RaftLogEvent> {
   const generation = [...disk.keys()]
     .map(generationOf)
@@ -37,12 +40,12 @@ function* readRecords(file: string, records: readonly StoredRecord[]): Iterable<
   yield { type: 'end', state: 'clean', place: { file, offset: records.length } }
 }
 
-/** The log as it stood when a record was written. */
+/** Tracks the log's entries while its records are replayed, so that overwritten entries can be reported. */
 class KeptEntries {
   readonly #entries = new Map<number, LogEntry>()
   #last = 0
 
-  /** What the record tells. */
+  /** Replays one record and returns the log events that it stands for. */
   read(record: LogRecord, place: LogPlace): readonly RaftLogEvent[] {
     switch (record.type) {
       case 'header':
@@ -70,7 +73,10 @@ class KeptEntries {
     return event
   }
 
-  /** What stands from `from` on is overwritten. `newTerm` 0: by nothing. */
+  /**
+   * Removes the entries from index `from` on and reports each as overwritten. `newTerm` is 0 if no new entry replaces
+   * them.
+   */
   #truncate(from: number, newTerm: number, place: LogPlace): readonly RaftLogEvent[] {
     const events: RaftLogEvent[] = []
     for (let index = from; index <= this.#last; index++) {

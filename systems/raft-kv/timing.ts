@@ -1,21 +1,32 @@
 /**
- * Times of raft-kv, by the node's own clock. Timeouts are etcd's defaults (--heartbeat-interval 100, --election-timeout 1000,
- * drawn anew from one to two times that), far apart and far above a message's latency as section 5.6 demands.
+ * Defines raft-kv's timeouts, measured on the node's own clock. They are etcd's defaults (--heartbeat-interval 100,
+ * --election-timeout 1000, randomized up to twice that). As section 5.6 of the Raft paper requires, they are far apart
+ * and far above the latency of a message.
  */
 export const HEARTBEAT_US = 100_000
-/** At `elections=default`; a timeout is drawn from this to just below twice this. */
+/**
+ * The shortest election timeout with `elections=default`. Each timeout is drawn between this and just below twice this.
+ */
 export const ELECTION_TIMEOUT_US_MIN = 1_000_000
 
 /**
- * How much faster one node's clock may run than another's for leases to be safe (dissertation 6.4.1, "clock drift bound").
- * Generous, since a lease of a quarter of an election timeout still outlasts two heartbeats.
+ * Leases are safe as long as no node's clock runs more than this many times as fast as another's (Raft dissertation
+ * 6.4.1, "clock drift bound"). The bound can be generous, because a quarter of an election timeout still outlasts two
+ * heartbeats.
  */
 export const CLOCK_DRIFT_MAX = 4
 
-/** A command that is not applied is sent to the leader again after so long: proposals are lost with their leader. */
+/**
+ * A node resends a command that is still not applied after this long, because a proposal can be lost with its leader.
+ */
 export const RETRY_US = 700_000
-/** After which the node answers that it does not know: five seconds and two election timeouts, as etcd's ReqTimeout. */
+/**
+ * A node gives up on a request after this long. Like etcd's ReqTimeout, it is five seconds plus two election timeouts.
+ */
 export const REQUEST_TIMEOUT_US = 7_000_000
 
-/** Entries kept before a snapshot's last, so that a follower that is a little behind needs no snapshot. */
+/**
+ * A compaction keeps this many of the entries that the snapshot covers, so that a slightly lagging follower needs no
+ * snapshot.
+ */
 export const ENTRIES_KEPT = 20

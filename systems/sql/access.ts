@@ -1,15 +1,17 @@
-/** Access paths: how a statement of a workload becomes SQL. These work on every SQL system. */
+/**
+ * Defines access paths, which translate a workload's statement into SQL. Those in this file work on every SQL system.
+ */
 import type { SettingOption } from '../../harness/contracts/options.ts'
 import type { Statement } from '../../harness/core/isolation.ts'
 import type { Rows, Send } from './connection.ts'
 import { select, tableOf, textOf, upsert } from './tables.ts'
 
-/** `text`: what the rows show of the stored value. */
+/** The SQL for one statement. `text` extracts the stored value from the rows that it returns. */
 export type Query = { readonly sql: string; text(rows: Rows): string }
 
-/** Each session has its own. */
+/** An access path. It may keep state, so each session has its own instance. */
 export type Access = {
-  /** Runs before the transaction begins. */
+  /** Prepares the rows or tables for the statements. It runs before the transaction begins. */
   prepare?(statements: readonly Statement[], send: Send): Promise<void>
   query(statement: Statement): Query
 }

@@ -1,14 +1,20 @@
-/** A session with one SQL server: it keeps deadlines and decides outcomes. It has one connection, and replaces a broken one. */
+/**
+ * Implements a session with one SQL server, which enforces deadlines and classifies errors as `fail` or `info`. It uses
+ * one connection and replaces it if it breaks.
+ */
 import type { AsyncClient, ClientRequest, Completion } from '../../harness/contracts/client.ts'
 import { messageOf } from '../../harness/core/errors.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { type Connect, type Connection, type Send, ServerError } from './connection.ts'
 import { isRolledBack } from './outcomes.ts'
 
-/** Both reject after the deadline. A message that can make a write of the operation last must go through `commit`. */
+/**
+ * Both functions send SQL and reject after the deadline. SQL that can commit the operation's writes must go through
+ * `commit`, because an error after it may mean `info`.
+ */
 export type Session = { readonly send: Send; readonly commit: Send }
 
-/** Resolves with the value of the ok completion. */
+/** Performs an operation and resolves with the value for its `ok` completion. */
 export type Perform = (request: ClientRequest, session: Session) => Promise<Json>
 
 export function sqlClient(connect: Connect, perform: Perform): AsyncClient {
@@ -28,7 +34,7 @@ export function sqlClient(connect: Connect, perform: Perform): AsyncClient {
         return send(sql)
       }
       try {
-        // So a failure to connect always comes before COMMIT.
+        // A new connection is tested first, so that a failure to connect always comes before COMMIT and is definite.
         if (isNew) await send('SELECT 1')
         return { type: 'ok', value: await perform(request, { send, commit }) }
       } catch (error) {
@@ -45,7 +51,7 @@ export function sqlClient(connect: Connect, perform: Perform): AsyncClient {
   }
 }
 
-/** Runs statements over a connection of their own, and resolves with the first value of the last one. */
+/** Runs statements on a separate connection, and resolves with the first value that the last statement returns. */
 export async function ask(connect: Connect, statements: readonly string[], deadlineMs: number): Promise<string | null> {
   const connection = connect()
   const { send, cancel } = withDeadline(connection, deadlineMs)

@@ -1,18 +1,18 @@
-/** What the SQL systems need from a client library: one connection, without a pool and without retries. */
+/** Defines what the SQL systems need from a client library: a single connection without pooling or retries. */
 
-/** A query that returns something names its column `val`. */
+/** The rows of a result. Every query that returns data names its column `val`. */
 export type Rows = readonly { readonly val: string | null }[]
 
-/** Sends one message, and resolves with the rows of each statement in it. */
+/** Sends one message of SQL, and resolves with the rows of each statement in it. */
 export type Send = (sql: string) => Promise<readonly Rows[]>
 
 export type Connection = {
   readonly send: Send
-  /** Closes the socket at once. The server rolls back what is open. */
+  /** Closes the socket at once. The server then rolls back any open transaction. */
   destroy(): void
 }
 
-/** Returns at once; the first `send` waits for the connection. */
+/** Starts to connect and returns at once. The first `send` waits for the connection. */
 export type Connect = () => Connection
 
 export type Endpoint = { readonly host: string; readonly port: number }

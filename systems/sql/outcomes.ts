@@ -1,15 +1,24 @@
-/** What the end of a transaction proves. The rules are the same for all SQL systems; each names its own sources. */
+/**
+ * Classifies the errors of SQL transactions as `fail` or `info`. The rules are the same for all SQL systems, but each
+ * system cites its own sources.
+ */
 import type { OutcomeRow } from '../../harness/contracts/system-facts.ts'
 import { ServerError } from './connection.ts'
 
-/** Serialization failure and deadlock. Not the whole class 40: 40003 means that the outcome is unknown. */
+/**
+ * These SQLSTATEs, serialization failure and deadlock, prove a rollback. The rest of class 40 is excluded because 40003
+ * means that the outcome is unknown.
+ */
 const ROLLED_BACK = ['40001', '40P01']
 
 export function isRolledBack(error: unknown): boolean {
   return error instanceof ServerError && ROLLED_BACK.includes(error.code)
 }
 
-/** `source`: where the system says that these codes end a transaction. */
+/**
+ * Returns the table of error outcomes. `source` cites the system's documentation that these SQLSTATEs abort a
+ * transaction.
+ */
 export function sqlOutcomes(source: string): readonly OutcomeRow[] {
   return [
     {

@@ -1,21 +1,22 @@
-/** A connection over PostgreSQL's protocol, by the library pg. */
+/** Connects over PostgreSQL's protocol with the library pg. */
 import { Socket } from 'node:net'
 import { type Connection, type Endpoint, ServerError } from './connection.ts'
 
-/** `options`: parameters of the session, as in `-c name=value`. */
+/** The data needed to log in. `options` holds session parameters in the form `-c name=value`. */
 type Login = Endpoint & { readonly user: string; readonly database: string; readonly options: string }
 
 export function pgConnection(login: Login): Connection {
   const socket = new Socket()
   const connecting = import('pg').then(async ({ Client }) => {
     if (socket.destroyed) throw new Error('the connection is closed')
-    // Every field has a value, or pg would take the user's own from PGPASSWORD and the like.
+    // Every field is set explicitly, because pg would otherwise read the user's own values from PGPASSWORD and similar
+    // variables.
     const client = new Client({ ...login, password: 'none', ssl: false, stream: () => socket })
-    client.on('error', () => {}) // the next query reports it
+    client.on('error', () => {}) // The error is ignored here because the next query reports it.
     await client.connect()
     return client
   })
-  connecting.catch(() => {}) // the same
+  connecting.catch(() => {}) // A failure to connect is also reported by the next query.
   return {
     async send(sql) {
       try {

@@ -1,13 +1,13 @@
 /**
- * How keys are stored. A key is a row; `id` and the secondary key `sk` both hold its number. `val` holds a number as text, or a
- * list with a comma before each element.
+ * Defines how keys are stored in SQL tables. Each key is a row, whose `id` and secondary key `sk` both hold the key's
+ * number. `val` holds a number as text, or a list with a comma before each element.
  */
 import type { Statement } from '../../harness/core/isolation.ts'
 import type { Rows } from './connection.ts'
 
 export const TABLES = ['t0', 't1', 't2']
 
-/** The longest list of a workload has 256 elements. */
+/** The column `val` is wide enough for a workload's longest list, which has 256 elements. */
 export const COLUMNS = '(id bigint PRIMARY KEY, sk bigint NOT NULL, val varchar(1500))'
 
 export const CREATE_TABLES: readonly string[] = TABLES.flatMap((table) => [
@@ -27,7 +27,10 @@ export function select(key: number, column: 'id' | 'sk' = 'id'): string {
   return `SELECT val FROM ${tableOf(key)} WHERE ${column} = ${key}`
 }
 
-/** `onConflict`: the words of the dialect between the row and the assignment. */
+/**
+ * Returns the SQL for a write statement. `onConflict` is the SQL dialect's clause between the inserted row and the
+ * assignment.
+ */
 export function upsert(table: string, [f, key, value]: Statement, onConflict: string): string {
   const first = f === 'append' ? `',${value}'` : `'${value}'`
   const sum = `CAST(CAST(coalesce(${table}.val, '0') AS decimal(20)) + ${value} AS varchar(21))`
@@ -35,7 +38,10 @@ export function upsert(table: string, [f, key, value]: Statement, onConflict: st
   return `INSERT INTO ${table} VALUES (${key}, ${key}, ${first}) ${onConflict} val = ${f === 'w' ? first : changed}`
 }
 
-/** Two rows of one key give a value that nobody wrote, so the checker reports them. */
+/**
+ * Concatenates the values of all rows. Duplicate rows for one key thus give a value that nobody wrote, which the
+ * checker reports.
+ */
 export function textOf(rows: Rows): string {
   return rows.map(({ val }) => val).join('')
 }

@@ -5,21 +5,21 @@ import type { Perform, Session } from './client.ts'
 import type { Rows } from './connection.ts'
 import { parseValue } from './tables.ts'
 
-export type Manner = {
+export type TransactionOptions = {
   readonly begin: string
   readonly access: Access
-  /** One message carries the whole transaction. */
+  /** If this is true, the whole transaction is sent in one message. */
   readonly isBatch?: boolean
-  /** SQL that waits. A transaction that begins with a read runs it before its first write. */
+  /** The SQL for a pause. A transaction that begins with a read runs it before its first write. */
   readonly hold?: string | undefined
 }
 
-/** `isolation`: a value of the setting, such as 'repeatable-read'. */
+/** Returns the BEGIN statement for a value of the setting `isolation`, such as 'repeatable-read'. */
 export function beginAt(isolation: string): string {
   return `BEGIN ISOLATION LEVEL ${isolation.replace('-', ' ').toUpperCase()}`
 }
 
-export function transaction({ begin, access, isBatch = false, hold }: Manner): Perform {
+export function transaction({ begin, access, isBatch = false, hold }: TransactionOptions): Perform {
   return async ({ value }, session) => {
     const statements = value as readonly Statement[]
     await access.prepare?.(statements, session.send)
@@ -41,7 +41,10 @@ function atOnce(texts: readonly string[], { commit }: Session): Promise<readonly
   return commit([...texts, 'COMMIT'].join('; '))
 }
 
-/** The first error ends it. So COMMIT never follows one: PostgreSQL would roll back and report no error. */
+/**
+ * Sends the statements one by one and stops at the first error. COMMIT must never follow an error, because PostgreSQL
+ * would then roll back without reporting it.
+ */
 async function oneByOne(texts: readonly string[], { send, commit }: Session): Promise<readonly Rows[]> {
   const results: Rows[] = []
   for (const sql of texts) results.push(...(await send(sql)))

@@ -1,14 +1,14 @@
-/** The planted defects of txn-kv, by the value of the setting `bug`. */
+/** Defines the deliberate bugs of txn-kv, which the setting `bug` selects. */
 import { READ_COMMITTED, type Rules, type Transaction, type Version, versionAt } from './rules.ts'
 
 const LAG_COMMITS = 4
 
 export const BUGS: { readonly [name: string]: Partial<Rules> } = {
-  // Each write goes straight to the table.
+  // With this bug, each write goes straight to the table without a lock.
   'dirty-write': { ...READ_COMMITTED, locks: false },
-  // Writes are visible after the last statement, although the commit can still be refused.
+  // With this bug, writes are visible after the last statement, although the commit can still be refused.
   'dirty-read': { isExposed: ({ statements, results }) => results.length === statements.length },
-  // A read finds the right commit, but takes its first write to the key.
+  // With this bug, a read finds the right commit but returns that commit's first write to the key instead of its last.
   'intermediate-read': {
     visible(versions, { snapshot }) {
       const right = versionAt(versions, snapshot)
@@ -22,7 +22,7 @@ export const BUGS: { readonly [name: string]: Partial<Rules> } = {
   'long-fork': lagging((version, reader) => version.node !== reader.node),
 }
 
-/** Read-only transactions see these versions some commits late. */
+/** Returns rules under which read-only transactions see the versions selected by `isLate` a few commits late. */
 function lagging(isLate: (version: Version, reader: Transaction) => boolean): Partial<Rules> {
   return {
     visible: (versions, reader) =>

@@ -1,9 +1,9 @@
-/** Every node but the first forwards each transaction to the primary, once, and returns the answer. */
+/** Implements all nodes except the first. Each forwards a transaction to the primary once and relays the reply. */
 import type { ClientRequest, Completion } from '../../harness/contracts/client.ts'
 import type { SimEffect, SimEvent, SimNodeContext } from '../../harness/contracts/sim-system.ts'
 import type { Statement } from '../../harness/core/isolation.ts'
 
-/** The id is unique over all nodes and their restarts. */
+/** A transaction sent to the primary. Its id is unique across all nodes and their restarts. */
 export type Call = {
   readonly id: string
   readonly node: string
@@ -18,7 +18,10 @@ export function callOf(request: number, { value }: ClientRequest, { node, life }
 }
 
 export class Gateway {
-  /** The network can deliver an answer twice, or after a restart. */
+  /**
+   * The ids of the calls that await a reply. They are tracked because the network can deliver a reply twice, or after a
+   * restart.
+   */
   readonly open = new Set<string>()
 
   step(event: SimEvent, context: SimNodeContext): readonly SimEffect[] {

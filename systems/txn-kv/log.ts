@@ -1,14 +1,17 @@
-/** The write-ahead log. Files are numbered, and each begins with a checkpoint, so nothing is appended behind a torn record. */
+/**
+ * Implements the write-ahead log. Its files are numbered and each begins with a checkpoint, so nothing is ever appended
+ * after a torn record.
+ */
 import type { DiskImage, SimEffect } from '../../harness/contracts/sim-system.ts'
 import type { Version } from './rules.ts'
 
-/** `calls`: the ids of the calls that must not run again. */
+/** A record of the write-ahead log. `calls` holds the ids of the calls that must not run again. */
 export type LogRecord = { readonly calls: readonly string[]; readonly versions: readonly Version[] }
 
 const RECORDS_PER_FILE = 100_000
 const BYTES_PER_ITEM = 24
 
-/** The records before the first torn one, from the newest file whose checkpoint is whole. */
+/** Recovers the records up to the first torn one, from the newest file with an intact checkpoint. */
 export function recover(disk: DiskImage): LogRecord {
   const files = [...disk].sort(([a], [b]) => Number(a) - Number(b)).map(([, records]) => records)
   const stored = files.findLast(([checkpoint]) => checkpoint?.whole) ?? []
@@ -19,7 +22,7 @@ export function recover(disk: DiskImage): LogRecord {
 
 export class Log {
   readonly #checkpoint: () => LogRecord
-  /** The effects that wait for each sync, oldest first. */
+  /** The effects that wait for each pending sync, oldest first. */
   readonly #waiting: (readonly SimEffect[])[] = []
   #files: readonly string[]
   #records = 0
@@ -29,7 +32,10 @@ export class Log {
     this.#checkpoint = checkpoint
   }
 
-  /** `synced` returns `whenDurable` later. A checkpoint must already contain the record, since it may replace it. */
+  /**
+   * Appends a record and requests a sync, after which `synced` returns the effect `whenDurable`. The checkpoint must
+   * already include the record's changes, because it may be written instead of the record.
+   */
   append(record: LogRecord, whenDurable: SimEffect): readonly SimEffect[] {
     const isFirst = this.#records++ % RECORDS_PER_FILE === 0
     const obsolete = isFirst ? this.#files : []

@@ -1,4 +1,4 @@
-/** What the errors of txn-kv mean. */
+/** Lists whether each error of txn-kv means `fail` or `info`. */
 import type { OutcomeRow } from '../../harness/contracts/system-facts.ts'
 import { CONFLICTS } from './store.ts'
 

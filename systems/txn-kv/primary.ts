@@ -1,6 +1,7 @@
 /**
- * The first node holds the data. Each statement and each commit takes a random time, so transactions interleave.
- * Every answer waits for a sync: a reader may have seen a commit that is not durable yet.
+ * Implements the first node, which holds the data. Each statement and each commit takes a random time, so that
+ * transactions interleave. Every reply waits for a sync, because even a reader may have seen a commit that is not
+ * durable yet.
  */
 import type { Completion } from '../../harness/contracts/client.ts'
 import type { DiskImage, SimEffect, SimEvent, SimNodeContext } from '../../harness/contracts/sim-system.ts'
@@ -16,7 +17,7 @@ export class Primary {
   readonly open = new Map<string, { readonly call: Call; readonly transaction: Transaction }>()
   readonly #store: Store
   readonly #log: Log
-  /** The network can deliver a call twice. */
+  /** The ids of the calls received so far. They are tracked because the network can deliver a call twice. */
   readonly #received: Set<string>
 
   constructor(rules: Rules, disk: DiskImage) {

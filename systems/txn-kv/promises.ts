@@ -1,9 +1,9 @@
-/** What txn-kv promises. The citations say how the levels relate. */
+/** Lists the guarantees of txn-kv. The citations explain how the isolation levels relate to one another. */
 import type { PromiseRow } from '../../harness/contracts/system-facts.ts'
 import { QUORUM_FAULTS, WALL_CLOCK_FAULTS } from '../fault-groups.ts'
 import { LEVELS } from './rules.ts'
 
-/** A fault of the primary stops the store, but loses no commit. */
+/** The guarantees hold under these faults. A fault of the primary makes the store unavailable, but loses no commit. */
 const FAULTS = [...QUORUM_FAULTS, ...WALL_CLOCK_FAULTS, 'power', 'disk', 'clock', 'clock-jump']
 const MODELS = 'jepsen.io/consistency, "Consistency Models"'
 

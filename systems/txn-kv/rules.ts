@@ -1,17 +1,20 @@
-/** The decisions of the store that make an isolation level. A planted defect replaces some of them. */
+/** Collects the store's decisions that determine its isolation level. A deliberate bug replaces some of them. */
 import type { Statement } from '../../harness/core/isolation.ts'
 import type { Value } from '../statement-values.ts'
 
-/** `commit` counts the commits that wrote something; `node` received the transaction from its client. */
+/**
+ * One version of a key. `commit` is the sequence number among the commits that wrote something, and `node` is the node
+ * that received the transaction from its client.
+ */
 export type Version = { readonly key: number; readonly value: Value; readonly commit: number; readonly node: string }
 
 export type Transaction = {
   readonly node: string
   readonly statements: readonly Statement[]
   readonly isReadOnly: boolean
-  /** The last commit before it began. */
+  /** The number of the last commit before the transaction began. */
   readonly snapshot: number
-  /** The statements that have run, with the values of the reads. */
+  /** The statements that have run so far, with the values that the reads returned. */
   readonly results: Statement[]
   readonly writes: { readonly key: number; readonly value: Value }[]
 }
@@ -19,13 +22,13 @@ export type Transaction = {
 export type Rules = {
   /** Picks the version that a read returns. `versions` are those of one key, oldest first. */
   visible(versions: readonly Version[], reader: Transaction): Version | undefined
-  /** Whether others read the uncommitted writes of this transaction. */
+  /** Returns true if other transactions can read this transaction's uncommitted writes. */
   isExposed(writer: Transaction): boolean
-  /** Whether a write locks its key and stays private until the commit. */
+  /** If this is true, a write locks its key and stays private until the commit. */
   readonly locks: boolean
-  /** Whether a write aborts its transaction if the key has changed since the snapshot. */
+  /** If this is true, a write aborts its transaction when the key has changed since the snapshot. */
   readonly validatesWrites: boolean
-  /** Whether a commit is refused if a key that was only read has changed since the snapshot. */
+  /** If this is true, a commit is refused when a key that was only read has changed since the snapshot. */
   readonly validatesReads: boolean
 }
 
@@ -47,7 +50,10 @@ const SNAPSHOT_ISOLATION: Rules = {
   validatesWrites: true,
 }
 
-/** By the value of the setting `isolation`. One node orders all commits, so each level also keeps the order of the clients. */
+/**
+ * The rules and the guarantee for each value of the setting `isolation`. One node orders all commits, so each level
+ * also preserves session order.
+ */
 export const LEVELS = {
   'read-committed': { rules: READ_COMMITTED, promised: 'strong-session-read-committed' },
   'snapshot-isolation': { rules: SNAPSHOT_ISOLATION, promised: 'strong-snapshot-isolation' },

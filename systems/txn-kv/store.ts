@@ -1,4 +1,7 @@
-/** A multi-version store that runs transactions one statement at a time. Nobody waits for a lock: a conflict aborts. */
+/**
+ * Implements a multi-version store that runs transactions one statement at a time. A transaction never waits for a
+ * lock, and aborts on a conflict instead.
+ */
 import type { Statement } from '../../harness/core/isolation.ts'
 import { isWrite, type Value, valueAfter, type Write } from '../statement-values.ts'
 import type { Rules, Transaction, Version } from './rules.ts'
@@ -28,7 +31,7 @@ export class Store {
     return { node, statements, isReadOnly, snapshot: this.#lastCommit, results: [], writes: [] }
   }
 
-  /** Runs the next statement, or the commit. Returns undefined while the transaction is open. */
+  /** Runs the transaction's next statement, or its commit. Returns undefined while the transaction is still open. */
   advance(transaction: Transaction): Ending | undefined {
     const statement = transaction.statements[transaction.results.length]
     if (statement !== undefined && !isWrite(statement)) {
@@ -40,7 +43,7 @@ export class Store {
     return ending
   }
 
-  /** The versions that were made since the last call. */
+  /** Returns the versions created since the last call, so that they can be written to the log. */
   takeUnlogged(): readonly Version[] {
     return this.#unlogged.splice(0)
   }
@@ -69,7 +72,10 @@ export class Store {
     return undefined
   }
 
-  /** A read-only transaction takes effect at its snapshot, so it needs no validation. */
+  /**
+   * Validates and commits a transaction. A read-only transaction takes effect at its snapshot, so it needs no
+   * validation.
+   */
   #commit(transaction: Transaction): Ending {
     const { node, statements, isReadOnly, writes } = transaction
     const isOutdated = ([, key]: Statement) =>

@@ -1,4 +1,7 @@
-/** Registers and lists on ZooKeeper. Each is one znode that holds JSON; its revision is the znode's version plus one. */
+/**
+ * Implements registers and lists on ZooKeeper. Each is one znode that holds JSON, and its revision is the znode's
+ * version plus one.
+ */
 import type { AsyncClient, ClientRequest } from '../../harness/contracts/client.ts'
 import { messageOf } from '../../harness/core/errors.ts'
 import type { Json } from '../../harness/core/json.ts'
@@ -12,7 +15,10 @@ export function pathOf(key: string): string {
   return `/ordeal-${encodeURIComponent(key)}`
 }
 
-/** `target` is host:port. An operation that finds the session ended opens a new one with the same server. */
+/**
+ * Opens a client for the server at `target` (host:port). If the session has ended, the next operation opens a new one
+ * with the same server.
+ */
 export function openClient(target: string, reads: Reads): AsyncClient {
   let session: Session | undefined
   const lock = openLock(target)
@@ -38,7 +44,8 @@ async function perform({ f, value }: ClientRequest, key: Key, reads: Reads): Pro
     case 'read':
       return key.read(reads)
     case 'write':
-      // The first write creates the znode, unless another client is faster.
+      // The first write must create the znode. If another client creates it first, the write is tried as an update
+      // again.
       return [(await key.put(value)) ?? (await key.put(value, 0)) ?? (await key.put(value)) ?? conflict(), value]
     case 'cas':
       return compareAndSet(key, value as readonly [Json, Json])
@@ -55,7 +62,10 @@ async function perform({ f, value }: ClientRequest, key: Key, reads: Reads): Pro
   }
 }
 
-/** A refusal reports what it saw, so it reads through a quorum whatever the setting `reads` says. */
+/**
+ * Implements compare-and-set. A failed cas reports the value that it saw, so it always reads through a quorum,
+ * regardless of the setting `reads`.
+ */
 async function compareAndSet(key: Key, [from, to]: readonly [Json, Json]): Promise<Json> {
   let seen = await key.read('quorum')
   while (seen[1] === from) {
@@ -70,9 +80,9 @@ function conflict(): never {
   throw new ZooKeeperError('CONFLICT', 'another client changed the znode first')
 }
 
-/** The znode of one operation. */
+/** Gives one operation access to its znode, and tracks whether the operation may have changed it. */
 class Key {
-  /** A change was sent, and the server has not refused it. */
+  /** This is true if a write was sent and the server has not refused it. */
   mayHaveChanged = false
   readonly #session: Session
   readonly #path: string
@@ -89,7 +99,10 @@ class Key {
     return znode === undefined ? [0, null] : [znode.version + 1, JSON.parse(znode.data)]
   }
 
-  /** Writes if the znode has this revision, or, without one, if it exists. Returns the new revision; undefined if refused. */
+  /**
+   * Writes the znode if it has the given revision or, without a revision, if it exists. Returns the new revision, or
+   * undefined if the write was refused.
+   */
   async put(value: Json, revision?: number): Promise<number | undefined> {
     const data = JSON.stringify(value)
     this.mayHaveChanged = true

@@ -1,9 +1,12 @@
-/** Jute, the encoding of ZooKeeper's client protocol: big-endian integers, and a length before each text (zookeeper.jute). */
+/**
+ * Implements Jute, the encoding of ZooKeeper's client protocol (zookeeper.jute). Integers are big-endian, and each
+ * string is prefixed with its length.
+ */
 
-/** A number is an int, a bigint a long, and a string a ustring. */
+/** A field of a packet. A number is encoded as a Jute int, a bigint as a long, and a string as a ustring. */
 export type Field = number | bigint | boolean | string | Buffer
 
-/** A packet: its length, then its fields. */
+/** Encodes a packet as its length followed by its fields. */
 export function packet(fields: readonly Field[]): Buffer {
   return withLength(Buffer.concat(fields.map(encode)))
 }
@@ -21,7 +24,7 @@ function withLength(bytes: Buffer): Buffer {
   return Buffer.concat([encode(bytes.length), bytes])
 }
 
-/** Reads the fields of a packet in order. Throws RangeError past its end. */
+/** Reads the fields of a packet in order. It throws RangeError at the end of the packet. */
 export class Reader {
   #rest: Buffer
 
@@ -37,7 +40,7 @@ export class Reader {
     return this.take(8).readBigInt64BE()
   }
 
-  /** Null, whose length is -1, reads as the empty text. */
+  /** Reads a string. A null string, encoded with length -1, is returned as the empty string. */
   text(): string {
     return this.take(Math.max(0, this.int())).toString()
   }

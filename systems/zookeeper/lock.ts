@@ -1,6 +1,7 @@
 /**
- * ZooKeeper's recipe "Leader Election": each candidate creates an ephemeral sequential znode, and the lowest number leads. That
- * number is the token. Candidates poll where the recipe sets a watch.
+ * Implements ZooKeeper's "Leader Election" recipe. Each candidate creates an ephemeral sequential znode, and the one
+ * with the lowest number leads. That number is the fencing token. Unlike in the recipe, candidates poll instead of
+ * setting a watch.
  */
 import type { AsyncClient } from '../../harness/contracts/client.ts'
 import type { LockAnswer } from '../../harness/contracts/lock-client.ts'
@@ -18,10 +19,13 @@ const tokenOf = (entry: string) => Number(entry.slice(-DIGITS))
 
 export function openLock(target: string): AsyncClient {
   let current: Session | undefined
-  /** The number of this session's znode. 'unknown': its creation got no answer. */
+  /** The sequence number of this session's znode. It is 'unknown' if the request to create the znode got no reply. */
   let own: number | 'unknown' | undefined
 
-  /** Continues the session, as ZooKeeper's own client does. A session with an unknown znode must expire, or it would block all others. */
+  /**
+   * Returns a connection that resumes the session, as ZooKeeper's own client does. A session that may own an unknown
+   * znode is left to expire, because that znode would block all other candidates.
+   */
   function connected(): Session {
     if (current !== undefined && !current.isEnded) return current
     const grant = own === 'unknown' ? undefined : current?.grant
@@ -45,8 +49,8 @@ export function openLock(target: string): AsyncClient {
 
   async function renew(session: Session, token: number): Promise<LockAnswer> {
     if (own !== token) return { token: null }
-    // The leader expires sessions, and a follower reports their activity only when the leader pings it (Learner.ping). So the
-    // leader may know only the renewal before this one, and the holder relies on half of the timeout.
+    // The holder relies on only half of the session timeout. The leader expires sessions, and a follower reports their
+    // activity only when the leader pings it (Learner.ping), so the leader may know only of the previous renewal.
     if (await checkByQuorum(session, entryOf(token))) return { token, ttlMs: (session.grant?.timeoutMs ?? 0) / 2 }
     own = undefined
     return { token: null }

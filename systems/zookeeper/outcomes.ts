@@ -1,4 +1,4 @@
-/** Which error of ZooKeeper means which completion. */
+/** Lists whether each error of ZooKeeper means `ok`, `fail` or `info`. */
 import type { OutcomeRow } from '../../harness/contracts/system-facts.ts'
 
 export const outcomes: readonly OutcomeRow[] = [
@@ -21,6 +21,7 @@ export const outcomes: readonly OutcomeRow[] = [
     error: 'any other error after setData or create was sent',
     completion: 'info',
     source:
-      'zookeeper.apache.org/doc/current/zookeeperProgrammers.html, "Consistency Guarantees": after a communication error or timeout the client does not know whether the update was applied',
+      'zookeeper.apache.org/doc/current/zookeeperProgrammers.html, "Consistency Guarantees": after a ' +
+      'communication error or timeout the client does not know whether the update was applied',
   },
 ]

@@ -1,4 +1,4 @@
-/** What ZooKeeper promises for its reads and writes, and where that is written. */
+/** Lists the guarantees that ZooKeeper documents for its reads and writes, with their sources. */
 import type { PromiseRow } from '../../harness/contracts/system-facts.ts'
 import { STALE_WRITES, WRONG_WALL_CLOCK } from '../coordination/promises.ts'
 import { QUORUM_FAULTS, WALL_CLOCK_FAULTS } from '../fault-groups.ts'
@@ -57,7 +57,9 @@ export const promises: readonly PromiseRow[] = [
     faults: QUORUM_FAULTS,
     promised: 'promised',
     citation:
-      'zookeeper.apache.org/doc/current/zookeeperProgrammers.html, "ZooKeeper Sessions": a session expires "when the cluster does not hear from the client within the specified session timeout period"; ordeal requires only half, because followers report sessions to the leader with a delay',
+      'zookeeper.apache.org/doc/current/zookeeperProgrammers.html, "ZooKeeper Sessions": a session expires "when ' +
+      'the cluster does not hear from the client within the specified session timeout period"; ordeal requires ' +
+      'only half, because followers report sessions to the leader with a delay',
   },
   STALE_WRITES,
   WRONG_WALL_CLOCK,

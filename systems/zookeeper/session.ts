@@ -1,11 +1,11 @@
 /**
- * One connection of a ZooKeeper session; it never reconnects or resends. The libraries for Node do not fit:
- * node-zookeeper-client has no `sync`, and zookeeper is a native add-on.
+ * Implements one connection of a ZooKeeper session, which never reconnects or resends. The existing libraries for Node
+ * are unsuitable: node-zookeeper-client has no `sync`, and zookeeper is a native add-on.
  */
 import { connect, type Socket } from 'node:net'
 import { type Field, packet, Reader } from './jute.ts'
 
-/** An error code of the server, by its name in KeeperException.Code, or what happened to the connection. */
+/** An error whose `code` is either a server error, named as in KeeperException.Code, or a failure of the connection. */
 export class ZooKeeperError extends Error {
   readonly code: string
 
@@ -25,13 +25,13 @@ const CODES = new Map([
 ])
 const [PING, CLOSE_SESSION] = [11, -11]
 const PING_XID = -2
-/** Requests count from 1, so the handshake, which has no xid, can wait under 0. */
+/** The handshake has no request id (xid), so it is tracked under 0. Real requests count from 1. */
 const HANDSHAKE = 0
 const CLOSE_MS = 500
-/** Four times the server's default for jute.maxbuffer. */
+/** The limit for a packet is four times the server's default for jute.maxbuffer. */
 const PACKET_BYTES_MAX = 4 * 2 ** 20
 
-/** What the server granted. Another connection continues the session with it. */
+/** The session data that the server granted. A new connection presents it to resume the session. */
 export type Grant = { readonly timeoutMs: number; readonly id: bigint; readonly password: Buffer }
 
 export function newSession(timeoutMs: number): Grant {
@@ -44,11 +44,11 @@ export function serverError(status: number): ZooKeeperError {
 }
 
 export class Session {
-  /** Resolves when the server has created the session, which takes a quorum. */
+  /** Resolves when the server has created the session, which requires a quorum. */
   readonly #established: Promise<void>
-  /** The latest transaction that a reply has shown. */
+  /** The highest transaction id (zxid) seen in any reply. */
   zxid: bigint
-  /** Undefined once the server has reported that the session expired. */
+  /** The session's id, password and timeout. It is undefined once the server has reported that the session expired. */
   grant: Grant | undefined
   readonly #socket: Socket
   readonly #waiting = new Map<number, { resolve(reply: Reader): void; reject(error: Error): void }>()
@@ -57,7 +57,10 @@ export class Session {
   #pings: NodeJS.Timeout | undefined
   #ended: Error | undefined
 
-  /** `target` is host:port. A server that is behind `zxid` refuses the session, so a client never goes back in time. */
+  /**
+   * Connects to `target` (host:port). A server that is behind `zxid` refuses the session, so a client never sees older
+   * state than before.
+   */
   constructor(target: string, zxid = 0n, grant: Grant = newSession(10_000)) {
     const colon = target.lastIndexOf(':')
     this.zxid = zxid
@@ -66,11 +69,12 @@ export class Session {
       .on('data', (bytes: Buffer) => this.#receive(bytes))
       .on('error', (error) => this.#end(error))
       .on('close', () => this.#end(new ZooKeeperError('CONNECTIONLOSS', 'the server closed the connection')))
-    // ConnectRequest: protocol version, last zxid, timeout, session id, password, read-only.
+    // The fields of a ConnectRequest are the protocol version, last zxid, timeout, session id, password and read-only
+    // flag.
     this.#established = this.#send(HANDSHAKE, [0, zxid, grant.timeoutMs, grant.id, grant.password, false]).then(
       () => {},
     )
-    this.#established.catch(() => {}) // the first operation reports it
+    this.#established.catch(() => {}) // A failed handshake is reported by the first operation.
   }
 
   get isEnded(): boolean {
@@ -94,13 +98,13 @@ export class Session {
     return this.#send(xid, [xid, opcode, ...fields])
   }
 
-  /** Never rejects. The server lets a session expire that could not be closed. */
+  /** Closes the session and never rejects. If closing fails, the server lets the session expire. */
   async close(): Promise<void> {
     if (this.#waiting.size === 0) await this.within(CLOSE_MS, () => this.call(CLOSE_SESSION)).catch(() => {})
     this.disconnect()
   }
 
-  /** The session and its ephemeral znodes stay until it expires. */
+  /** Closes only the connection. The session and its ephemeral znodes remain until the session expires. */
   disconnect(): void {
     this.#end(new ZooKeeperError('CLOSED', 'the client was closed'))
   }

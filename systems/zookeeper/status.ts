@@ -1,4 +1,4 @@
-/** What servers report about themselves, by the four-letter command `srvr`. */
+/** Queries the status of ZooKeeper servers with the four-letter command `srvr`. */
 import { connect } from 'node:net'
 import { text } from 'node:stream/consumers'
 import type { NodeAddress } from '../../harness/contracts/container-system.ts'
@@ -10,12 +10,15 @@ export function targetOf({ address, port = CLIENT_PORT }: NodeAddress): string {
   return `${address}:${port}`
 }
 
-/** A server creates a session only with a quorum. */
+/** Resolves if the server can create a session, which requires a quorum. */
 export async function ready(node: NodeAddress, deadlineMs: number): Promise<void> {
   await new Session(targetOf(node)).within(deadlineMs, (session) => session.close())
 }
 
-/** The term is the epoch, and the indexes are the zxid. A server in an election is absent. A follower does not name its leader. */
+/**
+ * Returns each server's status, with its epoch as the term and its zxid as both indexes. A server that is in an
+ * election is left out, and a follower does not name its leader.
+ */
 export async function status(nodes: readonly NodeAddress[], deadlineMs: number): Promise<readonly NodeStatus[]> {
   const each = nodes.map(async ({ name, address, port = CLIENT_PORT }): Promise<NodeStatus[]> => {
     const socket = connect({ host: address, port, signal: AbortSignal.timeout(Math.ceil(deadlineMs)) })

@@ -1,38 +1,46 @@
-/** The requests of ZooKeeper's protocol that ordeal uses. Opcodes: ZooDefs.OpCode; fields: zookeeper.jute. */
+/**
+ * Implements the ZooKeeper requests that ordeal uses. The opcodes come from ZooDefs.OpCode, and the fields from
+ * zookeeper.jute.
+ */
 import type { Field, Reader } from './jute.ts'
 import { type Session, serverError, ZooKeeperError } from './session.ts'
 
 const [CREATE, GET_DATA, SET_DATA, GET_CHILDREN, SYNC, CHECK, MULTI, END] = [1, 4, 5, 8, 9, 13, 14, -1]
-/** A list of one entry: all permissions for everyone. */
+/** This access control list has one entry, which gives everyone all permissions. */
 const OPEN_ACL = [1, 31, 'world', 'anyone']
 const [PERSISTENT, EPHEMERAL_SEQUENTIAL] = [0, 3]
 export const ANY_VERSION = -1
 
 export type Znode = { readonly data: string; readonly version: number }
 
-/** Undefined if there is no such znode. The server answers from its own copy. */
+/** Reads a znode from the server's own, possibly stale, copy. Returns undefined if the znode does not exist. */
 export async function getData(session: Session, path: string): Promise<Znode | undefined> {
   const reply = await unless(['NONODE'], session.call(GET_DATA, path, false))
   return reply && { data: reply.text(), version: versionIn(reply) }
 }
 
-/** The version of the new znode, 0; undefined if it exists already. */
+/** Creates a znode and returns its version, 0. Returns undefined if it already exists. */
 export async function create(session: Session, path: string, data: string): Promise<number | undefined> {
   return (await unless(['NODEEXISTS'], session.call(CREATE, path, data, ...OPEN_ACL, PERSISTENT))) && 0
 }
 
-/** The new version; undefined if the znode is missing or has another version. */
+/** Writes a znode and returns its new version. Returns undefined if the znode is missing or has a different version. */
 export async function setData(session: Session, path: string, { data, version }: Znode): Promise<number | undefined> {
   const reply = await unless(['NONODE', 'BADVERSION'], session.call(SET_DATA, path, data, version))
   return reply && versionIn(reply)
 }
 
-/** The server catches up with the node that it takes for the leader. No quorum takes part (ZOOKEEPER-1675). */
+/**
+ * Makes the server catch up with the node that it believes to be the leader. No quorum is involved (ZOOKEEPER-1675).
+ */
 export async function sync(session: Session): Promise<void> {
   await session.call(SYNC, '/')
 }
 
-/** Returns the path, which ends in the next sequence number of its parent; undefined if the parent is missing. */
+/**
+ * Creates an ephemeral sequential znode and returns its path, which ends in the parent's next sequence number. Returns
+ * undefined if the parent is missing.
+ */
 export async function createEphemeralSequential(
   session: Session,
   prefix: string,
@@ -46,12 +54,15 @@ export async function getChildren(session: Session, path: string): Promise<strin
   return Array.from({ length: reply.int() }, () => reply.text())
 }
 
-/** Whether the znode exists. It asks by a transaction that changes nothing, so a quorum takes part, as in every write. */
+/**
+ * Returns true if the znode exists. It uses a transaction that changes nothing, so that a quorum is involved as in a
+ * write.
+ */
 export async function checkByQuorum(session: Session, path: string): Promise<boolean> {
   return (await unless(['NONODE'], guarded(session, path, []))) !== undefined
 }
 
-/** Sets the data only while the znode `guard` exists. Returns the new version; undefined if refused. */
+/** Writes a znode only if the znode `guard` exists. Returns the new version, or undefined if the write was refused. */
 export async function setDataWhile(
   session: Session,
   guard: string,
@@ -63,18 +74,20 @@ export async function setDataWhile(
   return reply && versionIn(reply)
 }
 
-/** A MultiHeader: opcode, whether the list ends, error. */
+/** Builds a MultiHeader, whose fields are the opcode, an end-of-list flag and an error code. */
 const header = (opcode: number) => [opcode, opcode === END, -1]
 const HEADER_BYTES = 9
 
-/** A multi that begins with a check. Returns the results after that of the check. */
+/**
+ * Sends a multi request that first checks that the znode `guard` exists. Returns a reader for the remaining results.
+ */
 async function guarded(session: Session, guard: string, then: readonly Field[]): Promise<Reader> {
   const reply = await session.call(MULTI, ...header(CHECK), guard, ANY_VERSION, ...then, ...header(END))
   if (reply.take(HEADER_BYTES).readInt32BE() !== CHECK) throw serverError(reply.int())
   return reply
 }
 
-/** A Stat begins with four longs: czxid, mzxid, ctime and mtime. */
+/** Reads the version from a znode's Stat, skipping the four longs czxid, mzxid, ctime and mtime. */
 function versionIn(stat: Reader): number {
   stat.take(4 * 8)
   return stat.int()

@@ -1,6 +1,7 @@
 /**
- * Changes etcd's members and its leader (etcd.io/docs/latest/op-guide/runtime-configuration). Every call goes to the leader.
- * --strict-reconfig-check stays on, so etcd refuses a change that would leave it without a quorum.
+ * Changes etcd's membership and transfers its leadership (etcd.io/docs/latest/op-guide/runtime-configuration). Every
+ * call goes to the leader. --strict-reconfig-check stays on, so etcd refuses a change that would leave it without a
+ * quorum.
  */
 import type { Member, Membership } from '../../../harness/contracts/administration.ts'
 import type { ClusterPlan, NodeAddress } from '../../../harness/contracts/container-system.ts'
@@ -28,7 +29,7 @@ export function membership(plan: ClusterPlan): Membership {
     return node
   }
 
-  /** By peer URL: a member has no name until its server has started. */
+  /** Matches members to nodes by peer URL, because a member has no name until its server has started. */
   function membersIn({ members }: MemberList): readonly Member[] {
     return plan.nodes.flatMap((node) =>
       members
@@ -52,7 +53,7 @@ export function membership(plan: ClusterPlan): Membership {
       if (before.name === name) throw refused(`${name} leads already`)
       const target = (await membersAt(before)).find(({ node }) => node === name)
       if (target === undefined) throw refused(`${name} is not a member`)
-      // It returns when the old leader follows the new one (EtcdServer.MoveLeader).
+      // The call returns once the old leader follows the new one (EtcdServer.MoveLeader).
       await call(before, MOVE_LEADER, { targetID: target.id })
       return before.name
     },

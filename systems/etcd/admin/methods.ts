@@ -1,10 +1,10 @@
-/** The gRPC methods that administer a cluster, and one call of them. */
+/** Defines the gRPC methods that administer an etcd cluster, and a function that calls them. */
 import type { MethodDefinition } from '@grpc/proto-loader'
 import type { NodeAddress } from '../../../harness/contracts/container-system.ts'
 import { EnvironmentError } from '../../../harness/core/errors.ts'
 import { CLIENT_PORT } from '../container.ts'
 import { method } from '../messages.ts'
-import { asking } from '../status.ts'
+import { withConnection } from '../status.ts'
 
 export type MemberList = {
   readonly members: readonly {
@@ -28,7 +28,9 @@ export async function call<Request extends object, Response extends object>(
   called: MethodDefinition<Request, Response>,
   request: NoInfer<Request>,
 ): Promise<Response> {
-  const reply = await asking(`${address}:${CLIENT_PORT}`, (connection) => connection.call(called, request, DEADLINE_MS))
+  const reply = await withConnection(`${address}:${CLIENT_PORT}`, (connection) =>
+    connection.call(called, request, DEADLINE_MS),
+  )
   if (reply.type === 'answered') return reply.response
   throw refused(`${called.path.split('/').at(-1)} at ${name}: ${reply.error.details}`)
 }

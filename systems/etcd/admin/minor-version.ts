@@ -1,7 +1,7 @@
 /** etcd's cluster version and storage version have no patch level, and change by one minor version at a time. */
 import type { Combination, Refusal } from '../../../harness/contracts/system-facts.ts'
 
-/** 6 for '3.6.17'. NaN for 'not_decided'. */
+/** Returns the minor version, such as 6 for '3.6.17'. Returns NaN for 'not_decided'. */
 export function minorOf(version: string): number {
   return Number(version.split('.')[1])
 }

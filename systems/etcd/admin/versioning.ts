@@ -1,6 +1,6 @@
 /**
- * What must precede a rolling upgrade or downgrade (etcd.io/docs/v3.7/downgrades/downgrade_3_7). An older server panics unless the
- * cluster version was lowered first (etcdserver/version/downgrade.go, MustDetectDowngrade).
+ * Prepares an etcd cluster for a rolling upgrade or downgrade (etcd.io/docs/v3.7/downgrades/downgrade_3_7). An older
+ * server panics unless the cluster version was lowered first (etcdserver/version/downgrade.go, MustDetectDowngrade).
  */
 import { get, type IncomingMessage } from 'node:http'
 import { json } from 'node:stream/consumers'
@@ -11,17 +11,17 @@ import { PEER_PORT } from '../container.ts'
 import { call, DEADLINE_MS, DOWNGRADE, refused } from './methods.ts'
 import { minorOf } from './minor-version.ts'
 
-/** `storage` since 3.6. */
+/** The versions that an etcd server reports. `storage` exists since etcd 3.6. */
 type Versions = { readonly etcdserver: string; readonly etcdcluster: string; readonly storage?: string }
 
-/** The calls that the procedure makes. */
+/** The calls to etcd that are needed to prepare an upgrade or downgrade. */
 export type VersionCalls = {
   versions(node: NodeAddress): Promise<Versions>
   downgrade(node: NodeAddress, action: 'VALIDATE' | 'ENABLE', version: string): Promise<unknown>
 }
 
 const CALLS: VersionCalls = {
-  // The peer port answers without a quorum; the client port of a restarted server does not.
+  // The peer port is used because it answers without a quorum. The client port of a restarted server does not.
   async versions({ address }) {
     const request = { host: address, port: PEER_PORT, path: '/version', agent: false }
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
@@ -49,7 +49,10 @@ export function versioning({ nodes }: Pick<ClusterPlan, 'nodes'>, calls: Version
     }
   }
 
-  /** The cluster version alone does not show it: that is also the old one for some seconds after an upgrade. */
+  /**
+   * The cluster version alone does not show that a downgrade is in progress, because it also stays at the old version
+   * for some seconds after an upgrade.
+   */
   const isDowngrading = async (): Promise<boolean> => {
     const { etcdcluster } = await calls.versions(first)
     try {

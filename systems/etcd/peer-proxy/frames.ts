@@ -1,11 +1,11 @@
 /**
- * The frames of rafthttp's two streams, cut out of whatever chunks arrive (etcd: server/etcdserver/api/rafthttp,
+ * Splits the bytes of rafthttp's two kinds of stream into frames (etcd: server/etcdserver/api/rafthttp,
  * message_codec.go and msgappv2_codec.go).
  *
  *     message stream     u64 length, Message
- *     msgappv2 stream    byte 0                                              heartbeat of the link
- *                        byte 1, u64 count, count x (u64 length, Entry), u64 commit    appends to what went before
- *                        byte 2, u64 length, Message                         a whole append
+ *     msgappv2 stream    byte 0                                                        link heartbeat
+ *                        byte 1, u64 count, count x (u64 length, Entry), u64 commit    continues the previous append
+ *                        byte 2, u64 length, Message                                   a complete append message
  *
  * All numbers are big-endian.
  */
@@ -22,26 +22,38 @@ export type Frame =
       readonly commit: number
     }
 
-/** A frame beyond this is none: members send at most 512 KB of entries at once (raft: maxSizePerMsg) or one request. */
+/**
+ * A longer frame is treated as invalid. Members send at most 512 KB of entries at once (raft: maxSizePerMsg), or a
+ * single request.
+ */
 const FRAME_MAX = 64 << 20
 const ENTRIES_MAX = 1 << 20
 
-/** Thrown for bytes that are no frame; from there on the stream can only be passed on as it is. */
+/**
+ * This error is thrown for bytes that do not parse as a frame. The rest of the stream can then only be forwarded
+ * unparsed.
+ */
 export class UnknownFrame extends Error {}
 
-/** Cuts frames out of chunks. Chunks are joined only when a frame is whole, so a large frame costs no more than its length. */
+/**
+ * Extracts frames from chunks of bytes. Chunks are joined only when a frame is complete, so the cost of a large frame
+ * is linear in its length.
+ */
 export class Deframer {
   readonly #kind: StreamKind
   #chunks: Uint8Array[] = []
   #length = 0
-  /** No frame can be whole before there are so many bytes. */
+  /** At least this many bytes must be buffered before the next frame can be complete. */
   #needed = 1
 
   constructor(kind: StreamKind) {
     this.#kind = kind
   }
 
-  /** Throws UnknownFrame; `rest` then has all bytes not given out. */
+  /**
+   * Adds a chunk and returns the frames that are now complete. If it throws UnknownFrame, `rest` holds all bytes that
+   * were not returned as frames.
+   */
   push(chunk: Uint8Array): readonly Frame[] {
     this.#chunks.push(chunk)
     this.#length += chunk.length
@@ -65,7 +77,7 @@ export class Deframer {
       }
     } catch (error) {
       if (frames.length === 0) throw error
-      this.#needed = 1 // frames before it are good; it is met again with the next chunk
+      this.#needed = 1 // The valid frames are returned first. The error occurs again with the next chunk.
     }
     const left = buffer.subarray(at)
     this.#chunks = left.length === 0 ? [] : [left]
@@ -73,13 +85,15 @@ export class Deframer {
     return frames
   }
 
-  /** What was not given out. */
+  /** The buffered bytes that have not been returned as frames. */
   get rest(): Uint8Array {
     return Buffer.concat(this.#chunks)
   }
 }
 
-/** The frame that begins at `at`, or the position up to which bytes are needed to know it. */
+/**
+ * Returns the frame that begins at `at`. If the frame is incomplete, returns the offset up to which bytes are needed.
+ */
 function messageFrame(buffer: Buffer, at: number): Frame | number {
   if (buffer.length < at + 8) return at + 8
   const end = at + 8 + lengthAt(buffer, at)
@@ -122,7 +136,7 @@ function lengthAt(buffer: Buffer, at: number): number {
   return length
 }
 
-/** A frame of the stream that holds this message whole. */
+/** Wraps an encoded Raft message in a self-contained frame for the given kind of stream. */
 export function frameOf(kind: StreamKind, body: Uint8Array): Uint8Array {
   const head = Buffer.alloc(kind === 'message' ? 8 : 9)
   if (kind === 'msgappv2') head[0] = 2

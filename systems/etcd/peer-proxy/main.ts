@@ -1,6 +1,6 @@
 /**
- * The proxy's own process, so that no message between members ever waits for the event loop that stamps operations, nor the
- * other way round. Ends when the harness does. Started by start.ts.
+ * This is the entry point of the peer proxy's process, which start.ts starts. The proxy has its own process so that
+ * Raft messages and the event loop that timestamps operations never delay each other. It exits when the harness does.
  */
 import { execFileSync } from 'node:child_process'
 import type { Server } from 'node:http'
@@ -13,7 +13,7 @@ import type { Answered, Numbered, ProxyRequest } from './protocol.ts'
 import { TraceLog } from './trace-log.ts'
 import { Traffic } from './traffic.ts'
 
-giveWay()
+useBatchScheduling()
 
 const trace = new TraceLog()
 let traffic: Traffic | undefined
@@ -25,7 +25,8 @@ process.on('message', ({ id, request }: Numbered) => {
     (error: unknown) => answer({ id, failure: error instanceof Error ? error.message : String(error) }),
   )
 })
-// A terminal's Ctrl-C reaches the whole group: the harness decides when the proxy ends.
+// Signals are ignored because the harness decides when the proxy exits, and a terminal's Ctrl-C reaches the whole
+// process group.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => {})
 
 function answer(answered: Answered): void {
@@ -74,20 +75,21 @@ function listening(server: Server, address: string): Promise<number> {
 }
 
 /**
- * Makes this process give way to the members: when a frame arrives it does not take the processor from whoever has it, which
- * most often is the member that sends the next one. Where no processor is idle it then finds many frames waiting at
- * once, decides on them in one turn and writes them with one system call; where one is idle it runs at once, as ever.
+ * Switches this process to batch scheduling, so that an arriving frame does not preempt the running process, which is
+ * usually the member that sends the next frame. When all CPUs are busy, the proxy then finds many frames waiting and
+ * forwards them with one system call. When a CPU is idle, it still runs at once.
  *
- * Its share of the processors stays whole. With a nice value instead, a machine full of other work kept heartbeats back until
- * members elected. Between sessions Linux shares alike, so start.ts gives the process one of its own.
+ * The proxy keeps its full share of CPU time. With a nice value instead, a busy machine delays heartbeats until the
+ * members hold an election. Linux shares CPU time equally between sessions, so start.ts gives the process its own
+ * session.
  *
- * Takes some milliseconds. Does nothing where there is no chrt: frames then cost more under load.
- * Source: sched(7), SCHED_BATCH and "The autogroup feature"; chrt(1).
+ * The switch takes a few milliseconds. Without chrt it is skipped, and frames cost more under load.
+ * Source: sched(7), SCHED_BATCH and "The autogroup feature", and chrt(1).
  */
-function giveWay(): void {
+function useBatchScheduling(): void {
   try {
     execFileSync('chrt', ['--batch', '--pid', '0', String(process.pid)], { stdio: 'ignore' })
   } catch {
-    // Not Linux, or without util-linux.
+    // chrt exists only on Linux with util-linux, and the proxy works without it.
   }
 }

@@ -1,12 +1,13 @@
 /**
- * What peers believe to be one member: forwards each request to the real one, and decides on every Raft message in it.
+ * Implements the proxy's HTTP server that stands in for one etcd member. It forwards the requests of peers to the real
+ * member and applies the message rules to every Raft message.
  *
- *     GET  /raft/stream/{msgapp,message}/ID   answered forever with frames from the member to the dialler
+ *     GET  /raft/stream/{msgapp,message}/ID   an endless response with frames from the member to the dialler
  *     POST /raft                              one message from the dialler
  *     POST /raft/snapshot                     u64 length, message, then the database, from the dialler
- *     everything else                         passes, unless a partition says otherwise
+ *     everything else                         forwarded, unless a partition blocks it
  *
- * A partition drops what is on its way, and ends new requests without an answer: as with lost packets, nobody is told.
+ * A partition silently drops messages in flight, like lost packets, and closes new requests without a reply.
  * Source: etcd, server/etcdserver/api/rafthttp (http.go, stream.go, pipeline.go, snapshot_sender.go).
  */
 import { Agent, createServer, type IncomingMessage, request, type Server, type ServerResponse } from 'node:http'
@@ -20,22 +21,22 @@ import type { Traffic } from './traffic.ts'
 
 export type MemberServerParts = {
   readonly name: string
-  /** The member's real peer address, with port. */
+  /** The member's real peer address, including the port. */
   readonly target: string
   readonly members: Members
   readonly traffic: Traffic
   readonly trace: TraceLog
 }
 
-/** A single message, which etcd sends this way only when no stream is up. */
+/** The size limit for a message that is sent by POST, which etcd does only when no stream is connected. */
 const BODY_MAX = 64 << 20
 
 export const PROBE_PATH = '/ordeal/probe'
 
-/** Not yet listening. */
+/** Creates the server that stands in for a member. The caller must make it listen. */
 export function memberServer(parts: MemberServerParts): Server {
   const server = createServer((incoming, outgoing) => handle(parts, incoming, outgoing))
-  // Streams last as long as their members; silence on them is for the members to judge.
+  // The proxy has no timeouts. Streams last as long as their members, which detect a silent stream themselves.
   server.keepAliveTimeout = 0
   server.requestTimeout = 0
   server.headersTimeout = 0
@@ -61,7 +62,7 @@ function handle(parts: MemberServerParts, incoming: IncomingMessage, outgoing: S
     single(parts, dialler, incoming, outgoing)
     return
   }
-  // A request needs both ways: its answer would be lost as well.
+  // A cut in either direction blocks a request, because it needs a reply.
   if (!traffic.other(dialler, name) || traffic.isCut(name, dialler) || traffic.dropsConnection(dialler, name)) {
     outgoing.destroy()
     return
@@ -85,11 +86,13 @@ function stream(
   incoming: IncomingMessage,
   outgoing: ServerResponse,
 ): void {
-  // As in TCP, the end follows the data: delayed frames, and those of this turn, which are written together at its end.
+  // As in TCP, the stream ends only after its data. The end waits for delayed frames and for the frames that are
+  // batched in this turn of the event loop.
   const afterFrames = (end: () => void) => void traffic.drained(name, dialler).then(() => setImmediate(end))
   const onward = dialStream(target, incoming, {
     onHead: ({ status, headers }) => {
-      // Frames have their own lengths, and the end of a stream is the end of its connection.
+      // Chunked encoding is not needed, because frames carry their own lengths and the stream ends when the connection
+      // closes.
       outgoing.removeHeader('transfer-encoding')
       outgoing.writeHead(status, [...headers, 'Connection', 'close'])
       if (status !== 200) return (chunk) => void outgoing.write(chunk)
@@ -121,7 +124,10 @@ function streamKind(method: string | undefined, url: string): StreamKind | undef
   return url.startsWith('/raft/stream/message/') ? 'message' : undefined
 }
 
-/** Sends the request on with its headers; the caller deals with the answer. Returns what its body is written to. */
+/**
+ * Forwards a request with its headers to the real member, and passes the response to `onAnswer`. Returns the forwarded
+ * request, to which the caller writes the body.
+ */
 function dial(
   { target }: MemberServerParts,
   incoming: IncomingMessage,
@@ -130,7 +136,7 @@ function dial(
   onAnswer: (answer: IncomingMessage) => void,
 ) {
   const [host, port] = target.split(':')
-  // A connection of its own: it must end when the member dies, and be seen to.
+  // Each request gets its own connection, so that the peer sees it close when the member dies.
   const agent = new Agent({ keepAlive: false })
   const onward = request({ host, port, method: incoming.method, path: incoming.url, headers, agent }, (answer) => {
     if (outgoing.destroyed) {
@@ -138,7 +144,8 @@ function dial(
       return
     }
     const { 'transfer-encoding': _, connection: __, ...rest } = answer.headers
-    // Not in chunks: frames have their own lengths, and the end of a stream is the end of its connection.
+    // Chunked encoding is not needed, because frames carry their own lengths and the stream ends when the connection
+    // closes.
     outgoing.removeHeader('transfer-encoding')
     outgoing.writeHead(answer.statusCode ?? 502, { ...rest, connection: 'close' })
     answer.on('error', () => outgoing.destroy())
@@ -150,7 +157,10 @@ function dial(
   return onward
 }
 
-/** POST /raft. What is dropped or held is answered as delivered: the sender of a lost packet hears no refusal. */
+/**
+ * Handles POST /raft, which carries one message. A message that a rule drops or holds is reported as delivered, because
+ * the sender of a lost packet gets no error either.
+ */
 async function single(
   parts: MemberServerParts,
   dialler: string,
@@ -185,7 +195,10 @@ async function single(
   else outgoing.writeHead(204).end()
 }
 
-/** After the sender was answered, the member's own answer goes nowhere. */
+/**
+ * Forwards one message to the member. If the proxy has already replied to the sender, the member's own response is
+ * discarded.
+ */
 function send(parts: MemberServerParts, incoming: IncomingMessage, outgoing: ServerResponse, body: Uint8Array): void {
   const headers = { ...incoming.headers, 'content-length': String(body.length) }
   if (!outgoing.writableEnded) {
@@ -196,7 +209,7 @@ function send(parts: MemberServerParts, incoming: IncomingMessage, outgoing: Ser
   const late = request({ host, port, method: 'POST', path: '/raft', headers, agent: new Agent() }, (answer) =>
     answer.resume(),
   )
-  late.on('error', () => {}) // a message lost, as any may be
+  late.on('error', () => {}) // Errors are ignored, because Raft tolerates lost messages.
   late.end(body)
 }
 
@@ -210,12 +223,15 @@ async function whole(incoming: IncomingMessage): Promise<Uint8Array | undefined>
       chunks.push(chunk)
     }
   } catch {
-    return undefined // the sender went away
+    return undefined // The sender has disconnected.
   }
   return Buffer.concat(chunks)
 }
 
-/** Its first frame is the message; when that is delivered the database follows, else the sender is cut off. */
+/**
+ * Handles POST /raft/snapshot, whose first frame is the Raft message. If the rules deliver that message, the database
+ * follows it. Otherwise the sender's connection is closed.
+ */
 function snapshot(
   parts: MemberServerParts,
   dialler: string,
@@ -250,26 +266,29 @@ function snapshot(
       onward.write(after)
       incoming.pipe(onward)
     })
-    // Held or delayed is as good as dropped: nobody keeps a database waiting. The sender sees it fail and tries again.
+    // A held or delayed snapshot is treated as dropped, because the proxy does not buffer a database. The sender sees
+    // the failure and retries.
     if (!isUnderWay) outgoing.destroy()
   }
   incoming.on('data', onData)
 }
 
-/** Bytes that a peer does not take: as a connection that stalls, it then ends. A member keeps less for one itself. */
+/**
+ * The proxy closes a stream, like a stalled connection, once the peer has left this many bytes unread. An etcd member
+ * itself buffers less for a connection.
+ */
 const WAITING_MAX = 64 << 20
 
 type Sink = {
-  /** Bytes handed over and not yet taken. */
+  /** Returns the number of bytes that were written but that the peer has not yet read. */
   readonly waiting: () => number
   readonly write: (bytes: Uint8Array) => void
   readonly end: () => void
 }
 
 /**
- * Writes all frames of one turn of the event loop together: a write costs the kernel as much for one as for ten, and is
- * most of what a proxy costs under load. Nothing waits for a timer.
- * Order is kept.
+ * Batches all frames from one turn of the event loop into one write, in order and without a timer. A write of ten
+ * frames costs the kernel as much as a write of one, and writes are the proxy's main cost under load.
  */
 function pacedWriter({ waiting, write, end }: Sink): (bytes: Uint8Array) => void {
   let turn: Uint8Array[] = []

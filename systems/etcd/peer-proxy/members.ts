@@ -1,6 +1,7 @@
 /**
- * Who is who: members by address and by id. The dialler of a connection is known by its address; members that share one
- * (as processes on one machine do) by the id in their headers, which is learned from what is dialled.
+ * Identifies etcd members by address and by id. A connection is attributed to a member by its source address. Members
+ * that share an address, such as processes on one machine, are identified by the id in their request headers. The proxy
+ * learns those ids from the requests that it forwards.
  */
 import type { IncomingMessage } from 'node:http'
 import type { NodeAddress } from '../../../harness/contracts/container-system.ts'
@@ -18,7 +19,10 @@ export class Members {
     }
   }
 
-  /** Who sent this request; the id in the header if nobody is known by address or id. */
+  /**
+   * Returns the name of the member that sent this request. An unknown sender is described by the id in its header, or
+   * else by its address.
+   */
   dialler({ socket, headers }: IncomingMessage): string {
     const address = socket.remoteAddress?.replace(/^::ffff:/, '') ?? ''
     const id = headers['x-server-from']
@@ -27,13 +31,15 @@ export class Members {
     return known ?? (typeof id === 'string' ? `member ${id}` : address)
   }
 
-  /** The receiver of a request names itself by what the dialler believes its id to be (rafthttp: X-Raft-To). */
+  /** Learns the id of the member that receives a request from the request's X-Raft-To header (rafthttp). */
   receiver({ headers }: IncomingMessage, name: string): void {
     const id = headers['x-raft-to']
     if (typeof id === 'string') this.#learn(id, name)
   }
 
-  /** 0 if it is not known: the id is then left out of messages that only imply it, which no receiver does. */
+  /**
+   * Returns a member's id, or 0 if it is not known yet. Messages rebuilt from frames that omit the ids then carry 0.
+   */
   idOf(name: string): bigint {
     return this.#ids.get(name) ?? 0n
   }
@@ -45,7 +51,7 @@ export class Members {
   }
 }
 
-/** Without a port. */
+/** Returns the address without its port. */
 function hostOf(address: string): string {
   return address.replace(/:\d+$/, '')
 }

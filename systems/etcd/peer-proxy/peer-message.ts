@@ -1,13 +1,14 @@
 /**
- * raftpb.Message, as etcd's members send it: decoded as far as rules and trace need, and encoded again without what a rule
- * cut off. Fields that are not understood are kept as they came.
- * Source: go.etcd.io/raft/v3/raftpb/raft.proto, alike in etcd 3.4 to 3.7. Message { 1 type, 2 to, 3 from, 4 term,
- * 5 logTerm, 6 index, 7 entries, 8 commit, 9 snapshot, 10 reject, ... }, Entry { 1 type, 2 term, 3 index, 4 data }.
+ * Decodes raftpb.Message, which etcd's members exchange, as far as message rules and traces need it. It also re-encodes
+ * a message after a rule has removed entries. Unknown fields are preserved unchanged.
+ * Source: go.etcd.io/raft/v3/raftpb/raft.proto, which is the same in etcd 3.4 to 3.7. The field numbers are Message { 1
+ * type, 2 to, 3 from, 4 term, 5 logTerm, 6 index, 7 entries, 8 commit, 9 snapshot, 10 reject, ... } and Entry { 1 type,
+ * 2 term, 3 index, 4 data }.
  */
 import { BinaryReader, BinaryWriter, WireType } from '@bufbuild/protobuf/wire'
 import type { EntryId, MessageType, RaftMessage } from '../../../harness/core/raft/message.ts'
 
-/** By raftpb.MessageType. What is missing here never travels between members. */
+/** Maps raftpb.MessageType numbers to names. The types that are missing here are never sent between members. */
 const TYPES: Readonly<Record<number, MessageType>> = {
   2: 'propose',
   3: 'append',
@@ -40,11 +41,11 @@ export type PeerMessage = {
   readonly commit: number
   readonly reject: boolean
   readonly entries: readonly PeerEntry[]
-  /** All other fields, tags included, in their order. */
+  /** The raw bytes of all other protobuf fields, including their tags, in the original order. */
   readonly rest: readonly Uint8Array[]
 }
 
-/** Throws if the bytes are no such message: the frame is then not understood. */
+/** Decodes a raftpb.Message. Throws if the bytes are not one, and the frame then counts as unknown. */
 export function decodeMessage(bytes: Uint8Array): PeerMessage {
   const reader = new BinaryReader(bytes)
   const entries: PeerEntry[] = []
@@ -74,7 +75,7 @@ export function decodeMessage(bytes: Uint8Array): PeerMessage {
   return { ...message, ...covered, entries, rest }
 }
 
-/** Entries of an AppendEntries frame come one by one. */
+/** Decodes the term and index of one Raft log entry, and keeps its raw bytes. */
 export function decodeEntry(bytes: Uint8Array): PeerEntry {
   const reader = new BinaryReader(bytes)
   let term = 0
@@ -88,7 +89,7 @@ export function decodeEntry(bytes: Uint8Array): PeerEntry {
   return { term, index, bytes }
 }
 
-/** Snapshot { 1 data, 2 metadata { 1 conf_state, 2 index, 3 term } }. */
+/** Reads the index and term from a protobuf Snapshot { 1 data, 2 metadata { 1 conf_state, 2 index, 3 term } }. */
 function snapshotId(bytes: Uint8Array): EntryId | undefined {
   const reader = new BinaryReader(bytes)
   while (reader.pos < reader.len) {
@@ -97,14 +98,17 @@ function snapshotId(bytes: Uint8Array): EntryId | undefined {
       reader.skip(wire, field)
       continue
     }
-    // Metadata has the index where an entry has the term.
+    // The names are swapped because snapshot metadata stores the index in the field where an entry stores the term.
     const { term: index, index: term } = decodeEntry(reader.bytes())
     return { term, index }
   }
   return undefined
 }
 
-/** Zero fields are written too, as etcd up to 3.6 does; all versions read both. */
+/**
+ * Encodes a raftpb.Message. It also writes fields that are zero, as etcd does up to 3.6. All versions accept both
+ * forms.
+ */
 export function encodeMessage(message: PeerMessage): Uint8Array {
   const writer = new BinaryWriter()
   const varint = (field: number, value: number | bigint) => writer.tag(field, WireType.Varint).uint64(value)
@@ -120,7 +124,10 @@ export function encodeMessage(message: PeerMessage): Uint8Array {
   return writer.finish()
 }
 
-/** The message in the terms of rules and traces. Proposals have no index yet. */
+/**
+ * Converts an etcd message to the generic Raft message that rules and traces use. The entries of a proposal have no
+ * index yet.
+ */
 export function inRaftTerms(message: PeerMessage, from: string, to: string): RaftMessage {
   const { type, term, index, logTerm, commit, reject, entries } = message
   const readId = readIdOf(message)
@@ -138,7 +145,10 @@ export function inRaftTerms(message: PeerMessage, from: string, to: string): Raf
   }
 }
 
-/** A ReadIndex request has its id as the data of its entry (field 4), a heartbeat as its context (field 12). Replies alike. */
+/**
+ * Returns the id of the ReadIndex request that a message belongs to. A ReadIndex message stores it as the data of its
+ * entry (field 4), and a heartbeat as its context (field 12). Their replies do the same.
+ */
 function readIdOf({ type, entries, rest }: PeerMessage): string | undefined {
   const name = TYPES[type]
   if (name === 'heartbeat' || name === 'heartbeat-reply') return hexField(rest, 12)
@@ -160,7 +170,10 @@ function hexField(chunks: readonly Uint8Array[], wanted: number): string | undef
   return undefined
 }
 
-/** Without entries after this index, and without knowledge of commits beyond it. Itself if there is nothing to cut. */
+/**
+ * Removes the entries after `afterIndex` from an append message and caps its commit index there. Returns the same
+ * object if nothing changes.
+ */
 export function cutMessage(message: PeerMessage, afterIndex: number): PeerMessage {
   if (message.type !== APPEND) return message
   const entries = message.entries.filter(({ index }) => index <= afterIndex)

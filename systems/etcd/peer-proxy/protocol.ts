@@ -1,4 +1,4 @@
-/** What the harness and the proxy's process say to one another, one value a message. */
+/** Defines the messages between the harness and the peer proxy's process. */
 
 import type { PeerProxyPlan } from '../../../harness/contracts/peer-proxy.ts'
 import type { Grudge } from '../../../harness/core/faults/fault.ts'
@@ -6,7 +6,7 @@ import type { MessageRule } from '../../../harness/core/faults/message-rule.ts'
 import type { MessagePattern } from '../../../harness/core/raft/message.ts'
 
 export type ProxyRequest =
-  /** The first. Answer: the port of each node's server, in order. */
+  /** This must be the first request. The reply lists the port of each node's proxy server, in node order. */
   | { readonly do: 'listen'; readonly plan: PeerProxyPlan }
   | { readonly do: 'rules'; readonly rules: readonly MessageRule[] }
   | { readonly do: 'grudge'; readonly grudge: Grudge }
@@ -22,5 +22,5 @@ export type ProxyRequest =
 
 export type Numbered = { readonly id: number; readonly request: ProxyRequest }
 
-/** `failure`: why it could not be done. */
+/** The proxy's reply to a request. If the request failed, `failure` gives the reason. */
 export type Answered = { readonly id: number; readonly value?: unknown; readonly failure?: string }

@@ -1,22 +1,25 @@
 /**
- * One of rafthttp's streams, dialled over a bare connection. The request is HTTP/1.0, so the member sends frames as they are
- * and not in chunks; whatever one read brings, whole frames or parts, comes in one piece.
- * Source: RFC 9112, section 2.3 and appendix C; Go, net/http/server.go (closeAfterReply).
+ * Opens a rafthttp stream over a plain TCP connection. The request uses HTTP/1.0, so the member sends raw frames
+ * without chunked encoding. The bytes of each socket read are passed on in one piece, whether they hold whole frames or
+ * parts.
+ * Source: RFC 9112, section 2.3 and appendix C, and Go's net/http/server.go (closeAfterReply).
  */
 import type { IncomingMessage } from 'node:http'
 import { connect, type Socket } from 'node:net'
 
 export type Head = {
   readonly status: number
-  /** Names and values in turn, as they came. */
+  /** The response headers as alternating names and values, in the order received. */
   readonly headers: readonly string[]
 }
 
 export type StreamEvents = {
-  /** Once, before anything else. Returns what takes the body. */
+  /**
+   * This is called once, when the response's status and headers arrive. It returns the function that receives the body.
+   */
   readonly onHead: (head: Head) => (chunk: Uint8Array) => void
   readonly onEnd: () => void
-  /** The connection failed, or ended within the head. */
+  /** This is called if the connection fails, or ends before the response headers are complete. */
   readonly onFailure: () => void
 }
 
@@ -24,10 +27,13 @@ const HEAD_MAX = 16 << 10
 const READ_BYTES = 64 << 10
 const HEAD_END = '\r\n\r\n'
 
-/** Of one hop, and no concern of the next. */
-const isOfHop = (name: string) => /^(connection|keep-alive|transfer-encoding)$/i.test(name)
+/** Recognises hop-by-hop HTTP headers, which a proxy must not forward. */
+const isHopByHop = (name: string) => /^(connection|keep-alive|transfer-encoding)$/i.test(name)
 
-/** Dials `target`, host and port, with the method, path and headers of `incoming`, which has no body. */
+/**
+ * Connects to `target` (host:port) and repeats the method, path and headers of the request `incoming`, which has no
+ * body.
+ */
 export function dialStream(target: string, incoming: IncomingMessage, events: StreamEvents): Socket {
   const [host, port] = target.split(':')
   let head: Buffer = Buffer.alloc(0)
@@ -51,7 +57,7 @@ export function dialStream(target: string, incoming: IncomingMessage, events: St
     host,
     port: Number(port),
     noDelay: true,
-    // One buffer for all reads; what is kept is its few bytes.
+    // All reads reuse one buffer, and only the bytes that arrived are copied out of it.
     onread: {
       buffer: Buffer.allocUnsafeSlow(READ_BYTES),
       callback: (length, buffer) => {
@@ -72,7 +78,7 @@ function headOf(text: string): Head | undefined {
   if (status === undefined) return undefined
   const headers = rest.flatMap((line) => {
     const [, name = '', value = ''] = /^([^:]+):\s*(.*)$/.exec(line) ?? []
-    return name === '' || isOfHop(name) ? [] : [name, value]
+    return name === '' || isHopByHop(name) ? [] : [name, value]
   })
   return { status: Number(status), headers }
 }
@@ -81,7 +87,7 @@ function lines(rawHeaders: readonly string[]): string {
   let text = ''
   for (let i = 0; i < rawHeaders.length; i += 2) {
     const name = rawHeaders[i] ?? ''
-    if (!isOfHop(name)) text += `${name}: ${rawHeaders[i + 1]}\r\n`
+    if (!isHopByHop(name)) text += `${name}: ${rawHeaders[i + 1]}\r\n`
   }
   return text
 }

@@ -1,6 +1,6 @@
 /**
- * The harness's side of the peer proxy: starts its process and speaks with it.
- * Contract: harness/contracts/peer-proxy.ts.
+ * Starts the peer proxy's process and talks to it on behalf of the harness. It implements the contract in
+ * harness/contracts/peer-proxy.ts.
  */
 import { type ChildProcess, fork } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
@@ -13,39 +13,41 @@ import type { Answered, ProxyRequest } from './protocol.ts'
 const STDERR_KEPT = 2_000
 const END_MS = 2_000
 
-/** Rejects with EnvironmentError PEER_PROXY if the process does not start or cannot listen. */
+/** Starts the peer proxy. Rejects with EnvironmentError PEER_PROXY if its process does not start or cannot listen. */
 export async function startPeerProxy(plan: PeerProxyPlan): Promise<PeerProxy> {
-  const dialogue = new Dialogue()
+  const child = new ProxyProcess()
   try {
-    const ports = (await dialogue.ask({ do: 'listen', plan })) as readonly number[]
+    const ports = (await child.ask({ do: 'listen', plan })) as readonly number[]
     const addressOf = new Map(plan.nodes.map(({ name }, i) => [name, `${plan.listenAddress}:${ports[i]}`]))
-    return proxyOf(dialogue, addressOf)
+    return proxyOf(child, addressOf)
   } catch (error) {
-    await dialogue.end()
+    await child.end()
     throw error
   }
 }
 
-function proxyOf(dialogue: Dialogue, addressOf: ReadonlyMap<string, string>): PeerProxy {
+function proxyOf(child: ProxyProcess, addressOf: ReadonlyMap<string, string>): PeerProxy {
   return {
     addresses: Object.fromEntries(addressOf),
-    setRules: async (rules) => void (await dialogue.ask({ do: 'rules', rules })),
-    setGrudge: async (grudge) => void (await dialogue.ask({ do: 'grudge', grudge })),
-    state: () => dialogue.ask({ do: 'state' }) as ReturnType<PeerProxy['state']>,
-    linkCounts: () => dialogue.ask({ do: 'link-counts' }) as Promise<readonly LinkCount[]>,
+    setRules: async (rules) => void (await child.ask({ do: 'rules', rules })),
+    setGrudge: async (grudge) => void (await child.ask({ do: 'grudge', grudge })),
+    state: () => child.ask({ do: 'state' }) as ReturnType<PeerProxy['state']>,
+    linkCounts: () => child.ask({ do: 'link-counts' }) as Promise<readonly LinkCount[]>,
     probeCommand: (from) => {
       const peers = [...addressOf].flatMap(([name, address]) => (name === from ? [] : [address.replace(':', '/')]))
       return ['bash', '-c', PROBE_EACH, 'probe', ...peers]
     },
     awaitMessages: async (patterns, sinceN, deadlineMs) =>
-      ((await dialogue.ask({ do: 'await', patterns, sinceN, deadlineMs })) as readonly TraceRecord[] | null) ??
-      undefined,
-    trace: () => dialogue.ask({ do: 'trace' }) as Promise<Trace>,
-    stop: () => dialogue.end(),
+      ((await child.ask({ do: 'await', patterns, sinceN, deadlineMs })) as readonly TraceRecord[] | null) ?? undefined,
+    trace: () => child.ask({ do: 'trace' }) as Promise<Trace>,
+    stop: () => child.end(),
   }
 }
 
-/** One request to each HOST/PORT, side by side; whether it is answered is for the proxy's counters to say. */
+/**
+ * This script sends one probe request to each HOST/PORT in parallel. It ignores the replies, because the proxy's
+ * counters record which probes got through.
+ */
 const PROBE_EACH = `for peer; do (
   exec 3<>/dev/tcp/$peer && printf 'POST ${PROBE_PATH} HTTP/1.1\\r\\nHost: peer\\r\\nContent-Length: 0\\r\\nConnection: close\\r\\n\\r\\n' >&3 &&
   read -r -t 2 line <&3
@@ -53,8 +55,8 @@ const PROBE_EACH = `for peer; do (
 
 type Pending = { readonly resolve: (value: unknown) => void; readonly reject: (error: unknown) => void }
 
-/** Questions and answers, by number. */
-class Dialogue {
+/** Sends requests to the proxy's process and matches the replies to them by id. */
+class ProxyProcess {
   readonly #process: ChildProcess
   readonly #pending = new Map<number, Pending>()
   readonly #ended: Promise<void>
@@ -63,10 +65,10 @@ class Dialogue {
   #isOver = false
 
   constructor() {
-    // Sources run as they are, built code from its own folder: the entry has this file's extension.
+    // The entry point has the same extension as this file: .ts in the sources and .js in built code.
     const here = import.meta.url
     const entry = fileURLToPath(new URL(`./main${here.slice(here.lastIndexOf('.'))}`, here))
-    // A session of its own: see giveWay() in main.ts.
+    // `detached` gives the proxy its own session, and so its own share of CPU time. See useBatchScheduling() in main.ts.
     this.#process = fork(entry, [], {
       detached: true,
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
@@ -96,7 +98,7 @@ class Dialogue {
     })
   }
 
-  /** The process ends by itself when the channel closes; it is killed if it does not. */
+  /** Stops the proxy's process. It normally exits when the IPC channel closes, and is killed if it does not. */
   async end(): Promise<void> {
     this.#fail('it was stopped')
     if (this.#process.exitCode !== null || this.#process.signalCode !== null || this.#process.pid === undefined) return
@@ -120,9 +122,13 @@ class Dialogue {
   }
 
   #error(why: string): EnvironmentError {
-    const said = this.#stderr.trim()
-    return new EnvironmentError('PEER_PROXY', `the proxy between the nodes: ${why}${said === '' ? '' : `\n${said}`}`, {
-      hint: 'Without it members cannot reach one another. If it could not listen, its address is not this machine’s: the engine must run here.',
-    })
+    const stderr = this.#stderr.trim()
+    return new EnvironmentError(
+      'PEER_PROXY',
+      `the proxy between the nodes: ${why}${stderr === '' ? '' : `\n${stderr}`}`,
+      {
+        hint: 'Without it members cannot reach one another. If it could not listen, its address is not this machine’s: the engine must run here.',
+      },
+    )
   }
 }

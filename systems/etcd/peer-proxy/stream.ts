@@ -1,25 +1,26 @@
 /**
- * One stream from a member to the peer that dialled it: frames in, frames out, each decided on its own.
+ * Forwards one stream from a member to the peer that dialled it, and applies the message rules to each frame.
  *
- * A msgappv2 sender leaves out what the receiver can know from the frame before: an `entries` frame continues at the index
- * and term where the last append on the stream ended. So both ends are followed: a frame is forwarded as it came only while the
- * receiver stands where the sender believes it does; after a drop or a cut it is sent as a whole message instead.
+ * A msgappv2 sender omits what the receiver can infer from the previous frame: an `entries` frame continues at the
+ * index and term where the stream's last append ended. The proxy therefore tracks that position for both ends. It
+ * forwards a frame unchanged only while the two positions agree. After a dropped or shortened append, it sends a
+ * complete message instead.
  */
 import { Deframer, type Frame, frameOf, type StreamKind, UnknownFrame } from './frames.ts'
 import { APPEND, decodeMessage, encodeMessage, HEARTBEAT, type PeerMessage } from './peer-message.ts'
 import type { TraceLog } from './trace-log.ts'
 import type { Deliver, Traffic } from './traffic.ts'
 
-/** Where the next `entries` frame begins: after this entry. */
+/** The log entry after which the next `entries` frame continues. */
 type Position = { readonly term: number; readonly index: number }
 
 export type StreamEnds = {
   readonly kind: StreamKind
   readonly from: string
   readonly to: string
-  /** Ids of the members, for messages that the frames leave implied. */
+  /** The ids of the two members. They are needed to rebuild messages from frames that omit them. */
   readonly ids: { readonly from: bigint; readonly to: bigint }
-  /** Whether the receiver is still connected. */
+  /** Returns true while the receiver is still connected. */
   readonly isOpen?: () => boolean
 }
 
@@ -31,7 +32,7 @@ export class Stream {
   readonly #deframer: Deframer
   #sender: Position = { term: 0, index: 0 }
   #receiver: Position = { term: 0, index: 0 }
-  /** Something came that is not understood: from then on bytes go through as they come. */
+  /** This becomes true once the stream contains bytes that do not parse. All later bytes are forwarded unparsed. */
   #isOpaque = false
 
   constructor(ends: StreamEnds, traffic: Traffic, trace: TraceLog, write: (bytes: Uint8Array) => void) {
@@ -61,7 +62,8 @@ export class Stream {
   #frame(frame: Frame): void {
     const { from, to } = this.#ends
     const message = this.#messageIn(frame)
-    // The heartbeat of a link, as a byte or as a message from nobody (rafthttp: linkHeartbeatMessage).
+    // A link heartbeat is either a single byte or a heartbeat message with sender id 0 (rafthttp:
+    // linkHeartbeatMessage).
     if (message === undefined || (message.type === HEARTBEAT && message.from === 0n)) {
       if (this.#traffic.other(from, to)) this.#write(frame.raw)
       return
@@ -84,7 +86,8 @@ export class Stream {
     try {
       if (frame.kind === 'message') return decodeMessage(frame.body)
       const { term, index } = this.#sender
-      // They follow one another, and are of the stream's term: else the sender would have written a whole message.
+      // The entries are consecutive and have the stream's current term. Otherwise the sender would have sent a complete
+      // message.
       const entries = frame.entries.map((bytes, i) => ({ term, index: index + 1 + i, bytes }))
       const { ids } = this.#ends
       return {
@@ -99,13 +102,13 @@ export class Stream {
         rest: [],
       }
     } catch {
-      this.#trace.noteUnknownFrame() // it is forwarded as it came
+      this.#trace.noteUnknownFrame() // A frame that cannot be decoded is forwarded unchanged.
       return undefined
     }
   }
 }
 
-/** An `entries` frame after this message has the message's term, and follows its last entry. */
+/** Returns the position at which a following `entries` frame continues: the message's term and its last entry. */
 function endOf({ term, index, entries }: PeerMessage): Position {
   return { term, index: entries.at(-1)?.index ?? index }
 }

@@ -1,4 +1,7 @@
-/** The trace of a proxy: every message, but for heartbeats that say nothing new; bounded; can be waited for. */
+/**
+ * Records the messages that pass through the proxy, except for heartbeats that repeat the previous one. The trace has a
+ * size limit, and callers can wait for matching messages.
+ */
 import {
   type EntryId,
   type MessageFate,
@@ -9,7 +12,10 @@ import {
   type TraceRecord,
 } from '../../../harness/core/raft/message.ts'
 
-/** About 200 MB. A script leaves some thousands; an ordinary run of a minute some hundred thousand. */
+/**
+ * This many records take about 200 MB. A directed scenario produces a few thousand, and an ordinary run of one minute a
+ * few hundred thousand.
+ */
 const RECORDS_MAX = 400_000
 
 type Waiter = {
@@ -22,7 +28,7 @@ export class TraceLog {
   readonly #records: TraceRecord[] = []
   readonly #counts: Record<string, number> = {}
   readonly #waiters = new Set<Waiter>()
-  /** Of each directed pair and type, what the last heartbeat kept said. */
+  /** The term and commit index of the last recorded heartbeat, by sender, receiver and message type. */
   readonly #lastHeartbeat = new Map<string, string>()
   readonly #recordsMax: number
   #n = 0
@@ -35,7 +41,7 @@ export class TraceLog {
 
   note(timeNs: number, message: RaftMessage, fate: MessageFate, delivered?: readonly EntryId[]): void {
     this.#counts[message.type] = (this.#counts[message.type] ?? 0) + 1
-    if (fate === 'passed' && this.#saysNothingNew(message)) return
+    if (fate === 'passed' && this.#repeatsHeartbeat(message)) return
     const record = { n: this.#n++, timeNs, message, fate, ...(delivered === undefined ? {} : { delivered }) }
     if (this.#records.length < this.#recordsMax) this.#records.push(record)
     else this.#notKept++
@@ -46,7 +52,10 @@ export class TraceLog {
     this.#unknownFrames++
   }
 
-  /** The first record for each pattern from record `sinceN` on; undefined after the deadline. */
+  /**
+   * Waits for a record that matches each pattern, starting at record number `sinceN`. Resolves with the first match of
+   * each, or with undefined at the deadline.
+   */
   wait(
     patterns: readonly MessagePattern[],
     sinceN: number,
@@ -89,12 +98,12 @@ export class TraceLog {
     if (all.length === patterns.length) waiter.resolve(all)
   }
 
-  #saysNothingNew({ type, from, to, term, commit }: RaftMessage): boolean {
+  #repeatsHeartbeat({ type, from, to, term, commit }: RaftMessage): boolean {
     if (type !== 'heartbeat' && type !== 'heartbeat-reply') return false
     const pair = `${from} ${to} ${type}`
-    const says = `${term} ${commit}`
-    if (this.#lastHeartbeat.get(pair) === says) return true
-    this.#lastHeartbeat.set(pair, says)
+    const content = `${term} ${commit}`
+    if (this.#lastHeartbeat.get(pair) === content) return true
+    this.#lastHeartbeat.set(pair, content)
     return false
   }
 }

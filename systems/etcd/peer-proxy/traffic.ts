@@ -1,6 +1,6 @@
 /**
- * What becomes of each message between members: partitions first, then message rules. Knows no sockets: whoever has a
- * message brings the way to deliver it.
+ * Decides what happens to each message between members, applying partitions first and then message rules. It does not
+ * touch sockets: the caller passes a function that delivers the message.
  */
 
 import type { LinkCount } from '../../../harness/contracts/peer-proxy.ts'
@@ -16,10 +16,16 @@ import type { EntryId, RaftMessage } from '../../../harness/core/raft/message.ts
 import { cutMessage, inRaftTerms, type PeerMessage } from './peer-message.ts'
 import type { TraceLog } from './trace-log.ts'
 
-/** Sends the message on; `changed` where a rule took something off it. Harmless if its way has closed meanwhile. */
+/**
+ * Forwards a message. `changed` is the shortened message if a rule has cut it. Calling this after the connection has
+ * closed is harmless.
+ */
 export type Deliver = (changed: PeerMessage | undefined) => void
 
-/** Messages held on all links together; what comes when it is full is dropped, as by a full queue of a switch. */
+/**
+ * At most this many messages are held on all links together. Further ones are dropped, as by a switch with a full
+ * queue.
+ */
 const HELD_MAX = 10_000
 
 type Held = {
@@ -35,7 +41,7 @@ export class Traffic {
   readonly #nodes: readonly string[]
   readonly #trace: TraceLog
   readonly #nowNs: () => number
-  /** By sender and receiver. */
+  /** The counts of delivered and cut messages, by sender and then by receiver. */
   readonly #counts = new Map<string, Map<string, Count>>()
   #rules: readonly MessageRule[] = []
   #grudge: Grudge = {}
@@ -60,7 +66,10 @@ export class Traffic {
     this.#grudge = grudge
   }
 
-  /** All links at once; what is no longer held is delivered, in the order in which it came. */
+  /**
+   * Replaces the rules for all links at once. Messages that the new rules no longer hold are released in their order of
+   * arrival.
+   */
   set rules(rules: readonly MessageRule[]) {
     this.#rules = rules
     const held = this.#held
@@ -73,12 +82,15 @@ export class Traffic {
     }
   }
 
-  /** Whether packets from one to the other are dropped. */
+  /** Returns true if a partition drops the packets from `from` to `to`. */
   isCut(from: string, to: string): boolean {
     return this.#grudge[to]?.includes(from) === true
   }
 
-  /** Whether a rule drops new connections. The trace gets the message that this one was to carry. */
+  /**
+   * Returns true if a rule drops new connections on this link. The message that the connection would have carried is
+   * traced as dropped.
+   */
   dropsConnection(from: string, to: string, message?: PeerMessage): boolean {
     const drops = dropsConnection(this.#rules, from, to)
     if (drops && message !== undefined) this.#note(inRaftTerms(message, from, to), 'dropped')
@@ -90,7 +102,10 @@ export class Traffic {
     await this.#delayed.get(`${from} ${to}`)
   }
 
-  /** `isOpen`: whether its connection still exists. A held message is lost with it. */
+  /**
+   * Applies partitions and rules to one message. `isOpen` reports whether the message's connection still exists,
+   * because a held message is lost when it closes.
+   */
   message(message: PeerMessage, from: string, to: string, deliver: Deliver, isOpen: () => boolean = () => true): void {
     const terms = inRaftTerms(message, from, to)
     if (this.isCut(from, to)) {
@@ -100,7 +115,9 @@ export class Traffic {
     else this.#carryOut(decide(this.#rules, terms).action, { message, terms, deliver, isOpen }, 'passed')
   }
 
-  /** Something without a meaning for rules, such as the heartbeat of a connection: only a partition keeps it. */
+  /**
+   * Returns true if traffic that is not a Raft message, such as a link heartbeat, may pass. Only a partition blocks it.
+   */
   other(from: string, to: string): boolean {
     const isCut = this.isCut(from, to)
     if (isCut) this.#countOf(from, to).cut++
@@ -142,7 +159,7 @@ export class Traffic {
         const earlier = this.#delayed.get(link)
         const { promise, resolve } = Promise.withResolvers<void>()
         this.#delayed.set(link, promise)
-        // A cut that falls meanwhile takes it, as a packet under way.
+        // A partition that starts during the delay drops the message, like a packet in flight.
         setTimeout(() => {
           if (!this.isCut(terms.from, terms.to)) deliver(undefined)
           resolve(earlier)
@@ -163,7 +180,10 @@ export class Traffic {
     deliver(undefined)
   }
 
-  /** The trace has the commit index that got through: what a member could learn from it is what counts. */
+  /**
+   * Delivers a message that a rule has shortened. The trace records the capped commit index, because that is all the
+   * receiver could learn.
+   */
   #deliverCut(terms: RaftMessage, deliver: Deliver, changed: PeerMessage): void {
     this.#countOf(terms.from, terms.to).delivered++
     const delivered = changed.entries.map(({ term, index }) => ({ term, index }))

@@ -1,9 +1,10 @@
 /**
- * CRC-32C (Castagnoli), running, as Go's hash/crc32 computes it. Four bytes a step by four tables (Kounavis and Berry,
- * "A Systematic Approach to Building High Performance Software-based CRC Generators", 2005): about 400 MB a second.
+ * Computes a running CRC-32C (Castagnoli) like Go's hash/crc32. It processes four bytes per step with four tables
+ * (Kounavis and Berry, "A Systematic Approach to Building High Performance Software-based CRC Generators", 2005), at
+ * about 400 MB a second.
  */
 
-const POLYNOMIAL = 0x82f63b78 // reversed
+const POLYNOMIAL = 0x82f63b78 // This is the polynomial in reversed bit order.
 
 const TABLES: readonly Uint32Array[] = makeTables()
 
@@ -21,7 +22,7 @@ function makeTables(): readonly Uint32Array[] {
   return tables
 }
 
-/** The checksum after these bytes, given the one before them; 0 before any. */
+/** Extends the checksum `before` with these bytes. The initial checksum is 0. */
 export function crc32c(before: number, bytes: Uint8Array): number {
   const [t0, t1, t2, t3] = TABLES as readonly [Uint32Array, Uint32Array, Uint32Array, Uint32Array]
   let crc = ~before >>> 0

@@ -1,28 +1,33 @@
 /**
- * Where each entry of a member's current log was written, so that what overwrites it can tell what it overwrote. 8 bytes an
- * entry and some for each term.
+ * Tracks where in the WAL each entry of a member's current log was written, so that overwritten entries can be
+ * reported. It needs 8 bytes per entry and a few per term.
  */
 import type { LogPlace } from '../../../harness/core/raft/log.ts'
 
 export type Overwritten = { readonly index: number; readonly term: number; readonly place: LogPlace }
 
-/** Files are numbered in a place as `number * FILE_STRIDE + offset`: exact up to 2^53, and no segment is that long. */
+/**
+ * A WAL position is packed as `file number * FILE_STRIDE + offset`. This is exact up to 2^53, and no segment is as long
+ * as the stride.
+ */
 const FILE_STRIDE = 2 ** 40
 
 export class CurrentLog {
   readonly #files: string[] = []
-  /** Index of the first entry kept; its place is the first in `#places`. */
+  /** The log index of the first tracked entry, whose position is the first element of `#places`. */
   #first = 1
   #places = new Float64Array(1024)
   #length = 0
-  /** Of each term, the index at which it begins; in order. */
+  /** The log index at which each term begins, in ascending order. */
   #terms: { readonly from: number; readonly term: number }[] = []
 
   get lastIndex(): number {
     return this.#first + this.#length - 1
   }
 
-  /** The log begins after this index, whatever was there before: it is in a snapshot. */
+  /**
+   * Discards all tracked entries and starts the log after `index`, because a snapshot covers everything up to there.
+   */
   restart(index: number): void {
     this.#first = index + 1
     this.#length = 0
@@ -30,13 +35,13 @@ export class CurrentLog {
   }
 
   /**
-   * Entries at `index` and after, in order; from now on they are gone. Undefined if `index` cannot be the next or an
-   * earlier one: the log would have a gap.
+   * Removes the entries from `index` on and returns them in order. Returns undefined if writing at `index` would leave
+   * a gap in the log.
    */
   cutFrom(index: number): readonly Overwritten[] | undefined {
     if (index > this.lastIndex + 1) return undefined
     if (index < this.#first) {
-      // It was in a snapshot: what it overwrites is not known any more.
+      // A snapshot covered this index, so the overwritten entries are no longer known.
       this.restart(index - 1)
       return []
     }
@@ -48,7 +53,7 @@ export class CurrentLog {
     return gone
   }
 
-  /** The entry after the last. */
+  /** Records the term and WAL position of the next log entry. */
   append(term: number, file: string, offset: number): void {
     if (this.#files.at(-1) !== file) this.#files.push(file)
     if (this.#length === this.#places.length) {

@@ -1,24 +1,27 @@
 /**
- * What the records hold: metadata, hard states, entries, snapshots. Zero fields may be missing (etcd 3.7) or written.
- * Source: etcd, server/storage/wal/walpb/record.proto; go.etcd.io/raft/v3/raftpb/raft.proto.
+ * Decodes the contents of WAL records: metadata, hard states, entries and snapshots. Fields that are zero may be
+ * written or, in etcd 3.7, omitted.
+ * Source: etcd's server/storage/wal/walpb/record.proto, and go.etcd.io/raft/v3/raftpb/raft.proto.
  *
- * The type of a record is covered by no checksum, so what is decoded must also be what such a record can be: a number
- * beyond 2^53 is no term or index, an entry has one of three types.
+ * No checksum covers a record's type, so the decoded contents must also be plausible for that type. For example, a term
+ * or index must be below 2^53, and an entry must have one of three types.
  */
 import { BinaryReader } from '@bufbuild/protobuf/wire'
 import type { LogEntry } from '../../../harness/core/raft/log.ts'
 import { decodeRequest } from './request.ts'
 
-/** Thrown for data that cannot be what the record's type says. */
+/** This error is thrown when a record's data does not fit the record's type. */
 export class NotDecodable extends Error {}
 
-/** Metadata { 1 NodeID, 2 ClusterID }; ids in hexadecimal, as etcd prints them. */
+/**
+ * Decodes the protobuf Metadata { 1 NodeID, 2 ClusterID }. The ids are returned in hexadecimal, as etcd prints them.
+ */
 export function decodeMetadata(data: Uint8Array): { readonly member: string; readonly cluster: string } {
   const fields = varints(data, 2)
   return { member: (fields.get(1) ?? 0n).toString(16), cluster: (fields.get(2) ?? 0n).toString(16) }
 }
 
-/** HardState { 1 term, 2 vote, 3 commit }; a vote of 0 is none. */
+/** Decodes the protobuf HardState { 1 term, 2 vote, 3 commit }. A vote of 0 means that the member has not voted. */
 export function decodeHardState(data: Uint8Array): {
   readonly term: number
   readonly vote?: string
@@ -28,20 +31,21 @@ export function decodeHardState(data: Uint8Array): {
   const vote = fields.get(2) ?? 0n
   const term = safe(fields.get(1))
   const commit = safe(fields.get(3))
-  // As an entry without data would look, whose type field comes where the term is here.
+  // This rejects an empty entry misread as a hard state: the entry's type field, 0, is where a hard state has its term.
   if (term === 0 && (vote !== 0n || commit !== 0)) throw new NotDecodable('a hard state of term 0')
   return { term, ...(vote === 0n ? {} : { vote: vote.toString(16) }), commit }
 }
 
-/** Snapshot { 1 index, 2 term, 3 conf_state }. */
+/** Decodes the protobuf Snapshot { 1 index, 2 term, 3 conf_state }. */
 export function decodeSnapshot(data: Uint8Array): { readonly index: number; readonly term: number } {
   const fields = varints(data, 2, [3])
   return { index: safe(fields.get(1)), term: safe(fields.get(2)) }
 }
 
-const KINDS: readonly LogEntry['kind'][] = ['command', 'membership', 'membership'] // EntryNormal, ConfChange, ConfChangeV2
+// The entry types 0, 1 and 2 are EntryNormal, ConfChange and ConfChangeV2.
+const KINDS: readonly LogEntry['kind'][] = ['command', 'membership', 'membership']
 
-/** Entry { 1 type, 2 term, 3 index, 4 data }. Empty data is the no-op of a new leader. */
+/** Decodes the protobuf Entry { 1 type, 2 term, 3 index, 4 data }. An entry with empty data is a new leader's no-op. */
 export function decodeEntry(data: Uint8Array): Pick<LogEntry, 'term' | 'index' | 'kind' | 'request'> {
   let payload: Uint8Array = new Uint8Array(0)
   const fields = varints(data, 3, [4], (bytes) => {
@@ -52,13 +56,16 @@ export function decodeEntry(data: Uint8Array): Pick<LogEntry, 'term' | 'index' |
   const term = safe(fields.get(2))
   const index = safe(fields.get(3))
   if (term === 0 || index === 0) throw new NotDecodable(`an entry of term ${term} at index ${index}`)
-  // As a hard state would look: a change of membership always has a body.
+  // This rejects a hard state misread as an entry. A real membership change always has a body.
   if (kind === 'membership' && payload.length === 0) throw new NotDecodable('a change of membership without a body')
   if (kind === 'membership') return { term, index, kind }
   return payload.length === 0 ? { term, index, kind: 'no-op' } : { term, index, kind, request: decodeRequest(payload) }
 }
 
-/** The number fields up to `last`; fields of `bytesFields` are bytes; any other is refused. */
+/**
+ * Reads the integer fields numbered up to `last`, and passes the fields in `bytesFields` to `onBytes`. Throws
+ * NotDecodable for any other field.
+ */
 function varints(
   data: Uint8Array,
   last: number,

@@ -1,4 +1,4 @@
-/** A file read forward through a window of fixed size, so that a log of any length takes little memory. */
+/** Reads a file through a buffer of fixed size, so that a log of any length takes little memory. */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 
 const WINDOW_BYTES = 1 << 20
@@ -15,7 +15,9 @@ export class FileWindow {
     this.size = fstatSync(this.#file).size
   }
 
-  /** The bytes from `at` on, `length` of them or fewer at the file's end; good until the next call. */
+  /**
+   * Returns `length` bytes from offset `at`, or fewer at the end of the file. They are valid only until the next call.
+   */
   bytes(at: number, length: number): Buffer {
     const end = Math.min(at + length, this.size)
     if (end <= at) return Buffer.alloc(0)
@@ -23,7 +25,7 @@ export class FileWindow {
     return this.#window.subarray(at - this.#start, end - this.#start)
   }
 
-  /** Whether everything from `at` to the file's end is zero; `at` of the first byte that is not, if there is one. */
+  /** Returns the offset of the first non-zero byte from `at` on, or undefined if the rest of the file is all zeros. */
   firstNonZero(at: number): number | undefined {
     for (let from = at; from < this.size; from += WINDOW_BYTES) {
       const found = this.bytes(from, WINDOW_BYTES).findIndex((byte) => byte !== 0)
@@ -36,7 +38,10 @@ export class FileWindow {
     closeSync(this.#file)
   }
 
-  /** A record longer than the window gets one of its own length: never longer than the file. */
+  /**
+   * Refills the buffer from offset `at`. The buffer grows for a record that does not fit, but never beyond the file's
+   * length.
+   */
   #load(at: number, length: number): void {
     if (length > this.#window.length) this.#window = Buffer.allocUnsafe(length)
     else if (this.#window.length > WINDOW_BYTES && length <= WINDOW_BYTES)

@@ -1,37 +1,37 @@
 /**
- * The frames of one segment. A frame is
+ * Reads the frames of one WAL segment. A frame consists of:
  *
- *     u64 little-endian: the record's length in the low 56 bits; where that is no multiple of 8, the top byte is
- *     0x80 | padding and the record is followed by 1 to 7 zeros
+ *     u64 little-endian: the record's length in the low 56 bits. If that is not a multiple of 8, the top byte is
+ *     0x80 | padding, and 1 to 7 zeros follow the record.
  *     walpb.Record { 1 type, 2 crc, 3 data }
  *
- * A length of 0, or the file's end, ends what was written.
+ * The written part of a segment ends at a length of 0 or at the end of the file.
  * Source: etcd, server/storage/wal (encoder.go, decoder.go), walpb/record.proto.
  *
- * The checksum covers the data alone. So the frame is held against itself: its length against that of the data inside,
- * the padding against the length, the padding's bytes against zero. What then remains open is the type of a record, which
- * is held against its place in the segment (records.ts) and against what its data can be (decode.ts).
+ * The checksum covers only the data, so the rest of the frame is checked for consistency. Its length must match the
+ * record inside, and its padding must match the length and be all zeros. The record's type is checked against its
+ * position in the segment (records.ts) and against its data (decode.ts).
  */
 import { BinaryReader, WireType } from '@bufbuild/protobuf/wire'
 import type { FileWindow } from './file-window.ts'
 
 export type WalRecord = {
-  /** Of the frame in its file. */
+  /** The byte offset of the record's frame in its file. */
   readonly offset: number
   readonly type: number
   readonly crc: number
-  /** Good until the next frame is read. */
+  /** The record's data. It is valid only until the next frame is read. */
   readonly data: Uint8Array
-  /** The frame in full, to tell a torn one by. */
+  /** The bytes of the whole frame, which are needed to recognise a torn write. */
   readonly frame: Buffer
 }
 
 export type FrameResult =
   | { readonly kind: 'record'; readonly record: WalRecord; readonly next: number }
   | { readonly kind: 'end' }
-  /** The file ends within the frame. */
+  /** The file ends in the middle of the frame. */
   | { readonly kind: 'cut' }
-  /** The bytes are no frame; `frame` in full if the file has it. */
+  /** The bytes are not a valid frame. `frame` holds them if the file contains the frame's full length. */
   | { readonly kind: 'bad'; readonly what: string; readonly frame: Buffer }
 
 const HEAD_BYTES = 8
@@ -66,7 +66,9 @@ function bad(what: string, file: FileWindow, at: number, length: number): FrameR
   return { kind: 'bad', what, frame: isWhole ? file.bytes(at, HEAD_BYTES + length) : NOTHING }
 }
 
-/** The record's length as its own fields give it; undefined if its beginning is not that of a record. */
+/**
+ * Computes a record's length from its own protobuf fields. Returns undefined if the bytes do not begin like a record.
+ */
 function innerLength(start: Uint8Array): number | undefined {
   const reader = new BinaryReader(start)
   try {
@@ -76,7 +78,7 @@ function innerLength(start: Uint8Array): number | undefined {
     reader.uint32()
     if (reader.pos === start.length) return undefined
     const before = reader.pos
-    // A record without data, as the one that begins a segment, ends here: what follows is padding or the next frame.
+    // A record without data, such as the first of a segment, ends here. Padding or the next frame follows.
     if (start[before] !== 0x1a) return before
     reader.tag()
     const length = reader.uint32()
@@ -86,7 +88,10 @@ function innerLength(start: Uint8Array): number | undefined {
   }
 }
 
-/** Undefined for anything but these three fields, each once at most and of its own wire type. */
+/**
+ * Decodes a walpb.Record. Returns undefined unless it has only the fields type, crc and data, each at most once, in
+ * order and with the right wire type.
+ */
 function decodeRecord(bytes: Uint8Array): Pick<WalRecord, 'type' | 'crc' | 'data'> | undefined {
   const record: { type: number; crc: number; data: Uint8Array } = { type: 0, crc: 0, data: NOTHING }
   let last = 0

@@ -1,7 +1,6 @@
 /**
- * etcd's WAL as a Raft log: every record in the order in which it was written, and for each entry that was overwritten
- * what it was.
- * Contract: harness/contracts/raft-log-reader.ts.
+ * Reads etcd's WAL as a Raft log. It reports every record in the order of writing, and the old contents of each entry
+ * that was overwritten. It implements the contract in harness/contracts/raft-log-reader.ts.
  */
 
 import { join } from 'node:path'
@@ -37,7 +36,8 @@ function* read(directory: string): Generator<RaftLogEvent> {
     else if (item.kind === 'corruption') yield { type: 'corruption', what: item.what, place: placeOf(item) }
     else if (item.kind === 'segment') {
       const { sequence, firstIndex, file } = item.segment
-      // Only the first that is read can begin after 0: those before it were purged.
+      // If the first segment on disk begins after index 0, earlier segments were purged, so the log starts as after a
+      // snapshot.
       if (sequence > 0 && state.log.lastIndex === 0 && state.member === undefined && firstIndex > 0) {
         state.log.restart(firstIndex - 1)
         yield { type: 'snapshot', index: firstIndex - 1, term: 0, place: { file, offset: 0 } }
@@ -67,13 +67,14 @@ function* eventsOf(state: State, { file, record }: Extract<WalItem, { kind: 'rec
     const identity = decodeMetadata(data)
     if (state.member !== undefined && state.member !== identity.member)
       throw new NotDecodable(`the identity ${identity.member} in the log of ${state.member}`)
-    // Each segment repeats it.
+    // Every segment repeats the member's identity, so only the first occurrence is reported.
     if (state.member === undefined) yield { type: 'identity', ...identity, place }
     state.member = identity.member
   } else if (type === RECORD.snapshot) {
     const snapshot = decodeSnapshot(data)
     if (snapshot.index === 0 && state.log.lastIndex > 0) throw new NotDecodable('a snapshot at index 0 amid entries')
-    // A member that was sent a snapshot continues after it; one that made it itself has all entries before.
+    // A member that received a snapshot continues its log after it. A member that took the snapshot itself still has
+    // all earlier entries.
     if (snapshot.index > state.log.lastIndex) state.log.restart(snapshot.index)
     if (snapshot.index > 0) yield { type: 'snapshot', ...snapshot, place }
   } else if (type !== RECORD.crc) throw new NotDecodable('what no version of etcd writes')
@@ -103,7 +104,10 @@ function* entryEvents(
   yield { type: 'entry', ...entry, place }
 }
 
-/** Read once more: what is overwritten is seldom, and to keep all requests for it would cost the memory of the log. */
+/**
+ * Re-reads the request of an overwritten entry from disk. Overwrites are rare, and keeping all requests would take as
+ * much memory as the whole log.
+ */
 function requestAt(directory: string, { file, offset }: { file: string; offset: number }): LogRequest | undefined {
   const window = new FileWindow(join(directory, file))
   try {

@@ -1,10 +1,10 @@
 /**
- * All records of a WAL in order, over all its segments, with the checksum chain held; and how it ends.
+ * Reads all records of a WAL in order across its segments, verifies the checksum chain and reports how the WAL ends.
  *
- * A torn tail is what a crash leaves: in the last segment the last record was not written in full. etcd tells it by a record
- * that the file ends within, or by a wrong checksum where a sector of 512 bytes is all zeros (decoder.go, isTornEntry), and
- * cuts it off at the next start, whatever follows: sectors that were not yet synced may reach a disk in any order. Everything
- * else that cannot be read is corruption.
+ * A crash can leave a torn tail, in which the last record of the last segment is incomplete. etcd recognises one when
+ * the file ends inside a record, or when a record has a wrong checksum and a 512-byte sector of zeros (decoder.go,
+ * isTornEntry). At its next start it cuts the WAL there regardless of what follows, because unsynced sectors may reach
+ * the disk in any order. Everything else that cannot be read is corruption.
  */
 
 import { readdirSync } from 'node:fs'
@@ -16,7 +16,7 @@ import { readFrame, type WalRecord } from './frames.ts'
 
 export const RECORD = { metadata: 1, entry: 2, hardState: 3, crc: 4, snapshot: 5 } as const
 
-/** Segments numbered as in `files`, from 0. */
+/** One item found while reading a WAL: the start of a segment, a record, the end of the WAL, or corruption. */
 export type WalItem =
   | { readonly kind: 'segment'; readonly segment: Segment }
   | { readonly kind: 'record'; readonly file: string; readonly record: WalRecord }
@@ -24,10 +24,12 @@ export type WalItem =
   | { readonly kind: 'corruption'; readonly what: string; readonly file: string; readonly offset: number }
 
 const SECTOR = 512
-/** A frame's head lies before the sectors that its record is written in. */
+/** The size of a frame's length header, which the check for zeroed sectors skips. */
 const HEAD_BYTES = 8
 
-/** Ends with exactly one `end` or `corruption`. Throws only what listSegments throws. */
+/**
+ * Yields the items of a WAL, ending with exactly one `end` or `corruption`. It throws only the errors of listSegments.
+ */
 export function* readRecords(directory: string): Generator<WalItem> {
   const segments = listSegments(directory)
   const chain: Chain = { crc: 0, isAnchored: false }
@@ -56,7 +58,7 @@ export function* readRecords(directory: string): Generator<WalItem> {
 type Chain = { crc: number; isAnchored: boolean }
 type Over = Extract<WalItem, { kind: 'end' | 'corruption' }>
 
-/** Undefined when the next segment continues. */
+/** Yields the records of one segment. Returns how the WAL ends, or undefined if it continues in the next segment. */
 function* readSegment(
   file: FileWindow,
   { file: name, sequence }: Segment,
@@ -84,7 +86,9 @@ function* readSegment(
   }
 }
 
-/** A segment begins with the checksum at which the one before it ended (encoder.go; wal.go, cut). */
+/**
+ * Checks that a segment begins with the checksum at which the previous segment ended (encoder.go, and `cut` in wal.go).
+ */
 function headProblem(record: WalRecord, sequence: number, chain: Chain): string | undefined {
   if (record.type !== RECORD.crc || record.data.length > 0)
     return `a segment that begins with a record of type ${record.type}`
@@ -95,14 +99,14 @@ function headProblem(record: WalRecord, sequence: number, chain: Chain): string 
   return undefined
 }
 
-/** The second record of each segment, and no other, says whose log it is (wal.go, Create and cut). */
+/** Checks that the second record of a segment, and no other, holds the member's identity (wal.go, Create and cut). */
 function placeProblem({ type }: WalRecord, n: number): string | undefined {
   if ((type === RECORD.metadata) === (n === 1)) return undefined
   return n === 1 ? `a record of type ${type} where the identity should be` : 'an identity in the middle of a segment'
 }
 
 function chainProblem(record: WalRecord, chain: Chain): string | undefined {
-  // etcd begins a new checksum chain in the middle of a segment each time it starts (wal.go, ReadAll: saveCrc).
+  // etcd writes a checksum record in the middle of a segment each time it starts (wal.go, ReadAll: saveCrc).
   if (record.type === RECORD.crc) {
     if (record.data.length > 0) return 'a checksum record with data'
     return record.crc === chain.crc ? undefined : wrongCrc(record.crc, chain.crc)
@@ -119,7 +123,7 @@ function hex(crc: number): string {
   return `0x${crc.toString(16).padStart(8, '0')}`
 }
 
-/** Whether some sector that the record was to be written in is all zeros. A part of a sector counts as one. */
+/** Returns true if the record's bytes in any one disk sector are all zeros, which indicates a torn write. */
 function isTorn(frame: Buffer, at: number): boolean {
   for (let from = HEAD_BYTES; from < frame.length; ) {
     const end = Math.min(frame.length, from + SECTOR - ((at + from) % SECTOR))
@@ -132,10 +136,9 @@ function isTorn(frame: Buffer, at: number): boolean {
 type Segment = { readonly file: string; readonly sequence: number; readonly firstIndex: number }
 
 /**
- * The segments of a WAL: files named by sequence number and by the first index they may hold, both in hexadecimal. What a
- * member is about to use (*.tmp) or has given up (*.broken) is none of its log.
- * Source: etcd, server/storage/wal (util.go, walName).
- * In order. Throws EnvironmentError LOG_UNREADABLE if there is no such folder, or no segment in it.
+ * Lists the segments of a WAL in order. Their file names consist of the sequence number and the first log index, both
+ * in hexadecimal (etcd, server/storage/wal/util.go, walName). Preallocated (*.tmp) and discarded (*.broken) files are
+ * not part of the log. Throws EnvironmentError LOG_UNREADABLE if the folder is missing or has no segment.
  */
 function listSegments(directory: string): readonly Segment[] {
   let names: readonly string[]

@@ -1,12 +1,16 @@
 /**
- * What a client asked for, as an entry of etcd's log has it: InternalRaftRequest, or before 3.6 a request of the old API.
- * Source: etcd, api/etcdserverpb/raft_internal.proto and rpc.proto (field numbers alike in 3.4 to 3.7).
+ * Decodes the client request in an entry of etcd's log. It is an InternalRaftRequest or, before etcd 3.6, possibly a
+ * request of the v2 API.
+ * Source: etcd, api/etcdserverpb/raft_internal.proto and rpc.proto. The field numbers are the same in 3.4 to 3.7.
  */
 import { createHash } from 'node:crypto'
 import { BinaryReader, WireType } from '@bufbuild/protobuf/wire'
 import type { LoggedWrite, LogRequest } from '../../../harness/core/raft/log.ts'
 
-/** Only an InternalRaftRequest has a header; one without is a request of the v2 API (3.4 and 3.5: members' attributes). */
+/**
+ * Only an InternalRaftRequest has this header field. A request without it belongs to the v2 API, which etcd 3.4 and 3.5
+ * use for member attributes.
+ */
 const HEADER = 100
 const PUT = 4
 const DELETE_RANGE = 5
@@ -46,15 +50,15 @@ const KINDS: Readonly<Record<number, string>> = {
   9900: 'downgrade-version-test',
 }
 
-/** Beyond this a value is shown by its beginning. */
+/** A value longer than this is abbreviated. */
 const WHOLE_BYTES_MAX = 1024
 const SHOWN_BYTES = 64
 const DIGEST_DIGITS = 32
 
-/** Transactions in transactions in ... etcd allows what the client nests; beyond this nothing is looked for. */
+/** etcd allows nested transactions. The decoder does not look for writes below this depth. */
 const DEPTH_MAX = 16
 
-/** Never throws: what is not understood is a request of kind 'unknown' that writes nothing known. */
+/** Decodes a request and never throws. Data that does not parse becomes a request of kind 'unknown' without writes. */
 export function decodeRequest(data: Uint8Array): LogRequest {
   try {
     return decode(data)
@@ -79,7 +83,7 @@ function decode(data: Uint8Array): LogRequest {
   return { kind, writes: [], conditional: false }
 }
 
-/** PutRequest { 1 key, 2 value, ... }. */
+/** Decodes the protobuf PutRequest { 1 key, 2 value, ... }. */
 function put(body: Uint8Array): LoggedWrite {
   const write = { key: '', value: '' }
   for (const { field, bytes } of messagesIn(body)) {
@@ -89,15 +93,16 @@ function put(body: Uint8Array): LoggedWrite {
   return write
 }
 
-/** DeleteRangeRequest { 1 key, 2 range_end, ... }: the first key of the range stands for it. */
+/** Decodes the protobuf DeleteRangeRequest { 1 key, 2 range_end, ... }. Only the first key of the range is reported. */
 function deletion(body: Uint8Array): LoggedWrite {
   const key = [...messagesIn(body)].find(({ field }) => field === 1)
   return { key: key === undefined ? '' : text(key.bytes), value: null }
 }
 
 /**
- * TxnRequest { 1 compare, 2 success, 3 failure }. Writes of both branches; which one is taken, or with a read in it whether
- * any, is decided when it is applied: so only a transaction of nothing but writes is sure to do them.
+ * Decodes the protobuf TxnRequest { 1 compare, 2 success, 3 failure } and returns the writes of both branches. A
+ * transaction with a comparison or a read is conditional: etcd decides only when applying it which branch runs, and
+ * whether the read fails. Only a transaction of nothing but writes definitely performs them.
  */
 function transaction(body: Uint8Array, depth: number): Pick<LogRequest, 'writes' | 'conditional'> {
   const writes: LoggedWrite[] = []
@@ -106,7 +111,7 @@ function transaction(body: Uint8Array, depth: number): Pick<LogRequest, 'writes'
   for (const { field, bytes } of messagesIn(body)) {
     if (field === 1) conditional = true
     if (field !== 2 && field !== 3) continue
-    // RequestOp { 1 range, 2 put, 3 delete_range, 4 txn }
+    // Each branch holds protobuf messages RequestOp { 1 range, 2 put, 3 delete_range, 4 txn }.
     for (const operation of messagesIn(bytes)) {
       if (operation.field === 1) conditional = true
       else if (operation.field === 2) writes.push(put(operation.bytes))
@@ -131,8 +136,8 @@ function* messagesIn(data: Uint8Array): Generator<{ readonly field: number; read
 }
 
 /**
- * Values as text; of a long one its beginning, length and SHA-256. A log is kept decoded, and one that holds a list anew at each
- * append, as the set workload's, has gigabytes of values.
+ * Returns a value as text, abbreviating a long one to its beginning, length and SHA-256. The decoded log stays in
+ * memory, and the set workload, which rewrites a whole list with each append, produces gigabytes of values.
  */
 function loggedValue(bytes: Uint8Array): string {
   if (bytes.length <= WHOLE_BYTES_MAX) return text(bytes)

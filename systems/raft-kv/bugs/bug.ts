@@ -1,32 +1,36 @@
 /**
- * The contract of deliberate defects: a name, a story, and replaced decisions. One bug a file of at most 25 lines; where a
- * bug needs a decision that raft/rules.ts does not yet have, the decision is first taken out of the core into the record.
+ * Defines the form of a deliberate bug in raft-kv: a name, a description, and the Raft rules that it replaces. Each bug
+ * has its own file of at most 25 lines. If a bug needs to change a decision that raft/rules.ts does not have yet, move
+ * that decision from the core into `Rules` first.
  */
 
 import type { Settings } from '../../../harness/contracts/options.ts'
 import type { Script, ScriptContext } from '../../../harness/contracts/script.ts'
 import type { Rules } from '../raft/rules.ts'
 
-/** How it is exposed at once: by a directed scenario, or by a script of its own on so many nodes. */
+/** The script that exposes a bug reliably: either a directed scenario, or a custom script with its number of nodes. */
 export type BugScript =
   | { readonly scenario: string; readonly form: string }
   | { readonly nodes: number; readonly play: (context: ScriptContext) => Script }
 
 export type Bug = {
-  /** Its number in the catalogue of Raft bugs. */
+  /** The bug's number in the catalogue of Raft bugs. */
   readonly number: number
-  /** What `--set bug=NAME` says. */
+  /** The name that `--set bug=NAME` selects. */
   readonly name: string
-  /** Who makes this mistake, and which schedule shows it. */
+  /** Describes the mistake and the sequence of events that exposes it. */
   readonly story: string
-  /** The rule that it breaks, with its place in the paper or the dissertation. */
+  /** The Raft rule that the bug violates, with its section in the paper or the dissertation. */
   readonly breaks: string
   readonly rules: Partial<Rules>
-  /** Settings without which it cannot show. */
+  /** The settings that are needed for the bug to show. */
   readonly settings?: Settings
   readonly script: BugScript
-  /** Checkers that must fire on its script. All others but `mayFire` must stay silent there. */
+  /**
+   * The checkers that must report a violation when the bug's script runs. All others, except for those in `mayFire`,
+   * must not.
+   */
   readonly fires: readonly string[]
-  /** Checkers that may fire there, since what they look at follows from the defect. */
+  /** The checkers that may also report a violation in the bug's script, as a consequence of the bug. */
   readonly mayFire?: readonly string[]
 }

@@ -1,6 +1,7 @@
 /**
- * Of each defect the first seed of `ordeal explore --bug NAME` that fails with it and is valid without it. `npm run seeds`
- * searches them anew; whatever changes what a seed draws, or what happens in the simulated world, changes these.
+ * Lists, for each bug, the first seed of `ordeal explore --bug NAME` that fails with the bug and is valid without it.
+ * Any change to the random draws or to the simulation's behaviour changes these seeds, and `npm run seeds` finds them
+ * again.
  */
 export const FIRST_FAILING_SEEDS: { readonly [bug: string]: number } = {
   'commit-old-term-by-count': 707,

@@ -1,4 +1,4 @@
-/** The registry of deliberate defects, in the order of the catalogue: one line each. */
+/** Lists all deliberate bugs of raft-kv in the order of the catalogue. */
 
 import { ackOnLeaderWrite } from './ack-on-leader-write.ts'
 import { applyUncommitted } from './apply-uncommitted.ts'

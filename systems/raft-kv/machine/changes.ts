@@ -1,4 +1,7 @@
-/** The commands of the watch workload. Their keys are registers under w/, and their events are kept until a client compacts them. */
+/**
+ * Implements the commands of the watch workload. Their keys are registers with the prefix w/, and their events are kept
+ * until a client compacts them.
+ */
 import type { Json } from '../../../harness/core/json.ts'
 import type { Version, WatchEvent, Write } from '../../../harness/core/watch.ts'
 import type { Executed } from './execute.ts'
@@ -7,7 +10,7 @@ import { type Store, withoutRegister, withRegister } from './store.ts'
 
 export const WATCHED_KEYS = 'w/'
 
-/** Undefined for what is malformed. */
+/** Parses the writes of a `change` request. Returns undefined if they are malformed. */
 export function parseWrites(value: Json): readonly Write[] | undefined {
   const writes = (value as { readonly writes?: Json } | null)?.writes
   const isWrite = (write: Json): write is Write =>
@@ -16,7 +19,7 @@ export function parseWrites(value: Json): readonly Write[] | undefined {
   return new Set(writes.map(([key]) => key)).size === writes.length ? writes : undefined
 }
 
-/** O(events since the last compaction). */
+/** Applies the writes of a `change` and records their events. It takes O(events since the last compaction). */
 export function executeChange(before: Store, index: number, writes: readonly Write[]): Executed {
   let store = before
   const events: WatchEvent[] = [...before.history.events]
@@ -34,7 +37,7 @@ export function executeChange(before: Store, index: number, writes: readonly Wri
   return { store: store === before ? store : { ...store, history: { ...store.history, events } }, value }
 }
 
-/** Keeps the events of the revision itself. A future revision compacts up to the current one. */
+/** Discards the watch events before `revision`. A revision in the future is capped at the current one. */
 export function executeCompaction(store: Store, revision: number): Executed {
   const compacted = Math.min(revision, store.revision)
   if (compacted <= store.history.compacted) return { store, value: revision }

@@ -1,53 +1,55 @@
 /**
- * What an entry of the log asks the state machine to do. Values are integers below 2^53 in size.
+ * Defines the commands that log entries give to the state machine. Values are safe integers.
  *
- * Registers, lists and locks live apart: the register `k`, the list `k` and the lock `k` are three objects, so no command
- * can meet an object of the wrong kind. Only a transaction's `r` names no kind: it sees the list of its key if there is
- * one, and else the register.
+ * Registers, lists and locks have separate namespaces, so no command can meet an object of the wrong kind. Only a
+ * transaction's read `r` names no kind. It reads the list with its key if there is one, and otherwise the register.
  */
 import type { Write as KeyWrite } from '../../../harness/core/watch.ts'
 
 export type Command = NoOp | Write | CompareAndSet | Append | Transaction | Acquire | Release | Change | Compaction
 
-/** See changes.ts. */
+/** This command writes or deletes watched keys. changes.ts implements it. */
 type Change = { readonly type: 'change'; readonly writes: readonly KeyWrite[] }
 type Compaction = { readonly type: 'compact'; readonly revision: number }
 
-/** Changes nothing; a new leader's first entry (Raft paper, section 8). */
+/** A no-op changes nothing. It is a new leader's first entry (Raft paper, section 8). */
 export type NoOp = { readonly type: 'no-op' }
 
 export type Write = { readonly type: 'write'; readonly key: string; readonly value: number }
 
 export type CompareAndSet = { readonly type: 'cas'; readonly key: string; readonly from: number; readonly to: number }
 
-/** To the end of the list of that key, which begins empty. */
+/** Appends a value to the list with this key. Every list is initially empty. */
 export type Append = { readonly type: 'append'; readonly key: string; readonly value: number }
 
-/** All of `ops` in their order, each seeing those before it, if all `compares` hold before the first; else none. */
+/**
+ * A transaction runs all its `ops` in order if all `compares` hold beforehand, and none otherwise. Each operation sees
+ * the effects of the earlier ones.
+ */
 export type Transaction = {
   readonly type: 'txn'
   readonly compares: readonly Compare[]
   readonly ops: readonly MicroOp[]
 }
 
-/** Elle's micro-operations: read, write a register, append to a list. */
+/** A micro-operation, as in Elle, reads a key, writes a register or appends to a list. */
 export type MicroOp =
   | readonly ['r', key: string, value: null]
   | readonly ['w', key: string, value: number]
   | readonly ['append', key: string, value: number]
 
 /**
- * `value`: the register's value; null while it was never written. `revision`: the index of the entry that last changed
- * what `r` would see; 0 while nothing did.
+ * A condition of a transaction. 'value' compares the register's value, which is null before the first write. 'revision'
+ * compares the index of the log entry that last changed the key, which is 0 before the first change.
  */
 export type Compare =
   | readonly ['value', key: string, value: number | null]
   | readonly ['revision', key: string, revision: number]
 
-/** Granted if the lock is free, or held by the owner already; forever, until it is released. */
+/** Acquires a lock if it is free or this owner already holds it. The lock never expires. */
 export type Acquire = { readonly type: 'acquire'; readonly lock: string; readonly owner: string }
 
-/** Only by its owner, and with the fencing token that it was granted with. */
+/** Releases a lock. It succeeds only for the lock's owner, with the fencing token that the acquire returned. */
 export type Release = {
   readonly type: 'release'
   readonly lock: string
@@ -55,22 +57,31 @@ export type Release = {
   readonly fence: number
 }
 
-/** Which command of which client it is, so that it takes effect once however often it is proposed; see sessions.ts. */
+/** Identifies a client's command, so that it takes effect only once however often it is proposed. See sessions.ts. */
 export type Session = {
   readonly id: string
-  /** Of the command in its session, growing. */
+  /** The command's number within its session. The numbers increase. */
   readonly serial: number
-  /** The client will never ask again for the results of serials below; it has them, or has given them up. */
+  /**
+   * The client will never again ask for the results of serials below this one, because it has received or abandoned
+   * them.
+   */
   readonly ackedBelow: number
-  /** An index that was applied somewhere when the session was opened. Absent: 0, right while no session was ever dropped. */
+  /**
+   * A log index that some node had applied when the session was opened. The default of 0 is correct as long as no
+   * session has been dropped.
+   */
   readonly openedAt?: number
 }
 
-/** Of the kind of a command, its lengths and its checksum. */
+/** The bytes that a command's type, lengths and checksum take on disk. */
 const FRAME_BYTES = 16
 const NUMBER_BYTES = 8
 
-/** About what the command takes up on a disk, one byte to a character. O(1), of a transaction O(its operations). */
+/**
+ * Estimates a command's size on disk, counting one byte per character. It takes constant time for each key in the
+ * command.
+ */
 export function bytesOf(command: Command): number {
   switch (command.type) {
     case 'no-op':

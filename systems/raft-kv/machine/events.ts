@@ -1,9 +1,10 @@
 /**
- * The last changes of registers and lists, for those who watch: a bounded window in chunks, so that a new event copies few
- * and the oldest go many at a time. Not a part of the state's digest: it says how the state came about.
+ * Keeps the most recent changes of registers and lists for watchers. The window is bounded and stored in chunks, so
+ * adding an event copies little, and the oldest events are dropped a chunk at a time. It is not part of the state's
+ * digest, because it records history rather than state.
  */
 
-/** The entry at `revision` wrote `value` to the register `key`, or appended it to the list `key`. */
+/** Records that the log entry at `revision` wrote `value` to the register `key`, or appended it to the list `key`. */
 export type ChangeEvent = {
   readonly revision: number
   readonly kind: 'write' | 'append'
@@ -14,9 +15,9 @@ export type ChangeEvent = {
 export type EventWindow = {
   readonly chunks: readonly Chunk[]
   readonly newest: Chunk
-  /** Of all events of this revision and later ones none is missing. */
+  /** The window holds all events from this revision on. */
   readonly floor: number
-  /** Full chunks that are kept beside the newest. */
+  /** The maximum number of full chunks that are kept in addition to the newest chunk. */
   readonly chunksMax: number
 }
 
@@ -25,7 +26,7 @@ type Chunk = readonly ChangeEvent[]
 const CHUNK_EVENTS = 32
 const EVENT_BYTES = 40
 
-/** Keeps at least the last `events`, and fewer than 64 more. */
+/** Returns an empty window that will keep at least the last `events` events, and fewer than 64 extra. */
 export function emptyWindow(events: number): EventWindow {
   return { chunks: [], newest: [], floor: 0, chunksMax: Math.ceil(events / CHUNK_EVENTS) }
 }
@@ -35,12 +36,15 @@ export function withEvent(window: EventWindow, event: ChangeEvent): EventWindow 
   if (newest.length < CHUNK_EVENTS) return { chunks, newest: [...newest, event], floor, chunksMax }
   const kept = [...chunks, newest]
   const dropped = kept.length > chunksMax ? kept.shift() : undefined
-  // The rest of the last dropped entry's events may still be here, but its first ones are not.
+  // The floor moves past the last dropped revision, because only some of that revision's events may be left.
   const newFloor = dropped === undefined ? floor : (dropped.at(-1)?.revision ?? 0) + 1
   return { chunks: kept, newest: [event], floor: newFloor, chunksMax }
 }
 
-/** The events of `key` from revision `from` on, it included, in order; undefined if some may be missing. O(the window). */
+/**
+ * Returns the events of `key` from revision `from` (inclusive) in order, or undefined if some may have been dropped. It
+ * scans the whole window.
+ */
 export function eventsFrom(window: EventWindow, key: string, from: number): readonly ChangeEvent[] | undefined {
   if (from < window.floor) return undefined
   const found: ChangeEvent[] = []
@@ -50,7 +54,7 @@ export function eventsFrom(window: EventWindow, key: string, from: number): read
   return found
 }
 
-/** A flat estimate for each event. */
+/** Estimates the window's size on disk with a fixed size per event. */
 export function bytesOfWindow({ chunks, newest }: EventWindow): number {
   return (chunks.length * CHUNK_EVENTS + newest.length) * EVENT_BYTES
 }

@@ -1,18 +1,18 @@
 /**
- * What each command does to the store, and what its client is told. Total: every command has an answer, and the same
- * store, index and command give the same one on every node (Raft paper, section 2).
+ * Executes commands on the store. Every command has a result, and the same store, index and command give the same
+ * result on every node (Raft paper, section 2).
  *
- * | command  | answer                                                                                        |
- * |----------|-----------------------------------------------------------------------------------------------|
- * | no-op    | null                                                                                          |
- * | write    | [revision, value]: the revision that it made                                                  |
- * | append   | [revision, value]: the same                                                                   |
- * | cas      | { applied: true, revision } or { applied: false, seen: [revision, value or null] }             |
- * | txn      | { applied: true, revision, ops } or { applied: false, failed }, see transaction.ts             |
- * | acquire  | { applied: true, fence } or { applied: false, holder: [owner, fence] }                         |
- * | release  | { applied: true } or { applied: false, holder: [owner, fence] or null }                        |
+ * | command | result                                                                             |
+ * |---------|------------------------------------------------------------------------------------|
+ * | no-op   | null                                                                               |
+ * | write   | [revision, value], with the revision that the write created                        |
+ * | append  | [revision, value], as for a write                                                  |
+ * | cas     | { applied: true, revision } or { applied: false, seen: [revision, value or null] } |
+ * | txn     | { applied: true, revision, ops } or { applied: false, failed }, see transaction.ts |
+ * | acquire | { applied: true, fence } or { applied: false, holder: [owner, fence] }             |
+ * | release | { applied: true } or { applied: false, holder: [owner, fence] or null }            |
  *
- * A refusal (`applied: false`) is an answer like another: it observed the object and changed nothing.
+ * A refusal (`applied: false`) is a normal result: the command observed the object and changed nothing.
  */
 import type { Json } from '../../../harness/core/json.ts'
 import { executeChange, executeCompaction } from './changes.ts'
@@ -21,10 +21,10 @@ import { holderOf, readRegister } from './reads.ts'
 import { type Store, withAppended, withLock, withoutLock, withRegister } from './store.ts'
 import { executeTransaction } from './transaction.ts'
 
-/** `store` is the same object if nothing changed. */
+/** The new store and the command's result. `store` is the same object as before if nothing changed. */
 export type Executed = { readonly store: Store; readonly value: Json }
 
-/** `index`: of the command's entry. */
+/** Executes one command. `index` is the index of its log entry. */
 export function execute(store: Store, index: number, command: Command): Executed {
   switch (command.type) {
     case 'no-op':

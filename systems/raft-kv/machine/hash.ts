@@ -1,16 +1,18 @@
 /**
- * Hashes of what a state machine holds, and sums of them: the sum over a set is the same in whatever order it was built,
- * and one member is taken out or put in at O(1) (Bellare & Micciancio, "A New Paradigm for Collision-free Hashing:
- * Incrementality at Reduced Cost", 1997; ours guards against mistakes, not against enemies).
+ * Hashes the contents of a state machine incrementally. The hash of a set is the sum of its members' hashes, so it does
+ * not depend on their order, and adding or removing a member takes O(1) (Bellare & Micciancio, "A New Paradigm for
+ * Collision-free Hashing: Incrementality at Reduced Cost", 1997). This variant detects mistakes and is not
+ * cryptographically secure.
  *
- * A hash is an integer below 2^52, so the sum of two is exact. Integer arithmetic only: the same on every engine.
+ * A hash is an integer below 2^52, so the sum of two is exact. Only integer arithmetic is used, so every JavaScript
+ * engine gives the same result.
  */
 
 const LIMIT = 2 ** 52
 const WORD = 2 ** 32
 const HIGH_MASK = 0xfffff
 
-/** What is hashed, so that things of different kinds with the same numbers differ. */
+/** Each kind of object has its own tag, so that different kinds with the same numbers get different hashes. */
 export const KIND = {
   register: 1,
   list: 2,
@@ -21,7 +23,7 @@ export const KIND = {
   forgotten: 7,
 } as const
 
-/** Of three integers below 2^53 in size. Two lanes of 32 bits, which differ in their multipliers. */
+/** Hashes a kind and three safe integers, in two 32-bit lanes with different multipliers. */
 export function hashOf(kind: number, a: number, b: number, c: number): number {
   let low = Math.imul(kind, 0x9e3779b1)
   let high = Math.imul(kind, 0x7feb352d)
@@ -34,7 +36,7 @@ export function hashOf(kind: number, a: number, b: number, c: number): number {
   return joined(low, high)
 }
 
-/** FNV-1a in two lanes. */
+/** Hashes text with FNV-1a in two 32-bit lanes. */
 export function hashOfText(text: string): number {
   let low = 0x811c9dc5
   let high = text.length
@@ -52,13 +54,16 @@ export function hashSum(a: number, b: number): number {
   return sum >= LIMIT ? sum - LIMIT : sum
 }
 
-/** The sum without `before` and with `after`; 0 for what was not there or is no longer. */
+/**
+ * Replaces the hash `before` with `after` in a sum of hashes. Pass 0 as `before` to add a member, or as `after` to
+ * remove one.
+ */
 export function hashReplaced(sum: number, before: number, after: number): number {
   const rest = sum - before
   return hashSum(rest < 0 ? rest + LIMIT : rest, after)
 }
 
-/** After Murmur3's steps. */
+/** Mixes a word into the hash, following the steps of Murmur3. */
 function lowLane(hash: number, word: number): number {
   const mixed = Math.imul(hash ^ word, 0x85ebca6b)
   return mixed ^ (mixed >>> 13)

@@ -1,6 +1,6 @@
 /**
- * Commands as evidence: how a client's request is found again in a node's log. Keys are told apart by a prefix, as in
- * etcd's registers: `r/` a register, `a/` a list, `l/` a lock.
+ * Describes commands as writes, so that a client's request can be found in a node's log as evidence. As with etcd, a
+ * prefix gives the kind of key: `r/` for a register, `a/` for a list and `l/` for a lock.
  */
 
 import type { ClientRequest } from '../../../harness/contracts/client.ts'
@@ -9,13 +9,19 @@ import { WATCHED_KEYS } from './changes.ts'
 import type { Command } from './command.ts'
 import { parseRequest } from './request.ts'
 
-/** The write that a request makes, of a transaction its first; undefined for what writes nothing, or is malformed. */
+/**
+ * Returns the write that a request makes, or a transaction's first write. Returns undefined if the request writes
+ * nothing or is malformed.
+ */
 export function logged(request: ClientRequest): LoggedWrite | undefined {
   const asked = parseRequest(request)
   return asked?.type === 'command' ? logRequestOf(asked.command).writes[0] : undefined
 }
 
-/** The command as a log has it. A release deletes; what compares first, and locks, are conditional. */
+/**
+ * Describes a command by its writes. Releasing a lock counts as a delete. Lock commands and commands with a comparison
+ * are conditional.
+ */
 export function logRequestOf(command: Command): LogRequest {
   const kind = command.type
   switch (kind) {

@@ -1,6 +1,7 @@
 /**
- * The replicated state machine of raft-kv (Raft paper, section 2): registers, lists, locks, and the sessions of clients. A
- * machine is a value, so it is its own snapshot. The same entries in the same order give equal machines and results.
+ * Implements raft-kv's replicated state machine (Raft paper, section 2), which holds registers, lists, locks and client
+ * sessions. A machine is immutable, so it serves as its own snapshot. The same entries in the same order give equal
+ * machines and results.
  */
 import type { Json } from '../../../harness/core/json.ts'
 import type { Command, Session } from './command.ts'
@@ -12,28 +13,31 @@ import { emptySessions, pastOf, type Sessions, withEntry } from './sessions.ts'
 import { bytesOfStore, emptyStore, type Store } from './store.ts'
 
 export type Machine = {
-  /** Of the last entry that was applied. */
+  /** The log index of the last applied entry. */
   readonly appliedIndex: number
   readonly store: Store
   readonly sessions: Sessions
 }
 
-/** The same on all nodes, else their machines come to differ. */
+/** These limits must be the same on all nodes, or their state machines diverge. */
 export type MachineLimits = {
-  /** Sessions that are remembered at once, at least 1. */
+  /** The maximum number of client sessions that the machine remembers. It must be at least 1. */
   readonly sessions: number
-  /** Changes that those who watch may lag behind, at least so many. */
+  /** The machine keeps at least this many recent changes for watchers that lag behind. */
   readonly events: number
 }
 
 export type Applied = { readonly machine: Machine; readonly result: Result }
 
-/** Dissertation, section 6.3: a command that was seen before is not applied again. */
+/**
+ * Decides whether to skip a command as a duplicate. A command that was seen before must not be applied again (Raft
+ * dissertation, section 6.3).
+ */
 export type IsRepeat = (seen: boolean) => boolean
 
 const DEFAULT_LIMITS: MachineLimits = { sessions: 1000, events: 1000 }
 
-/** The same object for all that begin with the usual limits. */
+/** All machines with the default limits start from this one shared object. */
 const EMPTY = machineWith(DEFAULT_LIMITS)
 
 export function emptyMachine(limits: MachineLimits = DEFAULT_LIMITS): Machine {
@@ -45,10 +49,11 @@ function machineWith({ sessions, events }: MachineLimits): Machine {
 }
 
 /**
- * Applies the entry at `index`, greater than `appliedIndex`. `session` is absent for what no client asked for. A repeated
- * serial answers the result that is kept of it and changes the session's record alone; one that was acknowledged, or whose
- * session may have been dropped, answers `info` and changes nothing else either.
- * Cost: O(log of the number of keys and sessions), and O(length) of lists and transactions in it.
+ * Applies the log entry at `index`, which must be greater than `appliedIndex`. `session` is absent for commands that no
+ * client requested. A repeated command returns its stored result and changes only the session's record. It returns
+ * `info` instead if its result was already acknowledged or its session may have been dropped.
+ * The cost is logarithmic in the number of keys and sessions, and linear in the length of the command's lists and
+ * transactions.
  */
 export function applyCommand(
   machine: Machine,
@@ -79,20 +84,21 @@ export function applyCommand(
   }
 }
 
-/** What a client that asks `query` is told; see query.ts. */
+/** Answers a query from the machine's current state. query.ts lists the results. */
 export function readMachine({ store, appliedIndex }: Machine, query: Query): Json {
   return readStore(store, appliedIndex, query)
 }
 
 /**
- * A digest of the registers, lists, locks and sessions: an integer below 2^52, equal where these are equal, in whatever
- * order they came about. Not of `appliedIndex` and of the window for those who watch. O(1).
+ * Returns a digest of the registers, lists, locks and sessions in O(1), as an integer below 2^52. Equal contents give
+ * equal digests, in whatever order they were written. The digest excludes `appliedIndex` and the events kept for
+ * watchers.
  */
 export function digestOf({ store, sessions }: Machine): number {
   return hashSum(store.hash, sessions.hash)
 }
 
-/** About what a snapshot of it takes up on a disk. O(1). */
+/** Estimates the size of the machine's snapshot on disk, in O(1). */
 export function bytesOfMachine({ store, sessions }: Machine): number {
   return bytesOfStore(store) + sessions.bytes
 }

@@ -1,12 +1,12 @@
-/** A transaction as a client writes it: a list of micro-operations, or { compares, ops }. */
+/** Parses a client's transaction, which is either a list of micro-operations or { compares, ops }. */
 import type { Json } from '../../../harness/core/json.ts'
 import type { Compare, MicroOp } from './command.ts'
 import { isArray, isIndex, isText, isValue } from './json-checks.ts'
-import type { Asked } from './request.ts'
+import type { ParsedRequest } from './request.ts'
 import { isReadOnly } from './transaction.ts'
 
-/** Undefined for what is malformed, and for one that does nothing. */
-export function parseTransaction(value: Json): Asked | undefined {
+/** Returns the transaction as a query or command, or undefined if it is malformed or has no operations. */
+export function parseTransaction(value: Json): ParsedRequest | undefined {
   const compares = parsedAll(isArray(value) ? [] : memberOf(value, 'compares'), parseCompare)
   const ops = parsedAll(isArray(value) ? value : memberOf(value, 'ops'), parseMicroOp)
   if (compares === undefined || ops === undefined || ops.length === 0) return undefined

@@ -1,17 +1,17 @@
 /**
- * An immutable map from strings: a change answers a new map that shares all but one path with the old one (Bagwell's hash
- * array mapped trie, 16 ways, without bitmaps). So a node's state stays a value, whatever the number of keys.
- * Cost of each call: O(log16 of the size) steps of 16 pointers. Order of iteration: by hash, the same everywhere.
+ * Implements an immutable map with string keys, so that a node's state stays immutable at any size. A change returns a
+ * new map that shares all but one path with the old one (Bagwell's hash array mapped trie, 16-way, without bitmaps).
+ * Each call takes O(log16 size) steps of 16 pointers. Iteration is in hash order, which is the same everywhere.
  */
 
-/** `next`: another key with the same hash. */
+/** A leaf of the trie. `next` links to another key with the same hash. */
 type Leaf<Value> = {
   readonly hash: number
   readonly key: string
   readonly value: Value
   readonly next: Leaf<Value> | undefined
 }
-/** Always of WAYS slots. */
+/** A branch of the trie always has WAYS slots. */
 type Branch<Value> = readonly Trie<Value>[]
 type Trie<Value> = Branch<Value> | Leaf<Value> | undefined
 
@@ -77,7 +77,7 @@ function remove<Value>(trie: Trie<Value>, shift: number, hash: number, key: stri
   return trie.hash === hash ? without(trie, key) : trie
 }
 
-/** slice() is several times as fast here as with(). */
+/** Returns a copy of the branch with one slot replaced. slice() is several times as fast here as with(). */
 function withSlot<Value>(branch: Branch<Value>, slot: number, child: Trie<Value>): Branch<Value> {
   const copy = branch.slice()
   copy[slot] = child
@@ -102,7 +102,7 @@ function slotOf(hash: number, shift: number): number {
   return (hash >>> shift) & (WAYS - 1)
 }
 
-/** FNV-1a, 32 bits. */
+/** Returns the key's 32-bit FNV-1a hash. */
 function hashOf(key: string): number {
   let hash = 0x811c9dc5 | 0
   for (let i = 0; i < key.length; i++) hash = Math.imul(hash ^ key.charCodeAt(i), 0x01000193)

@@ -1,13 +1,13 @@
 /**
- * What clients may ask without changing anything.
+ * Defines the read-only queries of the state machine.
  *
- * | query     | answer                                                                                            |
- * |-----------|---------------------------------------------------------------------------------------------------|
- * | read      | [revision, value], or [0, null] while it was never written                                         |
- * | read-list | [revision, items], or [0, []] while nothing was appended                                           |
- * | read-txn  | as a transaction (transaction.ts)                                                                  |
- * | holder    | [owner, fencing token], or null while the lock is free                                             |
- * | watch     | { events: [[revision, value], ...], next }, or { compacted: floor } if some of them are missing    |
+ * | query     | result                                                                                    |
+ * |-----------|-------------------------------------------------------------------------------------------|
+ * | read      | [revision, value], or [0, null] if the register was never written                         |
+ * | read-list | [revision, items], or [0, []] if nothing was appended                                     |
+ * | read-txn  | the same as for a transaction (transaction.ts)                                            |
+ * | holder    | [owner, fencing token], or null if the lock is free                                       |
+ * | watch     | { events: [[revision, value], ...], next }, or { compacted: floor } if events are missing |
  */
 import type { Json } from '../../../harness/core/json.ts'
 import type { Compare, MicroOp } from './command.ts'
@@ -18,13 +18,13 @@ import { executeTransaction } from './transaction.ts'
 export type Query =
   | { readonly type: 'read'; readonly key: string }
   | { readonly type: 'read-list'; readonly key: string }
-  /** `ops` must be reads. */
+  /** A read-only transaction. All its `ops` must be reads. */
   | { readonly type: 'read-txn'; readonly compares: readonly Compare[]; readonly ops: readonly MicroOp[] }
   | { readonly type: 'holder'; readonly lock: string }
-  /** Changes by entries from `revision` on, it included. */
+  /** A watch returns the key's changes from `revision` (inclusive) on. */
   | { readonly type: 'watch'; readonly key: string; readonly revision: number }
 
-/** O(log of the number of keys); of a watch O(the window). */
+/** Answers a query. The cost is logarithmic in the number of keys, except that a watch scans all retained events. */
 export function readStore(store: Store, appliedIndex: number, query: Query): Json {
   switch (query.type) {
     case 'read':

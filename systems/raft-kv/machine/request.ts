@@ -1,23 +1,24 @@
 /**
- * Requests of clients as commands and queries. Checked by hand: this runs for every operation.
+ * Parses client requests into commands and queries. The validation is hand-written for speed, because it runs for every
+ * operation.
  *
- * | f          | key  | value                                     | becomes                                            |
- * |------------|------|-------------------------------------------|----------------------------------------------------|
- * | read       | key  | null                                      | query                                              |
- * | read-local | key  | null                                      | query, to be answered from the node's own state    |
- * | read-list  | key  | null                                      | query                                              |
- * | write      | key  | value                                     | command                                            |
- * | cas        | key  | [from, to]                                | command                                            |
- * | append     | key  | value                                     | command                                            |
- * | txn        | none | [op, ...] or { compares: [...], ops }      | query if it only reads, else command               |
- * | acquire    | lock | owner                                     | command                                            |
- * | release    | lock | [owner, fence]                            | command                                            |
- * | holder     | lock | null                                      | query                                              |
- * | watch      | key  | the revision from which on                | query                                              |
- * | change     | none | { writes: [[key, value or null], ...] }   | command                                            |
- * | compact    | none | the first revision to keep                | command                                            |
+ * | f          | key  | value                                   | becomes                                   |
+ * |------------|------|-----------------------------------------|-------------------------------------------|
+ * | read       | key  | null                                    | query                                     |
+ * | read-local | key  | null                                    | query, answered from the node's own state |
+ * | read-list  | key  | null                                    | query                                     |
+ * | write      | key  | value                                   | command                                   |
+ * | cas        | key  | [from, to]                              | command                                   |
+ * | append     | key  | value                                   | command                                   |
+ * | txn        | none | [op, ...] or { compares: [...], ops }   | query if it only reads, else command      |
+ * | acquire    | lock | owner                                   | command                                   |
+ * | release    | lock | [owner, fence]                          | command                                   |
+ * | holder     | lock | null                                    | query                                     |
+ * | watch      | key  | the first revision to report            | query                                     |
+ * | change     | none | { writes: [[key, value or null], ...] } | command                                   |
+ * | compact    | none | the first revision to keep              | command                                   |
  *
- * Values are integers below 2^53 in size; keys, locks and owners are texts that are not empty.
+ * Values are safe integers. Keys, locks and owners are non-empty strings.
  */
 
 import type { ClientRequest } from '../../../harness/contracts/client.ts'
@@ -29,12 +30,12 @@ import { isArray, isIndex, isText, isValue } from './json-checks.ts'
 import { parseTransaction } from './parse-transaction.ts'
 import type { Query } from './query.ts'
 
-/** `local`: to be answered from the node's own state, as it is. */
-export type Asked =
+/** A parsed client request. A `local` query is answered from the node's own state, which may be stale. */
+export type ParsedRequest =
   | { readonly type: 'command'; readonly command: Command }
   | { readonly type: 'query'; readonly query: Query; readonly local: boolean }
 
-/** The functions that parseRequest knows. */
+/** The client functions that parseRequest accepts. */
 export const MACHINE_FUNCTIONS: readonly string[] = [
   'read',
   'read-local',
@@ -51,8 +52,8 @@ export const MACHINE_FUNCTIONS: readonly string[] = [
   'compact',
 ]
 
-/** Undefined for what is malformed. */
-export function parseRequest({ f, key, value }: ClientRequest): Asked | undefined {
+/** Parses a client request. Returns undefined if it is malformed. */
+export function parseRequest({ f, key, value }: ClientRequest): ParsedRequest | undefined {
   if (f === 'txn') return key === undefined ? parseTransaction(value) : undefined
   if (f === CHANGE || f === 'compact') return parseUpdate(f, value)
   if (!isText(key)) return undefined
@@ -80,13 +81,13 @@ export function parseRequest({ f, key, value }: ClientRequest): Asked | undefine
   }
 }
 
-function parseUpdate(f: typeof CHANGE | 'compact', value: Json): Asked | undefined {
+function parseUpdate(f: typeof CHANGE | 'compact', value: Json): ParsedRequest | undefined {
   if (f === 'compact') return isIndex(value) ? command({ type: f, revision: value }) : undefined
   const writes = parseWrites(value)
   return writes && command({ type: f, writes })
 }
 
-function parsePair(f: 'cas' | 'release', key: string, value: Json): Asked | undefined {
+function parsePair(f: 'cas' | 'release', key: string, value: Json): ParsedRequest | undefined {
   if (!isArray(value) || value.length !== 2) return undefined
   const [first, second] = value
   if (f === 'cas')
@@ -96,10 +97,10 @@ function parsePair(f: 'cas' | 'release', key: string, value: Json): Asked | unde
     : undefined
 }
 
-function command(asked: Command): Asked {
+function command(asked: Command): ParsedRequest {
   return { type: 'command', command: asked }
 }
 
-function query(asked: Query): Asked {
+function query(asked: Query): ParsedRequest {
   return { type: 'query', query: asked, local: false }
 }

@@ -1,13 +1,13 @@
 /**
- * Sessions: a client's command takes effect once, however often it is proposed (dissertation, section 6.3). A session is
- * known by its id, its commands are numbered; the machine keeps the results of those that the client may still ask
- * for. Several may be under way, and reach the log in any order.
+ * Implements client sessions, which make a command take effect only once however often it is proposed (Raft
+ * dissertation, section 6.3). A session has an id and numbers its commands, and the machine keeps the results that the
+ * client may still ask for. Several commands may be in flight and reach the log in any order.
  *
- * The dissertation has clients open a session by an entry of its own, so that a machine that knows no such session can be
- * sure that it was dropped. Here a session begins with whichever of its commands comes first, and `openedAt` does the same
- * service: all entries of a session come after it. Of the sessions that were dropped none has an entry after
- * `forgottenAt`. So an unknown session with `openedAt` >= `forgottenAt` is definitely a new one; any other may have a past
- * that is forgotten, so nothing of it may be applied, and its client must open a new session.
+ * In the dissertation, a client opens its session with a separate log entry, so an unknown session must have been
+ * dropped. Here a session begins with whichever of its commands comes first, and `openedAt` serves the same purpose.
+ * All entries of a session come after its `openedAt`, and no dropped session has an entry after `forgottenAt`. An
+ * unknown session with `openedAt` >= `forgottenAt` is therefore definitely new. Any other unknown session may have been
+ * dropped, so its commands are not applied and its client must open a new session.
  */
 import type { Session } from './command.ts'
 import { hashOf, hashOfText, hashReplaced, KIND } from './hash.ts'
@@ -15,17 +15,17 @@ import { PersistentMap } from './persistent-map.ts'
 import type { Result } from './result.ts'
 
 type SessionRecord = {
-  /** Of the last entry that belonged to it. */
+  /** The log index of the session's last entry. */
   readonly lastIndex: number
   readonly ackedBelow: number
   readonly kept: readonly Kept[]
-  /** Of the session without what it keeps. */
+  /** The hash of the session, excluding its stored results. */
   readonly hash: number
 }
 
 /**
- * A result needs no hash of its own beside the index of the entry that gave it: of machines whose digests were equal before
- * that entry, all were given the same.
+ * A stored result of a command. Its hash covers the entry's index instead of the result, because machines with equal
+ * digests before that entry computed the same result.
  */
 type Kept = { readonly serial: number; readonly result: Result; readonly hash: number }
 
@@ -33,13 +33,16 @@ export type Sessions = {
   readonly byId: PersistentMap<SessionRecord>
   readonly count: number
   readonly max: number
-  /** Index of the last entry of all sessions that were dropped; 0 while none was. */
+  /** The highest log index of any entry of a dropped session, or 0 if no session has been dropped. */
   readonly forgottenAt: number
   readonly hash: number
   readonly bytes: number
 }
 
-/** What is known of a command before it is applied. `gone`: its result was acknowledged; `expired`: its session is gone. */
+/**
+ * The history of a command that is about to be applied. It is `none` for a new command, `gone` if its result was
+ * acknowledged and discarded, `expired` if its session may have been dropped, or else its stored result.
+ */
 export type Past = 'none' | 'gone' | 'expired' | Result
 
 const SESSION_BYTES = 32
@@ -50,7 +53,7 @@ export function emptySessions(max: number): Sessions {
   return { byId: PersistentMap.empty(), count: 0, max, forgottenAt: 0, hash: 0, bytes: 0 }
 }
 
-/** O(what the session keeps). */
+/** Looks up whether a command was applied before. The cost is linear in the session's stored results. */
 export function pastOf(sessions: Sessions, { id, serial, openedAt = 0 }: Session): Past {
   const session = sessions.byId.get(id)
   if (session === undefined) return openedAt < sessions.forgottenAt ? 'expired' : 'none'
@@ -60,8 +63,9 @@ export function pastOf(sessions: Sessions, { id, serial, openedAt = 0 }: Session
 }
 
 /**
- * After the entry at `index`, which belonged to the session: its result is kept, if it is a new one, and what the client
- * acknowledges is dropped. O(what the session keeps); O(sessions) if another has to go for it.
+ * Updates a session after its entry at `index`: stores the result if it is new, and discards the results that the
+ * client has acknowledged. The cost is linear in the session's stored results, or in the number of sessions if one must
+ * be evicted.
  */
 export function withEntry(
   sessions: Sessions,
@@ -97,7 +101,7 @@ export function withEntry(
   }
 }
 
-/** The least recently used by the order of the log goes: the same one on every node. */
+/** Evicts the least recently used session. Recency follows the log order, so every node evicts the same session. */
 function withoutOldest(sessions: Sessions): Sessions {
   let oldest: readonly [string, SessionRecord] | undefined
   for (const entry of sessions.byId.entries())

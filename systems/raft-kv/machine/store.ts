@@ -1,13 +1,13 @@
 /**
- * What clients see of the state machine: registers, lists, locks, and the window of their last changes. A value: each
- * change answers a new store. Its hash is the sum of the hashes of all objects, kept at O(1) a change.
+ * Holds the data that clients see: registers, lists, locks and their recent changes. A store is immutable, so each
+ * change returns a new one. Its hash is the sum of the hashes of all objects, and is updated in O(1) per change.
  */
 import type { WatchEvent } from '../../../harness/core/watch.ts'
 import { bytesOfWindow, type EventWindow, emptyWindow, withEvent } from './events.ts'
 import { hashOf, hashOfText, hashReplaced, KIND } from './hash.ts'
 import { PersistentMap } from './persistent-map.ts'
 
-/** `revision`: the index of the entry that last changed it. `hash`: of the object with its key. */
+/** A register's `revision` is the index of the log entry that last changed it. Its `hash` also covers its key. */
 export type Register = { readonly revision: number; readonly value: number; readonly hash: number }
 
 export type List = {
@@ -17,27 +17,30 @@ export type List = {
   readonly hash: number
 }
 
-/** `fence`: the fencing token, the index of the granting entry, so tokens of a lock grow (Kleppmann, 2016). */
+/**
+ * A held lock. Its fencing token `fence` is the index of the log entry that granted it, so a lock's tokens increase
+ * (Kleppmann, 2016).
+ */
 export type Lock = { readonly owner: string; readonly fence: number; readonly hash: number }
 
 export type Store = {
-  /** The index of the entry that last changed a register or a list; 0 while none did. */
+  /** The index of the log entry that last changed a register or a list, or 0 if none has. */
   readonly revision: number
   readonly registers: PersistentMap<Register>
   readonly lists: PersistentMap<List>
   readonly locks: PersistentMap<Lock>
   readonly events: EventWindow
-  /** For watch streams: all events from the revision `compacted` on (changes.ts). */
+  /** All events from the revision `compacted` on, which are kept for watch streams (changes.ts). */
   readonly history: { readonly events: readonly WatchEvent[]; readonly compacted: number }
   readonly hash: number
-  /** Of the objects, without the window. */
+  /** The estimated size of the registers, lists and locks, excluding the retained events. */
   readonly bytes: number
 }
 
 const OBJECT_BYTES = 24
 const ITEM_BYTES = 8
 
-/** `events`: how many changes those who watch may lag behind, at least. */
+/** Returns an empty store that will keep at least `events` recent changes for watchers. */
 export function emptyStore(events: number): Store {
   return {
     revision: 0,
@@ -66,7 +69,7 @@ export function withRegister(store: Store, index: number, key: string, value: nu
   }
 }
 
-/** `old` must be what is stored there. */
+/** Deletes a register. `old` must be the register that is currently stored under `key`. */
 export function withoutRegister(store: Store, index: number, key: string, old: Register): Store {
   return {
     ...store,
@@ -77,7 +80,7 @@ export function withoutRegister(store: Store, index: number, key: string, old: R
   }
 }
 
-/** O(the list): it is copied, so that those who read it may keep it. */
+/** Appends a value to a list. The list is copied, in linear time, so that readers can keep the old one. */
 export function withAppended(store: Store, index: number, key: string, value: number): Store {
   const old = store.lists.get(key)
   const itemsHash = hashOf(KIND.item, old?.itemsHash ?? 0, value, 0)
@@ -95,7 +98,7 @@ export function withAppended(store: Store, index: number, key: string, value: nu
   }
 }
 
-/** The lock must be free. */
+/** Grants a lock, which must be free. */
 export function withLock(store: Store, name: string, owner: string, fence: number): Store {
   const hash = hashOf(KIND.lock, hashOfText(name), hashOfText(owner), fence)
   return {
@@ -106,7 +109,7 @@ export function withLock(store: Store, name: string, owner: string, fence: numbe
   }
 }
 
-/** `lock` must be what is held there. */
+/** Releases a lock. `lock` must be the lock that is currently stored under `name`. */
 export function withoutLock(store: Store, name: string, lock: Lock): Store {
   return {
     ...store,

@@ -1,9 +1,11 @@
 /**
- * Transactions of micro-operations: all or nothing, in one entry of the log, so strictly serializable.
+ * Executes transactions of micro-operations. A transaction is a single log entry, so it is atomic and strictly
+ * serializable.
  *
- * Applied: { applied: true, revision, ops }, `ops` as asked for with what was read in the place of null, as Elle wants
- * them: a register's value, a list's items, null for what was never written. `revision`: of the store after it.
- * Refused: { applied: false, failed: [compare, ...] }, each compare that did not hold with what was seen instead.
+ * An applied transaction returns { applied: true, revision, ops }, where `revision` is the store's new revision. As
+ * Elle expects, each read in `ops` carries its result: a register's value, a list's items, or null for a key that was
+ * never written. A refused transaction returns { applied: false, failed: [compare, ...] }, which lists each failed
+ * comparison with the value that it saw.
  */
 import type { Json } from '../../../harness/core/json.ts'
 import type { Compare, MicroOp, Transaction } from './command.ts'
@@ -28,7 +30,7 @@ export function executeTransaction(before: Store, index: number, { compares, ops
   return { store, value: { applied: true, revision: store.revision, ops: done } }
 }
 
-/** Whether it changes nothing, whatever the store holds: such a transaction need not go through the log. */
+/** Returns true if all operations are reads. Such a transaction need not go through the log. */
 export function isReadOnly(ops: readonly MicroOp[]): boolean {
   return ops.every(([f]) => f === 'r')
 }

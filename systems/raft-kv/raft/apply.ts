@@ -1,7 +1,7 @@
 /**
- * Applying committed entries in the order of the log (section 5.3; Figure 2, All Servers), answering the clients who waited
- * for that (commands at the node that received them, reads whose index is reached, watches that have something to tell),
- * and compacting the log now and then (section 7).
+ * Applies committed entries in log order (Raft paper, section 5.3 and Figure 2, All Servers), and periodically compacts
+ * the log (section 7). It also replies to the clients that were waiting: for a command at the node that received it,
+ * for a read whose index has been reached, or for a watch with new events.
  */
 import { applyCommand, type Machine, readMachine } from '../machine/machine.ts'
 import type { Result } from '../machine/result.ts'
@@ -21,19 +21,20 @@ export function applyCommitted(state: RaftState, turn: Turn): RaftState {
     machine = applied.machine
     if (entry.type === 'command' && applied.result !== undefined) waits = answer(waits, entry, applied.result, turn)
   }
-  return compact(withAdvanced({ ...state, machine, waits, appliedIndex: applyTo }, turn), turn)
+  return compact(serveWaiting({ ...state, machine, waits, appliedIndex: applyTo }, turn), turn)
 }
 
-/** The machine has come further: those are answered who wait for no command of their own. */
-export function withAdvanced(state: RaftState, turn: Turn): RaftState {
-  return serveReads(tellWatchers(state, turn), turn)
+/** Replies to the waiting reads and watches after the state machine has advanced. */
+export function serveWaiting(state: RaftState, turn: Turn): RaftState {
+  return serveReads(notifyWatchers(state, turn), turn)
 }
 
 type Applied = { readonly machine: Machine; readonly result: Result | undefined; readonly isRepeat: boolean }
 
 /**
- * All nodes apply the same entries to the same machine, and again after a restart. What came of an entry the first time is
- * taken from then on, known by the identity of all that it follows from; so equal machines are one object, on whatever nodes.
+ * Applies one entry, with memoization. All nodes apply the same entries to the same machine, and do so again after a
+ * restart. The first result is therefore reused whenever the entry and the machine are the same objects, so that nodes
+ * in the same state share one machine object.
  */
 export function applyEntry(machine: Machine, index: number, entry: Entry, turn: Turn): Applied {
   const known = APPLIED.get(entry)
@@ -44,7 +45,7 @@ export function applyEntry(machine: Machine, index: number, entry: Entry, turn: 
   return applied
 }
 
-/** An entry is of one cluster, whose nodes all have the same rules. */
+/** The cache can ignore the rules, because an entry belongs to one cluster, whose nodes all have the same rules. */
 const APPLIED = new WeakMap<Entry, { readonly before: Machine; readonly index: number; readonly applied: Applied }>()
 
 function applyAnew(machine: Machine, index: number, entry: Entry, { rules }: Turn): Applied {
@@ -74,17 +75,20 @@ function answer(waits: Waits, entry: Entry & { type: 'command' }, result: Result
   return waits
 }
 
-/** The session of this life of this node. */
+/** Returns the id of the node's client session, which changes each time the node restarts. */
 export function sessionId({ context: { node, life } }: Turn): string {
   return `${node}.${life}`
 }
 
-/** Whether it is one of the sessions of this node's lives. */
+/** Returns true if the session belongs to this node, in its current or an earlier incarnation. */
 export function isSessionOf(id: string, node: string): boolean {
   return id.length > node.length && id[node.length] === '.' && id.startsWith(node)
 }
 
-/** Dissertation, section 6.4 steps 4 and 5: answers confirmed reads from the machine, once it is far enough. */
+/**
+ * Answers the confirmed reads whose index the state machine has applied (Raft dissertation, section 6.4, steps 4 and
+ * 5).
+ */
 export function serveReads(state: RaftState, turn: Turn): RaftState {
   const mayServe = (index: number) => turn.rules.mayServeRead(state.appliedIndex, index)
   if (!state.confirmedReads.some(({ index }) => mayServe(index))) return state
@@ -98,24 +102,28 @@ export function serveReads(state: RaftState, turn: Turn): RaftState {
   return { ...state, waits, confirmedReads: state.confirmedReads.filter(({ index }) => !mayServe(index)) }
 }
 
-function tellWatchers(state: RaftState, turn: Turn): RaftState {
+function notifyWatchers(state: RaftState, turn: Turn): RaftState {
   let waits: Map<number, ClientWait> | undefined
   for (const [request, wait] of state.waits) {
     if (wait.type !== 'watch') continue
-    const told = readMachine(state.machine, wait.query) as { events?: readonly unknown[] }
-    if (told.events?.length === 0) continue
-    replyOk(turn, request, told as never)
+    const watched = readMachine(state.machine, wait.query) as { events?: readonly unknown[] }
+    if (watched.events?.length === 0) continue
+    replyOk(turn, request, watched as never)
     waits ??= new Map<number, ClientWait>(state.waits)
     waits.delete(request)
   }
   return waits === undefined ? state : { ...state, waits }
 }
 
-/** Section 7: once enough entries were applied since the last snapshot, a new one replaces all but a few of them. */
+/**
+ * Takes a snapshot once enough entries were applied since the last one, and discards all but a few of those entries
+ * (Raft paper, section 7).
+ */
 function compact(state: RaftState, turn: Turn): RaftState {
   const { log, snapshot, appliedIndex, machine } = state
   const term = log.termAt(appliedIndex)
-  // An entry that is applied but not committed would be lost for good: the snapshot covers what is both.
+  // A snapshot may cover only committed entries, because an applied but uncommitted entry could never be undone
+  // afterwards.
   if (
     appliedIndex - snapshot.index < turn.features.snapshotEvery ||
     term === undefined ||

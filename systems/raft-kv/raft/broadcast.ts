@@ -1,11 +1,11 @@
 /**
- * What a leader sends to who lacks something: AppendEntries and snapshots (section 5.3; pipelining as in the dissertation, section
- * 10.2.1; flows as in etcd's Progress).
+ * Sends AppendEntries and snapshots from the leader to the followers that are behind (Raft paper, section 5.3).
+ * Pipelining follows section 10.2.1 of the dissertation, and the flow states follow etcd's Progress.
  */
 import type { Progress, RaftState } from './state.ts'
 import { send, type Turn } from './turn.ts'
 
-/** Of a follower of which nothing is known yet. */
+/** Returns the leader's initial record for a follower about which it knows nothing yet. */
 export function newProgress(nextIndex: number, { context: { nowUs } }: Turn): Progress {
   return {
     flow: 'probe',
@@ -14,11 +14,11 @@ export function newProgress(nextIndex: number, { context: { nowUs } }: Turn): Pr
     isProbing: false,
     ackedRound: 0,
     ackedSentUs: Number.NEGATIVE_INFINITY,
-    heardUs: nowUs,
+    lastReplyUs: nowUs,
   }
 }
 
-/** Sends every follower what it lacks, if it may be sent anything now. */
+/** Sends every follower the entries that it lacks, unless a probe or snapshot for it is still pending. */
 export function broadcast(state: RaftState, turn: Turn): RaftState {
   const { role } = state
   if (role.type !== 'leader') return state
@@ -29,8 +29,8 @@ export function broadcast(state: RaftState, turn: Turn): RaftState {
 }
 
 /**
- * The same for one follower; sends an AppendEntries without entries where there are none. Entries sent in a pipeline are
- * taken as delivered; a rejection will correct that.
+ * Sends one follower the entries that it lacks, or an empty AppendEntries if there are none. Pipelined entries are
+ * assumed to arrive, and a rejection corrects that assumption.
  */
 export function sendTo(state: RaftState, turn: Turn, peer: string, known: Progress): Progress {
   if (known.isProbing || known.flow === 'snapshot') return known

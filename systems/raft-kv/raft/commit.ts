@@ -1,5 +1,6 @@
 /**
- * A leader's log: appending to it, and moving the commit index (section 5.3 and 5.4.2; Figure 2, Leaders).
+ * Appends to the leader's log and advances its commit index (Raft paper, sections 5.3 and 5.4.2, and Figure 2,
+ * Leaders).
  */
 import { applyCommitted, isSessionOf } from './apply.ts'
 import { broadcast } from './broadcast.ts'
@@ -9,14 +10,17 @@ import type { Message } from './messages.ts'
 import { configurationOf, type LeaderRole, type RaftState, withLog } from './state.ts'
 import { mark, send, type Turn } from './turn.ts'
 
-/** Appends to the leader's own log and sends at once; it counts for itself when that is durable (onStable). */
+/**
+ * Appends entries to the leader's log and replicates them at once. The leader counts its own copy only once it is
+ * durable (onSynced).
+ */
 export function appendAsLeader(state: RaftState, turn: Turn, entries: readonly Entry[]): RaftState {
   return advanceCommit(broadcast(withLog(state, state.log.append(entries)), turn), turn)
 }
 
 /**
- * Commits what a quorum holds, if the rule of section 5.4.2 allows. It is enough to look at the highest such index: terms
- * never decrease along a log, so if that entry is of an earlier term, all before it are.
+ * Commits the entries that a quorum holds, if the highest one is from the leader's own term (Raft paper, section
+ * 5.4.2). Checking only the highest index is enough, because terms never decrease along a log.
  */
 export function advanceCommit(state: RaftState, turn: Turn): RaftState {
   const { role, log, term } = state
@@ -29,8 +33,8 @@ export function advanceCommit(state: RaftState, turn: Turn): RaftState {
 }
 
 /**
- * Followers that have everything learn of the commit at once, where a client waits for it; the others by what they are sent next.
- * A change of the configuration concerns all.
+ * Announces a new commit index at once to the up-to-date followers at which a client is waiting for it, or to all of
+ * them after a configuration change. The other followers learn it from their next message.
  */
 function broadcastCommit(state: RaftState, turn: Turn, isAwaited: (node: string) => boolean): RaftState {
   const { role, log, term, commitIndex } = state
@@ -59,7 +63,7 @@ function isAwaitedAt(node: string, log: Log, from: number, to: number): boolean 
   return false
 }
 
-/** The highest index up to which a quorum's logs are known to equal the leader's, and to be durable. */
+/** Returns the highest index up to which a quorum's logs are known to match the leader's and to be durable. */
 function replicatedIndex(state: RaftState, { progress }: LeaderRole, { context, rules }: Turn): number {
   const own = rules.leaderHolds(state.disk.stableIndex, state.log.lastIndex)
   return quorumValue(configurationOf(state), rules.isMajority, (node) =>

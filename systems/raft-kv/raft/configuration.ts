@@ -1,20 +1,23 @@
 /**
- * Who is a member of the cluster (Raft paper, section 6; dissertation, chapter 4): voters, while a joint change is under way
- * those of before too, and learners, which get the log and have no vote (dissertation 4.2.1).
+ * Describes the cluster's membership (Raft paper, section 6, and dissertation, chapter 4). It consists of the voters,
+ * the previous voters during a joint change, and learners, which receive the log but do not vote (dissertation 4.2.1).
  */
 export type Configuration = {
   readonly voters: readonly string[]
-  /** The voters of before, whose majority is needed as well; absent outside a joint change. */
+  /** The previous voters during a joint change, of whom a majority is also needed. It is absent otherwise. */
   readonly outgoing?: readonly string[]
   readonly learners: readonly string[]
-  /** Who are to be the voters once the learners have the log; absent without learners. */
+  /** The set of voters that takes effect once the learners have caught up. It is absent if there are no learners. */
   readonly next?: readonly string[]
 }
 
-/** Decides whether these many of so many are enough: Rules.isQuorum. */
+/** Decides whether `count` of `size` nodes are a majority. This is the type of Rules.isMajority. */
 type IsMajority = (count: number, size: number) => boolean
 
-/** Whether those for whom `agrees` holds are a quorum: a majority of the voters, and in a joint one of the others too. */
+/**
+ * Returns true if the nodes for which `agrees` holds are a majority of the voters and, during a joint change, also of
+ * the previous voters.
+ */
 export function isQuorum(
   { voters, outgoing }: Configuration,
   isMajority: IsMajority,
@@ -26,7 +29,7 @@ export function isQuorum(
   )
 }
 
-/** The highest value that a quorum has reached; each node has reached all below its own. */
+/** Returns the highest value, such as a log index, that a quorum of the nodes has reached or exceeded. */
 export function quorumValue(
   configuration: Configuration,
   isMajority: IsMajority,
@@ -44,7 +47,9 @@ export function quorumValue(
   return highest ?? 0
 }
 
-/** Everyone who gets the log, in the order of the lists, each once. */
+/**
+ * Returns all nodes that receive the log, without duplicates: the voters, then the previous voters, then the learners.
+ */
 export function membersOf({ voters, outgoing, learners }: Configuration): readonly string[] {
   return outgoing === undefined && learners.length === 0
     ? voters

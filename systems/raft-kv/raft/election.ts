@@ -1,6 +1,7 @@
 /**
- * Leader election (section 5.2, with the restriction of 5.4.1). With pre-vote (dissertation 9.6) a node first asks whether it
- * would be elected, so that one that was cut off does not come back with a higher term and depose a working leader.
+ * Implements leader election (Raft paper, section 5.2, with the restriction of 5.4.1). With pre-vote (dissertation
+ * 9.6), a node first asks whether it would be elected, so that a partitioned node does not return with a higher term
+ * and depose a working leader.
  */
 import { newProgress } from './broadcast.ts'
 import { appendAsLeader } from './commit.ts'
@@ -12,7 +13,10 @@ import { enterTerm, isLeaderProtected, leftUs, restartElectionTimer, withRole } 
 import { configurationOf, type LeaderRole, type RaftState } from './state.ts'
 import { mark, send, type Turn } from './turn.ts'
 
-/** The timer came up: unless the leader was heard in the meantime, the election timeout has passed. */
+/**
+ * Handles the election timer. If a message from the leader arrived in the meantime, the timer is set again for the
+ * remaining time.
+ */
 export function onElectionTimer(state: RaftState, turn: Turn): RaftState {
   const restUs = leftUs(state, turn)
   if (restUs <= 0) return onElectionTimeout(state, turn)
@@ -20,23 +24,24 @@ export function onElectionTimer(state: RaftState, turn: Turn): RaftState {
   return state
 }
 
-/** One that has no vote waits on: it is not, or not yet, a member. */
+/** Starts an election or a pre-vote. A node that is not a voter only keeps waiting. */
 function onElectionTimeout(state: RaftState, turn: Turn): RaftState {
   restartElectionTimer(turn)
-  if (!mayStand(state, turn.context.node)) return state
-  return turn.features.preVote ? askBefore(state, turn) : startElection(state, turn, false)
+  if (!mayCampaign(state, turn.context.node)) return state
+  return turn.features.preVote ? startPreVote(state, turn) : startElection(state, turn, false)
 }
 
 /**
- * A voter; and dissertation 4.2.2: a server that is not in its latest configuration may still be needed to lead, as long as
- * that one is not committed, since no other may have an entry that is. Its own vote does not count.
+ * Returns true if the node may become a candidate. Besides voters, this includes a server whose removal is not yet
+ * committed, because it may be the only one with all committed entries (Raft dissertation 4.2.2). Such a server's own
+ * vote does not count.
  */
-function mayStand({ configurations, commitIndex }: RaftState, node: string): boolean {
+function mayCampaign({ configurations, commitIndex }: RaftState, node: string): boolean {
   const committed = configurations.findLastIndex(({ index }) => index <= commitIndex)
   return configurations.slice(Math.max(0, committed)).some(({ configuration }) => isVoter(configuration, node))
 }
 
-function askBefore(state: RaftState, turn: Turn): RaftState {
+function startPreVote(state: RaftState, turn: Turn): RaftState {
   const { node } = turn.context
   const asking = withRole(state, turn, { type: 'pre-candidate', votes: [node] })
   if (hasQuorum(asking, turn, [node])) return startElection(asking, turn, false)
@@ -47,8 +52,9 @@ function askBefore(state: RaftState, turn: Turn): RaftState {
 }
 
 /**
- * Figure 2, Candidates: a new term, the own vote, a new timeout, and a request to all others. The own vote counts when it is
- * durable (onOwnVoteDurable). `transfer`: on the leader's wish.
+ * Starts an election: increments the term, votes for itself, resets the timeout and requests votes (Raft paper, Figure
+ * 2, Candidates). The node's own vote counts only once it is durable (onOwnVoteDurable). `transfer` is true if the
+ * leader requested the election.
  */
 export function startElection(state: RaftState, turn: Turn, transfer: boolean): RaftState {
   const { node } = turn.context
@@ -61,7 +67,10 @@ export function startElection(state: RaftState, turn: Turn, transfer: boolean): 
   return candidate
 }
 
-/** Granted where a vote would be; nothing changes here, so it may be granted to many. */
+/**
+ * Grants a pre-vote if a real vote would be granted. This changes no state, so a node may grant pre-votes to several
+ * candidates.
+ */
 export function onPreVote(state: RaftState, turn: Turn, from: string, message: PreVote): RaftState {
   const isProtected = isLeaderProtected(state, turn)
   if (isProtected) mark(turn, 'pre-vote refused since a leader is alive')
@@ -78,9 +87,12 @@ export function onPreVoteReply(state: RaftState, turn: Turn, from: string, messa
   return hasQuorum(counted, turn, votes) ? startElection(counted, turn, false) : counted
 }
 
-/** Figure 2, RequestVote RPC, receiver implementation 1 and 2. Granting restarts the election timer. */
+/**
+ * Handles RequestVote (Raft paper, Figure 2, receiver steps 1 and 2). Granting the vote restarts the election timer.
+ */
 export function onRequestVote(received: RaftState, turn: Turn, from: string, message: RequestVote): RaftState {
-  // Dissertation 4.2.3: neither a vote nor a new term while the leader is alive; no vote either if the term came otherwise.
+  // While the leader is alive, a node neither votes nor adopts the candidate's term (Raft dissertation 4.2.3). It also
+  // withholds its vote if it is already in that term.
   if (!message.transfer && message.term >= received.term && isLeaderProtected(received, turn)) return received
   const state = message.term > received.term ? enterTerm(received, turn, message.term) : received
   const { rules } = turn
@@ -98,7 +110,7 @@ export function onVote(state: RaftState, turn: Turn, from: string, message: Vote
   return countVote(state, turn, from)
 }
 
-/** The vote for itself is on the disk. */
+/** Counts a candidate's vote for itself, now that the vote has been synced to disk. */
 export function onOwnVoteDurable(state: RaftState, turn: Turn, term: number): RaftState {
   return term === state.term ? countVote(state, turn, turn.context.node) : state
 }
@@ -111,7 +123,10 @@ function countVote(state: RaftState, turn: Turn, voter: string): RaftState {
   return hasQuorum(counted, turn, votes) ? becomeLeader(counted, turn) : counted
 }
 
-/** Figure 2, Leaders: assert leadership at once; section 8: by an entry of the new term, which also commits older ones. */
+/**
+ * Makes the candidate leader, which asserts its leadership at once (Raft paper, Figure 2, Leaders). It appends an entry
+ * of the new term, whose commit also commits older entries (section 8).
+ */
 function becomeLeader(state: RaftState, turn: Turn): RaftState {
   const { node } = turn.context
   const peers = membersOf(configurationOf(state)).filter((member) => member !== node)
@@ -123,7 +138,7 @@ function becomeLeader(state: RaftState, turn: Turn): RaftState {
     postponedReads: [],
     transfer: undefined,
     learning: undefined,
-    hasToldSuccessor: false,
+    hasSentTimeoutNow: false,
   }
   turn.effects.push({ type: 'cancel-timer', timer: 'election' })
   const leader = withRole(state, turn, role)

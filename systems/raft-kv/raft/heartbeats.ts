@@ -1,7 +1,7 @@
 /**
- * Heartbeats: a leader's proof that it leads, to others and to itself. A round goes out when none did for an interval, and for
- * each read that needs the proof (dissertation 6.4 step 3), which then puts the next one off: the paper has them "during idle
- * periods" (Figure 2, Leaders).
+ * Sends the heartbeats with which a leader proves its leadership to the followers and to itself. A round goes out after
+ * an idle interval (Raft paper, Figure 2, Leaders), and for each read that needs the proof (dissertation 6.4, step 3).
+ * Every round postpones the next periodic one.
  */
 
 import { HEARTBEAT_US } from '../timing.ts'
@@ -10,27 +10,31 @@ import { becomeFollower } from './roles.ts'
 import { configurationOf, type LeaderRole, type RaftState } from './state.ts'
 import { mark, send, type Turn } from './turn.ts'
 
-/** With check-quorum a leader that hears no majority steps down instead (dissertation 6.2). */
+/**
+ * Sends a round of heartbeats. With check-quorum, a leader that has had no recent replies from a majority steps down
+ * instead (Raft dissertation 6.2).
+ */
 export function heartbeatRound(state: RaftState, turn: Turn): RaftState {
   const { role, term, commitIndex } = state
   if (role.type !== 'leader') return state
-  if (turn.features.checkQuorum && !hearsQuorum(state, role, turn)) {
+  if (turn.features.checkQuorum && !hasActiveQuorum(state, role, turn)) {
     mark(turn, 'leader stepped down without a quorum')
     return becomeFollower(state, turn, undefined)
   }
   turn.effects.push({ type: 'set-timer', timer: 'heartbeat', delayUs: HEARTBEAT_US })
   const round = role.round + 1
   const { nowUs: sentUs } = turn.context
-  // No further than the follower is known to match: it may have another entry there.
+  // The commit index is capped at the follower's match index, because the follower may have conflicting entries beyond
+  // it.
   role.progress.forEach(({ matchIndex }, peer) => {
     send(turn, peer, { type: 'heartbeat', term, commit: Math.min(commitIndex, matchIndex), round, sentUs })
   })
   return { ...state, role: { ...role, round } }
 }
 
-function hearsQuorum(state: RaftState, { progress }: LeaderRole, { context, features, rules }: Turn): boolean {
+function hasActiveQuorum(state: RaftState, { progress }: LeaderRole, { context, features, rules }: Turn): boolean {
   const sinceUs = context.nowUs - features.electionTimeoutUs
-  const isHeard = (node: string) =>
-    node === context.node || (progress.get(node)?.heardUs ?? Number.NEGATIVE_INFINITY) > sinceUs
-  return isQuorum(configurationOf(state), rules.isMajority, isHeard)
+  const isActive = (node: string) =>
+    node === context.node || (progress.get(node)?.lastReplyUs ?? Number.NEGATIVE_INFINITY) > sinceUs
+  return isQuorum(configurationOf(state), rules.isMajority, isActive)
 }

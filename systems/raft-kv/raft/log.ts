@@ -1,10 +1,9 @@
 /**
- * The replicated log (Raft paper, section 5.3) as a value. Indices run from 1; before the first entry that is kept stands the
- * `base`, the last one that was compacted away (section 7), (0, 0) at first.
+ * Implements the replicated log (Raft paper, section 5.3) as an immutable value. Indexes start at 1. The `base` is the
+ * last entry that was compacted away (section 7), initially (0, 0).
  *
- * A log is a view of the first elements of an array that other views share, as a Go slice is: appending to the view that
- * ends where the array ends writes behind everybody's view and copies nothing; appending to a shorter view copies first.
- * Seen from outside no log ever changes.
+ * Like a Go slice, a log is a view of a prefix of a shared array. Appending to the view that ends where the array ends
+ * copies nothing, and other views do not see the new elements. Appending to a shorter view copies it first.
  */
 import { invariant } from '../../../harness/core/errors.ts'
 import type { EntryId } from '../../../harness/core/raft/message.ts'
@@ -12,7 +11,10 @@ import type { LogView } from '../../../harness/core/raft/view.ts'
 import type { Command, Session } from '../machine/command.ts'
 import type { Configuration } from './configuration.ts'
 
-/** A client's command, a leader's no-op, or a change of the configuration, in force from its append on (section 6). */
+/**
+ * A log entry is a client's command, a leader's no-op, or a configuration, which takes effect as soon as it is appended
+ * (Raft paper, section 6).
+ */
 export type Entry =
   | { readonly type: 'command'; readonly term: number; readonly command: Command; readonly session: Session }
   | { readonly type: 'no-op'; readonly term: number }
@@ -21,7 +23,7 @@ export type Entry =
 export class Log implements LogView {
   readonly snapshot: EntryId
   readonly lastIndex: number
-  /** The entry at index i is at i - snapshot.index - 1. */
+  /** The entry with log index i is at array position i - snapshot.index - 1. */
   readonly #shared: Entry[]
 
   private constructor(base: EntryId, shared: Entry[], lastIndex: number) {
@@ -42,14 +44,17 @@ export class Log implements LogView {
     return this.termAt(this.lastIndex) ?? 0
   }
 
-  /** The base's term at its index; undefined before it and beyond the last entry. */
+  /**
+   * Returns the term of the entry at `index`, which may be the last compacted entry. Returns undefined for an earlier
+   * index or one beyond the log's end.
+   */
   termAt(index: number): number | undefined {
     const { snapshot } = this
     if (index <= snapshot.index) return index === snapshot.index ? snapshot.term : undefined
     return index <= this.lastIndex ? this.#shared[index - snapshot.index - 1]?.term : undefined
   }
 
-  /** The entry at `index`, from firstIndex to lastIndex. */
+  /** Returns the entry at `index`, which must be between firstIndex and lastIndex. */
   at(index: number): Entry {
     const entry = index <= this.lastIndex ? this.#shared[index - this.snapshot.index - 1] : undefined
     invariant(entry !== undefined, 'an entry is asked for within the log', { index, lastIndex: this.lastIndex })
@@ -60,7 +65,7 @@ export class Log implements LogView {
     return this.at(index)
   }
 
-  /** Entries from `index` on, at most `count`. */
+  /** Returns at most `count` entries, starting at `index`. */
   entriesFrom(index: number, count: number = Number.POSITIVE_INFINITY): readonly Entry[] {
     const from = index - this.snapshot.index - 1
     return this.#shared.slice(from, Math.min(this.lastIndex - this.snapshot.index, from + count))
@@ -74,19 +79,22 @@ export class Log implements LogView {
     return new Log(this.snapshot, shared, this.lastIndex + entries.length)
   }
 
-  /** Without the entry at `index` and all that follow it. */
+  /** Returns the log without the entry at `index` and all later entries. */
   truncatedFrom(index: number): Log {
     return index > this.lastIndex ? this : new Log(this.snapshot, this.#shared, index - 1)
   }
 
-  /** Without the entry at `index` and all before it, which a snapshot covers. */
+  /** Returns the log without the entries up to and including `index`, which a snapshot covers. */
   compactedTo(index: number): Log {
     const term = this.termAt(index)
     if (term === undefined || index <= this.snapshot.index) return this
     return Log.of(this.entriesFrom(index + 1), { term, index })
   }
 
-  /** The first index kept whose entry has at least this term; lastIndex + 1 if none has. Terms never decrease in a log. */
+  /**
+   * Returns the first retained index whose entry has at least this term, or lastIndex + 1 if there is none. Binary
+   * search works because terms never decrease in a log.
+   */
   firstIndexOfTerm(term: number): number {
     let low = this.firstIndex
     let high = this.lastIndex + 1
@@ -99,7 +107,9 @@ export class Log implements LogView {
   }
 }
 
-/** Where two logs of one node, one made from the other, begin to differ: the first index whose entry is not the same. */
+/**
+ * Returns the first index at which two versions of one node's log differ. `after` must have been derived from `before`.
+ */
 export function firstDifference(before: Log, after: Log): number {
   let index = Math.min(before.lastIndex, after.lastIndex)
   const least = Math.max(before.snapshot.index, after.snapshot.index)

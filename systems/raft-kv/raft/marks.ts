@@ -1,4 +1,7 @@
-/** What a campaign must have seen: rare turns of the algorithm. A mark that was never made is evidence of nothing. */
+/**
+ * Lists the coverage marks: rare code paths of the algorithm that a campaign should reach. A campaign provides no
+ * evidence about a path whose mark it never hit.
+ */
 export const MARKS = [
   'append refused',
   'conflicting suffix truncated',

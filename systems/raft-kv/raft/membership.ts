@@ -1,6 +1,7 @@
 /**
- * Changes of the membership: of one server at a time (dissertation 4.1), or of any number by a joint configuration (section 6,
- * dissertation 4.3). Newcomers first get the log as learners (4.2.1) and are given their vote when they have it.
+ * Implements membership changes, either of one server at a time (Raft dissertation 4.1) or of any number with a joint
+ * configuration (paper, section 6, and dissertation 4.3). New servers first catch up as learners (4.2.1) and only then
+ * become voters.
  */
 import { newProgress } from './broadcast.ts'
 import { appendAsLeader } from './commit.ts'
@@ -9,10 +10,16 @@ import { becomeFollower } from './roles.ts'
 import { configurationIndex, configurationOf, type LeaderRole, type RaftState } from './state.ts'
 import { mark, type Turn } from './turn.ts'
 
-/** Asked of a leader. 'refused': nothing was done, since another change is under way or the leader is too fresh. */
+/**
+ * The leader's response to a membership change. 'refused' means that nothing was done, because another change is in
+ * progress or the leader has not yet committed an entry of its own term.
+ */
 export type ChangeAnswer = { readonly state: RaftState; readonly type: 'begun' | 'refused' | 'unchanged' }
 
-/** Makes these the voters, in one step if only one server comes or goes, else by a joint configuration. */
+/**
+ * Starts changing the set of voters. Adding or removing a single server takes one step, and any larger change uses a
+ * joint configuration.
+ */
 export function changeVoters(state: RaftState, turn: Turn, voters: readonly string[]): ChangeAnswer {
   const now = configurationOf(state)
   if (!mayChange(state, turn)) return { state, type: 'refused' }
@@ -20,7 +27,7 @@ export function changeVoters(state: RaftState, turn: Turn, voters: readonly stri
   const removed = now.voters.filter((node) => !voters.includes(node))
   if (added.length + removed.length === 0 && now.learners.length === 0) return { state, type: 'unchanged' }
   if (now.next !== undefined && differenceOf(now.next, voters).length === 0) return { state, type: 'begun' }
-  // Newcomers learn first; nothing else changes until all of them have the log.
+  // New servers join as learners first. The voters do not change until all learners have caught up.
   const next: Configuration =
     added.length > 0 ? { voters: now.voters, learners: added, next: voters } : changed(now.voters, voters)
   return { state: enter(state, turn, next), type: 'begun' }
@@ -41,7 +48,10 @@ function enter(state: RaftState, turn: Turn, configuration: Configuration): Raft
   return appendAsLeader(known, turn, [{ type: 'configuration', term: state.term, configuration }])
 }
 
-/** The leader replicates to these too; those that go are told so, and stay until that is committed. */
+/**
+ * Makes the leader replicate to the members of a new configuration. It keeps replicating to removed members until that
+ * configuration is committed, so that they learn of their removal.
+ */
 function withMembers(state: RaftState, turn: Turn, configuration: Configuration): RaftState {
   if (state.role.type !== 'leader') return state
   let { progress } = state.role
@@ -51,18 +61,19 @@ function withMembers(state: RaftState, turn: Turn, configuration: Configuration)
   return { ...state, role: { ...state.role, progress, learning: undefined } }
 }
 
-/** The configuration is committed, and those that it left out were told with the others. */
-function withoutOthers(state: RaftState, role: LeaderRole): RaftState {
+/** Stops replicating to removed members, once the configuration that removes them is committed. */
+function withoutRemoved(state: RaftState, role: LeaderRole): RaftState {
   const members = membersOf(configurationOf(state))
-  // All members but itself are there; so if there are not as many as members, nobody else is. Asked after every step.
+  // The size check is a shortcut, since this runs after every step. `progress` holds every member except the leader, so
+  // if it is smaller than the membership, it holds no removed node.
   if (role.progress.size < members.length || role.progress.names.every((peer) => members.includes(peer))) return state
   return { ...state, role: { ...role, progress: role.progress.only(members) } }
 }
 
 /**
- * What a leader owes to changes under way, after every step: a joint configuration that is committed gives way to the new
- * one alone (section 6), a leader that is no longer a member steps down (dissertation 4.2.2), and learners that caught up get
- * their vote (4.2.1).
+ * Advances a membership change after every step of the leader. A committed joint configuration is replaced by the new
+ * configuration (Raft paper, section 6), a leader that is no longer a voter steps down (dissertation 4.2.2), and
+ * learners that have caught up become voters (4.2.1).
  */
 export function advanceMembership(state: RaftState, turn: Turn): RaftState {
   const { role, commitIndex } = state
@@ -70,12 +81,15 @@ export function advanceMembership(state: RaftState, turn: Turn): RaftState {
   if (role.type !== 'leader' || configurationIndex(state) > commitIndex) return state
   if (outgoing !== undefined) return enter(state, turn, { voters, learners })
   if (!voters.includes(turn.context.node)) return becomeFollower(state, turn, undefined)
-  const alone = withoutOthers(state, role)
-  return next === undefined ? alone : teach(alone, turn, voters, learners, next)
+  const alone = withoutRemoved(state, role)
+  return next === undefined ? alone : promoteLearners(alone, turn, voters, learners, next)
 }
 
-/** Learners get their vote at the end of a round that took less than an election timeout (dissertation 4.2.1). */
-function teach(
+/**
+ * Promotes the learners to voters after a catch-up round that took less than an election timeout (Raft dissertation
+ * 4.2.1).
+ */
+function promoteLearners(
   state: RaftState,
   turn: Turn,
   voters: readonly string[],

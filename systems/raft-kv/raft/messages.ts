@@ -1,7 +1,8 @@
 /**
- * What nodes of a raft-kv cluster tell one another. RequestVote, AppendEntries and InstallSnapshot with their replies are the
- * paper's (Figures 2 and 13); pre-votes the dissertation's 9.6; TimeoutNow its 3.10. Heartbeats are messages of their own, as
- * in etcd: they carry the commit index as far as the follower is known to match, and `round` for ReadIndex (6.4).
+ * Defines the messages between raft-kv nodes. RequestVote, AppendEntries, InstallSnapshot and their replies come from
+ * the Raft paper (Figures 2 and 13). Pre-votes come from section 9.6 of the dissertation, and TimeoutNow from 3.10. As
+ * in etcd, heartbeats are separate messages. They carry the commit index, capped at the follower's match index, and a
+ * `round` for ReadIndex (6.4).
  */
 import type { Command, Session } from '../machine/command.ts'
 import type { Entry } from './log.ts'
@@ -9,11 +10,14 @@ import type { Snapshot } from './snapshot.ts'
 
 type Candidate = { readonly lastIndex: number; readonly lastTerm: number }
 
-/** Asks whether a vote in `term` would be given; nobody's term changes. */
+/** A pre-vote asks whether the receiver would grant a vote in `term`. It changes no node's term. */
 export type PreVote = Candidate & { readonly type: 'pre-vote'; readonly term: number }
 export type PreVoteReply = { readonly type: 'pre-vote-reply'; readonly term: number; readonly granted: boolean }
 
-/** `transfer`: on the leader's own wish, so nobody protects the leader (dissertation 3.10). */
+/**
+ * `transfer` is true if the leader itself requested this election, so voters grant it even though the leader is alive
+ * (Raft dissertation 3.10).
+ */
 export type RequestVote = Candidate & {
   readonly type: 'request-vote'
   readonly term: number
@@ -29,24 +33,30 @@ export type AppendEntries = {
   readonly entries: readonly Entry[]
   readonly leaderCommit: number
   /**
-   * False: it only tells what is committed now, of entries whose own AppendEntries is answered already or will be, so that
-   * acceptance would say nothing new. A refusal is always told.
+   * This is false if the message only announces a new commit index. The follower then does not acknowledge it, because
+   * it acknowledges the entries themselves separately. A rejection is always sent.
    */
   readonly wantsReply: boolean
 }
 
-/** `matchIndex`: the follower's log equals the leader's up to here. */
+/** The follower's log matches the leader's up to `matchIndex`. */
 export type AppendAccepted = { readonly type: 'append-accepted'; readonly term: number; readonly matchIndex: number }
 
-/** The consistency check failed; the hint saves the leader from going back one entry at a time (end of section 5.3). */
+/**
+ * A follower sends this when the consistency check of AppendEntries fails. Its conflict hints save the leader from
+ * going back one entry at a time (Raft paper, end of section 5.3).
+ */
 export type AppendRejected = {
   readonly type: 'append-rejected'
   readonly term: number
-  /** The prevIndex refused. */
+  /** The prevIndex of the rejected AppendEntries. */
   readonly prevIndex: number
-  /** Term of the follower's entry at prevIndex; 0 if its log is shorter. */
+  /** The term of the follower's entry at prevIndex, or 0 if its log is shorter. */
   readonly conflictTerm: number
-  /** First index of that term in the follower's log; the index after its last entry if its log is shorter. */
+  /**
+   * The first index of the conflicting term in the follower's log, or the index after its last entry if its log is
+   * shorter.
+   */
   readonly conflictIndex: number
 }
 export type AppendReply = AppendAccepted | AppendRejected
@@ -56,8 +66,8 @@ export type Heartbeat = {
   readonly term: number
   readonly commit: number
   /**
-   * The leader's latest round of heartbeats, and when it began by the leader's clock; the reply carries both back, or 0 if the
-   * leader is not followed.
+   * The number of the leader's latest heartbeat round and, in `sentUs`, its start time on the leader's clock. The reply
+   * echoes both, or returns 0 if the receiver rejects this leader.
    */
   readonly round: number
   readonly sentUs: number
@@ -69,20 +79,27 @@ export type HeartbeatReply = {
   readonly sentUs: number
 }
 
-/** Figure 13, in one piece. Answered as an AppendEntries is. */
+/**
+ * Carries a whole snapshot in one message (Raft paper, Figure 13). The follower replies as it does to AppendEntries.
+ */
 export type InstallSnapshot = { readonly type: 'install-snapshot'; readonly term: number; readonly snapshot: Snapshot }
 
-/** Stand for election at once. */
+/** Tells the receiver to start an election at once. */
 export type TimeoutNow = { readonly type: 'timeout-now'; readonly term: number }
 
-/** A client's command, handed on to the leader. Lost without trace if the receiver does not lead. */
+/** Forwards a client's command to the leader. A receiver that is not the leader drops it silently. */
 export type Propose = { readonly type: 'propose'; readonly command: Command; readonly session: Session }
 
-/** A client's read, handed on to the leader, which answers with the index that must be applied before it is served. */
+/**
+ * Forwards a client's read to the leader, which replies with the index that must be applied before the read is served.
+ */
 export type ReadIndex = { readonly type: 'read-index'; readonly request: number }
 export type ReadIndexReply = { readonly type: 'read-index-reply'; readonly request: number; readonly index: number }
 
-/** What a member of a term says; a higher term is heeded before anything else (Figure 2, All Servers). */
+/**
+ * The messages that carry a term. A receiver normally adopts a higher term before it handles the message (Raft paper,
+ * Figure 2, All Servers).
+ */
 export type TermMessage =
   | PreVote
   | PreVoteReply

@@ -1,7 +1,6 @@
 /**
- * What a leader knows of each of its peers, as a value: a map of a handful of names that is changed at nearly every message,
- * which costs two short arrays here and a table of hashes in a Map.
- * Order: the peers', as they were first named.
+ * Implements a small immutable map from peer names to the leader's data about them, in insertion order. It changes with
+ * nearly every message, and copying two short arrays is cheaper than copying a Map.
  */
 export class Peers<Known> {
   readonly #names: readonly string[]
@@ -12,7 +11,7 @@ export class Peers<Known> {
     this.#known = known
   }
 
-  /** `names` are different from one another. */
+  /** Builds the map from a list of names, which must be distinct. */
   static of<Known>(names: readonly string[], known: (name: string) => Known): Peers<Known> {
     return new Peers(names, names.map(known))
   }
@@ -33,7 +32,7 @@ export class Peers<Known> {
     return this.#names.includes(name)
   }
 
-  /** With this known of it; a name that is new comes last. */
+  /** Returns a copy with this peer's value replaced. A new peer is added at the end. */
   with(name: string, known: Known): Peers<Known> {
     const at = this.#names.indexOf(name)
     if (at === -1) return new Peers([...this.#names, name], [...this.#known, known])
@@ -49,7 +48,7 @@ export class Peers<Known> {
     )
   }
 
-  /** Those of these names alone. */
+  /** Returns a copy that contains only the named peers. */
   only(names: readonly string[]): Peers<Known> {
     const left = this.#names.filter((name) => names.includes(name))
     return new Peers(

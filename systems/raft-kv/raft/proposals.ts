@@ -1,4 +1,7 @@
-/** A client's command at the leader (section 5.3): appended once, however often it is sent. */
+/**
+ * Handles a client's command at the leader (Raft paper, section 5.3). A retried command is not appended again while it
+ * is uncommitted.
+ */
 import type { Command, Session } from '../machine/command.ts'
 import { applyEntry, sessionId } from './apply.ts'
 import { appendAsLeader } from './commit.ts'
@@ -6,7 +9,10 @@ import type { Entry, Log } from './log.ts'
 import type { RaftState } from './state.ts'
 import { replyOk, type Turn } from './turn.ts'
 
-/** Whoever does not lead (any more), or is about to hand over, lets it fall: its outcome is unknown. */
+/**
+ * Appends a proposed command. A node that is not the leader, or is transferring leadership, drops it silently, so the
+ * client's outcome is unknown.
+ */
 export function onPropose(state: RaftState, turn: Turn, command: Command, session: Session): RaftState {
   const { role, term, log, commitIndex } = state
   if (role.type !== 'leader' || role.transfer !== undefined || isUnderWay(log, commitIndex, session)) return state
@@ -15,7 +21,10 @@ export function onPropose(state: RaftState, turn: Turn, command: Command, sessio
   return turn.rules.mayAnswerUncommitted() ? answered(appended, turn, entry) : appended
 }
 
-/** Among the entries that are not committed yet. What is committed, the session knows (dissertation 6.3). */
+/**
+ * Returns true if the command is already among the uncommitted entries. Sessions detect duplicates of committed
+ * commands (Raft dissertation 6.3).
+ */
 function isUnderWay(log: Log, commitIndex: number, { id, serial }: Session): boolean {
   for (let index = log.lastIndex; index > commitIndex; index--) {
     const entry = log.at(index)
@@ -24,7 +33,10 @@ function isUnderWay(log: Log, commitIndex: number, { id, serial }: Session): boo
   return false
 }
 
-/** Tells the own client what the entry will do, if it stays. */
+/**
+ * Replies to the leader's own client with the result that an uncommitted entry would have. Only a deliberate bug
+ * enables this.
+ */
 function answered(state: RaftState, turn: Turn, entry: Extract<Entry, { type: 'command' }>): RaftState {
   if (entry.session.id !== sessionId(turn)) return state
   const waits = new Map(state.waits)

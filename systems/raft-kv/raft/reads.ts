@@ -1,7 +1,8 @@
 /**
- * Linearizable reads without log entries: ReadIndex (dissertation, section 6.4; paper, section 8). The leader notes its
- * commit index, proves by a round of heartbeats that it still leads, and the node that received the read answers when it
- * has applied that far. With a lease (6.4.1) the proof is the clock: nobody else can lead yet.
+ * Implements linearizable reads without log entries, using ReadIndex (Raft dissertation, section 6.4, and paper,
+ * section 8). The leader notes its commit index and confirms with a round of heartbeats that it is still leader. The
+ * node that received the read replies once it has applied that index. With a lease (6.4.1), the clock replaces the
+ * heartbeats as proof that no other leader exists yet.
  */
 import { serveReads } from './apply.ts'
 import { isQuorum, quorumValue } from './configuration.ts'
@@ -10,7 +11,10 @@ import type { ReadIndexReply } from './messages.ts'
 import { configurationOf, type LeaderRole, type RaftState, type ReadOrigin } from './state.ts'
 import { mark, send, type Turn } from './turn.ts'
 
-/** Steps 1 to 3 at the leader: no read before an entry of its own term is committed, then a round for this read. */
+/**
+ * Runs steps 1 to 3 of ReadIndex at the leader. The read waits until an entry of the leader's own term is committed,
+ * and then triggers a round of heartbeats.
+ */
 export function beginRead(state: RaftState, role: LeaderRole, turn: Turn, origin: ReadOrigin): RaftState {
   const { log, term, commitIndex } = state
   if (!turn.rules.mayBeginRead(log.termAt(commitIndex) ?? 0, term)) {
@@ -25,7 +29,7 @@ export function beginRead(state: RaftState, role: LeaderRole, turn: Turn, origin
   return confirmReads(heartbeatRound({ ...state, role: { ...role, reads } }, turn), turn)
 }
 
-/** Begins the reads that came too early, once the leader has committed an entry of its own. */
+/** Starts the postponed reads once the leader has committed an entry of its own term. */
 export function beginPostponedReads(state: RaftState, turn: Turn): RaftState {
   const { role, log, commitIndex, term } = state
   if (role.type !== 'leader' || role.postponedReads.length === 0) return state
@@ -36,7 +40,7 @@ export function beginPostponedReads(state: RaftState, turn: Turn): RaftState {
   return next
 }
 
-/** Releases the reads whose round a quorum has acknowledged; the leader counts for itself. */
+/** Releases the reads whose heartbeat round a quorum has acknowledged. The leader counts as part of that quorum. */
 export function confirmReads(state: RaftState, turn: Turn): RaftState {
   const { role } = state
   if (role.type !== 'leader' || role.reads.length === 0) return state
@@ -53,7 +57,10 @@ export function confirmReads(state: RaftState, turn: Turn): RaftState {
   return confirmed({ ...state, role: { ...role, reads } }, turn, done)
 }
 
-/** The leader's word arrives at the node that received the read. Given up in the meantime, the read is waited for no more. */
+/**
+ * Handles the leader's read index at the node that received the read. The reply is ignored if the read has already been
+ * given up.
+ */
 export function onReadIndexReply(state: RaftState, turn: Turn, { request, index }: ReadIndexReply): RaftState {
   if (state.waits.get(request)?.type !== 'read') return state
   return serveReads({ ...state, confirmedReads: [...state.confirmedReads, { request, index }] }, turn)
@@ -70,11 +77,14 @@ function confirmed(state: RaftState, turn: Turn, reads: readonly Confirmed[]): R
   return serveReads({ ...state, confirmedReads: [...state.confirmedReads, ...own] }, turn)
 }
 
-/** Dissertation 6.4.1: a quorum acknowledged a round of heartbeats that began so lately that none of it votes yet. */
+/**
+ * Returns true if a quorum has acknowledged a heartbeat round so recent that none of its members can vote for another
+ * candidate yet (Raft dissertation 6.4.1).
+ */
 function hasLease(state: RaftState, role: LeaderRole, { rules, features, context }: Turn): boolean {
-  // Only with check-quorum do voters protect their leader, which the lease rests on.
+  // A lease relies on followers refusing to vote while their leader is alive, which they do only with check-quorum.
   if (!features.checkQuorum) return false
-  if ((role.transfer !== undefined || role.hasToldSuccessor) && !rules.keepsLeaseInTransfer()) return false
+  if ((role.transfer !== undefined || role.hasSentTimeoutNow) && !rules.keepsLeaseInTransfer()) return false
   const begun = quorumValue(configurationOf(state), rules.isMajority, (node) =>
     node === context.node ? context.nowUs : (role.progress.get(node)?.ackedSentUs ?? Number.NEGATIVE_INFINITY),
   )

@@ -1,6 +1,6 @@
 /**
- * Reads what a node finds on its disk when it starts. Records behind one that is not whole are void: nothing was promised of
- * them, since a sync covers all that was written before it.
+ * Recovers a node's state from its disk at startup. Records after a torn record are ignored. They cannot have been
+ * acknowledged, because a sync covers everything written before it.
  */
 import type { DiskImage, StoredRecord } from '../../../harness/contracts/sim-system.ts'
 import { Log } from './log.ts'
@@ -9,16 +9,19 @@ import type { CopyRecord, LogRecord } from './storage.ts'
 
 export type Recovered = {
   readonly durable: Durable
-  /** As it was written last; may be behind. */
+  /** The last commit index that was written to disk. It may be out of date. */
   readonly commit: number
   readonly generation: number
-  /** All that the file says. */
+  /** All valid records of the log file. */
   readonly records: readonly LogRecord[]
-  /** The file ends in records that are void. */
+  /** This is true if the file contains a torn record, so that its tail was ignored. */
   readonly isTorn: boolean
 }
 
-/** The newest file that begins with a whole header; undefined on an empty disk. */
+/**
+ * Recovers the state from the newest log file that begins with an intact header. Returns undefined if there is none, as
+ * on an empty disk.
+ */
 export function recover(disk: DiskImage): Recovered | undefined {
   const generations = [...disk.keys()].map(generationOf).sort((a, b) => b - a)
   for (const generation of generations) {
@@ -33,7 +36,7 @@ export function generationOf(file: string): number {
   return Number(file.slice('log.'.length))
 }
 
-/** A record, or of a copy those that it holds. */
+/** Returns the records inside a `copy` record, or else the record itself. */
 export function plainRecords({ value }: StoredRecord): readonly LogRecord[] {
   const record = value as LogRecord | CopyRecord
   return record.type === 'copy' ? record.records : [record]

@@ -1,5 +1,6 @@
 /**
- * Log replication (section 5.3): a follower's answer to AppendEntries and heartbeats, and what the leader makes of it.
+ * Implements log replication (Raft paper, section 5.3): how a follower answers AppendEntries and heartbeats, and how
+ * the leader handles the replies.
  */
 import { applyCommitted } from './apply.ts'
 import { sendTo } from './broadcast.ts'
@@ -14,11 +15,14 @@ import type {
   HeartbeatReply,
 } from './messages.ts'
 import { confirmReads } from './reads.ts'
-import { heardLeader } from './roles.ts'
+import { onLeaderContact } from './roles.ts'
 import { type LeaderRole, type Progress, type RaftState, withLog } from './state.ts'
 import { mark, send, type Turn } from './turn.ts'
 
-/** Figure 2, AppendEntries RPC, receiver implementation 1 to 5. A candidate that hears the term's leader follows it (5.2). */
+/**
+ * Handles AppendEntries (Raft paper, Figure 2, receiver steps 1 to 5). A candidate that receives one from the leader of
+ * its term becomes a follower (section 5.2).
+ */
 export function onAppendEntries(state: RaftState, turn: Turn, from: string, message: AppendEntries): RaftState {
   const { rules } = turn
   const { prevIndex, prevTerm, entries, leaderCommit } = message
@@ -26,8 +30,8 @@ export function onAppendEntries(state: RaftState, turn: Turn, from: string, mess
     send(turn, from, rejection(state, message))
     return state
   }
-  const follower = heardLeader(state, turn, from)
-  // What is compacted away is committed, so it matches.
+  const follower = onLeaderContact(state, turn, from)
+  // Compacted entries are committed, so they always match the leader's log.
   if (prevIndex >= follower.log.snapshot.index && !rules.matchesAt(follower.log, prevIndex, prevTerm)) {
     mark(turn, 'append refused')
     send(turn, from, rejection(follower, message))
@@ -42,15 +46,19 @@ export function onAppendEntries(state: RaftState, turn: Turn, from: string, mess
   return applyCommitted(withCommitIndex(withLog(follower, log), commitIndex), turn)
 }
 
-/** An empty AppendEntries without the check: the leader tells no more than is known to match. */
+/**
+ * Handles a heartbeat like an empty AppendEntries without the consistency check. That is safe because the leader caps
+ * the commit index at the follower's match index.
+ */
 export function onHeartbeat(state: RaftState, turn: Turn, from: string, message: Heartbeat): RaftState {
   const { term, commit, round, sentUs } = message
   if (!turn.rules.appendIsCurrent(term, state.term)) {
-    // Acknowledges no round: the sender may lead this node's term by the time it hears of it.
+    // The reply to a stale heartbeat acknowledges no round, because the sender may have become leader of this node's
+    // term by the time the reply arrives.
     send(turn, from, { type: 'heartbeat-reply', term: state.term, round: 0, sentUs: 0 })
     return state
   }
-  const follower = heardLeader(state, turn, from)
+  const follower = onLeaderContact(state, turn, from)
   send(turn, from, { type: 'heartbeat-reply', term: follower.term, round, sentUs })
   const commitIndex = turn.rules.followerCommit(follower.commitIndex, commit, follower.log.lastIndex)
   return applyCommitted(withCommitIndex(follower, commitIndex), turn)
@@ -66,34 +74,40 @@ function rejection({ term, log }: RaftState, { prevIndex }: AppendEntries): Appe
   return { type: 'append-rejected', term, prevIndex, conflictTerm, conflictIndex }
 }
 
-/** Figure 2, Leaders: a reply of this term moves the follower's indices, and with them perhaps the commit index. */
+/**
+ * Updates a follower's nextIndex and matchIndex from its reply in the current term, which may advance the commit index
+ * (Raft paper, Figure 2, Leaders).
+ */
 export function onAppendReply(state: RaftState, turn: Turn, from: string, reply: AppendReply): RaftState {
   const { role, log } = state
   const known = role.type === 'leader' ? role.progress.get(from) : undefined
   if (role.type !== 'leader' || known === undefined || reply.term !== state.term) return state
-  const heard = { ...known, heardUs: turn.context.nowUs }
-  const learnt = reply.type === 'append-accepted' ? accepted(heard, reply) : rejected(heard, reply, log)
-  const isLate = reply.type === 'append-rejected' && learnt === heard
-  const mustSend = !isLate && learnt.nextIndex <= log.lastIndex
-  const next = withProgress(state, role, from, mustSend ? sendTo(state, turn, from, learnt) : learnt)
-  return learnt.matchIndex > state.commitIndex ? advanceCommit(next, turn) : next
+  const contacted = { ...known, lastReplyUs: turn.context.nowUs }
+  const updated = reply.type === 'append-accepted' ? accepted(contacted, reply) : rejected(contacted, reply, log)
+  const isLate = reply.type === 'append-rejected' && updated === contacted
+  const mustSend = !isLate && updated.nextIndex <= log.lastIndex
+  const next = withProgress(state, role, from, mustSend ? sendTo(state, turn, from, updated) : updated)
+  return updated.matchIndex > state.commitIndex ? advanceCommit(next, turn) : next
 }
 
-/** Heard of; and what was lost on the way, of which no rejection tells, is sent again. */
+/**
+ * Records that the follower is alive. If it is behind, the leader sends again, because a lost append causes no
+ * rejection.
+ */
 export function onHeartbeatReply(state: RaftState, turn: Turn, from: string, reply: HeartbeatReply): RaftState {
   const { role, log } = state
   const known = role.type === 'leader' ? role.progress.get(from) : undefined
   if (role.type !== 'leader' || known === undefined || reply.term !== state.term) return state
-  const heard: Progress = {
+  const contacted: Progress = {
     ...known,
-    heardUs: turn.context.nowUs,
+    lastReplyUs: turn.context.nowUs,
     ackedRound: Math.max(known.ackedRound, reply.round),
     ackedSentUs: Math.max(known.ackedSentUs, reply.sentUs),
     isProbing: false,
-    // A snapshot may be lost as well: begin again with a probe where it should have led.
+    // A snapshot may also have been lost, so the leader probes at the index where it would have left the follower.
     flow: known.flow === 'snapshot' ? 'probe' : known.flow,
   }
-  const sent = heard.matchIndex < log.lastIndex ? sendTo(state, turn, from, heard) : heard
+  const sent = contacted.matchIndex < log.lastIndex ? sendTo(state, turn, from, contacted) : contacted
   return confirmReads(withProgress(state, role, from, sent), turn)
 }
 
@@ -108,7 +122,10 @@ function accepted(known: Progress, { matchIndex }: AppendAccepted): Progress {
   return { ...known, flow: 'pipeline', isProbing: false, matchIndex: matched, nextIndex }
 }
 
-/** Figure 2, Leaders: after an inconsistency go back and retry. Late rejections, of what was corrected since, say nothing. */
+/**
+ * Moves nextIndex back after a rejected append, so that the leader can retry (Raft paper, Figure 2, Leaders). It
+ * ignores a late rejection whose mismatch has already been corrected.
+ */
 function rejected(known: Progress, { prevIndex, conflictTerm, conflictIndex }: AppendRejected, log: Log): Progress {
   const isLate = known.flow === 'pipeline' ? prevIndex <= known.matchIndex : prevIndex !== known.nextIndex - 1
   if (isLate) return known

@@ -1,6 +1,7 @@
 /**
- * Client requests: taken by whichever node the client is pinned to, handed to the leader it knows, answered by the node
- * that took them, once. A node that knows no leader refuses, which is definite: nothing left it.
+ * Handles client requests. The node to which a client is pinned forwards the request to the leader that it knows, and
+ * replies exactly once. A node that knows no leader rejects the request, which is a definite failure because nothing
+ * was sent.
  */
 
 import type { ClientRequest } from '../../../harness/contracts/client.ts'
@@ -59,19 +60,28 @@ export function onRequest(state: RaftState, turn: Turn, request: number, body: C
   return propose(waiting, turn, leader, wait)
 }
 
-/** At the leader. Whoever does not lead (any more) lets it fall: it has observed nothing. */
+/**
+ * Starts a forwarded read at the leader. A node that is not the leader drops it, which is safe because the read has
+ * observed nothing.
+ */
 export function onReadIndex(state: RaftState, turn: Turn, node: string, request: number): RaftState {
   return state.role.type === 'leader' ? beginRead(state, state.role, turn, { node, request }) : state
 }
 
-/** A leader that keeps a read confirms it by any later round; others are asked again, since messages may be lost. */
+/**
+ * Asks the leader for a read index. Only a follower needs to repeat this, since messages may be lost. A leader keeps
+ * its own read until any later heartbeat round confirms it.
+ */
 function askForIndex(state: RaftState, turn: Turn, leader: string, request: number): RaftState {
   if (leader === turn.context.node) return onReadIndex(state, turn, leader, request)
   send(turn, leader, { type: 'read-index', request })
   return state
 }
 
-/** Some requests wait too long: they are sent again, since they may be lost; what is too late is given up. */
+/**
+ * Resends the requests that have waited for a while, since they may have been lost, and gives up on those that are past
+ * their deadline.
+ */
 export function onRequestTimer(state: RaftState, turn: Turn): RaftState {
   const { nowUs, node } = turn.context
   const waits = new Map<number, ClientWait>()
@@ -105,7 +115,10 @@ function propose(
   return state
 }
 
-/** A command may have been applied all the same; a read has observed nothing, and nobody will tell it now. */
+/**
+ * Replies to a request that timed out. A command is `info` because it may still be applied, and a read is `fail`
+ * because it observed nothing.
+ */
 function giveUp(turn: Turn, request: number, wait: ClientWait): void {
   const isCommand = wait.type === 'command'
   const code = isCommand ? 'timed-out' : 'timed-out-read'
@@ -113,11 +126,14 @@ function giveUp(turn: Turn, request: number, wait: ClientWait): void {
   replyError(turn, request, isCommand ? 'info' : 'fail', wait.value, { code, message })
 }
 
-/** Told from this node's own state, which holds nothing that is not committed. */
+/**
+ * Serves a watch from the node's own state, which holds only committed changes. If there is no event yet, the watch
+ * waits.
+ */
 function watch(state: RaftState, turn: Turn, request: number, value: Json, query: Query): RaftState {
-  const told = readMachine(state.machine, query) as { readonly events?: readonly Json[] }
-  if (told.events?.length !== 0) {
-    replyOk(turn, request, told as Json)
+  const watched = readMachine(state.machine, query) as { readonly events?: readonly Json[] }
+  if (watched.events?.length !== 0) {
+    replyOk(turn, request, watched as Json)
     return state
   }
   return withWait(state, turn, request, {
@@ -133,7 +149,9 @@ function withWait(state: RaftState, turn: Turn, request: number, wait: ClientWai
   return { ...state, waits: new Map(state.waits).set(request, wait) }
 }
 
-/** The lowest serial that a client still waits for: what is below, nobody will ask for again. */
+/**
+ * Returns the lowest serial that a client is still waiting for. Results of lower serials will never be requested again.
+ */
 function firstAwaited({ waits, nextSerial }: RaftState): number {
   let first = nextSerial
   for (const wait of waits.values()) if (wait.type === 'command') first = Math.min(first, wait.session.serial)
@@ -141,9 +159,9 @@ function firstAwaited({ waits, nextSerial }: RaftState): number {
 }
 
 /**
- * What an operator asks of the leader: other members, another leader. Answered at once; what follows is seen in the log.
- * `members` takes the names of all voters to be, and answers 'begun', or 'unchanged' where they are it already; `transfer`
- * takes the name of the leader to be.
+ * Handles an operator's request to the leader, and replies before the change is complete. `members` takes the names of
+ * all future voters and replies 'begun', or 'unchanged' if they already are the voters. `transfer` takes the name of
+ * the future leader.
  */
 function onAdministration(state: RaftState, turn: Turn, request: number, body: ClientRequest): RaftState {
   const { f, value } = body

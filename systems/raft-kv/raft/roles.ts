@@ -1,12 +1,13 @@
 /**
- * Changes of role and term (section 5.1, 5.2; Figure 2, "Rules for Servers"), and what they mean for reads under way.
+ * Implements changes of role and term (Raft paper, sections 5.1 and 5.2, and Figure 2, "Rules for Servers"), and their
+ * effect on pending reads.
  */
 import { type ClientWait, knownLeader, type RaftState, type Role } from './state.ts'
 import { replyError, type Turn } from './turn.ts'
 
 /**
- * Takes the role on. Reads that wait for the word of a leader which this node no longer follows have observed nothing and
- * never will, so they fail for certain (etcd's ErrLeaderChanged).
+ * Switches to a new role. If the node loses its leader, its unconfirmed reads fail definitely, because they have
+ * observed nothing and never will (etcd's ErrLeaderChanged).
  */
 export function withRole(state: RaftState, turn: Turn, role: Role): RaftState {
   const { node } = turn.context
@@ -15,12 +16,15 @@ export function withRole(state: RaftState, turn: Turn, role: Role): RaftState {
   return before === undefined || before === knownLeader(next, node) ? next : withoutUnconfirmedReads(next, turn)
 }
 
-/** Figure 2, All Servers: a higher term makes everyone a follower of that term, not yet of a leader. */
+/** Enters a higher term as a follower that knows no leader yet (Raft paper, Figure 2, All Servers). */
 export function enterTerm(state: RaftState, turn: Turn, term: number): RaftState {
   return becomeFollower({ ...state, term, vote: undefined }, turn, undefined)
 }
 
-/** Who has no leader yet waits on as it did; one that led has no election timer yet. */
+/**
+ * Makes the node a follower. Its election timer restarts only if it has a new leader or was the leader itself, since a
+ * leader has no such timer.
+ */
 export function becomeFollower(state: RaftState, turn: Turn, leader: string | undefined): RaftState {
   const { role } = state
   if (role.type === 'follower' && role.leader === leader) return state
@@ -32,8 +36,8 @@ export function becomeFollower(state: RaftState, turn: Turn, leader: string | un
 }
 
 /**
- * Section 5.2: a timeout drawn at random, so that elections seldom collide; anew for each leader, as in etcd, and each election.
- * Answers the timeout in us of the node's clock.
+ * Restarts the election timer with a random timeout, so that elections rarely collide (Raft paper, section 5.2). As in
+ * etcd, a new timeout is drawn for each leader and each election. Returns it in microseconds of the node's clock.
  */
 export function restartElectionTimer({ context, effects, features }: Turn): number {
   const { electionTimeoutUs } = features
@@ -43,24 +47,27 @@ export function restartElectionTimer({ context, effects, features }: Turn): numb
 }
 
 /**
- * The leader was heard: no election, and no vote for others for a while (dissertation 4.2.3). The timer is left as it is, and
- * asks how long ago that was when it comes up: leaders are heard far more often.
+ * Records contact with the leader, which suppresses elections and votes for a while (Raft dissertation 4.2.3). The
+ * election timer is not reset for every message. When it fires, it checks the time of the last contact instead.
  */
-export function heardLeader(state: RaftState, turn: Turn, leader: string): RaftState {
-  return { ...becomeFollower(state, turn, leader), heardLeaderUs: turn.context.nowUs }
+export function onLeaderContact(state: RaftState, turn: Turn, leader: string): RaftState {
+  return { ...becomeFollower(state, turn, leader), leaderContactUs: turn.context.nowUs }
 }
 
-/** Until the election timeout of a follower passes; 0 or less: it has passed. */
-export function leftUs({ role, heardLeaderUs }: RaftState, { context }: Turn): number {
-  return role.type === 'follower' ? heardLeaderUs + role.timeoutUs - context.nowUs : 0
+/** Returns the time until a follower's election timeout. The result is 0 or less if the timeout has passed. */
+export function leftUs({ role, leaderContactUs }: RaftState, { context }: Turn): number {
+  return role.type === 'follower' ? leaderContactUs + role.timeoutUs - context.nowUs : 0
 }
 
-/** Whether a leader was heard so lately that it must not be deposed. Without check-quorum nobody is protected. */
+/**
+ * Returns true if the node is the leader or had contact with it so recently that it refuses to vote. This is always
+ * false without check-quorum.
+ */
 export function isLeaderProtected(state: RaftState, turn: Turn): boolean {
   const { rules, features, context } = turn
   if (!features.checkQuorum) return false
   if (state.role.type === 'leader') return true
-  return rules.protectsLeader(context.nowUs - state.heardLeaderUs, features.electionTimeoutUs)
+  return rules.protectsLeader(context.nowUs - state.leaderContactUs, features.electionTimeoutUs)
 }
 
 function withoutUnconfirmedReads(state: RaftState, turn: Turn): RaftState {

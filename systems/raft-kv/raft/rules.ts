@@ -1,8 +1,8 @@
 /**
- * The decisions of Raft as one record of small pure functions: the core asks them and decides nothing by itself. A
- * deliberate defect (bugs/) is this record with a member replaced, so the core contains no trace of defects.
- * Sources: Ongaro & Ousterhout, "In Search of an Understandable Consensus Algorithm (Extended Version)", 2014, by section;
- * Ongaro's dissertation, 2014, as "dissertation".
+ * Collects Raft's decisions in one record of small pure functions, which the core calls. A deliberate bug (bugs/) is
+ * this record with one member replaced, so the core contains no bug-specific code.
+ * Sections and figures refer to Ongaro & Ousterhout, "In Search of an Understandable Consensus Algorithm (Extended
+ * Version)", 2014. "Dissertation" refers to Ongaro's dissertation of 2014.
  */
 
 import { CLOCK_DRIFT_MAX } from '../timing.ts'
@@ -12,80 +12,134 @@ import type { Message } from './messages.ts'
 type LogEnd = { readonly lastIndex: number; readonly lastTerm: number }
 
 export type Rules = {
-  /** Section 5.2: enough votes or copies to be a majority of these many voters. */
+  /** Returns true if `count` votes or copies are a majority of `size` voters (section 5.2). */
   isMajority(count: number, size: number): boolean
 
-  /** Figure 2, "before responding to RPCs": whether this message promises what must first be durable. */
+  /**
+   * Returns true if the message may be sent only after the node's state is durable (Figure 2, "before responding to
+   * RPCs").
+   */
   waitsForDisk(message: Message): boolean
-  /** Figure 2, votedFor: what of the vote is written. */
+  /** Returns the vote as it is written to disk (Figure 2, votedFor). */
   voteToPersist(vote: string | undefined): string | undefined
-  /** Figure 2, persistent state: what must be synced before anything is promised of it. */
+  /** Returns true if this part of the persistent state must be synced before the node acknowledges it (Figure 2). */
   syncs(what: 'term and vote' | 'entries'): boolean
-  /** A sync that failed leaves the disk unknown forever ("fsyncgate"): whether the process must end. */
+  /**
+   * Returns true if the process must exit after a failed sync, which leaves the disk's contents unknown forever
+   * ("fsyncgate").
+   */
   endsAtFailedSync(): boolean
-  /** Dissertation 10.2.1: up to where the leader may count itself among those that hold an entry durably. */
+  /** Returns the index up to which the leader may count its own log as a durable copy (dissertation 10.2.1). */
   leaderHolds(stableIndex: number, lastIndex: number): number
 
-  /** Figure 2, RequestVote 2 (section 5.2): one vote a term, first come first served. */
+  /**
+   * Returns true if the node may still vote for this candidate. It has one vote per term, first come first served
+   * (Figure 2, RequestVote step 2).
+   */
   voteIsFree(vote: string | undefined, candidate: string): boolean
   /**
-   * Section 5.4.1: the candidate's log is at least as up-to-date, by the last entries' terms, then by length; of one that the
-   * leader itself sent no less (dissertation 3.10).
+   * Returns true if the candidate's log is at least as up-to-date as the voter's, comparing last terms and then lengths
+   * (section 5.4.1). The check also applies during a leadership transfer (dissertation 3.10).
    */
   isUpToDate(candidate: LogEnd, own: LogEnd, isTransfer: boolean): boolean
-  /** Section 5.1: votes of other terms do not count. */
+  /** Returns true if a vote was cast in the candidate's current term. Other votes do not count (section 5.1). */
   voteCounts(voteTerm: number, ownTerm: number): boolean
-  /** Section 5.2: each server's vote counts once, however often it comes; and only a voter's. */
+  /** Adds a vote to those received. Each server counts only once, and `countVotes` counts only voters (section 5.2). */
   withVote(votes: readonly string[], voter: string): readonly string[]
   countVotes(votes: readonly string[], voters: readonly string[]): number
-  /** Section 8: what a new leader appends at once. */
+  /** Returns the entries that a new leader appends at once (section 8). */
   entriesAtElection(term: number): readonly Entry[]
-  /** Dissertation 4.2.3: a leader heard so lately is not deposed; leases rest on it (6.4.1). */
-  protectsLeader(sinceHeardUs: number, electionTimeoutUs: number): boolean
+  /**
+   * Returns true if contact with the leader is so recent that the node refuses to vote (dissertation 4.2.3). Leases
+   * rely on this (6.4.1).
+   */
+  protectsLeader(sinceContactUs: number, electionTimeoutUs: number): boolean
 
-  /** Figure 2, AppendEntries 1 (section 5.1): a leader of an earlier term is refused. */
+  /**
+   * Returns false for an append from the leader of an earlier term, which must be rejected (Figure 2, AppendEntries
+   * step 1).
+   */
   appendIsCurrent(leaderTerm: number, ownTerm: number): boolean
-  /** Figure 2, AppendEntries 2 (section 5.3): the log holds an entry at prevIndex with prevTerm. */
+  /** Returns true if the log has an entry at prevIndex with the term prevTerm (Figure 2, AppendEntries step 2). */
   matchesAt(log: Log, prevIndex: number, prevTerm: number): boolean
-  /** Figure 2, AppendEntries 3 and 4 (section 5.3): conflicting entries go with all that follow, new ones are appended. */
+  /**
+   * Removes a conflicting entry and all that follow it, and appends the new entries (Figure 2, AppendEntries steps 3
+   * and 4).
+   */
   withEntries(log: Log, prevIndex: number, entries: readonly Entry[]): Log
-  /** Figure 2, AppendEntries 5 (section 5.3): min(leaderCommit, index of last new entry), never back. */
+  /**
+   * Returns a follower's new commit index, min(leaderCommit, index of last new entry), but never a lower one than
+   * before (Figure 2, AppendEntries step 5).
+   */
   followerCommit(commitIndex: number, leaderCommit: number, lastNewIndex: number): number
-  /** Figure 2, Leaders (section 5.4.2): only entries of the leader's own term are committed by counting copies. */
+  /**
+   * Returns true if the leader may commit the entry by counting its copies, which holds only for entries of its own
+   * term (section 5.4.2).
+   */
   mayCommit(entryTerm: number, ownTerm: number): boolean
-  /** Section 5.3: up to where entries may be applied. */
+  /** Returns the highest index that may be applied to the state machine (section 5.3). */
   mayApplyTo(commitIndex: number, lastIndex: number): number
 
-  /** Section 8: whether a command may be answered although it is only in the leader's own log. */
+  /**
+   * Returns true if a command may be answered while it is only in the leader's own log. Correct Raft forbids this
+   * (section 8).
+   */
   mayAnswerUncommitted(): boolean
-  /** Whether this applied command is what the request waits for: its own, not another that took its place. */
+  /**
+   * Returns true if an applied command belongs to this node's own session, so that it can be the one that a request is
+   * waiting for.
+   */
   isAwaited(sessionId: string, ownSessionId: string): boolean
-  /** Section 8, dissertation 6.3: a command that the session had applied before is not applied again. */
+  /**
+   * Returns true if the command must be skipped because its session has applied it before (section 8, and dissertation
+   * 6.3).
+   */
   isRepeat(seen: boolean): boolean
 
-  /** Dissertation 6.4 step 1 (paper section 8): the leader has committed an entry of its own term. */
+  /**
+   * Returns true once the leader has committed an entry of its own term, and so may start reads (dissertation 6.4, step
+   * 1, and section 8).
+   */
   mayBeginRead(termOfCommitIndex: number, ownTerm: number): boolean
-  /** Dissertation 6.4 step 3: this node acknowledged a round of heartbeats that began after the read did. */
+  /**
+   * Returns true if a follower has acknowledged a heartbeat round that began after the read did (dissertation 6.4, step
+   * 3).
+   */
   confirmsRead(readRound: number, ackedRound: number): boolean
-  /** Dissertation 6.4 step 4: the state machine has advanced at least as far as the read's index. */
+  /** Returns true once the state machine has applied at least up to the read's index (dissertation 6.4, step 4). */
   mayServeRead(appliedIndex: number, readIndex: number): boolean
-  /** Dissertation 6.4.1: how long a lease lasts from when the round of heartbeats began that a quorum acknowledged. */
+  /**
+   * Returns how long a leader's lease lasts, counted from the start of the heartbeat round that a quorum acknowledged
+   * (dissertation 6.4.1).
+   */
   leaseUs(electionTimeoutUs: number): number
-  /** Dissertation 6.4.1 with 3.10: no lease while leadership is being handed over, nor once somebody was told. */
+  /**
+   * Returns true if the leader keeps its lease during a leadership transfer, or after sending TimeoutNow. Correct Raft
+   * does not (dissertation 6.4.1 and 3.10).
+   */
   keepsLeaseInTransfer(): boolean
 
-  /** Dissertation 4.1 and the erratum of 2015: the change before is committed, and an entry of the own term is. */
+  /**
+   * Returns true if a membership change may start. The previous change and an entry of the leader's own term must be
+   * committed (dissertation 4.1 and the erratum of 2015).
+   */
   mayChangeMembers(configurationIndex: number, commitIndex: number, termOfCommitIndex: number, ownTerm: number): boolean
-  /** Dissertation 3.10: leadership is handed to one that has the whole log. */
+  /** Returns true if the target of a leadership transfer has the leader's whole log (dissertation 3.10). */
   mayTakeOver(matchIndex: number, lastIndex: number): boolean
-  /** Section 7: a snapshot of what is committed here already changes nothing. */
+  /**
+   * Returns true if a received snapshot reaches beyond the node's commit index. Any other snapshot is ignored (section
+   * 7).
+   */
   snapshotIsNews(snapshotIndex: number, commitIndex: number): boolean
-  /** Figure 13, step 6: entries after the snapshot stay where the log has its last entry. */
+  /**
+   * Returns true if the entries after an installed snapshot are kept, which requires that the log contains the
+   * snapshot's last entry (Figure 13, step 6).
+   */
   keepsSuffix(log: Log, snapshotIndex: number, snapshotTerm: number): boolean
 }
 
-/** Of a term, a vote or entries: what was said must be true after a crash, too. */
-const PROMISES: readonly Message['type'][] = [
+/** These messages report a term, a vote or entries that must survive a crash, so they wait for the disk. */
+const NEED_DURABLE_STATE: readonly Message['type'][] = [
   'request-vote',
   'vote',
   'append-accepted',
@@ -96,7 +150,7 @@ const PROMISES: readonly Message['type'][] = [
 export const RAFT_RULES: Rules = {
   isMajority: (count, size) => 2 * count > size,
 
-  waitsForDisk: ({ type }) => PROMISES.includes(type),
+  waitsForDisk: ({ type }) => NEED_DURABLE_STATE.includes(type),
   voteToPersist: (vote) => vote,
   syncs: () => true,
   endsAtFailedSync: () => true,
@@ -109,7 +163,7 @@ export const RAFT_RULES: Rules = {
   withVote: (votes, voter) => (votes.includes(voter) ? votes : [...votes, voter]),
   countVotes: (votes, voters) => voters.filter((voter) => votes.includes(voter)).length,
   entriesAtElection: (term) => [{ type: 'no-op', term }],
-  protectsLeader: (sinceHeardUs, electionTimeoutUs) => sinceHeardUs < electionTimeoutUs,
+  protectsLeader: (sinceContactUs, electionTimeoutUs) => sinceContactUs < electionTimeoutUs,
 
   appendIsCurrent: (leaderTerm, ownTerm) => leaderTerm >= ownTerm,
   matchesAt: (log, prevIndex, prevTerm) => log.termAt(prevIndex) === prevTerm,
@@ -136,9 +190,12 @@ export const RAFT_RULES: Rules = {
   keepsSuffix: (log, snapshotIndex, snapshotTerm) => log.termAt(snapshotIndex) === snapshotTerm,
 }
 
-/** Entries that are there already stay, since an AppendEntries may be late and shorter than what was appended meanwhile. */
+/**
+ * Merges the entries of an AppendEntries into the log. Matching entries cause no truncation, because a delayed
+ * AppendEntries may be shorter than what was appended since.
+ */
 function withEntries(log: Log, prevIndex: number, entries: readonly Entry[]): Log {
-  // What is compacted away is committed, so it matches.
+  // Compacted entries are committed, so they always match the leader's log.
   const compacted = Math.max(0, log.snapshot.index - prevIndex)
   const kept = compacted === 0 ? entries : entries.slice(compacted)
   const from = prevIndex + compacted + 1

@@ -1,9 +1,12 @@
-/** A snapshot of the state machine (Raft paper, section 7): all that entries up to `index` made, and the configuration then. */
+/**
+ * A snapshot holds the state machine and the cluster configuration after all entries up to `index` (Raft paper, section
+ * 7).
+ */
 import type { Machine } from '../machine/machine.ts'
 import type { Configuration } from './configuration.ts'
 
 export type Snapshot = {
-  /** The last entry that it covers. */
+  /** The index of the last log entry that the snapshot covers. */
   readonly index: number
   readonly term: number
   readonly configuration: Configuration

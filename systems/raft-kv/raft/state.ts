@@ -1,6 +1,6 @@
 /**
- * The state of one raft-kv node: Figure 2's "State" box, what waits for the disk, and what clients wait for. Immutable:
- * every step makes a new one.
+ * Defines the state of one raft-kv node: the "State" box of the Raft paper's Figure 2, plus the messages that wait for
+ * the disk and the pending client requests. The state is immutable, so every step returns a new one.
  */
 
 import { invariant } from '../../../harness/core/errors.ts'
@@ -16,7 +16,10 @@ import type { Peers } from './peers.ts'
 import type { Snapshot } from './snapshot.ts'
 import type { Send } from './turn.ts'
 
-/** What survives a crash (Figure 2, "persistent state on all servers"; section 7). */
+/**
+ * The part of a node's state that survives a crash (Raft paper, Figure 2, "persistent state on all servers", and
+ * section 7).
+ */
 export type Durable = {
   readonly term: number
   readonly vote: string | undefined
@@ -25,110 +28,138 @@ export type Durable = {
 }
 
 /**
- * - `probe`: the follower's log is not known to match; one AppendEntries at a time finds out.
- * - `pipeline`: it matched; entries are sent as they come, before earlier ones are acknowledged (dissertation, 10.2.1).
- * - `snapshot`: it lacks entries that are compacted away; a snapshot is under way, and nothing else is sent.
+ * The mode in which the leader replicates to a follower.
+ * - `probe`: the follower's log is not known to match, so the leader sends one AppendEntries at a time.
+ * - `pipeline`: the log matches, so the leader sends entries without waiting for acknowledgements (dissertation
+ *   10.2.1).
+ * - `snapshot`: the follower lacks compacted entries, so the leader has sent a snapshot and sends nothing else.
  */
 export type Flow = 'probe' | 'pipeline' | 'snapshot'
 
-/** What a leader knows of a follower (Figure 2, nextIndex and matchIndex). */
+/** The leader's record of one follower (Raft paper, Figure 2, nextIndex and matchIndex). */
 export type Progress = {
   readonly flow: Flow
   readonly nextIndex: number
   readonly matchIndex: number
-  /** A probe is under way; cleared by its answer, and by the next heartbeat's, since it may be lost. */
+  /** This is true while a probe is unanswered. A heartbeat reply also clears it, since the probe may have been lost. */
   readonly isProbing: boolean
-  /** Latest round of heartbeats that it acknowledged, and when that began; both by this leader. */
+  /**
+   * The latest heartbeat round that the follower acknowledged and, in `ackedSentUs`, the time at which this leader
+   * began that round.
+   */
   readonly ackedRound: number
   readonly ackedSentUs: number
-  /** When it was last heard of, for check-quorum. */
-  readonly heardUs: number
+  /** The time of the follower's last reply, which check-quorum uses. */
+  readonly lastReplyUs: number
 }
 
-/** A read at the leader that waits for proof of leadership: a quorum's acknowledgement of `round` or a later one. */
+/** A read that waits at the leader until a quorum acknowledges heartbeat round `round` or a later one. */
 export type UnconfirmedRead = {
   readonly node: string
   readonly request: number
   readonly index: number
   readonly round: number
 }
-/** Who asked for a read: the node that took it from a client. */
+/** Identifies a read by the node that received it from a client, and by its request number. */
 export type ReadOrigin = { readonly node: string; readonly request: number }
 
 export type LeaderRole = {
   readonly type: 'leader'
-  /** Of every member but itself. */
+  /** The replication progress of every member except the leader itself. */
   readonly progress: Peers<Progress>
   readonly round: number
   readonly reads: readonly UnconfirmedRead[]
-  /** Reads that came before this leader had committed an entry of its own term (dissertation, 6.4 step 1). */
+  /**
+   * The reads that arrived before this leader had committed an entry of its own term (Raft dissertation 6.4, step 1).
+   */
   readonly postponedReads: readonly ReadOrigin[]
-  /** To whom leadership is being handed over (dissertation 3.10), and when that is given up. */
-  readonly transfer: { readonly to: string; readonly untilUs: number; readonly isTold: boolean } | undefined
-  /** The round in which learners catch up (dissertation 4.2.1): to the index that was last when it began. */
+  /**
+   * The leadership transfer in progress: its target, its deadline, and whether TimeoutNow was sent (Raft dissertation
+   * 3.10).
+   */
+  readonly transfer: { readonly to: string; readonly untilUs: number; readonly isTimeoutNowSent: boolean } | undefined
+  /**
+   * The learners' current catch-up round (Raft dissertation 4.2.1). Its `goal` is the leader's last index when the
+   * round began.
+   */
   readonly learning: { readonly goal: number; readonly sinceUs: number } | undefined
-  /** Somebody was told to stand for election in this term: it may do so at any time, so there are no more leases. */
-  readonly hasToldSuccessor: boolean
+  /**
+   * This is true once the leader has sent TimeoutNow in this term. The target may then start an election at any time,
+   * so the leader no longer uses leases.
+   */
+  readonly hasSentTimeoutNow: boolean
 }
 
 export type Role =
-  /** `timeoutUs`: how long after it last heard a leader it stands for election; 0: whenever its timer comes up. */
+  /**
+   * A follower starts an election `timeoutUs` after its last contact with a leader. If that is 0, it does so as soon as
+   * its timer fires.
+   */
   | { readonly type: 'follower'; readonly leader: string | undefined; readonly timeoutUs: number }
   | { readonly type: 'pre-candidate'; readonly votes: readonly string[] }
   | { readonly type: 'candidate'; readonly votes: readonly string[] }
   | LeaderRole
 
-/** A client request that this node received and has not answered; `value` is the request's. */
+/** A client request that this node has received and not yet answered. `value` is the request's value. */
 export type ClientWait = { readonly value: Json; readonly untilUs: number } & (
   | { readonly type: 'command'; readonly command: Command; readonly session: Session; readonly retryAtUs: number }
   | { readonly type: 'read'; readonly query: Query; readonly retryAtUs: number }
-  /** Until there is an event to tell. */
+  /** A watch waits until there is an event to report. */
   | { readonly type: 'watch'; readonly query: Query }
 )
 
 /** A read that may be served once `index` is applied. */
 export type ConfirmedRead = { readonly request: number; readonly index: number }
 
-/** Messages that promise what is not yet durable, and what else happens when it is. Tickets are answered in order. */
+/** The messages and actions that wait for one disk sync, which `ticket` identifies. Syncs complete in order. */
 export type Held = {
   readonly ticket: number
   readonly sends: readonly Send[]
-  /** The last entry that will then be durable. */
+  /** The last log entry that this sync makes durable. */
   readonly last: EntryId
-  /** The term whose own vote will then be durable, if there is one. */
+  /** The term in which the node voted for itself, if this sync makes such a vote durable. */
   readonly votedIn: number | undefined
-  /** Files that are then no longer needed. */
+  /** The files that can be removed once this sync has completed. */
   readonly obsolete: readonly string[]
 }
 
-/** What a node knows of its own disk. */
+/** A node's record of its pending and completed disk writes. */
 export type DiskState = {
-  /** Number of the file that records go to. */
+  /** The number of the log file to which records are currently appended. */
   readonly generation: number
   readonly nextTicket: number
   readonly held: readonly Held[]
-  /** The log up to here is durable. */
+  /** The log is durable up to this index. */
   readonly stableIndex: number
-  /** The commit index that was written last. */
+  /** The commit index that was most recently written to disk. */
   readonly writtenCommit: number
 }
 
 export type RaftState = Durable & {
   readonly role: Role
-  /** Highest index known to be committed, and highest applied to `machine`. */
+  /** The highest index known to be committed and, in `appliedIndex`, the highest index applied to `machine`. */
   readonly commitIndex: number
   readonly appliedIndex: number
   readonly machine: Machine
-  /** Configurations of the log by index, the snapshot's first: the last one is in force (section 6). Never empty. */
+  /**
+   * The cluster configurations in log order, starting with the snapshot's, so the list is never empty. The last one is
+   * in effect (Raft paper, section 6).
+   */
   readonly configurations: readonly { readonly index: number; readonly configuration: Configuration }[]
-  /** When a leader of this term or, after a restart, perhaps of an earlier one was last heard (dissertation 4.2.3). */
-  readonly heardLeaderUs: number
+  /**
+   * The time of the last contact with a leader (Raft dissertation 4.2.3). A restarted node sets it to its start time,
+   * since it may have had contact just before.
+   */
+  readonly leaderContactUs: number
   readonly waits: ReadonlyMap<number, ClientWait>
   readonly streams: readonly Stream[]
   readonly confirmedReads: readonly ConfirmedRead[]
-  /** Serial of the next command that a client gives this node, in the session of this life. */
+  /** The serial number for the next client command in this node's current session. */
   readonly nextSerial: number
-  /** An index that was committed when this life began (machine/sessions.ts). */
+  /**
+   * An index that was already committed when this node started. It marks the opening of the node's session
+   * (machine/sessions.ts).
+   */
   readonly openedAt: number
   readonly disk: DiskState
 }
@@ -139,10 +170,10 @@ export function firstSnapshot(voters: readonly string[]): Snapshot {
   return { ...NO_ENTRY, configuration: { voters, learners: [] }, machine: emptyMachine() }
 }
 
-/** A node that begins with this on its disk, or with nothing. */
+/** Returns the state of a node that starts with the given durable state, which may be empty. */
 export function initialState(durable: Durable, commit: number, disk: DiskState, nowUs: number): RaftState {
   const { snapshot, log } = durable
-  // What was written as committed is; without that it is learnt anew.
+  // A commit index from the disk is safe to use. If it is out of date, the node learns the current one from the leader.
   const commitIndex = Math.max(snapshot.index, Math.min(commit, log.lastIndex))
   return withConfigurations(
     {
@@ -152,7 +183,7 @@ export function initialState(durable: Durable, commit: number, disk: DiskState, 
       appliedIndex: snapshot.index,
       machine: snapshot.machine,
       configurations: [{ index: snapshot.index, configuration: snapshot.configuration }],
-      heardLeaderUs: nowUs,
+      leaderContactUs: nowUs,
       waits: new Map(),
       streams: [],
       confirmedReads: [],
@@ -164,7 +195,10 @@ export function initialState(durable: Durable, commit: number, disk: DiskState, 
   )
 }
 
-/** The same node with another log; follows the configuration and what of the log is durable. Cost: the new entries. */
+/**
+ * Replaces the node's log, and updates its configurations and durable index to match. The cost is linear in the new
+ * entries.
+ */
 export function withLog(state: RaftState, log: Log): RaftState {
   if (log === state.log) return state
   const from = firstDifference(state.log, log)
@@ -182,7 +216,7 @@ export function withLog(state: RaftState, log: Log): RaftState {
   )
 }
 
-/** Adds the configurations among the entries from `from` on. */
+/** Adds the configurations found in the log from index `from` on to the node's list of configurations. */
 function withConfigurations(state: RaftState, from: number): RaftState {
   let { configurations } = state
   for (let index = from; index <= state.log.lastIndex; index++) {
@@ -193,19 +227,22 @@ function withConfigurations(state: RaftState, from: number): RaftState {
   return configurations === state.configurations ? state : { ...state, configurations }
 }
 
-/** In force from its append on, committed or not (section 6). */
+/**
+ * Returns the latest configuration in the log, which is in effect whether it is committed or not (Raft paper, section
+ * 6).
+ */
 export function configurationOf({ configurations }: RaftState): Configuration {
   const last = configurations.at(-1)
   invariant(last !== undefined, 'a node has a configuration')
   return last.configuration
 }
 
-/** Index of the configuration in force. */
+/** Returns the log index of the configuration that is in effect. */
 export function configurationIndex({ configurations }: RaftState): number {
   return configurations.at(-1)?.index ?? 0
 }
 
-/** The leader this node knows in its term: itself, the one it follows, or none. */
+/** Returns the leader that this node knows in its term, which may be itself, or undefined if it knows none. */
 export function knownLeader(state: RaftState, node: string): string | undefined {
   if (state.role.type === 'leader') return node
   return state.role.type === 'follower' ? state.role.leader : undefined

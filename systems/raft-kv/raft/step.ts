@@ -1,11 +1,11 @@
 /**
- * One step of a raft-kv node: event in, new state and effects out. Pure; dispatches to the parts of the algorithm, each of
- * which cites the paper.
+ * Implements one step of a raft-kv node as a pure function from a state and an event to a new state and effects. It
+ * dispatches to the parts of the algorithm, each of which cites the Raft paper.
  */
 import type { SimEffect, SimEvent, SimNodeContext } from '../../../harness/contracts/sim-system.ts'
 import type { Features } from '../options.ts'
 import { STREAM_TICK, serveStreams, streamsAfterSnapshot } from '../watch/streams.ts'
-import { withAdvanced } from './apply.ts'
+import { serveWaiting } from './apply.ts'
 import { advanceCommit } from './commit.ts'
 import { onElectionTimer, onOwnVoteDurable, onPreVote, onPreVoteReply, onRequestVote, onVote } from './election.ts'
 import { heartbeatRound } from './heartbeats.ts'
@@ -17,7 +17,7 @@ import { beginPostponedReads, onReadIndexReply } from './reads.ts'
 import { generationOf, recover } from './recovery.ts'
 import { onAppendEntries, onAppendReply, onHeartbeat, onHeartbeatReply } from './replication.ts'
 import { onReadIndex, onRequest, onRequestTimer } from './requests.ts'
-import { enterTerm, heardLeader, restartElectionTimer } from './roles.ts'
+import { enterTerm, onLeaderContact, restartElectionTimer } from './roles.ts'
 import { firstSnapshot, initialState, NO_ENTRY, type RaftState, withLog } from './state.ts'
 import { copied, endStep, release, rewritten } from './storage.ts'
 import { advanceTransfer, onTimeoutNow } from './transfer.ts'
@@ -33,11 +33,11 @@ export function raftStep(
 ): RaftStep {
   const turn: Turn = { context, rules, features, effects: [], sends: [] }
   if (event.type === 'start') return { state: start(turn, event.disk), effects: turn.effects }
-  const next = leaderDuties(happen(state, turn, event), turn)
+  const next = leaderDuties(handleEvent(state, turn, event), turn)
   return { state: endStep(state, next, turn), effects: turn.effects }
 }
 
-/** Before its start event a node has nothing. */
+/** Returns the state of a node before its start event, with an empty log. */
 export function emptyState(context: SimNodeContext, features: Features): RaftState {
   const snapshot = firstSnapshot(context.nodes.slice(0, features.votersAtFirst))
   const disk = { generation: 0, nextTicket: 1, held: [], stableIndex: 0, writtenCommit: 0 }
@@ -45,7 +45,10 @@ export function emptyState(context: SimNodeContext, features: Features): RaftSta
   return initialState(durable, 0, disk, context.nowUs - features.electionTimeoutUs)
 }
 
-/** Section 5.2: servers start up as followers. What is on the disk may not be durable yet, so it is written anew first. */
+/**
+ * Starts the node as a follower (Raft paper, section 5.2). The data that it reads from disk may not be durable yet, so
+ * it first writes that data again.
+ */
 function start(turn: Turn, disk: Extract<SimEvent, { type: 'start' }>['disk']): RaftState {
   restartElectionTimer(turn)
   const empty = emptyState(turn.context, turn.features)
@@ -54,13 +57,14 @@ function start(turn: Turn, disk: Extract<SimEvent, { type: 'start' }>['disk']): 
   const found = recover(disk)
   if (found === undefined) return rewritten({ ...empty, disk: { ...empty.disk, generation } }, turn, files)
   if (found.isTorn || found.generation < generation) mark(turn, 'torn tail dropped')
-  // It may have heard a leader just before it died, which it must not help to depose (dissertation 6.4.1).
-  const heardLeaderUs = turn.context.nowUs
-  const known = initialState(found.durable, found.commit, { ...empty.disk, generation }, heardLeaderUs)
+  // The node may have had contact with a leader just before it crashed, and must not help to depose that leader (Raft
+  // dissertation 6.4.1).
+  const leaderContactUs = turn.context.nowUs
+  const known = initialState(found.durable, found.commit, { ...empty.disk, generation }, leaderContactUs)
   return copied(known, turn, found.records, files)
 }
 
-function happen(state: RaftState, turn: Turn, event: Exclude<SimEvent, { type: 'start' }>): RaftState {
+function handleEvent(state: RaftState, turn: Turn, event: Exclude<SimEvent, { type: 'start' }>): RaftState {
   switch (event.type) {
     case 'timer':
       if (event.timer === 'heartbeat') return heartbeatRound(state, turn)
@@ -84,7 +88,10 @@ function happen(state: RaftState, turn: Turn, event: Exclude<SimEvent, { type: '
   }
 }
 
-/** The leader counts for itself from now on, and a candidate has its own vote. */
+/**
+ * Handles a completed sync, after which a leader counts its own copy of the entries and a candidate counts its own
+ * vote.
+ */
 function onSynced(state: RaftState, turn: Turn, ticket: number): RaftState {
   const { state: next, released } = release(state, turn, ticket)
   if (released === undefined) return next
@@ -105,11 +112,14 @@ function onMessage(received: RaftState, turn: Turn, from: string, message: Messa
   }
 }
 
-/** Figure 2, All Servers: a higher term first of all; except where it is only asked about, or would depose a live leader. */
+/**
+ * Adopts a higher term before handling the message (Raft paper, Figure 2, All Servers). Pre-votes and their grants are
+ * exempt because their term is hypothetical, and vote requests because they must not depose a live leader.
+ */
 function onTermMessage(received: RaftState, turn: Turn, from: string, message: TermMessage): RaftState {
   const { type, term } = message
-  const isHeeded = type !== 'pre-vote' && type !== 'request-vote' && !(type === 'pre-vote-reply' && message.granted)
-  const state = isHeeded && term > received.term ? enterTerm(received, turn, term) : received
+  const adoptsTerm = type !== 'pre-vote' && type !== 'request-vote' && !(type === 'pre-vote-reply' && message.granted)
+  const state = adoptsTerm && term > received.term ? enterTerm(received, turn, term) : received
   switch (type) {
     case 'pre-vote':
       return onPreVote(state, turn, from, message)
@@ -135,13 +145,13 @@ function onTermMessage(received: RaftState, turn: Turn, from: string, message: T
   }
 }
 
-/** What a leader continues with after each step, whatever it was. */
+/** Advances membership changes, leadership transfers and postponed reads. A leader does this after every step. */
 function leaderDuties(state: RaftState, turn: Turn): RaftState {
   if (state.role.type !== 'leader') return state
   return beginPostponedReads(advanceTransfer(advanceMembership(state, turn), turn), turn)
 }
 
-/** A follower takes the leader's snapshot over (section 7; Figure 13, InstallSnapshot RPC, receiver implementation). */
+/** Installs the leader's snapshot on a follower (Raft paper, section 7, and Figure 13, InstallSnapshot RPC). */
 function onInstallSnapshot(state: RaftState, turn: Turn, from: string, message: InstallSnapshot): RaftState {
   const { rules } = turn
   if (!rules.appendIsCurrent(message.term, state.term)) {
@@ -156,7 +166,7 @@ function onInstallSnapshot(state: RaftState, turn: Turn, from: string, message: 
     })
     return state
   }
-  const follower = heardLeader(state, turn, from)
+  const follower = onLeaderContact(state, turn, from)
   const { snapshot } = message
   if (!rules.snapshotIsNews(snapshot.index, follower.commitIndex)) {
     send(turn, from, { type: 'append-accepted', term: follower.term, matchIndex: follower.commitIndex })
@@ -177,5 +187,5 @@ function onInstallSnapshot(state: RaftState, turn: Turn, from: string, message: 
     commitIndex: index,
     appliedIndex: index,
   }
-  return withAdvanced(installed, turn)
+  return serveWaiting(installed, turn)
 }

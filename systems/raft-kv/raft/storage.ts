@@ -1,12 +1,13 @@
 /**
- * The disk of a node: what of a step is written, and what waits until it is durable (Figure 2, "updated on stable storage
- * before responding to RPCs"; dissertation 10.2.1 for the leader's own write, which runs beside its messages).
+ * Writes a step's changes to the node's disk, and holds messages back until those changes are durable (Raft paper,
+ * Figure 2, "updated on stable storage before responding to RPCs"). A leader writes in parallel with sending its
+ * entries (dissertation 10.2.1).
  *
- *     log.G     the file in use: a header with all that was known, then records in the order in which things happened
+ *     log.G     the current file: a header with the whole state, then records in chronological order
  *
- * A compaction and every start begin a new file; the old ones go when the new one is durable. What a node reads when it starts
- * may be in the kernel's cache alone, after a sync that failed for good and that nobody was told of ("fsyncgate"), so it is
- * written anew: as one record, which is there whole or not at all.
+ * Each compaction and each start begins a new file, and the old files are removed once it is durable. After an
+ * unreported sync failure ("fsyncgate"), the data that a node reads at startup may exist only in the kernel's cache.
+ * The node therefore writes that data again, as one atomic record.
  */
 
 import type { DiskRecord, SimEffect } from '../../../harness/contracts/sim-system.ts'
@@ -26,28 +27,31 @@ export type LogRecord =
       readonly vote: string | undefined
       readonly commit: number
       readonly snapshot: Snapshot
-      /** The last entry that is not kept, and those that are. */
+      /** The last compacted entry. `entries` holds the entries after it. */
       readonly base: EntryId
       readonly entries: readonly Entry[]
     }
   | { readonly type: 'hard-state'; readonly term: number; readonly vote: string | undefined; readonly commit: number }
-  /** Takes the place of what was at this index, and of all after it. */
+  /** An entry record replaces the entry at its index and all later entries. */
   | { readonly type: 'entry'; readonly index: number; readonly entry: Entry }
   | { readonly type: 'truncation'; readonly lastIndex: number }
 
-/** The first record of a file that a start began: what was in the file before. */
+/** This is the first record of the file that a node begins at startup. It holds the records of the previous file. */
 export type CopyRecord = { readonly type: 'copy'; readonly records: readonly LogRecord[] }
 
 const RECORD_BYTES = 24
 const FILES: string[] = []
 
-/** The same string each time: a disk looks it up at every write. */
+/**
+ * Returns the name of a log file. The string is cached and interned, because the simulated disk looks it up at every
+ * write.
+ */
 export function fileOf(generation: number): string {
   FILES[generation] ??= internalized(`log.${generation}`)
   return FILES[generation]
 }
 
-/** Ends a step: writes what changed, and sends what need not wait. */
+/** Ends a step by writing its changes to disk and sending the messages that need not wait for a sync. */
 export function endStep(before: RaftState, after: RaftState, turn: Turn): RaftState {
   const { rules, effects, sends } = turn
   const isRewritten = before.log.snapshot !== after.log.snapshot || before.snapshot !== after.snapshot
@@ -67,7 +71,10 @@ export function endStep(before: RaftState, after: RaftState, turn: Turn): RaftSt
   return { ...written, disk: { ...disk, held: [...disk.held.slice(0, -1), held] } }
 }
 
-/** Answers the ticket: its messages leave. The state of the log decides what became of what was written. */
+/**
+ * Handles a completed sync by sending the messages that waited for it. The durable index advances only if the synced
+ * entries are still in the log.
+ */
 export function release(
   state: RaftState,
   turn: Turn,
@@ -83,7 +90,7 @@ export function release(
   return { state: { ...state, disk: { ...state.disk, held, stableIndex } }, released: first }
 }
 
-/** Begins a file of its own with all that is known. */
+/** Begins a new log file whose header holds the node's whole durable state. */
 export function rewritten(
   state: RaftState,
   turn: Turn,
@@ -103,7 +110,7 @@ export function rewritten(
   return opened(state, turn, { value: record, bytes: recordBytes(record) }, obsolete)
 }
 
-/** Begins a file that says what another one said. */
+/** Begins a new log file with a copy of another file's records. */
 export function copied(
   state: RaftState,
   turn: Turn,
@@ -125,7 +132,7 @@ type Sync = Pick<Held, 'obsolete'> & { readonly generation: number; readonly nam
 
 const NONE: readonly never[] = []
 
-/** Asks for a sync of the file that is now in use: all that was written so far, and the commit index with it. */
+/** Requests a sync of the current log file. It covers everything written so far, including the commit index. */
 function synced(state: RaftState, turn: Turn, { generation, names, obsolete }: Sync): RaftState {
   const { disk, log, term, vote } = state
   const ticket = disk.nextTicket
@@ -151,9 +158,9 @@ function synced(state: RaftState, turn: Turn, { generation, names, obsolete }: S
 }
 
 /**
- * Appends records of what changed: term and vote before entries, and the commit index after them. Whatever part of them
- * reaches the disk, an entry lies in a term that is known, and what is known to be committed is the entry that was. A commit
- * index alone is written without a sync: it is learnt anew (Figure 2).
+ * Appends records for a step's changes: first the term and vote, then the entries, then the commit index. In this
+ * order, whatever prefix reaches the disk has no entry from an unknown term, and no commit index that points at a wrong
+ * entry. A change of only the commit index is not synced, because the node can learn it again (Raft paper, Figure 2).
  */
 function extended(before: RaftState, after: RaftState, turn: Turn): RaftState {
   const { term, vote, log, commitIndex, disk } = after

@@ -1,6 +1,6 @@
 /**
- * What a node may use during one step: its context, the rules in force, and the lists that effects are added to. The lists
- * live for this one step only, so the step as a whole stays a pure function.
+ * Holds everything that a node may use during one step: its context, the rules in effect, and the lists that collect
+ * its effects. The lists exist only for this step, so the step as a whole stays a pure function.
  */
 
 import type { SimEffect, SimNodeContext } from '../../../harness/contracts/sim-system.ts'
@@ -16,11 +16,11 @@ export type Turn = {
   readonly rules: Rules
   readonly features: Features
   readonly effects: SimEffect[]
-  /** Messages of this step; those that promise something wait for the disk (storage.ts). */
+  /** The messages of this step. Those that depend on durable state wait for the disk (storage.ts). */
   readonly sends: Send[]
 }
 
-/** An effect already: most leave as they are. */
+/** An outgoing message already has the shape of an effect, because most are sent unchanged. */
 export type Send = { readonly type: 'send'; readonly to: string; readonly message: Message }
 
 export function send(turn: Turn, to: string, message: Message): void {
@@ -35,7 +35,7 @@ export function replyOk(turn: Turn, request: number, value: Json): void {
   turn.effects.push({ type: 'reply', request, completion: { type: 'ok', value } })
 }
 
-/** `value` is the request's own. Codes are those of outcomes.ts. */
+/** Replies with an error. `value` is the request's own value, and the error codes are listed in outcomes.ts. */
 export function replyError(
   turn: Turn,
   request: number,

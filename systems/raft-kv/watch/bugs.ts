@@ -1,4 +1,4 @@
-/** Deliberate defects of watches. The watch workload finds them. */
+/** Defines deliberate bugs in raft-kv's watches, which the watch workload detects. */
 import { BATCH_EVENTS, WATCH_RULES, type WatchRules } from './rules.ts'
 
 type WatchBug = { readonly name: string; readonly story: string; readonly rules: Partial<WatchRules> }

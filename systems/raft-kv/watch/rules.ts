@@ -1,16 +1,18 @@
-/** The decisions of a watch. A deliberate defect replaces one of them. */
+/** Collects the decisions of a watch as replaceable functions. A deliberate bug replaces one of them. */
 import { selects, type WatchEvent, type WatchOptions } from '../../../harness/core/watch.ts'
 
-/** A watch that catches up gets about so many events in a response. */
+/** A watch that is catching up receives about this many events per response. */
 export const BATCH_EVENTS = 16
 
-/** `next` is the first revision that the watch has not delivered, `current` the revision of the node. */
+/**
+ * In these rules, `next` is the first revision that the watch has not delivered, and `current` is the node's revision.
+ */
 export type WatchRules = {
   first(options: WatchOptions, current: number): number
   afterSnapshot(next: number, current: number, first: number): number
   isCompacted(next: number, compacted: number): boolean
   delivers(options: WatchOptions, event: WatchEvent, compacted: number): boolean
-  /** The events of the next response. */
+  /** Selects the pending events that go into the next response. */
   batch(pending: readonly WatchEvent[]): readonly WatchEvent[]
   previous(event: WatchEvent, history: readonly WatchEvent[]): WatchEvent[3]
   mayNotify(next: number, current: number): boolean

@@ -1,6 +1,6 @@
 /**
- * The watch streams of a node, served on a timer. A simulated request has one reply, so the node collects the responses of a
- * stream and sends them at its end. If the node dies first, the client sees none of them.
+ * Serves a node's watch streams on a timer. A simulated request has only one reply, so the node collects a stream's
+ * responses and sends them all when the stream ends. If the node crashes first, the client sees none of them.
  */
 import type { SimEffect } from '../../../harness/contracts/sim-system.ts'
 import type { Json } from '../../../harness/core/json.ts'
@@ -22,7 +22,7 @@ export type Stream = {
   readonly watchers: readonly Watcher[]
 }
 
-/** Undefined for what is malformed. */
+/** Creates a watch stream from a request's value. Returns undefined if the value is malformed. */
 export function openStream(request: number, value: Json): Stream | undefined {
   const asked = value as StreamRequest | null
   if (asked === null || !isIndex(asked.ms) || !Array.isArray(asked.watches)) return undefined
@@ -31,7 +31,10 @@ export function openStream(request: number, value: Json): Stream | undefined {
   return { request, asked, ageMs: 0, watchers }
 }
 
-/** Returns the streams that stay open, and adds the replies of the others to `effects`. */
+/**
+ * Advances all watch streams by one tick. Returns those that stay open, and adds the replies of the others to
+ * `effects`.
+ */
 export function serveStreams(
   streams: readonly Stream[],
   store: Store,

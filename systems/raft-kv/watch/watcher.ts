@@ -1,19 +1,19 @@
-/** One watch of a stream. It reads the node's own store, which holds only committed changes. */
+/** Implements one watch of a stream. It reads the node's own store, which holds only committed changes. */
 import type { WatchEvent, Watched, WatchMessage, WatchOptions } from '../../../harness/core/watch.ts'
 import type { Store } from '../machine/store.ts'
 import type { WatchRules } from './rules.ts'
 
-/** Small, so that fragments often split a transaction. */
+/** Fragments are small, so that they often split a transaction. */
 const FRAGMENT_EVENTS = 3
 
 export type Watcher = Watched & {
   readonly options: WatchOptions
-  /** The first revision that it has not delivered. */
+  /** The first revision that the watch has not yet delivered. */
   readonly next: number
   readonly hasEnded: boolean
 }
 
-/** The state of the stream in this tick. */
+/** The state of a watch stream in the current timer tick. */
 export type Tick = {
   readonly ageMs: number
   readonly isStalled: boolean

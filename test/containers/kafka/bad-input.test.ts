@@ -9,7 +9,7 @@ import { startCluster } from '../../../harness/runtime/docker/cluster.ts'
 import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
 import { buildImage } from '../../../harness/runtime/docker/images/build-image.ts'
 import { LINKS_IMAGE } from '../../../harness/runtime/docker/images/links-image.ts'
-import { asking } from '../../../systems/kafka/status.ts'
+import { withConnection } from '../../../systems/kafka/status.ts'
 import { kafka } from '../../../systems/kafka/system.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 
@@ -44,7 +44,7 @@ function withTopic(name: string): ContainerSystem {
     ...kafka,
     ready: async (node, deadlineMs) => {
       await kafka.ready(node, deadlineMs)
-      await asking(node.address, deadlineMs, async (connection) => {
+      await withConnection(node.address, deadlineMs, async (connection) => {
         await createTopicsV7.api.async(connection, [topic], deadlineMs, false)
         // The controller has it first; the broker's own view follows.
         const isSeen = async () =>

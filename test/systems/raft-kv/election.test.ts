@@ -47,10 +47,10 @@ describe('Raft, Figure 2: followers', () => {
   it('do not wait for a leader of an earlier term', () => {
     const node = new OneNode({ term: 3 })
     for (const { state, effects } of [node.append({ term: 2 }), node.heartbeat({ term: 2 })]) {
-      expect(state.heardLeaderUs).toBe(node.nowUs)
+      expect(state.leaderContactUs).toBe(node.nowUs)
       expect(effects.filter(({ type }) => type === 'set-timer')).toEqual([])
     }
-    expect(node.elapse(1).heartbeat({ term: 2 }).state.heardLeaderUs).toBe(node.nowUs - 1)
+    expect(node.elapse(1).heartbeat({ term: 2 }).state.leaderContactUs).toBe(node.nowUs - 1)
   })
 
   it('draw the timeout anew for each leader, from once to twice the shortest', () => {

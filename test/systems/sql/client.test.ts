@@ -3,7 +3,7 @@ import { byIndex } from '../../../systems/sql/access.ts'
 import { sqlClient } from '../../../systems/sql/client.ts'
 import { type Rows, ServerError } from '../../../systems/sql/connection.ts'
 import { ON_CONFLICT } from '../../../systems/sql/tables.ts'
-import { type Manner, transaction } from '../../../systems/sql/transaction.ts'
+import { type TransactionOptions, transaction } from '../../../systems/sql/transaction.ts'
 
 const REQUEST = {
   f: 'transaction',
@@ -14,7 +14,7 @@ const REQUEST = {
 }
 
 /** A server that answers the messages with `word` by `trouble`. `sent` has the first word of each message. */
-function session(word: string, trouble: () => Promise<readonly Rows[]>, manner: Partial<Manner> = {}) {
+function session(word: string, trouble: () => Promise<readonly Rows[]>, options: Partial<TransactionOptions> = {}) {
   const sent: string[] = []
   const connection = {
     async send(sql: string) {
@@ -23,7 +23,7 @@ function session(word: string, trouble: () => Promise<readonly Rows[]>, manner: 
     },
     destroy: () => void sent.push('closed'),
   }
-  const perform = transaction({ begin: 'BEGIN', access: byIndex('primary-key', ON_CONFLICT), ...manner })
+  const perform = transaction({ begin: 'BEGIN', access: byIndex('primary-key', ON_CONFLICT), ...options })
   return { sent, client: sqlClient(() => connection, perform) }
 }
 

@@ -4,7 +4,10 @@ import { opened, readAtNext, write } from './opened.ts'
 
 const LATE_MS = 1_500
 
-/** The first of two appends to F comes after the second was acknowledged, with F's help alone. */
+/**
+ * Delays an append to the follower F until a later write has been committed with only F's acknowledgement, and then
+ * kills the leader.
+ */
 export function* lateShortAppend(context: ScriptContext): Script {
   const { L, F, G, term, index } = yield* opened(context)
   const late = { do: 'delay', ms: LATE_MS } as const

@@ -2,7 +2,7 @@ import type { Script, ScriptContext } from '../../../../harness/contracts/script
 import { cut, invoke, kill } from '../../../../harness/contracts/script-steps.ts'
 import { opened, readAtNext, write } from './opened.ts'
 
-/** The leader takes a write that nobody else can have, and dies. */
+/** Sends a write to an isolated leader, kills that leader, and reads from its successor. */
 export function* leaderDiesAlone(context: ScriptContext): Script {
   const { L, F, G, term } = yield* opened(context)
   yield* cut({ [F]: [L], [G]: [L], [L]: [F, G] })

@@ -1,4 +1,7 @@
-/** How the scripts of bugs begin: three nodes, a leader, a first value that all have. */
+/**
+ * Provides the common opening of the bug scripts: three nodes, with a leader L and followers F and G, that all hold a
+ * first value.
+ */
 
 import type { ScriptContext } from '../../../../harness/contracts/script.ts'
 import { opening, READ, write } from '../../../../harness/contracts/script-opening.ts'
@@ -20,7 +23,7 @@ export function* opened(context: ScriptContext): Step<Opened> {
   return { L, F, G, term, index }
 }
 
-/** Another leader than before, and what it serves. */
+/** Waits for a leader of a later term among these nodes, and reads from it. */
 export function* readAtNext(among: readonly string[], term: number): Step<string> {
   const { node } = yield* leaderAmong(among, term, 20_000)
   yield* succeed(node, READ, 8_000)

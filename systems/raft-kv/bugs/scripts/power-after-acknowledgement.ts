@@ -2,11 +2,14 @@ import type { Script, ScriptContext } from '../../../../harness/contracts/script
 import { powerOff, ready, start, succeed } from '../../../../harness/contracts/script-steps.ts'
 import { opened, READ, write } from './opened.ts'
 
-/** What power loss takes is chance: a few rounds, of a few writes each. */
+/** The script repeats several rounds of several writes, because a power loss discards unsynced data at random. */
 const ROUNDS = 6
 const WRITES = 8
 
-/** Acknowledged writes, then no power anywhere. Only two nodes come back at once, so no third can restore what they lost. */
+/**
+ * Cuts the power of all nodes after acknowledged writes. Only two nodes restart before the read, so the third cannot
+ * restore what they lost.
+ */
 export function* powerAfterAcknowledgement(context: ScriptContext): Script {
   const { L, F, G } = yield* opened(context)
   for (let round = 1; round <= ROUNDS; round++) {

@@ -2,7 +2,7 @@ import type { Script, ScriptContext } from '../../../../harness/contracts/script
 import { cut, invoke, leaderAmong, succeed } from '../../../../harness/contracts/script-steps.ts'
 import { opened, READ, write } from './opened.ts'
 
-/** The others elect a leader and write; the old one still answers its client. */
+/** Isolates the leader, lets the other nodes elect a new one and write, and then reads from the old leader. */
 export function* readAtDeposedLeader(context: ScriptContext): Script {
   const { L, F, G, term } = yield* opened(context)
   yield* cut({ [F]: [L], [G]: [L], [L]: [F, G] })

@@ -2,7 +2,7 @@ import type { Script, ScriptContext } from '../../../../harness/contracts/script
 import { begin, finish, rules, sleep, succeed } from '../../../../harness/contracts/script-steps.ts'
 import { opened, READ, write } from './opened.ts'
 
-/** F hands a write on and hears nothing back; so it sends it again, when it was overwritten long ago. */
+/** Makes the follower F forward a write and get no reply, so that F retries the write long after it was overwritten. */
 export function* retryBehindCut(context: ScriptContext): Script {
   const { L, F } = yield* opened(context)
   yield* rules({ from: [L], to: [F], action: { do: 'drop' } })

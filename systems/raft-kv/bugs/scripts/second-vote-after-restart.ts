@@ -3,15 +3,19 @@ import { clockRate, kill, messages, rules, start } from '../../../../harness/con
 import { onlyMayCampaign } from '../../../../harness/core/faults/message-rule.ts'
 import { opened } from './opened.ts'
 
-/** F is elected by L's vote alone and told nobody; L restarts, and gives G its vote in the same term. */
+/**
+ * Lets node F win an election with node L's vote while node G learns nothing of it. L then restarts, and G asks for L's
+ * vote in the same term.
+ */
 export function* secondVoteAfterRestart(context: ScriptContext): Script {
   const { L, F, G, term } = yield* opened(context)
-  // L hears nobody for long after its restart, but must not stand for election itself before G does.
+  // L's clock is slowed, because L receives nothing for a long time after its restart and must not campaign before G
+  // does.
   yield* clockRate(-500_000, L)
-  const unheard = { from: [F], to: [G], action: { do: 'drop' } } as const
+  const dropFromFToG = { from: [F], to: [G], action: { do: 'drop' } } as const
   yield* rules(
     ...onlyMayCampaign([F], context.nodes),
-    unheard,
+    dropFromFToG,
     { from: [L], to: [F], types: ['append', 'heartbeat'], action: { do: 'drop' } },
     { from: [F], types: ['append', 'heartbeat'], action: { do: 'drop' } },
   )

@@ -2,7 +2,10 @@ import type { Script, ScriptContext } from '../../../../harness/contracts/script
 import { clockRate, cut, invoke, leaderAmong, succeed } from '../../../../harness/contracts/script-steps.ts'
 import { opened, READ, write } from './opened.ts'
 
-/** Twice as fast as the leader's, within the bound on drift that leases allow for. */
+/**
+ * Isolates the leader and reads from it after its successor has written. The followers' clocks run twice as fast as
+ * the leader's, which is within the drift that a correct lease allows for.
+ */
 export function* slowClockAtLeader(context: ScriptContext): Script {
   const { L, F, G, term } = yield* opened(context)
   yield* clockRate(-300_000, L)

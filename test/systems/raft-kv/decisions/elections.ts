@@ -101,7 +101,7 @@ export const OF_ELECTIONS: readonly Decision[] = [
     wrong: {
       never: () => false,
       forever: () => true,
-      'for half as long': (sinceHeardUs, electionTimeoutUs) => sinceHeardUs < electionTimeoutUs / 2,
+      'for half as long': (sinceContactUs, electionTimeoutUs) => sinceContactUs < electionTimeoutUs / 2,
     },
   },
 ]
