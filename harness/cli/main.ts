@@ -3,7 +3,7 @@
  */
 import { CommanderError } from 'commander'
 import { undoAll, unlessEnding } from '../runtime/docker/cleanup.ts'
-import { closeEngineConnections } from '../runtime/docker/engine/engine-connections.ts'
+import { closeEngineConnections } from '../runtime/docker/engine/close-connections.ts'
 import { EXIT, exitCodeOfError } from './exit-codes.ts'
 import { createProgram } from './program/program.ts'
 import { endOnErrors, ignoreSignals, sayLeft } from './terminal/interruptible.ts'

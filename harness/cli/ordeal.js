@@ -17,6 +17,9 @@ const HERE = dirname(fileURLToPath(import.meta.url))
 const ENVIRONMENT = 3
 /** In the environment of the process that is handed over to. */
 const HANDED_OVER = 'ORDEAL_HANDED_OVER'
+const SOURCE_FOLDERS = ['harness', 'systems', 'nemesis', 'checkers', 'reports'].map(
+  (name) => new URL(`../../${name}/`, import.meta.url).href,
+)
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP']
 
 if (isRecent(process.version)) await start()
@@ -34,10 +37,7 @@ async function start() {
   if (fromSource) {
     // Stripping the types of the sources takes most of the time of a short command.
     nodeModule.enableCompileCache(join(HERE, '../../node_modules/.cache/ordeal'))
-    nodeModule.registerHooks({
-      resolve: (specifier, context, nextResolve) =>
-        nextResolve(specifier, { ...context, conditions: [...context.conditions, 'ordeal-source'] }),
-    })
+    nodeModule.registerHooks({ resolve: resolveSource })
   }
   const entry = fromSource ? source : join(HERE, '../../dist/harness/cli/main.js')
   const { mainOfProcess } = await import(pathToFileURL(entry).href)
@@ -46,6 +46,17 @@ async function start() {
   const exitCode = await mainOfProcess(process.argv.slice(2))
   await Promise.all([process.stdout, process.stderr].map(allIsWritten))
   process.exit(exitCode)
+}
+
+/**
+ * Resolves the workspace's packages to their sources. One source file names another by its exact path, so such an import
+ * skips Node's lookups of links and package.json files, which take a third of the start-up.
+ */
+function resolveSource(specifier, context, nextResolve) {
+  const { parentURL = '' } = context
+  if (/^\.\.?\/.*\.ts$/.test(specifier) && SOURCE_FOLDERS.some((folder) => parentURL.startsWith(folder)))
+    return { url: new URL(specifier, parentURL).href, format: 'module-typescript', shortCircuit: true }
+  return nextResolve(specifier, { ...context, conditions: [...context.conditions, 'ordeal-source'] })
 }
 
 /** What was printed to a pipe may still wait for its reader. A reader that is gone gets nothing more. */

@@ -17,7 +17,7 @@ import { type Statement, TRANSACTION } from '../core/isolation.ts'
 import type { Json } from '../core/json.ts'
 import { nodesWithClients } from '../core/roles.ts'
 import type { Scenario } from '../core/scenario.ts'
-import type { RunRuntime } from '../run/run.ts'
+import type { RunRuntime } from '../run/run-scenario.ts'
 
 /** Functions that write a value, each with the one that returns it. */
 const PAIRS: readonly (readonly [string, string])[] = [

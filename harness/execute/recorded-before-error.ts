@@ -1,13 +1,17 @@
 /** An error of the environment may end a run that has already recorded a violation. A retry must not hide that violation. */
+
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
-import { judgeAgain } from '../cli/commands/check.ts'
 import { EnvironmentError } from '../core/errors.ts'
 import { hideSecrets } from '../core/secrets.ts'
 import { HISTORY_FILE } from '../run/store.ts'
 import { readHistoryFile, readRun } from '../run/store-reader.ts'
+import type { RunPlan } from '../scenario/run-plan.ts'
 import { displayPath } from './display-path.ts'
-import { type Planned, type Played, playQuietly, type Watching } from './execute-run.ts'
+import { executeRun } from './execute-run.ts'
+import { type FinishedRun, withRecheck } from './finished-run.ts'
+import type { Observer } from './observer.ts'
+import { judgeAgain } from './stored-run.ts'
 
 const NOT_CHECKED = 'NOT_CHECKED'
 
@@ -15,31 +19,31 @@ export function mayRetry(error: unknown): error is EnvironmentError {
   return error instanceof EnvironmentError && error.code !== NOT_CHECKED
 }
 
-/** As playQuietly, but a history that is invalid gives its verdict in spite of an error of the environment. */
-export async function playToVerdict(planned: Planned, out: string, watching: Watching): Promise<Played> {
+/** Calls `executeRun`. If the environment fails after an invalid history was recorded, it returns that verdict anyway. */
+export async function executeKeepingViolation(plan: RunPlan, out: string, observer: Observer): Promise<FinishedRun> {
   let directory: string | undefined
   try {
-    return await playQuietly(planned, out, {
-      ...watching,
+    return await executeRun(plan, out, {
+      ...observer,
       onBegun: (begun) => {
         directory = begun
-        watching.onBegun?.(begun)
+        observer.onBegun?.(begun)
       },
     })
   } catch (error) {
-    if (watching.signal.aborted || !mayRetry(error) || !hasHistory(directory)) throw error
-    const played = judgeRecorded(directory, error)
-    if (played.record.verdict !== 'invalid') throw error
-    watching.onWarning?.(`warning: ${wordsOf(error)}`)
-    return played
+    if (observer.signal?.aborted || !mayRetry(error) || !hasHistory(directory)) throw error
+    const recorded = judgeRecorded(directory, error)
+    if (recorded.record.verdict !== 'invalid') throw error
+    observer.onMessage?.(`warning: ${endedWith(error)}`)
+    return recorded
   }
 }
 
-function judgeRecorded(directory: string, error: EnvironmentError): Played {
+function judgeRecorded(directory: string, error: EnvironmentError): FinishedRun {
   try {
     const { history } = readHistoryFile(join(directory, HISTORY_FILE))
-    const record = judgeAgain(readRun(directory), history)
-    return { directory, history, record: { ...record, leftOut: [...record.leftOut, wordsOf(error)] } }
+    const record = withRecheck(judgeAgain(readRun(directory), history), history)
+    return { directory, history, record: { ...record, leftOut: [...record.leftOut, endedWith(error)] } }
   } catch {
     throw finalIfRecorded(error, directory)
   }
@@ -49,13 +53,13 @@ function judgeRecorded(directory: string, error: EnvironmentError): Played {
 export function finalIfRecorded(error: unknown, directory: string | undefined): unknown {
   if (!mayRetry(error) || !hasHistory(directory)) return error
   const why = `The history in ${displayPath(directory)} was not checked and may have a violation, so a suite does not retry this run.`
-  return new EnvironmentError(NOT_CHECKED, wordsOf(error), { hint: [error.hint ?? [], why].flat().join('\n') })
+  return new EnvironmentError(NOT_CHECKED, endedWith(error), { hint: [error.hint ?? [], why].flat().join('\n') })
 }
 
 export function hasHistory(directory: string | undefined): directory is string {
   return directory !== undefined && (statSync(join(directory, HISTORY_FILE), { throwIfNoEntry: false })?.size ?? 0) > 0
 }
 
-function wordsOf({ message, code }: EnvironmentError): string {
+function endedWith({ message, code }: EnvironmentError): string {
   return hideSecrets(`the run ended with ${code}: ${message}`, process.env)
 }

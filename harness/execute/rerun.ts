@@ -2,14 +2,18 @@
  * `ordeal run --confirm K`: the same scenario again, each time on a fresh cluster, to see how often an anomaly shows. A
  * simulated run repeats bit for bit, so there one more is enough, and it is held to that.
  */
+
 import { readFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
-import { say } from '../cli/terminal/output.ts'
+import { systemNamed } from '../../systems/index.ts'
 import { HarnessError } from '../core/errors.ts'
 import { anomaliesOf, showsSame } from '../core/results/case-result.ts'
 import type { Rerun } from '../core/results/confirmation.ts'
 import type { RunRecord } from '../core/results/record.ts'
 import { HISTORY_FILE } from '../run/store.ts'
+import type { FinishedRun } from './finished-run.ts'
+import type { Observer } from './observer.ts'
+import { writeRunReports } from './write-reports.ts'
 
 export type RunToConfirm = {
   readonly record: RunRecord
@@ -19,22 +23,49 @@ export type RunToConfirm = {
 }
 
 /** Plays the scenario once more and keeps it below `root`. */
-export type PlayAgain = (root: string) => Promise<{ readonly record: RunRecord; readonly directory: string }>
+export type RunOnce = (root: string) => Promise<{ readonly record: RunRecord; readonly directory: string }>
+
+/** Repeats an invalid run in the folder `reruns` of its own folder, and adds the outcomes to its record. */
+export async function confirmRun(
+  first: FinishedRun,
+  times: number,
+  execute: (out: string) => Promise<FinishedRun>,
+  observer: Observer,
+): Promise<FinishedRun> {
+  const { record, directory } = first
+  const simulated = systemNamed(record.scenario.system).runtime === 'sim'
+  const runOnce: RunOnce = async (root) => {
+    const again = await execute(root)
+    writeRunReports(again, observer)
+    return again
+  }
+  const reruns = await runAgain({ record, directory, simulated }, times, runOnce, observer)
+  return { ...first, record: { ...record, confirmation: { twin: [], ...record.confirmation, reruns } } }
+}
 
 /** One after the other; a run that ends in an error counts as one that does not show the anomaly. */
-export async function runAgain(run: RunToConfirm, times: number, play: PlayAgain): Promise<readonly Rerun[]> {
+export async function runAgain(
+  run: RunToConfirm,
+  times: number,
+  runOnce: RunOnce,
+  observer: Observer,
+): Promise<readonly Rerun[]> {
   const reruns: Rerun[] = []
   const count = run.simulated ? Math.min(times, 1) : times
   for (let i = 1; i <= count; i++) {
-    say(`${run.record.verdict}: re-running, ${i} of ${count}`)
-    reruns.push(await oneMore(run, play))
+    observer.onMessage?.(`${run.record.verdict}: re-running, ${i} of ${count}`)
+    reruns.push(await oneMore(run, runOnce, observer))
   }
   return reruns
 }
 
-async function oneMore({ record, directory, simulated }: RunToConfirm, play: PlayAgain): Promise<Rerun> {
+async function oneMore(
+  { record, directory, simulated }: RunToConfirm,
+  runOnce: RunOnce,
+  observer: Observer,
+): Promise<Rerun> {
   try {
-    const again = await play(join(directory, 'reruns'))
+    const again = await runOnce(join(directory, 'reruns'))
     return {
       folder: relative(directory, again.directory),
       verdict: again.record.verdict,
@@ -43,7 +74,7 @@ async function oneMore({ record, directory, simulated }: RunToConfirm, play: Pla
     }
   } catch (error) {
     if (!(error instanceof HarnessError)) throw error
-    say(`this re-run reached no verdict: ${error.message}`)
+    observer.onMessage?.(`this re-run reached no verdict: ${error.message}`)
     return { error: error.message, same: false }
   }
 }

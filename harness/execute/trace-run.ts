@@ -9,8 +9,8 @@ import type { Op } from '../core/history/op.ts'
 import { nodeNames } from '../core/node-names.ts'
 import { leadAnomaly } from '../core/results/lead-anomaly.ts'
 import type { RunRecord } from '../core/results/record.ts'
-import { runFacts } from '../run/judge.ts'
-import { type RunParts, type RunResult, repeatInSimulator, runScenario } from '../run/run.ts'
+import { runFacts } from '../run/run-facts.ts'
+import { type RunParts, type RunResult, repeatInSimulator, runScenario } from '../run/run-scenario.ts'
 import { type ObservableSimCluster, tryToStart } from '../runtime/sim/cluster.ts'
 import type { SimObserver } from '../runtime/sim/observer.ts'
 import { focusOfRecord } from '../trace/focus-of-record.ts'
@@ -20,7 +20,7 @@ import { RoleRecorder } from '../trace/role-recorder.ts'
 /** The second run stops this long after the violation. */
 const AFTER_VIOLATION_NS = 200e6
 
-export function runObserved(system: System, parts: RunParts): Promise<RunResult> {
+export function runTraced(system: System, parts: RunParts): Promise<RunResult> {
   if (system.runtime === 'containers') return runWithLogs(parts)
   return system.raft === undefined ? runScenario(parts) : runWithRecorders(system, system.raft, parts)
 }

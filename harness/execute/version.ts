@@ -7,3 +7,8 @@ export function ordealVersion(): string {
   const { version } = JSON.parse(readFileSync(join(packageRoot(), 'package.json'), 'utf8')) as { version: string }
   return version
 }
+
+/** Returns the versions that every record names, whatever system it tested. */
+export function ownVersions(): { readonly ordeal: string; readonly node: string } {
+  return { ordeal: ordealVersion(), node: process.version }
+}

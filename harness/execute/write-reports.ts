@@ -1,28 +1,29 @@
-/** Writes the reports of a run and the index of runs, and says which could not be written. */
+/** Writes reports and the index of runs. A file that cannot be written causes a warning, and never changes a verdict. */
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { writeReports } from '../../reports/write.ts'
+import { type FailedReport, writeReports } from '../../reports/write.ts'
 import { writeIndex } from '../../reports/write-index.ts'
-import { say } from '../cli/terminal/output.ts'
-import type { History } from '../core/history/history.ts'
-import type { RunRecord } from '../core/results/record.ts'
 import { displayPath } from './display-path.ts'
+import type { FinishedRun } from './finished-run.ts'
+import type { Observer } from './observer.ts'
 
-/**
- * `directory`: as the store made it, two folders below the root of runs. The path of the page; undefined if it could not be
- * written.
- */
-export function writeRunReports(directory: string, record: RunRecord, history: History): string | undefined {
+const PAGE = 'report.html'
+
+/** Writes the reports of a run and updates the index. Returns the path of the page, unless it could not be written. */
+export function writeRunReports({ directory, record, history }: FinishedRun, observer: Observer): string | undefined {
   const failed = writeReports(directory, record, history)
-  for (const { file, message } of failed)
-    say(`warning: ${displayPath(join(directory, file))} was not written: ${message}`)
-  indexRuns(dirname(dirname(directory)))
-  return failed.some(({ file }) => file === 'report.html') ? undefined : displayPath(join(directory, 'report.html'))
+  warnOfUnwritten(directory, failed, observer)
+  // The store puts each run two folders below the root of all runs.
+  indexRuns(dirname(dirname(directory)), observer)
+  return failed.some(({ file }) => file === PAGE) ? undefined : displayPath(join(directory, PAGE))
 }
 
-/** Writes the index of all runs below `root`; nothing where no run was kept. */
-export function indexRuns(root: string): void {
-  if (!existsSync(root)) return
-  for (const { file, message } of writeIndex(root))
-    say(`warning: ${displayPath(join(root, file))} was not written: ${message}`)
+/** Writes the index of all runs below `root`, if that folder exists. */
+export function indexRuns(root: string, observer: Observer): void {
+  if (existsSync(root)) warnOfUnwritten(root, writeIndex(root), observer)
+}
+
+export function warnOfUnwritten(directory: string, failed: readonly FailedReport[], { onMessage }: Observer): void {
+  for (const { file, message } of failed)
+    onMessage?.(`warning: ${displayPath(join(directory, file))} was not written: ${message}`)
 }

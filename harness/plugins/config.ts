@@ -1,7 +1,9 @@
 /** The optional `ordeal.config.ts` of a folder: plugins whose names its commands then know. */
+
 import { existsSync } from 'node:fs'
 import * as v from 'valibot'
 import { PluginError, UsageError } from '../core/errors.ts'
+import { configFile } from './config-file.ts'
 import { importPlugin, isPluginPath } from './import-plugin.ts'
 
 export type Config = {
@@ -9,18 +11,11 @@ export type Config = {
   readonly plugins?: readonly string[]
 }
 
-const NAMES = ['ordeal.config.ts', 'ordeal.config.mts', 'ordeal.config.js', 'ordeal.config.mjs']
-
 const schema = v.strictObject({ plugins: v.optional(v.array(v.pipe(v.string(), v.minLength(1)))) })
 
 /** Gives an editor the type of a config. */
 export function defineConfig(config: Config): Config {
   return config
-}
-
-/** Undefined where the working folder has none. */
-export function configFile(): string | undefined {
-  return NAMES.find((name) => existsSync(name))
 }
 
 /** Of the working folder; empty where there is none. Rejects with PluginError CONFIG_SHAPE, and as importPlugin does. */

@@ -3,39 +3,13 @@
  * Pure: what a checker needs beside the history comes from the scenario.
  */
 
-import { SYSTEMS } from '../../systems/index.ts'
-import type { RunFacts } from '../contracts/checker.ts'
-import type { Workload } from '../contracts/workload.ts'
 import type { History } from '../core/history/history.ts'
-import { TRANSACTION } from '../core/isolation.ts'
 import { refuseUnknown } from '../core/nearest.ts'
 import { RECORD_FORMAT, type RunRecord } from '../core/results/record.ts'
 import type { Expectation, Scenario } from '../core/scenario.ts'
 import { type CheckResult, mergeVerdicts, type Verdict } from '../core/verdict.ts'
 import { availabilityOf, errorClasses } from './availability.ts'
-import { electionOf } from './election-of.ts'
 import { summarize } from './summary.ts'
-
-/** What the checkers may know of a run made from this scenario. */
-export function runFacts(scenario: Scenario, workload: Workload): RunFacts {
-  const system = SYSTEMS.find(({ name }) => name === scenario.system) // none for a plugin that is not loaded
-  const { check = 'promised' } = scenario.settings
-  const promised = () => system?.isolation?.(scenario.settings) ?? scenario.isolation
-  const isolation = TRANSACTION in workload.schema ? (check === 'promised' ? promised() : check) : undefined
-  const election = electionOf(scenario, workload)
-  return {
-    schema: workload.schema,
-    ...(workload.model === undefined ? {} : { model: workload.model }),
-    requestedFaults: [...new Set(scenario.nemeses.map(({ family }) => family))],
-    expectsFinalPhase: workload.hasNoReads !== true,
-    ...(scenario.settings['reads'] === 'serializable' ? { readsMayBeOld: true } : {}),
-    ...(system?.readsMayBeOld?.(scenario.settings) === true ? { readsMayBeOld: true } : {}),
-    ...(system?.bindingsMayLag?.(scenario) === true ? { bindingsMayLag: true } : {}),
-    ...(isolation === undefined ? {} : { isolation }),
-    ...(election && { election }),
-    ...(scenario.settings['fencing'] === 'off' && { isUnfenced: true }),
-  }
-}
 
 /** What a record holds that neither the history nor the checkers know. */
 export type RunCircumstances = Pick<

@@ -39,3 +39,18 @@ export class Progress {
     return { phase: this.#phase, timeNs: this.#timeNs, mainNs: this.#mainNs, ok, fail, info, inForce }
   }
 }
+
+const NS_PER_S = 1e9
+
+/** Formats a status, such as 'main 12 s, 48 s left · 5210 ok, 3 fail, 12 info · in force: kill n1'. */
+export function statusText(status: RunStatus): string {
+  const { phase, timeNs, mainNs, ok, fail, info, inForce } = status
+  if (phase === 'starting' || phase === 'checking') return phase
+  const left = phase === 'main' ? `, ${wholeSeconds(Math.max(0, mainNs - timeNs))} left` : ''
+  const faults = inForce.length === 0 ? '' : ` · in force: ${inForce.join(', ')}`
+  return `${phase} ${wholeSeconds(timeNs)}${left} · ${ok} ok, ${fail} fail, ${info} info${faults}`
+}
+
+function wholeSeconds(timeNs: number): string {
+  return `${Math.floor(timeNs / NS_PER_S)} s`
+}

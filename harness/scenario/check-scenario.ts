@@ -23,7 +23,7 @@ import type { Schedule } from '../core/results/record.ts'
 import { nodesWithClients, roleNames } from '../core/roles.ts'
 import type { Scenario } from '../core/scenario.ts'
 import { leaderFactsOf } from '../run/election-of.ts'
-import { runFacts } from '../run/judge.ts'
+import { runFacts } from '../run/run-facts.ts'
 import { WORKLOADS, workloadNamed } from '../workloads/index.ts'
 import { checkUpgrade } from './check-upgrade.ts'
 

@@ -4,23 +4,22 @@
  */
 
 import { systemNamed } from '../../systems/index.ts'
-import { defaultsOfLength, resolveSettings, type Settings } from '../contracts/options.ts'
+import { defaultsOfLength, resolveSettings } from '../contracts/options.ts'
 import { isLocal, type System } from '../contracts/system.ts'
 import { optionsOfRun } from '../contracts/workload.ts'
-import { parseDurationMs } from '../core/duration.ts'
 import { UsageError } from '../core/errors.ts'
 import { TRANSACTION } from '../core/isolation.ts'
-import { unknownName } from '../core/nearest.ts'
 import { formatBytes, type NodeLimits, parseBytes } from '../core/node-limits.ts'
 import { nodeNames } from '../core/node-names.ts'
 import { scenarioName } from '../core/replay-command.ts'
 import { nodesWithClients, type Roles } from '../core/roles.ts'
-import { type AttachedCluster, type Expectation, SCENARIO_FORMAT, type Scenario } from '../core/scenario.ts'
+import { type AttachedCluster, SCENARIO_FORMAT, type Scenario } from '../core/scenario.ts'
 import { type OwnNemeses, usersFamilies } from '../plugins/load-nemeses.ts'
 import { workloadOn } from '../workloads/index.ts'
 import { checkScenario } from './check-scenario.ts'
 import { DEFAULTS } from './defaults.ts'
 import { type NemesisOptions, nemesesOf } from './nemesis-option.ts'
+import { duration, expectationOf, integer, malformed, parseSettings, SEED_MAX } from './option-values.ts'
 
 /** As typed. Only what was given is there; commander's defaults are not used, so that defaults are all here. */
 export type ScenarioOptions = NemesisOptions &
@@ -54,8 +53,6 @@ export type LimitOptions = {
 /** More would be a slip of the pen: each worker is a client, and on containers a connection. */
 const CONCURRENCY_MAX = 1_000
 const RATE_MAX = 1_000_000
-export const SEED_MAX = 2 ** 32 - 1
-const VERDICTS = ['valid', 'invalid', 'unknown'] as const
 
 /** A cluster that was running before, with the roles of its nodes if they differ. */
 export type RunningCluster = { readonly attached: AttachedCluster; readonly roles?: Roles }
@@ -172,22 +169,6 @@ function size(option: string, text: string, min: number): number {
   throw malformed(option, text, `a size such as 512m or 2g, at least ${formatBytes(min)}`)
 }
 
-/** From 'name=value' words. Throws UsageError for one that is malformed, or given twice with different values. */
-export function parseSettings(given: readonly string[]): Settings {
-  const settings = new Map<string, string>()
-  for (const text of given) {
-    const equals = text.indexOf('=')
-    if (equals < 1) throw malformed('set', text, 'name=value, such as --set reads=serializable')
-    const name = text.slice(0, equals)
-    const value = text.slice(equals + 1)
-    const before = settings.get(name)
-    if (before !== undefined && before !== value)
-      throw new UsageError('SETTING_TWICE', `--set ${name} is given as '${before}' and as '${value}'`)
-    settings.set(name, value)
-  }
-  return Object.fromEntries(settings)
-}
-
 /** '10', or '2n' for two workers a node that clients call. */
 function concurrencyOf(
   text: string | undefined,
@@ -204,35 +185,4 @@ function rateOf(text: string): number {
   const rate = /^\d+(\.\d+)?$/.test(text) ? Number(text) : Number.NaN
   if (rate >= 0.001 && rate <= RATE_MAX) return rate
   throw malformed('rate', text, `operations a second, from 0.001 to ${RATE_MAX}`)
-}
-
-export function integer(option: string, text: string, min: number, max: number, typed = text): number {
-  const number = /^\d+$/.test(text) ? Number(text) : Number.NaN
-  if (number >= min && number <= max) return number
-  throw malformed(option, typed, `an integer from ${min} to ${max}`)
-}
-
-export function duration(option: string, text: string): number {
-  const ms = parseDurationMs(text)
-  if (ms === undefined) throw malformed(option, text, 'a length of time such as 500ms, 60s or 2m, and not zero')
-  return ms
-}
-
-export function expectationOf(text: string): Expectation {
-  const colon = text.indexOf(':')
-  const name = colon === -1 ? text : text.slice(0, colon)
-  const verdict = VERDICTS.find((candidate) => candidate === name)
-  if (verdict === undefined) throw unknownName('BAD_OPTION', 'verdict for --expect:', name, VERDICTS)
-  if (colon === -1) return { verdict }
-  const anomaly = text.slice(colon + 1)
-  if (verdict !== 'invalid' || anomaly === '') {
-    throw malformed('expect', text, 'valid, unknown, invalid, or invalid:ANOMALY such as invalid:stale-read')
-  }
-  return { verdict, anomaly }
-}
-
-function malformed(option: string, got: string, expected: string): UsageError {
-  return new UsageError('BAD_OPTION', `--${option} ${got === '' ? "''" : got}: expected ${expected}`, {
-    facts: { option, got, expected },
-  })
 }

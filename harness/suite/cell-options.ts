@@ -1,10 +1,12 @@
 /** Checks the options of one cell, and turns their values into the text that the command line would have. */
+
 import { SYSTEMS } from '../../systems/index.ts'
 import type { Settings } from '../contracts/options.ts'
 import type { System } from '../contracts/system.ts'
 import { UsageError } from '../core/errors.ts'
 import { unknownName } from '../core/nearest.ts'
 import { addParts } from '../plugins/load-plugins.ts'
+import type { ScenarioOptions } from '../scenario/scenario-options.ts'
 import { type CellDefinition, RUN_OPTIONS } from './definition.ts'
 
 const FLAGS = ['campaign', 'beyondPromises', 'stopOnViolation'] as const
@@ -98,4 +100,9 @@ export function combined(first: CellOptions, second: CellOptions): CellOptions {
 /** As `--set` takes them. */
 export function settingWords(settings: Settings = {}): readonly string[] {
   return Object.entries(settings).map(([name, value]) => `${name}=${value}`)
+}
+
+/** Returns the options as the command line would parse them, with the settings as arguments of `--set`. */
+export function asTyped({ settings, ...options }: CellOptions): ScenarioOptions {
+  return { ...options, set: settingWords(settings) }
 }

@@ -1,4 +1,5 @@
 /** Runs one cell with one seed: a run, a directed scenario or a case of a campaign. Suites, vitest and bisect share this. */
+
 import { createHash } from 'node:crypto'
 import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -8,9 +9,6 @@ import { systemNamed } from '../../systems/index.ts'
 import { campaignName, recordOf } from '../campaign/case-record.ts'
 import { drawCase } from '../campaign/draw/draw-case.ts'
 import { runCase } from '../campaign/run-case.ts'
-import { type Playing, runForms } from '../cli/commands/guarantees.ts'
-import { say } from '../cli/terminal/output.ts'
-import { statusText } from '../cli/terminal/status-line.ts'
 import type { System } from '../contracts/system.ts'
 import { invariant, UsageError } from '../core/errors.ts'
 import { quoted } from '../core/replay-command.ts'
@@ -19,27 +17,24 @@ import { mergeVerdicts } from '../core/verdict.ts'
 import { partsOf, settingsFromOptions, simulatedSystem, subjectOf } from '../execute/campaign/campaign-parts.ts'
 import { keepCase } from '../execute/campaign/stored-case.ts'
 import { type AttemptPlan, planScripts } from '../execute/directed/plan-attempts.ts'
-import type { Planned, Played } from '../execute/execute-run.ts'
-import { finalIfRecorded, playToVerdict } from '../execute/recorded-before-error.ts'
+import { runForms } from '../execute/directed/run-forms.ts'
+import type { FinishedRun } from '../execute/finished-run.ts'
+import type { Observer } from '../execute/observer.ts'
+import { executeKeepingViolation, finalIfRecorded } from '../execute/recorded-before-error.ts'
+import { warnOfUnwritten } from '../execute/write-reports.ts'
 import { codeOf, type UserCode } from '../plugins/import-plugin.ts'
-import { loadOwnNemeses } from '../plugins/load-nemeses.ts'
 import { loadNamed, loadNamedScripts } from '../plugins/plugins-of-options.ts'
 import { HISTORY_FILE } from '../run/store.ts'
 import { DEFAULTS } from '../scenario/defaults.ts'
-import { nemesisFilesIn, tryForAll } from '../scenario/nemesis-option.ts'
-import { expectationOf, integer, scenarioFromOptions } from '../scenario/scenario-options.ts'
-import { settingWords } from './cell-options.ts'
+import { expectationOf, integer } from '../scenario/option-values.ts'
+import { type RunPlan, runPlanner } from '../scenario/run-plan.ts'
+import { asTyped, settingWords } from './cell-options.ts'
 import type { Cell } from './cells.ts'
 import { type CellRun, failureOfRun, failureOfScript, judgedRun, kindsOf, statusOfRun } from './judged-run.ts'
 
-export type Running = {
+export type CellContext = Observer & {
   readonly out: string
-  readonly signal: AbortSignal
-  /** Gets the folder of a run. Not for directed scenarios and campaigns, which can be checked only as a whole. */
-  readonly onBegun?: (directory: string) => void
-  readonly onProgress?: (text: string) => void
-  readonly onWarning?: (line: string) => void
-  /** Whether the files of the run stay. Asked once; default: yes. */
+  /** This function is asked once whether the files of the run stay. By default they do. */
   readonly keeps?: (status: JudgedRun['status']) => boolean
 }
 
@@ -52,55 +47,38 @@ export type CellRunner = {
   /** Of a campaign on a plugin's system: `ordeal explore` loads no plugins. */
   readonly needsSuiteToRepeat?: boolean
   /** Rejects as runs do, and with the signal's reason. */
-  run(seed: number, running: Running): Promise<CellRun>
+  run(seed: number, context: CellContext): Promise<CellRun>
 }
 
 /** Loads plugins and checks every option, but needs no engine. Rejects with UsageError or PluginError. */
 export async function cellRunner(options: Cell['options']): Promise<CellRunner> {
   if (options.campaign === true) return campaignRunner(options)
   if (options.scenario !== undefined) return scriptRunner(options.scenario, options)
-  const { plan, ...facts } = await runPlanner(options)
-  return { ...facts, run: async (seed, running) => runPlanned(await plan(seed), running) }
-}
-
-export async function runPlanner({
-  settings,
-  ...typed
-}: Cell['options']): Promise<Omit<CellRunner, 'run'> & { plan(seed: number): Promise<Planned> }> {
-  const { options, plugins } = await loadNamed({ ...typed, set: settingWords(settings) })
-  const own = await loadOwnNemeses(nemesisFilesIn(options.nemesis ?? ''))
-  const nemeses = codeOf(own.keys())
-  const checked = scenarioFromOptions(options, 0, own)
-  const system = systemNamed(checked.system)
+  const planner = await runPlanner(asTyped(options))
+  const draft = planner.draft()
+  const system = systemNamed(draft.system)
   return {
     system,
-    code: [...plugins, ...nemeses],
-    leastMs: system.runtime === 'sim' ? 0 : checked.timeMs,
-    async plan(seed) {
-      await tryForAll(options)
-      const scenario = scenarioFromOptions({ ...options, seed: String(seed) }, seed, own)
-      return { scenario, own: [...own.values()].flat(), nemeses, plugins }
-    },
+    code: [...planner.plugins, ...planner.nemeses],
+    leastMs: system.runtime === 'sim' ? 0 : draft.timeMs,
+    run: async (seed, context) => runPlanned(await planner.plan(seed), context),
   }
 }
 
 export async function runPlanned(
-  planned: Planned,
-  { out, keeps = () => true, ...watching }: Running,
+  plan: RunPlan,
+  { out, keeps = () => true, ...observer }: CellContext,
 ): Promise<CellRun> {
-  const played = await playToVerdict(planned, out, {
-    ...watching,
-    onStatus: (now) => watching.onProgress?.(statusText(now)),
-  })
-  const { record, history, directory } = played
-  const { seed, expect, system } = planned.scenario
+  const finished = await executeKeepingViolation(plan, out, observer)
+  const { record, history, directory } = finished
+  const { seed, expect, system } = plan.scenario
   const run = {
     ...judgedRun({ seed, verdict: record.verdict, kinds: kindsOf(record) }, expect, () =>
       failureOfRun(record, history),
     ),
     ...fingerprintOf(systemNamed(system), [directory]),
   }
-  if (keeps(run.status)) return { ...run, folder: withReports(played) }
+  if (keeps(run.status)) return { ...run, folder: withReports(finished, observer) }
   rmSync(directory, { recursive: true, force: true })
   return run
 }
@@ -114,9 +92,8 @@ async function scriptRunner(scenario: string, { settings, expect, ...typed }: Ce
     system,
     code: codeOf(options.plugin ?? []),
     leastMs: 0,
-    async run(seed, { out, signal, onProgress = () => {}, keeps = () => true }) {
-      const status = { step: onProgress, progress: (text: () => string) => onProgress(text()) }
-      const forms = await formsUntilInvalid(planScripts(names, options, seed), { repeat: 1, out, status, signal })
+    async run(seed, { out, keeps = () => true, ...observer }) {
+      const forms = await formsUntilInvalid(planScripts(names, options, seed), out, observer)
       const verdict = mergeVerdicts(forms.flatMap(({ results }) => results.map((result) => result.verdict)))
       const worst = forms.find(({ shown }) => shown?.record.verdict === verdict)
       invariant(worst?.shown !== undefined, 'the first attempt of a form is kept')
@@ -133,21 +110,25 @@ async function scriptRunner(scenario: string, { settings, expect, ...typed }: Ce
   }
 }
 
-async function formsUntilInvalid(planned: readonly AttemptPlan[], playing: Playing): Promise<readonly FormAttempts[]> {
+async function formsUntilInvalid(
+  planned: readonly AttemptPlan[],
+  out: string,
+  observer: Observer,
+): Promise<readonly FormAttempts[]> {
   const forms: FormAttempts[] = []
   let unjudged: string | undefined
   const onBegun = (directory: string) => {
     unjudged = directory
   }
   try {
-    for await (const { plays } of runForms(planned, { ...playing, onBegun })) {
+    for await (const { attempts } of runForms(planned, { repeat: 1, out }, { ...observer, onBegun })) {
       unjudged = undefined
-      forms.push(plays)
+      forms.push(attempts)
       // An error in a later form would cause a retry, and lose this verdict.
-      if (plays.shown?.record.verdict === 'invalid') break
+      if (attempts.shown?.record.verdict === 'invalid') break
     }
   } catch (error) {
-    throw playing.signal.aborted ? error : finalIfRecorded(error, unjudged)
+    throw observer.signal?.aborted ? error : finalIfRecorded(error, unjudged)
   }
   return forms
 }
@@ -161,14 +142,14 @@ async function campaignRunner(typed: Cell['options']): Promise<CellRunner> {
       hint: 'Only some cases of a campaign show a bug. To expect one, use a run with a given seed.',
     })
   const bug = system.bugs.find((each) => each === settings['bug'])
-  const wishes = {
+  const draw = {
     settings: settingsFromOptions(system, settingWords(settings), bug),
     ...(nodes !== undefined && { nodes: integer('nodes', nodes, system.nodes.min, system.nodes.max) }),
   }
   const words = [
     '--system',
     name,
-    ...settingWords(wishes.settings).flatMap((word) => ['--set', word]),
+    ...settingWords(draw.settings).flatMap((word) => ['--set', word]),
     ...(nodes === undefined ? [] : ['--nodes', nodes]),
   ]
   return {
@@ -176,8 +157,8 @@ async function campaignRunner(typed: Cell['options']): Promise<CellRunner> {
     code: plugins,
     needsSuiteToRepeat: plugins.some(({ systems }) => systems.includes(name)),
     leastMs: 0,
-    async run(seed, { out, keeps = () => true }) {
-      const drawn = drawCase(seed, subjectOf(name), wishes)
+    async run(seed, { out, keeps = () => true, ...observer }) {
+      const drawn = drawCase(seed, subjectOf(name), draw)
       const ran = runCase(drawn, partsOf(drawn))
       const { result, history } = ran
       const found = { seed, verdict: result.verdict, kinds: kindsOf(result) }
@@ -193,15 +174,14 @@ async function campaignRunner(typed: Cell['options']): Promise<CellRunner> {
       return {
         ...judgedRun(found, undefined, explain),
         fingerprint: result.eventHash,
-        ...(kept && { folder: withReports({ ...kept, history }) }),
+        ...(kept && { folder: withReports(kept, observer) }),
       }
     },
   }
 }
 
-function withReports({ directory, record, history }: Played): string {
-  for (const { file, message } of writeReports(directory, record, history))
-    say(`warning: ${join(directory, file)} was not written: ${message}`)
+function withReports({ directory, record, history }: FinishedRun, observer: Observer): string {
+  warnOfUnwritten(directory, writeReports(directory, record, history), observer)
   return directory
 }
 

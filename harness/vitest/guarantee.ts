@@ -1,13 +1,13 @@
 /** A directed scenario as a test of vitest: passes when every form of it is reached and holds. */
 
 import { formText } from '../../reports/text/guarantees.ts'
-import { runForms } from '../cli/commands/guarantees.ts'
 import { refuseUnknown } from '../core/nearest.ts'
 import { planScripts } from '../execute/directed/plan-attempts.ts'
+import { runForms } from '../execute/directed/run-forms.ts'
 import { loadNamedScripts } from '../plugins/plugins-of-options.ts'
 import { settingWords } from '../suite/cell-options.ts'
 import { declareAtCaller } from './declare.ts'
-import { failure, removedInTheEnd, SEED, skipWithoutEngine, timeoutOf } from './test-run.ts'
+import { failure, observerOfTest, removedInTheEnd, SEED, skipWithoutEngine, timeoutOf } from './test-run.ts'
 
 /** Options of `ordeal guarantees` by their long names, with the same defaults; but the seed is 1 unless one is given. */
 export type GuaranteeTest = {
@@ -50,16 +50,14 @@ export function guarantee(name: string, options: GuaranteeTest): void {
       const { names, options: named } = await loadNamedScripts([scenario], typed)
       const planned = planScripts(names, named, SEED)
       for (const { system } of planned) await skipWithoutEngine(system, skip)
-      const play = async (): Promise<readonly string[]> => {
+      const runAll = async (): Promise<readonly string[]> => {
         const failed: string[] = []
-        for await (const { plays } of runForms(planned, { repeat, out, status: SILENT, signal }))
-          if (plays.results.some(({ verdict }) => verdict !== 'valid')) failed.push(formText(plays, false))
+        for await (const { attempts } of runForms(planned, { repeat, out }, observerOfTest(signal)))
+          if (attempts.results.some(({ verdict }) => verdict !== 'valid')) failed.push(formText(attempts, false))
         return failed
       }
-      const failed = await removedInTheEnd(play(), onTestFinished)
+      const failed = await removedInTheEnd(runAll(), onTestFinished)
       if (failed.length > 0) throw failure(failed.join('\n'))
     })
   })
 }
-
-const SILENT = { step: () => {}, progress: () => {} }

@@ -1,7 +1,7 @@
 /** The matcher `toBeLinearizable`. */
 
 import type { History } from '../core/history/history.ts'
-import { foreignRecord } from '../execute/foreign-history.ts'
+import { foreignRecord } from '../execute/check/history-record.ts'
 import { historyText } from './failure-text.ts'
 import { type GivenOp, historyFrom } from './given-ops.ts'
 

@@ -1,4 +1,5 @@
 /** A suite as tests of vitest: one for each cell and seed. */
+
 import { failureText } from '../../reports/suite/rows.ts'
 import { visible } from '../core/visible.ts'
 import { displayPath } from '../execute/display-path.ts'
@@ -8,7 +9,7 @@ import { expandSuite } from '../suite/cells.ts'
 import type { SuiteDefinition } from '../suite/definition.ts'
 import { requiredRuns, shardOf } from '../suite/shard.ts'
 import { declareAtCaller } from './declare.ts'
-import { failure, removedInTheEnd, SEED, skipWithoutEngine, timeoutOf } from './test-run.ts'
+import { failure, observerOfTest, removedInTheEnd, SEED, skipWithoutEngine, timeoutOf } from './test-run.ts'
 
 /** What defineSuite() takes. Tests are declared before they run, so `budget` has no effect, and a cell without seeds has the seed 1. */
 export type SuiteTest = SuiteDefinition & { readonly out?: string }
@@ -28,8 +29,9 @@ export function scenarios(name: string, { out = 'runs', ...definition }: SuiteTe
         test(`${name}: ${cell.name}, seed ${seed}`, options, async ({ skip, signal, onTestFinished }) => {
           const runner = await cellRunner(cell.options)
           await skipWithoutEngine(runner.system, skip)
-          const run = await removedInTheEnd(runner.run(seed, { out, signal }), onTestFinished)
-          if (run.folder !== undefined) indexRuns(out)
+          const observer = observerOfTest(signal)
+          const run = await removedInTheEnd(runner.run(seed, { ...observer, out }), onTestFinished)
+          if (run.folder !== undefined) indexRuns(out, observer)
           if (run.failure !== undefined)
             throw failure(visible(`${failureText(run.failure)}\nReport: ${displayPath(run.folder ?? out)}/report.html`))
         })

@@ -2,8 +2,10 @@
 
 import { isLocal, type System } from '../contracts/system.ts'
 import { EnvironmentError } from '../core/errors.ts'
+import { visible } from '../core/visible.ts'
+import type { Observer } from '../execute/observer.ts'
 import { DEFAULTS } from '../scenario/defaults.ts'
-import { duration } from '../scenario/scenario-options.ts'
+import { duration } from '../scenario/option-values.ts'
 import type { CellOptions } from '../suite/cell-options.ts'
 
 export const SEED = 1
@@ -34,15 +36,20 @@ export async function skipWithoutEngine(system: System, skip: (why: string) => v
 
 /** When a test's time is up the signal comes, and without this vitest would not wait until the cluster is removed. */
 export function removedInTheEnd<Result>(
-  playing: Promise<Result>,
+  running: Promise<Result>,
   onTestFinished: (wait: () => Promise<void>, timeoutMs: number) => void,
 ): Promise<Result> {
-  onTestFinished(() => playing.then(nothing, nothing), REMOVAL_MS)
-  return playing
+  onTestFinished(() => running.then(nothing, nothing), REMOVAL_MS)
+  return running
 }
 
 function nothing(): void {}
 
 export function failure(message: string): Error {
   return Object.assign(new Error(message), { name: FAILURE_NAME })
+}
+
+/** Returns the observer of a test. It prints warnings, which may quote the system under test, as harmless text. */
+export function observerOfTest(signal: AbortSignal): Observer {
+  return { signal, onMessage: (line) => void process.stderr.write(`${visible(line)}\n`) }
 }

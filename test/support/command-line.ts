@@ -1,13 +1,13 @@
-/** Reads a command line of the docs as the program would, running nothing. */
+/** Parses the command lines in the docs as the program would, without running them. */
 import type { Command } from 'commander'
 import { assertNames } from '../../checkers/history-file.ts'
 import { checkerNamed } from '../../checkers/index.ts'
-import type { CheckOptions } from '../../harness/cli/commands/check.ts'
+import type { CheckOptions } from '../../harness/cli/commands/check-options.ts'
 import { createProgram } from '../../harness/cli/program/program.ts'
 import { isPluginPath } from '../../harness/plugins/import-plugin.ts'
 import { type ScenarioOptions, scenarioFromOptions } from '../../harness/scenario/scenario-options.ts'
 
-/** Commands in the text, one a line: `ordeal ...`, whatever runs it; comments and the prompt are left out. */
+/** Returns the `ordeal ...` commands in a text, one per line, without the prompt, `npx`, `npm run` and comments. */
 export function commandLines(code: string): readonly string[] {
   return code.split('\n').flatMap((line) => {
     const match = /^(?:\$ )?(?:npx |npm run ordeal -- )?(?=ordeal\b)([^#]*)/.exec(line.trim())
@@ -15,35 +15,41 @@ export function commandLines(code: string): readonly string[] {
   })
 }
 
-/** Whether a word of the line stands for another, as NAME in `ordeal report RUN`. */
+/** Returns true if the line contains a placeholder, such as RUN in `ordeal report RUN`. */
 function isSynopsis(line: string): boolean {
   return /(^|[\s=/])[A-Z]{2,}\b|\\\||\.\.\.|\[/.test(line)
 }
 
-/** What is wrong with the line; undefined if nothing. Of a synopsis only options and their places are read. */
+/**
+ * Returns the error that the program would report for the line, or undefined. Values are not checked in a line with
+ * placeholders.
+ */
 export async function commandProblem(line: string): Promise<string | undefined> {
-  const [, ...words] = line.split(/\s+/)
+  const [, ...args] = line.split(/\s+/)
   const program = createProgram(() => {})
   const check = isSynopsis(line) ? () => {} : checkValues
   for (const command of commandsIn(program)) {
     command.configureOutput({ writeErr: () => {}, writeOut: () => {} })
     command.action((...given: readonly unknown[]) => check(command.name(), given))
   }
-  if (words.length === 0) return undefined
+  if (args.length === 0) return undefined
   try {
-    await program.parseAsync(words, { from: 'user' })
+    await program.parseAsync(args, { from: 'user' })
     return undefined
   } catch (error) {
     return error instanceof Error ? error.message : String(error)
   }
 }
 
-/** Depth first, with the program itself; groups have no action of their own. */
+/** Returns all commands that have no subcommands. A group of commands has no action of its own. */
 function commandsIn(command: Command): readonly Command[] {
   return command.commands.flatMap((child) => (child.commands.length > 0 ? commandsIn(child) : [child]))
 }
 
-/** `given`: the arguments of the command, its options, and the command itself. */
+/**
+ * Checks the values of a command's options. `given` holds the command's arguments, then its options, then the command
+ * itself.
+ */
 function checkValues(command: string, given: readonly unknown[]): void {
   const options = given.at(-2) as ScenarioOptions & CheckOptions
   if (

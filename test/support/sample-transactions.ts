@@ -1,11 +1,11 @@
-/** Short runs of the simulated transactional store. */
+/** Sample runs of transactional workloads on the simulated store txn-kv. */
 import { isolation } from '../../checkers/isolation/isolation.ts'
 import { historyOf } from '../../harness/conformance/declared-samples.ts'
 import { DEFAULT_BUDGET } from '../../harness/contracts/checker.ts'
 import { resolveSettings, type Settings } from '../../harness/contracts/options.ts'
 import { optionsOfRun } from '../../harness/contracts/workload.ts'
 import type { Scenario } from '../../harness/core/scenario.ts'
-import { runFacts } from '../../harness/run/judge.ts'
+import { runFacts } from '../../harness/run/run-facts.ts'
 import { workloadNamed } from '../../harness/workloads/index.ts'
 import { txnKv } from '../../systems/txn-kv/system.ts'
 import type { SampleRun } from './sample-run.ts'
@@ -16,7 +16,7 @@ export function transactionRun(workload: string, given: Settings, more: Partial<
   return play({ system: 'txn-kv', nodes: 3, nemeses: [], rate: 1_000, timeMs: 1_500, workload, settings, ...more })
 }
 
-/** Each of `length` transactions misses the write of the next one. */
+/** Builds a run with a cycle of `length` transactions, each of which misses the write of the next one. */
 export function cycleRun(length: number): SampleRun {
   const { record } = transactionRun('rw-register', { check: 'serializable' }, { timeMs: 100 })
   const history = historyOf(

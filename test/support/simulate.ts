@@ -1,6 +1,6 @@
 /**
- * The whole line in memory, on the simulator: scenario, conductor, faults, history, checkers, verdict. Tests sabotage one
- * part of the harness at a time and see who notices.
+ * Runs a scenario on the simulator entirely in memory, from the conductor and the faults to the checkers and the
+ * verdict. Tests break one part of the harness at a time to see whether the run notices.
  */
 import { compose } from '../../checkers/compose.ts'
 import { Conductor } from '../../harness/conductor/conductor.ts'
@@ -17,8 +17,9 @@ import { Random } from '../../harness/core/random.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { Scenario } from '../../harness/core/scenario.ts'
 import { driveSim } from '../../harness/run/drive-sim.ts'
-import { judge, runFacts } from '../../harness/run/judge.ts'
+import { judge } from '../../harness/run/judge.ts'
 import { runProgram } from '../../harness/run/phases.ts'
+import { runFacts } from '../../harness/run/run-facts.ts'
 import { startSimCluster } from '../../harness/runtime/sim/cluster.ts'
 import { workloadNamed } from '../../harness/workloads/index.ts'
 import { faultFamily } from '../../nemesis/index.ts'
@@ -27,9 +28,9 @@ import { resolveTarget } from '../../nemesis/targets.ts'
 import { systemNamed } from '../../systems/index.ts'
 import { raftKv } from '../../systems/raft-kv/system.ts'
 
-/** What a test breaks. Each takes the healthy part and gives a broken one. */
+/** The parts of the harness that a test breaks. Each function takes the correct part and returns a broken one. */
 export type Sabotage = {
-  /** What reaches the history in place of an op, its index included. */
+  /** Returns the operations that are recorded in place of `op`. It must also set their indices. */
   readonly recorder?: (op: Op) => readonly Op[]
   readonly cluster?: (cluster: SimCluster) => SimCluster
   readonly program?: (program: Program) => Program
@@ -50,7 +51,7 @@ export const SCENARIO: Scenario = {
   seed: 1,
 }
 
-/** Runs the scenario and judges it. Throws what the harness throws. */
+/** Runs the scenario and checks its history. Errors of the harness are not caught. */
 export function play(
   overrides: Partial<Scenario> = {},
   {

@@ -1,4 +1,5 @@
 /** `ordeal beside`: runs a command in a container on the engine, for engines whose nodes this machine cannot reach. */
+
 import { existsSync, realpathSync } from 'node:fs'
 import { resolve } from 'node:path'
 import type { Command } from 'commander'
@@ -6,7 +7,7 @@ import { UsageError } from '../../core/errors.ts'
 import { unknownName } from '../../core/nearest.ts'
 import { displayPath } from '../../execute/display-path.ts'
 import { indexRuns } from '../../execute/write-reports.ts'
-import { configFile } from '../../plugins/config.ts'
+import { configFile } from '../../plugins/config-file.ts'
 import { fileWithWord } from '../../plugins/import-plugin.ts'
 import { connectEngine } from '../../runtime/docker/engine/engine.ts'
 import { buildImage } from '../../runtime/docker/images/build-image.ts'
@@ -16,11 +17,12 @@ import { engineSocket, runInRunner } from '../../runtime/docker/runner.ts'
 import { removeDeadRuns } from '../../runtime/start.ts'
 import type { ScenarioOptions } from '../../scenario/scenario-options.ts'
 import { COMMIT_VARIABLES, JOB_VARIABLE, WORKSPACE_VARIABLES } from '../../suite/ci-variables.ts'
+import { baselineFile, refuseForeignReports } from '../../suite/result-files.ts'
 import { SHARD_VARIABLES, shardOf } from '../../suite/shard.ts'
 import { EXIT } from '../exit-codes.ts'
 import { interruptible } from '../terminal/interruptible.ts'
-import { relay, say } from '../terminal/output.ts'
-import { addStepSummary, baselineFile, refuseForeignReports } from './suite-result.ts'
+import { MESSAGES, relay, say } from '../terminal/output.ts'
+import { addStepSummary } from './suite-result.ts'
 
 export type BesideOptions = {
   readonly with?: readonly string[]
@@ -53,7 +55,7 @@ export async function beside(
   const socket =
     options.socket ?? engineSocket((await docker.info()) as EngineInfo, process.env['DOCKER_HOST'], process.platform)
   const { exitCode, stepSummary } = await interruptible(
-    async (status) => {
+    async ({ status }) => {
       await removeDeadRuns(say)
       const image = await buildImage(docker, runnerImage(), { onProgress: (line) => status.progress(() => line) })
       status.clear()
@@ -64,7 +66,7 @@ export async function beside(
   )
   if (stepSummary !== '') addStepSummary(stepSummary)
   // The container's index has only its own runs.
-  if (out !== undefined && name !== 'suite') indexRuns(out)
+  if (out !== undefined && name !== 'suite') indexRuns(out, MESSAGES)
   if (exitCode === EXIT.usage)
     say('The container has only the files that the command names. To send others: ordeal beside --with PATH')
   return exitCode

@@ -4,11 +4,12 @@
  */
 import { closeSync, openSync, readSync } from 'node:fs'
 import { checkFileText, checkFileTextInWorkers, formatOfFile, readFileText } from '../../../checkers/history-file.ts'
-import { MODELS, OWN_MODELS } from '../../../checkers/index.ts'
+import { MODELS } from '../../../checkers/linearizability/models/index.ts'
+import { OWN_MODELS } from '../../../checkers/linearizability/models/own.ts'
 import { EnvironmentError, UsageError } from '../../core/errors.ts'
-import { integer } from '../../scenario/scenario-options.ts'
+import { integer } from '../../scenario/option-values.ts'
 import { print } from '../terminal/output.ts'
-import type { CheckOptions } from './check.ts'
+import type { CheckOptions } from './check-options.ts'
 
 /** So much of a file tells its format. */
 const START_BYTES = 1 << 16

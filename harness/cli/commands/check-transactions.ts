@@ -8,10 +8,10 @@ import { visibleLine } from '../../../reports/visible.ts'
 import type { Budget } from '../../contracts/checker.ts'
 import { EnvironmentError, UsageError } from '../../core/errors.ts'
 import { guaranteeNamed, isolationName } from '../../core/isolation.ts'
+import { readTransactions } from '../../execute/check/read-transactions.ts'
 import { EXIT } from '../exit-codes.ts'
 import { print } from '../terminal/output.ts'
-import type { CheckOptions } from './check.ts'
-import { readTransactions } from './read-transactions.ts'
+import type { CheckOptions } from './check-options.ts'
 
 /** Of an anomaly without a cycle. */
 const TRANSACTIONS_NAMED = 12

@@ -32,7 +32,7 @@ export async function clientCheck(command: readonly string[], words: ClientCheck
       hint: `such as 500ms or 2s, at least ${DEADLINE_MS_MIN}ms`,
     })
   const report = await interruptible(
-    (status, signal) =>
+    ({ onStep, signal }) =>
       checkClient({
         ...server,
         functions: functions.split(','),
@@ -40,7 +40,7 @@ export async function clientCheck(command: readonly string[], words: ClientCheck
         slackMs: SLACK_MS,
         open: commandClients(command, process.env),
         signal,
-        onProgress: (text) => status.step(text),
+        onProgress: onStep,
       }),
     () => 'removing what was started',
   )

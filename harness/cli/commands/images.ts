@@ -58,7 +58,7 @@ export async function buildImages(names: readonly string[], { fresh = false }: B
   const recipes = [...new Set([...HELPERS, ...wanted])]
   const { docker } = await connectEngine()
   await interruptible(
-    async (status, signal) => {
+    async ({ status, signal }) => {
       const log = await BuildLog.open()
       const options = { onProgress: showingOn(status, log) }
       const show = (result: string): void => {

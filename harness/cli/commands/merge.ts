@@ -1,12 +1,13 @@
 /** `ordeal merge`: one result from the folders of shards. */
-import { cpSync, existsSync, lstatSync, realpathSync } from 'node:fs'
-import { join } from 'node:path'
-import { storeError } from '../../run/store-error.ts'
+
+import { existsSync } from 'node:fs'
 import { combine } from '../../suite/combine.ts'
-import { type Journal, readJournals } from '../../suite/journal.ts'
+import { copyShard } from '../../suite/copy-shard.ts'
+import { readJournals } from '../../suite/journal.ts'
+import { removeReports } from '../../suite/result-files.ts'
 import { EXIT } from '../exit-codes.ts'
-import { say } from '../terminal/output.ts'
-import { publish, type ResultOptions, readBaseline, removeReports } from './suite-result.ts'
+import { MESSAGES, say } from '../terminal/output.ts'
+import { publish, type ResultOptions, readBaseline } from './suite-result.ts'
 
 export function merge(folders: readonly string[], options: ResultOptions): number {
   const baseline = readBaseline(options)
@@ -18,18 +19,6 @@ export function merge(folders: readonly string[], options: ResultOptions): numbe
     return EXIT.unknown
   }
   const result = combine([first, ...others])
-  for (const journal of [first, ...others]) copyInto(options.out, journal)
+  for (const journal of [first, ...others]) copyShard(options.out, journal, MESSAGES)
   return publish(result, baseline, options)
-}
-
-/** The page links to the reports of runs, and its folder should work as one artifact. */
-function copyInto(out: string, { id, directory }: Journal): void {
-  const target = join(out, id)
-  if (existsSync(target) && realpathSync(target) === realpathSync(directory)) return
-  say(`copying ${directory}`)
-  try {
-    cpSync(realpathSync(directory), target, { recursive: true, filter: (path) => !lstatSync(path).isSymbolicLink() })
-  } catch (error) {
-    throw storeError(target, error)
-  }
 }

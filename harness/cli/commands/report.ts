@@ -2,16 +2,13 @@
  * `ordeal report`: writes the reports of a run again. They are a function of record and history, so this cannot change a
  * verdict; a run without a record, or with a part of its history, is judged first.
  */
+
 import { join } from 'node:path'
-import { type FailedReport, writeReports, writeScriptReports } from '../../../reports/write.ts'
 import { INDEX_FILE, writeIndex } from '../../../reports/write-index.ts'
 import { EnvironmentError } from '../../core/errors.ts'
-import { judgeStored } from '../../execute/directed/stored-attempt.ts'
-import { isScriptRun } from '../../run/directed/attempt-files.ts'
-import { readHistoryFile, readRun } from '../../run/store-reader.ts'
+import { rewriteReports } from '../../execute/stored-run.ts'
 import { EXIT } from '../exit-codes.ts'
 import { print } from '../terminal/output.ts'
-import { recordOfRun } from './check.ts'
 
 /** With `index` of the folder of all runs, and nothing else. */
 export async function report(
@@ -19,11 +16,7 @@ export async function report(
   { index = false }: { readonly index?: boolean },
 ): Promise<number> {
   const directory = run ?? (index ? 'runs' : 'runs/latest')
-  const failed = index
-    ? writeIndex(directory)
-    : isScriptRun(directory)
-      ? reportAttempt(directory)
-      : reportRun(directory)
+  const failed = index ? writeIndex(directory) : rewriteReports(directory)
   const first = failed[0]
   if (first !== undefined) {
     throw new EnvironmentError(
@@ -36,16 +29,4 @@ export async function report(
   }
   print(`${join(directory, index ? INDEX_FILE : 'report.html')}\n`)
   return EXIT.valid
-}
-
-function reportRun(directory: string): readonly FailedReport[] {
-  const run = readRun(directory)
-  const { history } = readHistoryFile(run.historyPath)
-  return writeReports(directory, recordOfRun(run, history), history)
-}
-
-/** A play has all that its record is made from. */
-function reportAttempt(directory: string): readonly FailedReport[] {
-  const { record, history } = judgeStored(directory)
-  return writeScriptReports(directory, record, history)
 }

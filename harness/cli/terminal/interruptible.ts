@@ -2,8 +2,10 @@
  * How this process ends before its work is done: by a signal, or by an error that nobody caught. Either way everything that
  * was made is removed first, what could not be removed is named, and the exit code is never 0.
  */
+
 import { EnvironmentError } from '../../core/errors.ts'
 import { displayPath } from '../../execute/display-path.ts'
+import type { Observer } from '../../execute/observer.ts'
 import { endProcess, nothingToUndo, undoOnSignals, unlessEnding } from '../../runtime/docker/cleanup.ts'
 import { exitCodeOfError } from '../exit-codes.ts'
 import { say, sayError } from './output.ts'
@@ -11,6 +13,9 @@ import { StatusLine } from './status-line.ts'
 
 /** The work under way: how it is told to end, and what becomes of what it has begun. */
 type Work = { readonly abort: (reason: Error) => void; readonly left: () => string; readonly isKillable: boolean }
+
+/** The observer that the command line passes to the application. It shows progress on the status line. */
+export type Terminal = Required<Omit<Observer, 'onBegun'>> & { readonly status: StatusLine }
 
 let current: Work | undefined
 /** Takes the handlers of signals off. They stay on between two runs of one command and while reports are written. */
@@ -22,7 +27,7 @@ let noMoreSignals: (() => void) | undefined
  * With `isKillable: false` a signal waits for synchronous work, so that `left` is always called.
  */
 export async function interruptible<Result>(
-  work: (status: StatusLine, signal: AbortSignal) => Promise<Result>,
+  work: (terminal: Terminal) => Promise<Result>,
   left: () => string,
   { isKillable = true }: { readonly isKillable?: boolean } = {},
 ): Promise<Result> {
@@ -35,7 +40,17 @@ export async function interruptible<Result>(
   current = { abort, left, isKillable }
   heedSignals()
   try {
-    return await work(status, interrupted.signal)
+    return await work({
+      status,
+      signal: interrupted.signal,
+      onStep: (text) => status.step(text),
+      onProgress: (text) => status.progress(text),
+      onMessage: (line) => {
+        status.clear()
+        say(line)
+      },
+      compute: killable,
+    })
   } finally {
     await unlessEnding() // an error on the way to the end is no news
     status.clear()
@@ -48,11 +63,16 @@ export function keptIn(out: string): () => string {
   return () => `what was kept until now stays in ${displayPath(out)}`
 }
 
+/** Returns the text for a signal that interrupts runs on clusters. */
+export function removingAndKeptIn(out: string): string {
+  return `removing what was started; what was recorded stays in ${displayPath(out)}`
+}
+
 /**
  * Does long synchronous work, during which no handler of a signal could run: where nothing is to be undone, a signal ends the
  * process at once.
  */
-export async function killable<Result>(work: () => Result): Promise<Result> {
+async function killable<Result>(work: () => Result): Promise<Result> {
   if (noMoreSignals === undefined) return work()
   await unlessEnding()
   if (current?.isKillable === false || !nothingToUndo()) return work()

@@ -3,10 +3,12 @@
  * prints passes here or through StatusLine, and any of it may contain text of the system under test: `visible` makes sure that
  * no terminal and no CI system acts on it.
  */
+
 import type { Annotation } from '../../../reports/suite/annotations.ts'
 import { EnvironmentError } from '../../core/errors.ts'
 import { visible } from '../../core/visible.ts'
-import { errorText } from './error-text.ts'
+import { errorText } from '../../execute/error-text.ts'
+import type { Observer } from '../../execute/observer.ts'
 
 /** Colours and styles of our own reports (ECMA-48, SGR), which keep them out of foreign text themselves. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: that is how a style begins
@@ -41,6 +43,9 @@ function writeResult(text: string): void {
 export function say(text: string): void {
   writeIfPossible(process.stderr, `${visible(text)}\n`)
 }
+
+/** This observer prints the messages of short work, which needs no status line. */
+export const MESSAGES: Observer = { onMessage: say }
 
 /** An error at a line of a file, for GitHub (actions/toolkit, command.ts). It reads stderr too, so stdout may still be JSON. */
 export function annotate({ file, line, title, message }: Annotation): void {

@@ -4,28 +4,13 @@
  */
 
 import { visibleLine } from '../../../reports/visible.ts'
-import type { RunStatus } from '../../run/progress.ts'
 import { coloursOn, writeIfPossible } from './output.ts'
 
-const NS_PER_S = 1e9
 const PLAIN_INTERVAL_MS = 5_000
 const LIVE_INTERVAL_MS = 100
 /** Of a terminal that does not say how wide it is, or says 0. */
 const COLUMNS_DEFAULT = 80
 const CLEAR_LINE = '\r\u001b[K'
-
-/** 'main 12 s, 48 s left · 5 210 ok, 3 fail, 12 info · in force: kill n1' */
-export function statusText(status: RunStatus): string {
-  const { phase, timeNs, mainNs, ok, fail, info, inForce } = status
-  if (phase === 'starting' || phase === 'checking') return phase
-  const left = phase === 'main' ? `, ${wholeSeconds(Math.max(0, mainNs - timeNs))} left` : ''
-  const faults = inForce.length === 0 ? '' : ` · in force: ${inForce.join(', ')}`
-  return `${phase} ${wholeSeconds(timeNs)}${left} · ${ok} ok, ${fail} fail, ${info} info${faults}`
-}
-
-function wholeSeconds(timeNs: number): string {
-  return `${Math.floor(timeNs / NS_PER_S)} s`
-}
 
 /** Cut to the terminal's width: a line that wraps could not be rewritten. */
 export function fitted(text: string, columns: number): string {
@@ -49,12 +34,7 @@ export class StatusLine {
     this.#live = live
   }
 
-  /** Shows a status, unless the last one is too recent. */
-  update(status: RunStatus): void {
-    this.progress(() => statusText(status))
-  }
-
-  /** The same for any text; it is made only where it is shown. Where lines stay, one comes after each `plainIntervalMs`. */
+  /** Shows the text unless the last one is too recent. Without a terminal, it prints one line per `plainIntervalMs`. */
   progress(text: () => string, plainIntervalMs = PLAIN_INTERVAL_MS): void {
     const nowMs = this.#nowMs()
     if (nowMs - this.#shownAtMs < (this.#live ? LIVE_INTERVAL_MS : plainIntervalMs)) return

@@ -13,7 +13,7 @@ import { unsupported } from '../../contracts/workload.ts'
 import type { Case } from '../../core/case.ts'
 import { UsageError } from '../../core/errors.ts'
 import { unknownName } from '../../core/nearest.ts'
-import { parseSettings } from '../../scenario/scenario-options.ts'
+import { parseSettings } from '../../scenario/option-values.ts'
 import { workloadNamed } from '../../workloads/index.ts'
 
 /** A case has few operations a register; what needs more than this is worth another seed, not a minute. */

@@ -6,13 +6,13 @@ import type { CaseResult } from '../../core/results/case-result.ts'
 import { partsOf, subjectOf } from './campaign-parts.ts'
 
 /** Plain data, for worker threads. */
-export type ExploreTask = { readonly system: string; readonly seed: number; readonly wishes: DrawOptions }
+export type ExploreTask = { readonly system: string; readonly seed: number; readonly draw: DrawOptions }
 export type Explored = { readonly seed: number; readonly result: CaseResult }
 
 /** Throws what runs throw, with the seed in front of the message. */
-export function exploreSeed({ system, seed, wishes }: ExploreTask): Explored {
+export function exploreSeed({ system, seed, draw }: ExploreTask): Explored {
   try {
-    const planned = drawCase(seed, subjectOf(system), wishes)
+    const planned = drawCase(seed, subjectOf(system), draw)
     return { seed, result: runCase(planned, partsOf(planned)).result }
   } catch (error) {
     if (error instanceof Error) error.message = `seed ${seed}: ${error.message}`

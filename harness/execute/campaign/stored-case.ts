@@ -1,6 +1,7 @@
 /**
  * The folder of a case that was run: that of any run, with the case beside it, what it came to, and the prints of its events.
  */
+
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { CaseParts } from '../../campaign/case-parts.ts'
@@ -8,29 +9,27 @@ import { recordOf, scenarioOf } from '../../campaign/case-record.ts'
 import { decodePrints, EventPrints, encodePrints } from '../../campaign/event-prints.ts'
 import { recordInside } from '../../campaign/record-inside.ts'
 import type { StoredRunOfCase } from '../../campaign/replay-case.ts'
-import { type CaseRun, runCase } from '../../campaign/run-case.ts'
+import { runCase } from '../../campaign/run-case.ts'
 import { type Case, parseCase } from '../../core/case.ts'
 import { UsageError } from '../../core/errors.ts'
 import type { Json } from '../../core/json.ts'
 import { nodeNames } from '../../core/node-names.ts'
 import type { CaseResult } from '../../core/results/case-result.ts'
-import type { RunRecord } from '../../core/results/record.ts'
 import { HISTORY_FILE, RunStore, SCHEDULE_FILE } from '../../run/store.ts'
 import { storeFailures } from '../../run/store-failures.ts'
 import { readParsed } from '../../run/store-reader.ts'
 import { refuseUnknownKnobs } from '../../runtime/sim/options.ts'
 import { RoleRecorder } from '../../trace/role-recorder.ts'
 import { displayPath } from '../display-path.ts'
-import { ordealVersion } from '../version.ts'
+import { type FinishedRun, withRecheck } from '../finished-run.ts'
+import { ownVersions } from '../version.ts'
 
 const CASE_FILE = 'case.json'
 const RESULT_FILE = 'result.json'
 const PRINTS_FILE = 'event-prints.txt'
 
-export type KeptCase = { readonly directory: string; readonly run: CaseRun; readonly record: RunRecord }
-
 /** Runs the case again and keeps all of it but the reports in a folder of its own below `out`, named `name`. */
-export function keepCase(planned: Case, parts: CaseParts, out: string, name: string): KeptCase {
+export function keepCase(planned: Case, parts: CaseParts, out: string, name: string): FinishedRun {
   const startedAt = new Date()
   const prints = new EventPrints()
   const roles = parts.system.raft && new RoleRecorder(parts.system.raft, nodeNames(planned.nodes))
@@ -51,7 +50,7 @@ export function keepCase(planned: Case, parts: CaseParts, out: string, name: str
     store.close()
   }
   const circumstances = {
-    versions: { ordeal: ordealVersion(), node: process.version, ...run.cluster.versions },
+    versions: { ...ownVersions(), ...run.cluster.versions },
     startedAt: startedAt.toISOString(),
     replay: `ordeal replay ${displayPath(store.directory)}`,
   }
@@ -59,9 +58,9 @@ export function keepCase(planned: Case, parts: CaseParts, out: string, name: str
   const inside = record.verdict === 'invalid' ? recordInside(planned, run, record, parts) : undefined
   return {
     directory: store.directory,
-    run,
+    history: run.history,
     record: {
-      ...record,
+      ...withRecheck(record, run.history),
       ...(roles && { nodeRoles: roles.finish(run.cluster.startUs, record.durationNs) }),
       ...(inside && { inside }),
     },

@@ -1,8 +1,7 @@
 /** Plays of directed scenarios on clusters in containers, one after the other. */
-import { join } from 'node:path'
+
 import type { Tries } from '../../../reports/text/guarantees.ts'
 import { writeScriptReports } from '../../../reports/write.ts'
-import { say } from '../../cli/terminal/output.ts'
 import type { ContainerSystem } from '../../contracts/container-system.ts'
 import { isLocal } from '../../contracts/system.ts'
 import { codeOf } from '../../plugins/import-plugin.ts'
@@ -14,31 +13,26 @@ import { tryUntilReached } from '../../run/directed/until-reached.ts'
 import { RunStore } from '../../run/store.ts'
 import { removeDeadRuns, startContainers } from '../../runtime/start.ts'
 import { displayPath } from '../display-path.ts'
-import { ordealVersion } from '../version.ts'
+import type { Observer } from '../observer.ts'
+import { ownVersions } from '../version.ts'
+import { warnOfUnwritten } from '../write-reports.ts'
 import { type AttemptPlan, replayOf } from './plan-attempts.ts'
-
-export type ContainerAttemptOptions = {
-  /** Where plays are kept. */
-  readonly out: string
-  readonly onStep: (text: string) => void
-  readonly onBegun?: (directory: string) => void
-  readonly signal: AbortSignal
-}
 
 /** All tries of one play. Rejects as runs do, and with the signal's reason. */
 export function attemptInContainers(
   planned: AttemptPlan,
   system: ContainerSystem,
-  options: ContainerAttemptOptions,
+  out: string,
+  observer: Observer,
 ): Promise<Tries> {
   return tryUntilReached((attempt) => {
-    const onStep = (step: string) => options.onStep(`${attempt === 1 ? '' : `, try ${attempt}`}: ${step}`)
-    return playOnce({ ...planned, plan: { ...planned.plan, attempt } }, system, { ...options, onStep })
+    const onStep = (step: string) => observer.onStep?.(`${attempt === 1 ? '' : `, try ${attempt}`}: ${step}`)
+    return tryOnce({ ...planned, plan: { ...planned.plan, attempt } }, system, out, { ...observer, onStep })
   })
 }
 
-async function playOnce({ scenario, plan }: AttemptPlan, system: ContainerSystem, options: ContainerAttemptOptions) {
-  const { out, onStep, onBegun, signal } = options
+async function tryOnce({ scenario, plan }: AttemptPlan, system: ContainerSystem, out: string, observer: Observer) {
+  const { onStep = () => {}, onBegun, signal = new AbortController().signal } = observer
   if (!isLocal(system)) await removeDeadRuns(onStep)
   const startedAt = new Date()
   const store = RunStore.createNamed(out, `${scenario.name}-${plan.form}`, `try${plan.attempt}`, startedAt)
@@ -52,7 +46,7 @@ async function playOnce({ scenario, plan }: AttemptPlan, system: ContainerSystem
     store,
     startedAt,
     start: () => startContainers(system, plan, { directory: store.directory, signal, onProgress: onStep }),
-    versions: { ordeal: ordealVersion(), node: process.version },
+    versions: ownVersions(),
     replay: replayOf(plan),
     monotonicNs: () => process.hrtime.bigint(),
     onStep,
@@ -60,7 +54,6 @@ async function playOnce({ scenario, plan }: AttemptPlan, system: ContainerSystem
   })
   onStep('judging')
   const { record, history } = judgeStoredAttempt(store.directory, scenario, system.raftLog)
-  for (const { file, message } of writeScriptReports(store.directory, record, history))
-    say(`warning: ${displayPath(join(store.directory, file))} was not written: ${message}`)
+  warnOfUnwritten(store.directory, writeScriptReports(store.directory, record, history), observer)
   return { record, folder: displayPath(store.directory) }
 }

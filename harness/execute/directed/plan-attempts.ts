@@ -14,14 +14,8 @@ import { limitArgs } from '../../core/replay-command.ts'
 import { SCRIPT_RECORD_FORMAT, type ScriptPlan } from '../../core/results/script-record.ts'
 import { SCENARIOS } from '../../directed/index.ts'
 import { checkCombination, checkVersion } from '../../scenario/check-scenario.ts'
-import {
-  integer,
-  type LimitOptions,
-  limitsOf,
-  parseSettings,
-  SEED_MAX,
-  versionOf,
-} from '../../scenario/scenario-options.ts'
+import { integer, parseSettings, SEED_MAX } from '../../scenario/option-values.ts'
+import { type LimitOptions, limitsOf, versionOf } from '../../scenario/scenario-options.ts'
 import { workloadNamed } from '../../workloads/index.ts'
 
 export type ScriptOptions = LimitOptions & {

@@ -2,9 +2,8 @@
  * One play of a directed scenario on a simulated system: a function of its plan. So worker threads may judge thousands and
  * hand back what each came to, and a play that is to be kept is played again where files are written.
  */
-import { join } from 'node:path'
+
 import { writeScriptReports } from '../../../reports/write.ts'
-import { say } from '../../cli/terminal/output.ts'
 import type { SimSystem } from '../../contracts/sim-system.ts'
 import { invariant } from '../../core/errors.ts'
 import { Random } from '../../core/random.ts'
@@ -17,9 +16,11 @@ import { runSimulatedAttempt, storeAttempt } from '../../run/directed/simulated-
 import { simulateUntilReached } from '../../run/directed/until-reached.ts'
 import { RunStore } from '../../run/store.ts'
 import { startSimCluster } from '../../runtime/sim/cluster.ts'
-import { SEED_MAX } from '../../scenario/scenario-options.ts'
+import { SEED_MAX } from '../../scenario/option-values.ts'
 import { displayPath } from '../display-path.ts'
-import { ordealVersion } from '../version.ts'
+import type { Observer } from '../observer.ts'
+import { ownVersions } from '../version.ts'
+import { warnOfUnwritten } from '../write-reports.ts'
 import { type AttemptPlan, plannedAgain, replayOf } from './plan-attempts.ts'
 
 /** What a play came to; `tries` of them, the last of which counts. */
@@ -55,10 +56,11 @@ export function simulate(planned: AttemptPlan): SimulatedAttempt {
 export function simulateAndKeep(
   planned: AttemptPlan,
   out: string,
+  observer: Observer,
 ): { readonly record: ScriptRecord; readonly folder: string } {
   const startedAt = new Date()
   const { scenario, plan } = planned
-  const played = simulateTry(planned, startedAt, { ordeal: ordealVersion(), node: process.version })
+  const played = simulateTry(planned, startedAt, ownVersions())
   const name = `${scenario.name}-${plan.form}`
   const store = RunStore.createNamed(out, name, `${plan.seed}-try${plan.attempt}`, startedAt)
   try {
@@ -68,8 +70,7 @@ export function simulateAndKeep(
     store.close()
   }
   const record = recordOf(played)
-  for (const { file, message } of writeScriptReports(store.directory, record, played.evidence.history))
-    say(`warning: ${displayPath(join(store.directory, file))} was not written: ${message}`)
+  warnOfUnwritten(store.directory, writeScriptReports(store.directory, record, played.evidence.history), observer)
   return { record, folder: displayPath(store.directory) }
 }
 

@@ -2,11 +2,12 @@
  * Many plays of directed scenarios on simulated systems: dealt out in parcels to worker threads, in order whatever their
  * number; and those that a person will want to look at kept as files.
  */
+
 import { availableParallelism } from 'node:os'
 import { setImmediate } from 'node:timers/promises'
 import type { FormAttempts, Tries } from '../../../reports/text/guarantees.ts'
 import { inOrder, workerModule } from '../../campaign/pool.ts'
-import type { StatusLine } from '../../cli/terminal/status-line.ts'
+import type { Observer } from '../observer.ts'
 import type { AttemptPlan } from './plan-attempts.ts'
 import {
   nthAttempt,
@@ -33,8 +34,6 @@ export type SimulatedOptions = {
   readonly repeat: number
   /** Where plays are kept. */
   readonly out: string
-  readonly status: Pick<StatusLine, 'progress'>
-  readonly signal: AbortSignal
 }
 
 /**
@@ -43,19 +42,20 @@ export type SimulatedOptions = {
  */
 export async function* simulatedForms(
   planned: readonly AttemptPlan[],
-  { repeat, out, status, signal }: SimulatedOptions,
+  { repeat, out }: SimulatedOptions,
+  observer: Observer,
 ): AsyncGenerator<SimulatedForm, void, void> {
   const forms = planned.map((each) => ({ each, results: [] as SimulatedAttempt[], kept: [] as Tries[] }))
   const current = forms.values()
   let form = current.next().value
-  for await (const result of attemptsOf(planned, repeat, signal)) {
+  for await (const result of attemptsOf(planned, repeat, observer.signal)) {
     if (form === undefined) return
     const { each, results, kept } = form
     const isOfInterest = results.length === 0 || result.verdict !== 'valid' || result.tries > 1
     if (isOfInterest && kept.length < KEPT_MAX)
-      kept.push(keepAttempt({ ...each, plan: nthAttempt(each.plan, results.length) }, result.tries, out))
+      kept.push(keepAttempt({ ...each, plan: nthAttempt(each.plan, results.length) }, result.tries, out, observer))
     results.push(result)
-    status.progress(() => `${each.plan.scenario}:${each.plan.form} ${results.length}/${repeat}`)
+    observer.onProgress?.(() => `${each.plan.scenario}:${each.plan.form} ${results.length}/${repeat}`)
     if (results.length < repeat) continue
     const last = kept.flatMap((tries) => tries.at(-1) ?? [])
     yield { plan: each.plan, results, kept, shown: last.find(({ record }) => record.verdict !== 'valid') ?? last[0] }
@@ -63,21 +63,21 @@ export async function* simulatedForms(
   }
 }
 
-function keepAttempt(planned: AttemptPlan, tries: number, out: string): Tries {
+function keepAttempt(planned: AttemptPlan, tries: number, out: string, observer: Observer): Tries {
   return Array.from({ length: tries }, (_, i) =>
-    simulateAndKeep({ ...planned, plan: { ...planned.plan, attempt: i + 1 } }, out),
+    simulateAndKeep({ ...planned, plan: { ...planned.plan, attempt: i + 1 } }, out, observer),
   )
 }
 
 /** What the plays came to, those of a form one after the other. */
-async function* attemptsOf(planned: readonly AttemptPlan[], repeat: number, signal: AbortSignal) {
+async function* attemptsOf(planned: readonly AttemptPlan[], repeat: number, signal: AbortSignal | undefined) {
   const parcels =
     planned.length * repeat < ATTEMPTS_FOR_THREADS
       ? servedHere(tasksOf(planned, repeat, 1), signal)
       : inOrder<SimulationTask, readonly SimulatedAttempt[]>(tasksOf(planned, repeat, PARCEL), {
           module: workerModule(import.meta.url, './simulated-attempts-worker'),
           workers: availableParallelism(),
-          signal,
+          ...(signal && { signal }),
         })
   for await (const parcel of parcels) yield* parcel
 }
@@ -87,9 +87,9 @@ function* tasksOf(planned: readonly AttemptPlan[], repeat: number, parcel: numbe
     for (let first = 0; first < repeat; first += parcel) yield { plan, first, count: Math.min(parcel, repeat - first) }
 }
 
-async function* servedHere(tasks: Iterable<SimulationTask>, signal: AbortSignal) {
+async function* servedHere(tasks: Iterable<SimulationTask>, signal: AbortSignal | undefined) {
   for (const task of tasks) {
-    signal.throwIfAborted()
+    signal?.throwIfAborted()
     yield await serveSimulations(task)
     await setImmediate() // a signal is heard between two plays
   }

@@ -1,9 +1,10 @@
 /** Runs many seeds of the simulated algorithms on all cores, and searches for their planted defects with the same seeds. */
+
 import { availableParallelism } from 'node:os'
 import type { Algorithm } from '../../../systems/elections/algorithm.ts'
 import { inOrder, workerModule } from '../../campaign/pool.ts'
-import type { StatusLine } from '../../cli/terminal/status-line.ts'
 import type { DefectRow, ElectionRow } from '../../core/results/election-table.ts'
+import type { Observer } from '../observer.ts'
 import { sumOfRows } from './rows.ts'
 import { MIXED, type SeedsTask } from './seeds.ts'
 
@@ -19,7 +20,7 @@ export const DEFECT_SEEDS = 1_000
 /** About half a second of work. */
 const SEEDS_PER_TASK = 25
 
-export async function runMixed(plan: MixedPlan, status: Pick<StatusLine, 'progress'>, signal: AbortSignal) {
+export async function runMixed(plan: MixedPlan, { signal, onProgress }: Observer) {
   const tasks = [...tasksOf(plan)]
   const rows = new Map<string, ElectionRow>()
   const defects: DefectRow[] = []
@@ -30,7 +31,7 @@ export async function runMixed(plan: MixedPlan, status: Pick<StatusLine, 'progre
     module,
     workers,
     lookAhead: 50 * workers,
-    signal,
+    ...(signal && { signal }),
   })) {
     const { system, defect, first, count } = tasks[done++] as SeedsTask
     if (defect === undefined) {
@@ -46,7 +47,7 @@ export async function runMixed(plan: MixedPlan, status: Pick<StatusLine, 'progre
         ...(found && { found }),
       })
     }
-    status.progress(() => `${system}: ${defect ?? `${first + count - plan.first} of ${plan.seeds} seeds`}`)
+    onProgress?.(() => `${system}: ${defect ?? `${first + count - plan.first} of ${plan.seeds} seeds`}`)
   }
   return { rows: [...rows.values()], defects }
 }

@@ -6,8 +6,9 @@ import { hasImages } from '../../contracts/system.ts'
 import { UsageError } from '../../core/errors.ts'
 import { unknownName } from '../../core/nearest.ts'
 import { loadNamed } from '../../plugins/plugins-of-options.ts'
-import { integer, SEED_MAX, scenarioFromOptions } from '../../scenario/scenario-options.ts'
-import type { Planned } from '../execute-run.ts'
+import { integer, SEED_MAX } from '../../scenario/option-values.ts'
+import type { RunPlan } from '../../scenario/run-plan.ts'
+import { scenarioFromOptions } from '../../scenario/scenario-options.ts'
 import { DEFECT_SEEDS, type MixedPlan } from './mixed.ts'
 import { MIXED } from './seeds.ts'
 
@@ -27,7 +28,7 @@ export type ElectionPlan = {
   readonly faults: readonly string[]
   readonly mixed: MixedPlan
   /** One run each, with one fault family at the leader. */
-  readonly singles: readonly Planned[]
+  readonly singles: readonly RunPlan[]
   readonly leftOut: readonly string[]
 }
 
@@ -45,7 +46,7 @@ export async function planElections(named: readonly string[], options: ElectionO
   ]
   if (image !== undefined && systems.length > 1)
     throw new UsageError('BAD_OPTION', '--image needs exactly one system', { hint: 'Name the system of that image.' })
-  const singles: Planned[] = []
+  const singles: RunPlan[] = []
   for (const system of systems) {
     const { options: loaded, plugins } = await loadNamed({
       system,

@@ -19,48 +19,52 @@ function folderWith(history: string): string {
 }
 
 describe('running again', () => {
-  const quiet = () => vi.spyOn(process.stderr, 'write').mockImplementation(() => true)
   const { record } = invalidRun()
 
   it('counts the runs that show the same anomaly, and continues after one that fails', async () => {
-    const said = quiet()
+    const onMessage = vi.fn()
     const directory = folderWith('')
     const other: RunRecord = { ...record, results: record.results.map((result) => ({ ...result, checker: 'other' })) }
     const outcomes = [record, validRun().record, new EnvironmentError('NO_ENGINE', 'no engine'), other]
-    const reruns = await runAgain({ record, directory, simulated: false }, 4, async (root) => {
-      expect(root).toBe(join(directory, 'reruns'))
-      const outcome = outcomes.shift()
-      if (outcome === undefined || outcome instanceof Error) throw outcome
-      return { record: outcome, directory: join(root, `r${4 - outcomes.length}`) }
-    })
+    const reruns = await runAgain(
+      { record, directory, simulated: false },
+      4,
+      async (root) => {
+        expect(root).toBe(join(directory, 'reruns'))
+        const outcome = outcomes.shift()
+        if (outcome === undefined || outcome instanceof Error) throw outcome
+        return { record: outcome, directory: join(root, `r${4 - outcomes.length}`) }
+      },
+      { onMessage },
+    )
     expect(reruns).toEqual([
       { folder: join('reruns', 'r1'), verdict: 'invalid', same: true },
       { folder: join('reruns', 'r2'), verdict: 'valid', same: false },
       { error: 'no engine', same: false },
       { folder: join('reruns', 'r4'), verdict: 'invalid', same: false },
     ])
-    expect(said).toHaveBeenCalledWith('invalid: re-running, 4 of 4\n')
-    said.mockRestore()
+    expect(onMessage).toHaveBeenCalledWith('invalid: re-running, 4 of 4')
   })
 
   it('does not hide a mistake of ours', async () => {
-    const said = quiet()
-    const again = runAgain({ record, directory: folderWith(''), simulated: false }, 1, async () => {
-      throw new TypeError('a mistake')
-    })
+    const again = runAgain(
+      { record, directory: folderWith(''), simulated: false },
+      1,
+      async () => {
+        throw new TypeError('a mistake')
+      },
+      {},
+    )
     await expect(again).rejects.toThrow('a mistake')
-    said.mockRestore()
   })
 
   it.each([
     ['the same bytes', 'a\n', true],
     ['others', 'b\n', false],
   ])('once is enough in the simulator, and the history is compared: %s', async (_, history, sameHistory) => {
-    const said = quiet()
     const run = { record, directory: folderWith('a\n'), simulated: true }
-    const reruns = await runAgain(run, 5, async () => ({ record, directory: folderWith(history) }))
+    const reruns = await runAgain(run, 5, async () => ({ record, directory: folderWith(history) }), {})
     expect(reruns).toMatchObject([{ same: true, sameHistory }])
-    said.mockRestore()
   })
 })
 

@@ -5,7 +5,7 @@ import { figuresOf } from '../../../harness/core/election.ts'
 import { EnvironmentError } from '../../../harness/core/errors.ts'
 import type { ElectionRow, ElectionTable } from '../../../harness/core/results/election-table.ts'
 import { sumOfRows } from '../../../harness/execute/elections/rows.ts'
-import { runObserved } from '../../../harness/execute/trace-run.ts'
+import { runTraced } from '../../../harness/execute/trace-run.ts'
 import { defineSystem } from '../../../harness/plugins/define-system.ts'
 import { cellsOf } from '../../../reports/elections/columns.ts'
 import { electionsPage } from '../../../reports/elections/page.ts'
@@ -37,7 +37,7 @@ describe('ordeal elections', { timeout: 180_000 }, () => {
 
   it('keeps the log lines of a node that did not start, without secrets', async () => {
     const out = temporaryFolder()
-    vi.mocked(runObserved).mockRejectedValueOnce(new EnvironmentError('NODE_DIED', 'n2 refused sesame\n  no table'))
+    vi.mocked(runTraced).mockRejectedValueOnce(new EnvironmentError('NODE_DIED', 'n2 refused sesame\n  no table'))
     const words = ['elections', 'bully', '--faults', 'kill', '--out', out]
     expect(await ordealHere(words, { DB_PASSWORD: 'sesame' })).toMatchObject({ exitCode: 5 })
     for (const file of ['elections.html', 'elections.json']) {

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { scenarioAt } from '../../../harness/cli/commands/run.ts'
+import { planStoredRun } from '../../../harness/scenario/run-plan.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 
 /** As release 0.1.0 stored it. */
@@ -31,7 +31,7 @@ const STORED = {
 it('runs a stored scenario with the defaults of settings that were added later', async () => {
   const file = join(temporaryFolder(), 'scenario.json')
   writeFileSync(file, JSON.stringify(STORED))
-  const { scenario } = await scenarioAt(file, false)
+  const { scenario } = await planStoredRun(file, false)
   expect(scenario).toMatchObject(STORED)
   expect(scenario.settings['compaction']).toBe('default')
 })

@@ -3,9 +3,9 @@ import { join } from 'node:path'
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { EnvironmentError, PluginError } from '../../../harness/core/errors.ts'
 import type { SuiteResult } from '../../../harness/core/results/suite-result.ts'
-import { runObserved } from '../../../harness/execute/trace-run.ts'
+import { runTraced } from '../../../harness/execute/trace-run.ts'
 import { runContainerAttempt } from '../../../harness/run/directed/container-attempt.ts'
-import { runScenario } from '../../../harness/run/run.ts'
+import { runScenario } from '../../../harness/run/run-scenario.ts'
 import { removeDeadRuns } from '../../../harness/runtime/start.ts'
 import { ordeal, ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 
@@ -43,7 +43,7 @@ describe('an error in a suite', { timeout: 300_000 }, () => {
     [new PluginError('BROKEN', 'of a plugin'), 5],
     [new EnvironmentError('NO_IMAGE', 'of the environment'), 0],
   ])('%s: after a rerun with another seed, merge exits with %i', async (error, exitCode) => {
-    vi.mocked(runObserved).mockRejectedValueOnce(error)
+    vi.mocked(runTraced).mockRejectedValueOnce(error)
     expect(await suite('--first-seed 1 --retries 0')).toBe(5)
     expect(await suite('--first-seed 2')).toBe(0)
     expect(await merge()).toBe(exitCode)
@@ -54,11 +54,11 @@ describe('an error in a suite', { timeout: 300_000 }, () => {
     ['is retried if its history is valid', QUICK, 0, 2],
   ])('after a run %s', async (_, text, exitCode, attempts) => {
     write('a.yaml', text)
-    vi.mocked(runObserved).mockImplementationOnce((_, parts) =>
+    vi.mocked(runTraced).mockImplementationOnce((_, parts) =>
       runScenario({ ...parts, check: () => Promise.reject(NOT_REMOVED) }),
     )
     expect(await suite('--seeds 1')).toBe(exitCode)
-    expect(runObserved).toHaveBeenCalledTimes(attempts)
+    expect(runTraced).toHaveBeenCalledTimes(attempts)
   })
 
   it.each([
@@ -77,7 +77,7 @@ describe('an error in a suite', { timeout: 300_000 }, () => {
   })
 
   it('is stored without secrets', async () => {
-    vi.mocked(runObserved).mockRejectedValueOnce(new PluginError('BROKEN', 'wrong password sesame'))
+    vi.mocked(runTraced).mockRejectedValueOnce(new PluginError('BROKEN', 'wrong password sesame'))
     await suite('--seeds 1', { DB_PASSWORD: 'sesame' })
     const stored = globSync(['out/*.*', 'out/*/journal.jsonl'], { cwd: folder }).map(read).join()
     expect([stored.includes('sesame'), stored.includes('{secret:DB_PASSWORD}')]).toEqual([false, true])
@@ -101,7 +101,7 @@ describe('a run that the budget stops', { timeout: 300_000 }, () => {
   it('is reported as not judged, with the command that finds its violation', async () => {
     write('a.yaml', SKEW)
     const endBudget = mockBudget()
-    vi.mocked(runObserved).mockImplementationOnce((_, parts) => runScenario({ ...parts, check: endBudget }))
+    vi.mocked(runTraced).mockImplementationOnce((_, parts) => runScenario({ ...parts, check: endBudget }))
     await suite('--budget 1h --first-seed 1')
     await merge()
     const [note = ''] = result().notes

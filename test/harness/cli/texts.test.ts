@@ -1,10 +1,11 @@
 import { describe, expect, it } from 'vitest'
 import { exitCodeOf, worstExitCode } from '../../../harness/cli/exit-codes.ts'
-import { errorText } from '../../../harness/cli/terminal/error-text.ts'
-import { fitted, StatusLine, statusText } from '../../../harness/cli/terminal/status-line.ts'
+import { fitted, StatusLine } from '../../../harness/cli/terminal/status-line.ts'
 import { formatDurationMs, parseDurationMs } from '../../../harness/core/duration.ts'
 import { EnvironmentError, InternalError, PluginError, UsageError } from '../../../harness/core/errors.ts'
+import { errorText } from '../../../harness/execute/error-text.ts'
 import type { RunStatus } from '../../../harness/run/progress.ts'
+import { statusText } from '../../../harness/run/progress.ts'
 import { table } from '../../../reports/text/table.ts'
 
 describe('lengths of time', () => {
@@ -129,11 +130,11 @@ describe('the status line', () => {
   it('is rewritten in place on a terminal, at most ten times a second, and leaves nothing behind', () => {
     const screen = written(true)
     screen.line.step('starting 3 nodes')
-    screen.line.update(STATUS)
+    screen.line.progress(() => statusText(STATUS))
     screen.at = 99
-    screen.line.update({ ...STATUS, ok: 6_000 })
+    screen.line.progress(() => statusText({ ...STATUS, ok: 6_000 }))
     screen.at = 100
-    screen.line.update({ ...STATUS, ok: 7_000 })
+    screen.line.progress(() => statusText({ ...STATUS, ok: 7_000 }))
     screen.line.clear()
     screen.line.clear()
     expect(screen.texts).toEqual([
@@ -147,11 +148,11 @@ describe('the status line', () => {
   it('is a plain line every five seconds elsewhere, and steps are told at once', () => {
     const screen = written(false)
     screen.line.step('starting 3 nodes')
-    screen.line.update({ ...STATUS, inForce: [] })
+    screen.line.progress(() => statusText({ ...STATUS, inForce: [] }))
     screen.at = 4_999
-    screen.line.update({ ...STATUS, ok: 6_000 })
+    screen.line.progress(() => statusText({ ...STATUS, ok: 6_000 }))
     screen.at = 5_000
-    screen.line.update({ ...STATUS, ok: 7_000, inForce: [] })
+    screen.line.progress(() => statusText({ ...STATUS, ok: 7_000, inForce: [] }))
     screen.line.clear()
     expect(screen.texts).toEqual([
       'starting 3 nodes\n',

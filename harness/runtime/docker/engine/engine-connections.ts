@@ -1,15 +1,13 @@
 /**
- * The connections to engines, and how long they may say nothing: an engine that no longer answers must not keep a run from
- * its end. dockerode's own timeout is one for all calls, destroys what is silent for good reason, and never settles a call
- * whose answer stops halfway.
- *
- *     a call                                  fails when the engine does not answer a ping meanwhile, at the latest after 2 min
- *     a stream: logs, archives, output        the same, counted from the last byte; an image build may be silent for 30 min
- *     a command with an open stdin, the wait  may be silent forever
- *     for a container's end, events, followed logs
+ * Adds timeouts to requests to the container engine, so that an unresponsive engine cannot hang a run. dockerode's own
+ * timeout is the same for all calls, aborts streams that are legitimately idle, and never settles a call whose response
+ * stops halfway.
+ * - A call fails if the engine does not answer a ping meanwhile, and after 2 min at the latest.
+ * - A stream (logs, archives, output) has the same limits, counted from its last byte. An image build may be idle for
+ *   30 min.
+ * - Commands with an open stdin, waits for a container's exit, events and followed logs may be idle indefinitely.
  */
-import * as http from 'node:http'
-import * as https from 'node:https'
+import type * as http from 'node:http'
 import type { Socket } from 'node:net'
 import type { Readable } from 'node:stream'
 import { setImmediate as nextTurn } from 'node:timers/promises'
@@ -17,14 +15,11 @@ import type Docker from 'dockerode'
 import { EnvironmentError } from '../../../core/errors.ts'
 import { statusOf } from './engine-errors.ts'
 
-/** Closes them all. Requests under way end with an error; a later one opens another connection. */
-export function closeEngineConnections(): void {
-  http.globalAgent.destroy()
-  https.globalAgent.destroy()
-}
-
 export type Patience = {
-  /** Between two looks at what is silent. An engine that answers no ping for as long is taken to be dead. */
+  /**
+   * The interval at which idle requests are checked. An engine that does not answer a ping within this time counts as
+   * dead.
+   */
   readonly pingMs: number
   readonly callMs: number
   readonly buildMs: number
@@ -32,7 +27,7 @@ export type Patience = {
 
 export const PATIENCE: Patience = { pingMs: 5_000, callMs: 120_000, buildMs: 1_800_000 }
 
-/** What dockerode asks its modem for; see docker-modem, `dial`. */
+/** A request that dockerode passes to `dial` of docker-modem. */
 type Call = {
   readonly path: string
   readonly method: string
@@ -44,7 +39,10 @@ type Call = {
 type Answered = (error: unknown, answer: unknown) => void
 type Modem = { dial(call: Call, answered: Answered): void }
 
-/** The same client, whose calls reject and whose streams break with EnvironmentError ENGINE_SILENT. */
+/**
+ * Patches the client so that its calls and streams fail with EnvironmentError ENGINE_SILENT when the engine stops
+ * responding.
+ */
 export function withDeadlines(docker: Docker, patience: Patience = PATIENCE): Docker {
   const modem = docker.modem as Modem
   const dial = modem.dial.bind(modem)
@@ -78,7 +76,7 @@ export function withDeadlines(docker: Docker, patience: Patience = PATIENCE): Do
   return docker
 }
 
-/** Settles as `work` does, which talks to the engine by a client of its own; rejects with ENGINE_SILENT as a call does. */
+/** Awaits `work`, which uses its own engine client, but rejects with ENGINE_SILENT if the engine stops responding. */
 export function whileAnswering<Result>(
   docker: Docker,
   what: string,
@@ -102,7 +100,7 @@ async function answersPing(docker: Docker): Promise<boolean> {
     await docker.ping()
     return true
   } catch (error) {
-    return statusOf(error) !== undefined // refused, by a proxy say, is answered
+    return statusOf(error) !== undefined // An HTTP error, for example from a proxy, still counts as an answer.
   }
 }
 
@@ -114,7 +112,7 @@ function allowedSilenceMs({ path, options }: Call, { pingMs, callMs, buildMs }: 
 
 type Silence = { readonly what: string; readonly allowedMs: number; readonly pingMs: number }
 
-/** Calls `fail` when nothing has moved for too long, or the engine is dead. Returns what ends the watch. */
+/** Calls `fail` if no data has moved for too long or the engine is dead. Returns a function that stops watching. */
 function watch(
   { what, allowedMs, pingMs }: Silence,
   moved: () => number,
@@ -125,7 +123,7 @@ function watch(
   let silentMs = 0
   let isOver = false
   const look = async (): Promise<void> => {
-    // What came while this process was busy is read first: a late look is not the engine's fault.
+    // First read any data that arrived while this process was busy, so that a late check is not blamed on the engine.
     for (let turn = 1; turn <= 2; turn++) await nextTurn()
     const now = moved()
     silentMs = now === before ? silentMs + pingMs : 0

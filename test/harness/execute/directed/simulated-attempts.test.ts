@@ -10,11 +10,10 @@ import { ordealHere, temporaryFolder } from '../../../support/ordeal-command.ts'
 
 const SYSTEM = { system: 'raft-kv' }
 const SMALL = 'leader-crash-after-commit:small'
-const quiet = { status: { progress: () => {} }, signal: new AbortController().signal }
 
 async function forms(names: readonly string[], repeat: number, out = temporaryFolder()): Promise<SimulatedForm[]> {
   const found: SimulatedForm[] = []
-  for await (const form of simulatedForms(planScripts(names, SYSTEM, 1), { ...quiet, repeat, out })) found.push(form)
+  for await (const form of simulatedForms(planScripts(names, SYSTEM, 1), { repeat, out }, {})) found.push(form)
   return found
 }
 
@@ -82,13 +81,15 @@ describe('simulated plays', () => {
     const stop = new AbortController()
     const plans = planScripts([SMALL], SYSTEM, 1)
     let played = 0
-    const status = {
-      progress: () => {
-        played++
-        stop.abort(new Error('interrupted'))
-      },
+    const onProgress = () => {
+      played++
+      stop.abort(new Error('interrupted'))
     }
-    const playing = simulatedForms(plans, { repeat, out: temporaryFolder(), status, signal: stop.signal }).next()
+    const playing = simulatedForms(
+      plans,
+      { repeat, out: temporaryFolder() },
+      { onProgress, signal: stop.signal },
+    ).next()
     await expect(playing).rejects.toThrow('interrupted')
     expect(played).toBeLessThan(repeat < 200 ? 2 : repeat) // threads deliver parcels
   })

@@ -4,16 +4,16 @@
  */
 import { basename } from 'node:path'
 import { styleText } from 'node:util'
-import { compose } from '../../checkers/compose.ts'
-import { CHECKERS, modelNamed } from '../../checkers/index.ts'
-import { anomaliesOf, outcomeOf, reasonsOf, VERDICT_SYMBOL } from '../../reports/run-sentences.ts'
-import { witnessLines } from '../../reports/text/witness.ts'
-import { visibleLine } from '../../reports/visible.ts'
-import { type Budget, DEFAULT_BUDGET } from '../contracts/checker.ts'
-import { type History, NEMESIS } from '../core/history/history.ts'
-import type { RunRecord } from '../core/results/record.ts'
-import { SCENARIO_FORMAT, type Scenario } from '../core/scenario.ts'
-import { judge } from '../run/judge.ts'
+import { compose } from '../../../checkers/compose.ts'
+import { CHECKERS, modelNamed } from '../../../checkers/index.ts'
+import { anomaliesOf, outcomeOf, reasonsOf, VERDICT_SYMBOL } from '../../../reports/run-sentences.ts'
+import { witnessLines } from '../../../reports/text/witness.ts'
+import { visibleLine } from '../../../reports/visible.ts'
+import { type Budget, DEFAULT_BUDGET } from '../../contracts/checker.ts'
+import { type History, NEMESIS } from '../../core/history/history.ts'
+import type { RunRecord } from '../../core/results/record.ts'
+import { SCENARIO_FORMAT, type Scenario } from '../../core/scenario.ts'
+import { judge } from '../../run/judge.ts'
 
 const WITNESSES_MAX = 3
 

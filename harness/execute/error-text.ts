@@ -3,9 +3,9 @@
  * of the system under test, so only the label has colours.
  */
 import { styleText } from 'node:util'
-import { HarnessError, InternalError } from '../../core/errors.ts'
-import type { Json } from '../../core/json.ts'
-import { visible } from '../../core/visible.ts'
+import { HarnessError, InternalError } from '../core/errors.ts'
+import type { Json } from '../core/json.ts'
+import { visible } from '../core/visible.ts'
 
 const BREACHES_MAX = 10
 

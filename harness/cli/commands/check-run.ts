@@ -1,0 +1,112 @@
+/** The part of `ordeal check` that judges the folder of a run or of an attempt again. */
+import { existsSync, statSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { checkerNamed } from '../../../checkers/index.ts'
+import { jsonReport } from '../../../reports/json.ts'
+import { guaranteesText } from '../../../reports/text/guarantees.ts'
+import { textReport } from '../../../reports/text/run.ts'
+import type { Budget } from '../../contracts/checker.ts'
+import { UsageError } from '../../core/errors.ts'
+import { guaranteeNamed, isolationName } from '../../core/isolation.ts'
+import { judgeStored, lacksPlugins } from '../../execute/directed/stored-attempt.ts'
+import { displayPath } from '../../execute/display-path.ts'
+import { judgeAgain, storedRecord } from '../../execute/stored-run.ts'
+import { loadPlugins } from '../../plugins/load-plugins.ts'
+import { codeKeptIn } from '../../plugins/plugin-files.ts'
+import { loadNamed } from '../../plugins/plugins-of-options.ts'
+import { isTrusted, requireTrust } from '../../plugins/trust.ts'
+import { isScriptRun, readAttempt } from '../../run/directed/attempt-files.ts'
+import { HISTORY_FILE } from '../../run/store.ts'
+import { isRun, readHistoryFile, readRun, type StoredRun } from '../../run/store-reader.ts'
+import { isKnownWorkload, workloadNamed } from '../../workloads/index.ts'
+import { EXIT, exitCodeOf } from '../exit-codes.ts'
+import { coloursOn, print, printColoured, say } from '../terminal/output.ts'
+import { isOwnModel } from './check-file.ts'
+import { assertOptionNames, type CheckOptions, refuseWorkers, wholeLines, withinBudget } from './check-options.ts'
+
+/** Checks a stored run or attempt, or returns undefined if the path is neither. */
+export async function checkStored(given: string, options: CheckOptions): Promise<number | undefined> {
+  if (isScriptRun(given)) return checkAttempt(given, options)
+  const isFolder = statSync(given).isDirectory()
+  const directory = isFolder ? given : dirname(given)
+  // With --isolation, a folder may also hold the history of another tool.
+  if (options.isolation !== undefined && !isRun(directory)) return undefined
+  const run = readRun(directory)
+  if (options.plugin?.length) await loadNamed({ plugin: options.plugin })
+  assertOptionNames(options, isOwnModel(options.model))
+  return withinBudget(given, options, (budget) =>
+    checkRun(run, isFolder ? join(given, HISTORY_FILE) : given, options, budget),
+  )
+}
+
+async function checkRun(run: StoredRun, path: string, options: CheckOptions, budget: Budget): Promise<number> {
+  const { model, format, initial, checker, json } = options
+  refuseWorkers(options)
+  if (model !== undefined || format !== undefined || initial !== undefined) {
+    throw new UsageError('MODEL_OF_RUN', 'the workload of a run determines its model', {
+      hint: 'Leave out --model, --format and --initial, or copy history.jsonl out of the folder to judge it by itself.',
+    })
+  }
+  const { directory, scenario } = run
+  // The stored record has no verdict for another level.
+  if (options.isolation !== undefined && options.trustPlugins !== true && !isKnownWorkload(scenario.workload))
+    requireTrust(directory)
+  const canJudge =
+    isKnownWorkload(scenario.workload) || (await loadKept(directory, scenario.plugins, options.trustPlugins))
+  if (canJudge) checker?.forEach(checkerNamed) // the run's plugins may bring one
+  const history = wholeLines(path, readHistoryFile(path))
+  const record = canJudge ? judgeAgain(atLevel(run, options), history, checker, budget) : storedRecord(run)
+  const reportPath = join(directory, 'report.html')
+  const page = existsSync(reportPath) ? { reportPath: displayPath(reportPath) } : {}
+  if (json === true) print(jsonReport(record))
+  else
+    printColoured(
+      textReport(record, history, { colour: coloursOn(process.stdout), verbose: options.verbose === true, ...page }),
+    )
+  return exitCodeOf(record)
+}
+
+/** The run as if it had been started with `--set check=LEVEL`. */
+function atLevel(run: StoredRun, { isolation, checker }: CheckOptions): StoredRun {
+  if (isolation === undefined) return run
+  if (checker?.includes('isolation') === false)
+    throw new UsageError('BAD_OPTION', '--isolation has no effect without the checker isolation', {
+      hint: 'Leave out --checker, or add --checker isolation.',
+    })
+  const { expect: _, ...scenario } = run.scenario
+  if (!workloadNamed(scenario.workload).checkers.includes('isolation'))
+    throw new UsageError('NO_TRANSACTIONS', `the workload '${scenario.workload}' has no transactions`, {
+      hint: 'Leave out --isolation.',
+    })
+  return {
+    ...run,
+    scenario: { ...scenario, settings: { ...scenario.settings, check: isolationName(guaranteeNamed(isolation)) } },
+  }
+}
+
+/** Loads the plugins that a folder holds. False, and told, where their code may not be executed. */
+async function loadKept(directory: string, plugins: readonly string[] = [], trustPlugins = false): Promise<boolean> {
+  if (!trustPlugins && !isTrusted(directory)) {
+    say('note: this is the stored record: the run was made elsewhere, and judging it again would execute its plugins.')
+    say('  Read the files in its folder plugins; --trust-plugins executes them.')
+    return false
+  }
+  await loadPlugins(plugins, codeKeptIn(directory, 'plugins'))
+  return true
+}
+
+/** A play of a directed scenario: its facts are judged again from its evidence. */
+async function checkAttempt(directory: string, options: CheckOptions): Promise<number> {
+  const { checker, model, format, initial, json } = options
+  if ([checker, model, format, initial, options.isolation].some((option) => option !== undefined))
+    throw new UsageError('PLAY_AS_A_WHOLE', 'an attempt of a directed scenario is checked as a whole', {
+      hint: 'Leave out --checker, --model, --isolation and --format, or copy history.jsonl out of the folder to judge it by itself.',
+    })
+  const { plan } = readAttempt(directory)
+  if (lacksPlugins(plan)) await loadKept(directory, plan.plugins, options.trustPlugins)
+  const { record } = judgeStored(directory)
+  const colour = coloursOn(process.stdout)
+  if (json === true) print(`${JSON.stringify(record)}\n`)
+  else printColoured(guaranteesText(record.plan, [[{ record, folder: directory }]], colour))
+  return EXIT[record.verdict]
+}

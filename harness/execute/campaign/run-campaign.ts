@@ -1,0 +1,99 @@
+/** Runs a campaign on worker threads. Results arrive in the order of seeds, so the number of threads does not change them. */
+import { diagnosisOf } from '../../../reports/diagnosis/diagnosis.ts'
+import { failingText } from '../../../reports/text/campaign.ts'
+import { campaignName } from '../../campaign/case-record.ts'
+import { drawCase } from '../../campaign/draw/draw-case.ts'
+import type { DrawOptions } from '../../campaign/draw/draw-options.ts'
+import { inOrder, workerModule } from '../../campaign/pool.ts'
+import type { Tally } from '../../campaign/tally.ts'
+import { EnvironmentError } from '../../core/errors.ts'
+import type { CampaignRecord, FailingSeed } from '../../core/results/campaign-record.ts'
+import { displayPath } from '../display-path.ts'
+import type { Observer } from '../observer.ts'
+import { writeRunReports } from '../write-reports.ts'
+import { partsOf, subjectOf } from './campaign-parts.ts'
+import type { Explored, ExploreTask } from './explore-seed.ts'
+import { keepCase } from './stored-case.ts'
+
+export type Campaign = DrawOptions & {
+  readonly system: string
+  readonly firstSeed: number
+  readonly seeds: number
+  readonly workers: number
+}
+
+export type CampaignOptions = {
+  readonly out: string
+  /** Valid cases keep their files too if this is set. */
+  readonly keep?: boolean
+  readonly untilFailure?: boolean
+}
+
+/** At most this many cases keep their files. Any other case can be run again from its seed. */
+const KEPT_MAX = 10
+/** This many failing seeds get a line while the campaign runs. The progress line counts the others. */
+const ANNOUNCED_MAX = 3
+
+/** Adds each case to the caller's tally, so that the caller can print the tally even after an error or a signal. */
+export async function runCampaign(
+  campaign: Campaign,
+  options: CampaignOptions,
+  tally: Tally,
+  observer: Observer,
+): Promise<void> {
+  const { system, firstSeed: _, seeds, workers: __, ...draw } = campaign
+  const started = performance.now()
+  let kept = 0
+  for await (const { seed, result } of exploreSeeds(campaign, observer.signal)) {
+    const isFailing = result.verdict !== 'valid'
+    const keeps = (isFailing || options.keep === true) && kept < KEPT_MAX
+    if (keeps) kept += 1
+    const { folder, cause } = keeps ? keepSeed({ system, seed, draw }, options.out, observer) : {}
+    tally.add(seed, result, folder, cause)
+    const { record } = tally
+    const failing = record.failing.at(-1)
+    if (isFailing && failing !== undefined && record.failing.length <= ANNOUNCED_MAX) {
+      observer.onMessage?.(failingText(failing))
+      if (options.untilFailure === true) break
+    }
+    observer.onProgress?.(() => progressText(record, seeds, (performance.now() - started) / 1000))
+  }
+}
+
+/** Yields the result of each seed of the campaign, in order, and writes no files. */
+export function exploreSeeds(campaign: Campaign, signal: AbortSignal | undefined): AsyncIterable<Explored> {
+  const { system, firstSeed, seeds, workers, ...draw } = campaign
+  function* tasks(): Generator<ExploreTask> {
+    for (let i = 0; i < seeds; i++) yield { system, seed: firstSeed + i, draw }
+  }
+  const module = workerModule(import.meta.url, './explore-worker')
+  return inOrder<ExploreTask, Explored>(tasks(), { module, workers, ...(signal && { signal }) })
+}
+
+/** Runs the seed again and keeps its files. A failing disk causes only a warning, since the seed repeats the case. */
+function keepSeed(
+  { system, seed, draw }: ExploreTask,
+  out: string,
+  observer: Observer,
+): Pick<FailingSeed, 'folder' | 'cause'> {
+  const drawn = drawCase(seed, subjectOf(system), draw)
+  try {
+    const kept = keepCase(drawn, partsOf(drawn), out, campaignName(drawn))
+    writeRunReports(kept, observer)
+    const folder = displayPath(kept.directory)
+    const diagnosis = diagnosisOf(kept.record, kept.history)
+    if (diagnosis === undefined) return { folder }
+    const { headline, what, why } = diagnosis
+    return { folder, cause: { headline, what, ...(why !== undefined && { why }) } }
+  } catch (error) {
+    if (!(error instanceof EnvironmentError)) throw error
+    observer.onMessage?.(`warning: the run of seed ${seed} was not kept: ${error.message}`)
+    return {}
+  }
+}
+
+function progressText({ seeds, simulatedNs, verdicts }: CampaignRecord, all: number, seconds: number): string {
+  const failing = verdicts.invalid + verdicts.unknown
+  const speed = `${(seeds / seconds).toFixed(1)} runs/s, ${Math.round(simulatedNs / 1e9 / seconds)} simulated s/s`
+  return `${seeds} of ${all} seeds · ${speed} · ${failing} not valid`
+}

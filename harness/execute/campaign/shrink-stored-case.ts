@@ -1,0 +1,65 @@
+/** Searches for the smallest case that shows the same anomaly to the same checker. */
+import { setImmediate } from 'node:timers/promises'
+import { campaignName } from '../../campaign/case-record.ts'
+import { runCase } from '../../campaign/run-case.ts'
+import { passes } from '../../campaign/shrink/passes.ts'
+import { type Shrunk, shrinkCase, type Tried } from '../../campaign/shrink/shrink-case.ts'
+import type { Case } from '../../core/case.ts'
+import { type FoundAnomaly, showsSame } from '../../core/results/case-result.ts'
+import type { FinishedRun } from '../finished-run.ts'
+import type { Observer } from '../observer.ts'
+import { writeRunReports } from '../write-reports.ts'
+import { defaultsOf, partsOf, settingsNeeded } from './campaign-parts.ts'
+import { keepCase } from './stored-case.ts'
+
+/** The search yields to the event loop this often, so that signals are handled. */
+const YIELD_MS = 50
+
+/**
+ * Shrinks the case until `untilMs`, and resolves with undefined if the case itself no longer shows the anomaly. A
+ * candidate that throws does not count as showing it.
+ */
+export async function searchSmallest(
+  planned: Case,
+  anomaly: FoundAnomaly,
+  untilMs: number,
+  signal: AbortSignal,
+  onTry: (tried: Tried) => void,
+): Promise<Shrunk | undefined> {
+  const parts = partsOf(planned)
+  const { system } = parts
+  let yieldedMs = performance.now()
+  const found = await shrinkCase(planned, {
+    passes: passes(defaultsOf(system), settingsNeeded(planned), system.nodes.min),
+    fails: async (candidate) => {
+      const nowMs = performance.now()
+      if (nowMs - yieldedMs > YIELD_MS) {
+        await setImmediate()
+        yieldedMs = nowMs
+      }
+      return shows(candidate, anomaly)
+    },
+    goesOn: () => performance.now() < untilMs && !signal.aborted,
+    onTry,
+  })
+  signal.throwIfAborted()
+  return found
+
+  function shows(candidate: Case, wanted: FoundAnomaly): boolean {
+    try {
+      return showsSame(runCase(candidate, parts).result, wanted)
+    } catch {
+      return false
+    }
+  }
+}
+
+/** Runs the shrunk case once more, and writes its files and reports. */
+export function keepShrunk(
+  shrunk: Case,
+  out: string,
+  observer: Observer,
+): FinishedRun & { readonly reportPath: string | undefined } {
+  const kept = keepCase(shrunk, partsOf(shrunk), out, `${campaignName(shrunk)}-shrunk`)
+  return { ...kept, reportPath: writeRunReports(kept, observer) }
+}

@@ -1,0 +1,39 @@
+/** The one way to run directed scenarios, for the command line, suites, vitest and bisect. */
+import { countsOf, type FormAttempts, formOf, type Tries } from '../../../reports/text/guarantees.ts'
+import type { Observer } from '../observer.ts'
+import { attemptInContainers } from './container-attempts.ts'
+import type { AttemptPlan } from './plan-attempts.ts'
+import { type SimulatedForm, simulatedForms } from './simulated-attempts.ts'
+
+export type FormResult = {
+  readonly attempts: FormAttempts
+  /** The form's part of the output of `--json`. */
+  readonly json: unknown
+}
+
+/** Makes `repeat` attempts of each form, keeps them below `out`, and yields each form's results. Rejects as runs do. */
+export async function* runForms(
+  plans: readonly AttemptPlan[],
+  { repeat, out }: { readonly repeat: number; readonly out: string },
+  observer: Observer,
+): AsyncGenerator<FormResult> {
+  const simulated = plans.filter(({ system }) => system.runtime === 'sim')
+  for await (const form of simulatedForms(simulated, { repeat, out }, observer))
+    yield { attempts: form, json: [jsonOf(form)] }
+  for (const each of plans) {
+    const { system, plan, scenario } = each
+    if (system.runtime === 'sim') continue
+    const attempts: Tries[] = []
+    for (let i = 1; i <= repeat; i++) {
+      const label = `${scenario.name}:${plan.form}${repeat === 1 ? '' : ` ${i}/${repeat}`}`
+      const onStep = (text: string) => observer.onStep?.(`${label}${text}`)
+      attempts.push(await attemptInContainers(each, system, out, { ...observer, onStep }))
+    }
+    yield { attempts: formOf(plan, attempts), json: attempts.map((tries) => tries.map(({ record }) => record)) }
+  }
+}
+
+/** The records of thousands of simulated attempts would take gigabytes, so the JSON has only counts and folders. */
+function jsonOf({ plan, results, kept }: SimulatedForm) {
+  return { plan, ...countsOf(results), kept: kept.flatMap((tries) => tries.map(({ folder }) => folder)) }
+}

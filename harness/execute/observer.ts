@@ -1,0 +1,24 @@
+/**
+ * The caller's view of long work. The application prints nothing and installs no signal handlers, so the command line,
+ * vitest and programs each pass an observer of their own.
+ */
+export type Observer = {
+  /** Aborting this signal ends the work. Its clusters are removed, and it rejects with the signal's reason. */
+  readonly signal?: AbortSignal
+  /** This callback receives the folder of a run, or of a try in containers, as soon as the folder exists. */
+  readonly onBegun?: (directory: string) => void
+  /** This callback receives each step that begins, such as the start of a node. */
+  readonly onStep?: (text: string) => void
+  /** This callback may be called thousands of times a second, so it builds the text only if it shows it. */
+  readonly onProgress?: (text: () => string) => void
+  /** This callback receives the lines that must stay on the screen, such as warnings. */
+  readonly onMessage?: (line: string) => void
+  /** This function wraps long synchronous work, so that the command line can let Ctrl-C end the process during it. */
+  readonly compute?: <Result>(work: () => Result) => Promise<Result>
+}
+
+/** Returns an observer for one of many runs. It reports the run's steps as progress, with a prefix that names the run. */
+export function prefixed(observer: Observer, prefix: () => string): Observer {
+  const onProgress = (text: () => string) => observer.onProgress?.(() => `${prefix()}${text()}`)
+  return { ...observer, onProgress, onStep: (text) => onProgress(() => text) }
+}

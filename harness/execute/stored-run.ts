@@ -1,0 +1,69 @@
+/** Judges a stored run again, and writes its reports again. Neither needs an engine. */
+import { compose } from '../../checkers/compose.ts'
+import { BUILT_IN_CHECKERS } from '../../checkers/index.ts'
+import { type FailedReport, writeReports, writeScriptReports } from '../../reports/write.ts'
+import { SYSTEMS } from '../../systems/index.ts'
+import { type Budget, DEFAULT_BUDGET, WHITE_BOX_CHECKERS } from '../contracts/checker.ts'
+import { UsageError } from '../core/errors.ts'
+import type { History } from '../core/history/history.ts'
+import { replayCommand } from '../core/replay-command.ts'
+import type { RunRecord } from '../core/results/record.ts'
+import { isScriptRun } from '../run/directed/attempt-files.ts'
+import { insideFacts } from '../run/inside.ts'
+import { circumstancesOf, judge, seenByTheRun, whyCutOff } from '../run/judge.ts'
+import { runFacts } from '../run/run-facts.ts'
+import { readHistoryFile, readRun, type StoredRun } from '../run/store-reader.ts'
+import { isKnownWorkload, workloadNamed } from '../workloads/index.ts'
+import { checkersOf, raftLogOf } from './checkers-of-run.ts'
+import { judgeStored } from './directed/stored-attempt.ts'
+
+/** Returns the record that this version gives a stored run. It asks the checkers in `only`, or else the workload's. */
+export function judgeAgain(
+  run: StoredRun,
+  history: History,
+  only?: readonly string[],
+  budget: Budget = DEFAULT_BUDGET,
+): RunRecord {
+  const { scenario, record } = run
+  const workload = workloadNamed(scenario.workload)
+  const system = SYSTEMS.find(({ name }) => name === scenario.system)
+  const { raftLog } = system === undefined ? {} : raftLogOf(system) // A plugin's system may not be loaded.
+  // Decoding the nodes' logs can take longer than the check.
+  const reader = only === undefined || only.some(mayUseEvidence) ? raftLog : undefined
+  const facts = { ...runFacts(scenario, workload), ...insideFacts(run.directory, scenario, reader) }
+  const checked = compose(only ?? checkersOf(workload, facts), history, facts, budget)
+  const results = [...checked, ...seenByTheRun(checked, history, record, only !== undefined)]
+  if (record !== undefined) return judge(scenario, history, results, circumstancesOf(record))
+  const interrupted = { versions: {}, startedAt: 'unknown', leftOut: ['the run was cut off before its end'] }
+  return judge(scenario, history, results, { ...interrupted, replay: replayCommand(scenario) })
+}
+
+function mayUseEvidence(checker: string): boolean {
+  return WHITE_BOX_CHECKERS.includes(checker) || !BUILT_IN_CHECKERS.some(({ name }) => name === checker)
+}
+
+/** Returns the stored record. If there is none, or the history is no longer whole, it judges the run again. */
+export function recordOfRun(run: StoredRun, history: History): RunRecord {
+  const { record } = run
+  if (record !== undefined && whyCutOff(history, record) === undefined) return record
+  return isKnownWorkload(run.scenario.workload) ? judgeAgain(run, history) : storedRecord(run)
+}
+
+/** Returns the record in the run's folder. Throws UsageError NO_RECORD if there is none. */
+export function storedRecord({ directory, record }: StoredRun): RunRecord {
+  if (record !== undefined) return record
+  throw new UsageError('NO_RECORD', `${directory} has no record: the run was cut off before its end`, {
+    hint: 'Its workload is a plugin, which --trust-plugins executes to judge the history.',
+  })
+}
+
+/** Writes the reports of a stored run or attempt again, and returns the files that could not be written. */
+export function rewriteReports(directory: string): readonly FailedReport[] {
+  if (isScriptRun(directory)) {
+    const { record, history } = judgeStored(directory)
+    return writeScriptReports(directory, record, history)
+  }
+  const run = readRun(directory)
+  const { history } = readHistoryFile(run.historyPath)
+  return writeReports(directory, recordOfRun(run, history), history)
+}

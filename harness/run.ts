@@ -1,0 +1,65 @@
+/** `run()` lets a program do what `ordeal run` does. */
+import { UsageError } from './core/errors.ts'
+import { refuseUnknown } from './core/nearest.ts'
+import { executeRun } from './execute/execute-run.ts'
+import type { FinishedRun } from './execute/finished-run.ts'
+import type { Observer } from './execute/observer.ts'
+import { removingOnSignals } from './execute/removing-on-signals.ts'
+import { writeRunReports } from './execute/write-reports.ts'
+import { randomSeed } from './scenario/random-seed.ts'
+import { runPlanner } from './scenario/run-plan.ts'
+import { asTyped, type CellOptions, cellOptions } from './suite/cell-options.ts'
+import { RUN_OPTIONS, type RunDefinition } from './suite/definition.ts'
+
+/** The options of `run()` are those of `ordeal run`, by their long names and with the same defaults. */
+export type RunOptions = RunDefinition & {
+  /** The seed of all random choices. Without it, one is drawn and stored in `record.scenario.seed`. */
+  readonly seed?: number
+  /** The run creates its own folder below this one. The default is `runs`. */
+  readonly out?: string
+  /** Aborting this signal ends the run and removes its cluster. `run()` then rejects with the signal's reason. */
+  readonly signal?: AbortSignal
+  /** This callback receives the current step or the counts so far, many times a second. */
+  readonly onProgress?: (text: string) => void
+  /** This callback receives warnings, such as that a report could not be written. */
+  readonly onWarning?: (text: string) => void
+}
+
+const OPTIONS = { ...RUN_OPTIONS, seed: 1, out: 1, signal: 1, onProgress: 1, onWarning: 1 } as const
+
+/**
+ * Starts a cluster, runs a workload under faults, checks the history, and writes the run's folder with its reports.
+ * It resolves for every verdict, and prints nothing. It rejects with UsageError for a wrong option, with
+ * EnvironmentError if the engine or the disk fails, and with PluginError if a plugin breaks its contract.
+ *
+ * @example
+ * const { record, directory } = await run({ system: 'etcd', nemesis: 'partition' })
+ * if (record.verdict !== 'valid') throw new Error(`${record.verdict}: see ${directory}/report.html`)
+ */
+export async function run(options: RunOptions = {}): Promise<FinishedRun> {
+  refuseUnknown('run()', options, OPTIONS)
+  const { seed = randomSeed(), out = 'runs', signal, onProgress, onWarning, ...definition } = options
+  const planner = await runPlanner({ ...asTyped(checked(definition)), seed: String(seed) })
+  return removingOnSignals(signal, async (stop) => {
+    const observer: Observer = {
+      signal: stop,
+      ...(onProgress && { onStep: onProgress, onProgress: (text) => onProgress(text()) }),
+      ...(onWarning && { onMessage: onWarning }),
+    }
+    const finished = await executeRun(await planner.plan(seed), out, observer)
+    writeRunReports(finished, observer)
+    return finished
+  })
+}
+
+/** A suite's error for a value of the wrong type speaks of matrices, which `run()` does not have. */
+function checked(definition: RunDefinition): CellOptions {
+  try {
+    return cellOptions(definition)
+  } catch (error) {
+    if (!(error instanceof UsageError) || error.code !== 'BAD_SUITE') throw error
+    throw new UsageError('BAD_OPTION', `run(): ${error.message}`, {
+      hint: "Write the value as on the command line, such as nemesis: 'kill,partition'.",
+    })
+  }
+}

@@ -1,0 +1,27 @@
+import { SYSTEMS } from '../../systems/index.ts'
+import type { RunFacts } from '../contracts/checker.ts'
+import type { Workload } from '../contracts/workload.ts'
+import { TRANSACTION } from '../core/isolation.ts'
+import type { Scenario } from '../core/scenario.ts'
+import { electionOf } from './election-of.ts'
+
+/** Returns the facts that checkers may know about a run of this scenario. */
+export function runFacts(scenario: Scenario, workload: Workload): RunFacts {
+  const system = SYSTEMS.find(({ name }) => name === scenario.system) // none for a plugin that is not loaded
+  const { check = 'promised' } = scenario.settings
+  const promised = () => system?.isolation?.(scenario.settings) ?? scenario.isolation
+  const isolation = TRANSACTION in workload.schema ? (check === 'promised' ? promised() : check) : undefined
+  const election = electionOf(scenario, workload)
+  return {
+    schema: workload.schema,
+    ...(workload.model === undefined ? {} : { model: workload.model }),
+    requestedFaults: [...new Set(scenario.nemeses.map(({ family }) => family))],
+    expectsFinalPhase: workload.hasNoReads !== true,
+    ...(scenario.settings['reads'] === 'serializable' ? { readsMayBeOld: true } : {}),
+    ...(system?.readsMayBeOld?.(scenario.settings) === true ? { readsMayBeOld: true } : {}),
+    ...(system?.bindingsMayLag?.(scenario) === true ? { bindingsMayLag: true } : {}),
+    ...(isolation === undefined ? {} : { isolation }),
+    ...(election && { election }),
+    ...(scenario.settings['fencing'] === 'off' && { isUnfenced: true }),
+  }
+}

@@ -1,0 +1,60 @@
+/** Parses the values of options from the text that a user typed. Each function throws UsageError for a wrong value. */
+import type { Settings } from '../contracts/options.ts'
+import { parseDurationMs } from '../core/duration.ts'
+import { UsageError } from '../core/errors.ts'
+import { unknownName } from '../core/nearest.ts'
+import type { Expectation } from '../core/scenario.ts'
+
+export const SEED_MAX = 2 ** 32 - 1
+
+const VERDICTS = ['valid', 'invalid', 'unknown'] as const
+
+/** Parses an integer from `min` to `max`. The error quotes `typed`, which may differ from the parsed `text`. */
+export function integer(option: string, text: string, min: number, max: number, typed = text): number {
+  const number = /^\d+$/.test(text) ? Number(text) : Number.NaN
+  if (number >= min && number <= max) return number
+  throw malformed(option, typed, `an integer from ${min} to ${max}`)
+}
+
+/** Parses a duration such as '20s', and returns it in milliseconds. */
+export function duration(option: string, text: string): number {
+  const ms = parseDurationMs(text)
+  if (ms === undefined) throw malformed(option, text, 'a length of time such as 500ms, 60s or 2m, and not zero')
+  return ms
+}
+
+/** Parses the value of `--expect`. */
+export function expectationOf(text: string): Expectation {
+  const colon = text.indexOf(':')
+  const name = colon === -1 ? text : text.slice(0, colon)
+  const verdict = VERDICTS.find((candidate) => candidate === name)
+  if (verdict === undefined) throw unknownName('BAD_OPTION', 'verdict for --expect:', name, VERDICTS)
+  if (colon === -1) return { verdict }
+  const anomaly = text.slice(colon + 1)
+  if (verdict !== 'invalid' || anomaly === '') {
+    throw malformed('expect', text, 'valid, unknown, invalid, or invalid:ANOMALY such as invalid:stale-read')
+  }
+  return { verdict, anomaly }
+}
+
+/** Parses the 'name=value' arguments of `--set`. A name may be repeated only with the same value. */
+export function parseSettings(given: readonly string[]): Settings {
+  const settings = new Map<string, string>()
+  for (const text of given) {
+    const equals = text.indexOf('=')
+    if (equals < 1) throw malformed('set', text, 'name=value, such as --set reads=serializable')
+    const name = text.slice(0, equals)
+    const value = text.slice(equals + 1)
+    const before = settings.get(name)
+    if (before !== undefined && before !== value)
+      throw new UsageError('SETTING_TWICE', `--set ${name} is given as '${before}' and as '${value}'`)
+    settings.set(name, value)
+  }
+  return Object.fromEntries(settings)
+}
+
+export function malformed(option: string, got: string, expected: string): UsageError {
+  return new UsageError('BAD_OPTION', `--${option} ${got === '' ? "''" : got}: expected ${expected}`, {
+    facts: { option, got, expected },
+  })
+}

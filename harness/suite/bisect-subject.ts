@@ -1,0 +1,107 @@
+/** Runs one scenario on several versions or images, for the search in bisection.ts. */
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Search } from '../../reports/text/bisect.ts'
+import { EnvironmentError, UsageError } from '../core/errors.ts'
+import type { Verdict } from '../core/verdict.ts'
+import { displayPath } from '../execute/display-path.ts'
+import { errorWords } from '../execute/error-text.ts'
+import { type Observer, prefixed } from '../execute/observer.ts'
+import { SCENARIO_FILE } from '../run/store.ts'
+import { checkScenario } from '../scenario/check-scenario.ts'
+import { planStoredRun } from '../scenario/run-plan.ts'
+import { bisectVersions, type Certainty } from './bisection.ts'
+import { type CellRunner, cellRunner, runPlanned } from './cell-runner.ts'
+import { type Cell, requireFitting } from './cells.ts'
+import { SEED_COUNT } from './seeds.ts'
+
+/** Every version gets the same seeds, which count up from `firstSeed`. */
+export type Runner = Pick<CellRunner, 'run'> & { readonly firstSeed: number }
+
+/** A subject is one scenario, with a runner for each version. */
+export type Subject = { readonly name: string; readonly runners: ReadonlyMap<string, Runner> }
+
+export type SearchOptions = {
+  readonly certainty: Certainty
+  readonly out: string
+  /** If this is set, a run counts as invalid only if it shows this anomaly. */
+  readonly anomaly?: string | undefined
+}
+
+/**
+ * Returns the runner of one version. `word` names a stored run or a directed scenario; without it, `given` describes a
+ * run.
+ */
+export async function runnerOf(
+  word: string | undefined,
+  given: Cell['options'],
+  tested: { version: string } | { image: string },
+  trustPlugins: boolean,
+): Promise<Runner> {
+  if (word === undefined || !(word.endsWith('.json') || existsSync(join(word, SCENARIO_FILE)))) {
+    const options = { system: 'etcd', ...given, ...tested, ...(word !== undefined && { scenario: word }) }
+    requireFitting(options)
+    return { ...(await cellRunner(options)), firstSeed: 1 }
+  }
+  if (Object.keys(given).length > 0)
+    throw new UsageError(
+      'SCENARIO_AND_OPTIONS',
+      `a stored run makes every choice: leave out ${Object.keys(given).join(', ')}`,
+    )
+  const planned = await planStoredRun(word, trustPlugins)
+  const { version: _, image: __, expect: ___, ...stored } = planned.scenario
+  if (stored.attached !== undefined)
+    throw new UsageError('BAD_OPTION', `${word} tested a cluster that was running, so ordeal cannot change its version`)
+  const scenario = { ...stored, ...tested }
+  checkScenario(scenario, planned.own)
+  return {
+    firstSeed: stored.seed,
+    run: (seed, context) => runPlanned({ ...planned, scenario: { ...scenario, seed } }, context),
+  }
+}
+
+/** Searches one release branch for the versions at which the verdict changes. */
+export async function searchBranch(
+  { name, runners }: Subject,
+  branch: string,
+  versions: readonly string[],
+  { certainty, out, anomaly }: SearchOptions,
+  observer: Observer,
+): Promise<Search> {
+  const failures = new Map<string, Search['failures'][string]>()
+  const obstacles = new Map<string, string>()
+  const attempt = async (version: string, earlier: number, label: string): Promise<Verdict> => {
+    const { run, firstSeed } = runners.get(version) as Runner
+    try {
+      const {
+        verdict,
+        kinds,
+        failure,
+        folder = '',
+      } = await run((firstSeed + earlier) % SEED_COUNT, { ...prefixed(observer, () => `${label}: `), out })
+      if (failure === undefined) return 'valid'
+      if (verdict === 'invalid' && (anomaly === undefined || kinds.includes(anomaly))) {
+        failures.set(version, { ...failure, folder: displayPath(folder) })
+        return 'invalid'
+      }
+      obstacles.set(version, `${failure.kind}: ${failure.cause}`)
+    } catch (error) {
+      if (observer.signal?.aborted || !(error instanceof EnvironmentError) || error.code === 'NO_ENGINE') throw error
+      obstacles.set(version, errorWords(error))
+    }
+    return 'unknown'
+  }
+  const bisection = await bisectVersions(versions, certainty, async (version, earlier) => {
+    const label = `${version}, attempt ${earlier + 1}`
+    const verdict = await attempt(version, earlier, label)
+    observer.onMessage?.(`${name} on ${label}: ${verdict}`)
+    return verdict
+  })
+  return {
+    subject: name,
+    branch,
+    ...bisection,
+    failures: Object.fromEntries(failures),
+    obstacles: Object.fromEntries(obstacles),
+  }
+}

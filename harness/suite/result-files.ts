@@ -1,0 +1,77 @@
+/** Writes the result of a suite in all its formats, and never replaces a file that no suite wrote. */
+import { existsSync, readFileSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { codeQualityReport } from '../../reports/suite/annotations.ts'
+import { suiteJunit } from '../../reports/suite/junit.ts'
+import { suitePage } from '../../reports/suite/page.ts'
+import { suiteSummary } from '../../reports/suite/summary.ts'
+import { INDEX_FILE } from '../../reports/write-index.ts'
+import { writeWhole } from '../../reports/write-whole.ts'
+import { messageOf, UsageError } from '../core/errors.ts'
+import type { SuiteResult } from '../core/results/suite-result.ts'
+import type { Observer } from '../execute/observer.ts'
+import { warnOfUnwritten } from '../execute/write-reports.ts'
+
+const RESULT_FILE = 'result.json'
+
+const REPORTS = {
+  [RESULT_FILE]: resultJson,
+  [INDEX_FILE]: suitePage,
+  'junit.xml': suiteJunit,
+  'summary.md': suiteSummary,
+  'code-quality.json': codeQualityReport,
+}
+
+/** Each report is recognised by itself, since a cache may restore one without the others. */
+const SIGNATURES: Readonly<Record<keyof typeof REPORTS, RegExp>> = {
+  [RESULT_FILE]: /^\s*\{\s*"format":\s*\d+,\s*"name":.*"cells":/s,
+  [INDEX_FILE]: /<header class="brand"><span><b>ordeal<\/b> suite</,
+  'junit.xml': /^<!-- ordeal suite -->/m,
+  'summary.md': /^## [✓✗?!] .*: (passed|failed|unknown|incomplete)\r?\n/,
+  'code-quality.json': /^\[\]\s*$|"check_name": "ordeal"/,
+}
+
+export function resultJson(result: SuiteResult): string {
+  return `${JSON.stringify(result)}\n`
+}
+
+export function baselineFile(baseline: string): string {
+  return baseline.endsWith('.json') ? baseline : join(baseline, RESULT_FILE)
+}
+
+/** Throws UsageError FOREIGN_FILES if a report would replace a file that no suite wrote. */
+export function refuseForeignReports(out: string): void {
+  const foreign = Object.entries(SIGNATURES).flatMap(([file, signature]) =>
+    isForeign(join(out, file), signature) ? file : [],
+  )
+  if (foreign.length === 0) return
+  throw new UsageError('FOREIGN_FILES', `--out ${out} has ${foreign.join(', ')}, which no suite wrote`, {
+    hint: 'The reports of a suite have the same names. Give --out another folder.',
+  })
+}
+
+function isForeign(path: string, signature: RegExp): boolean {
+  try {
+    return !signature.test(readFileSync(path, 'utf8'))
+  } catch {
+    return existsSync(path)
+  }
+}
+
+/** If this command is killed or refused, earlier reports must not be taken for its own. Throws as refuseForeignReports does. */
+export function removeReports(out: string): void {
+  refuseForeignReports(out)
+  for (const path of Object.keys(REPORTS).map((file) => join(out, file)))
+    if (existsSync(path)) rmSync(path, { force: true })
+}
+
+/** Writes every report into `out`. A report that cannot be written causes only a warning. */
+export function writeResultFiles(out: string, result: SuiteResult, observer: Observer): void {
+  for (const [file, report] of Object.entries(REPORTS)) {
+    try {
+      writeWhole(join(out, file), report(result))
+    } catch (error) {
+      warnOfUnwritten(out, [{ file, message: messageOf(error) }], observer)
+    }
+  }
+}

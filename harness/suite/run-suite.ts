@@ -1,0 +1,125 @@
+/** Runs the cells of one shard of a suite. */
+import { readdirSync, rmSync } from 'node:fs'
+import { join, relative } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { counted } from '../../reports/format.ts'
+import { STATUS_SYMBOL } from '../../reports/suite/rows.ts'
+import { quoted } from '../core/replay-command.ts'
+import { hideSecrets } from '../core/secrets.ts'
+import { errorWords } from '../execute/error-text.ts'
+import { type Observer, prefixed } from '../execute/observer.ts'
+import { hasHistory, mayRetry } from '../execute/recorded-before-error.ts'
+import { isInlineSystem } from './cell-options.ts'
+import { type Attempt, appendToJournal } from './journal.ts'
+import type { Ending, Scheduler, Turn } from './scheduler.ts'
+import type { ReadyCell, ReadySuite } from './suite-plan.ts'
+
+/**
+ * Each cell keeps the files of this many runs of each status, and prints a line for them. Every failure in containers
+ * is kept too, because a seed does not repeat it.
+ */
+const KEPT = { passed: 3, failed: 10, unknown: 10 }
+
+/** Node fires a timer at once if its delay is longer than this. */
+const TIMER_MAX_MS = 2 ** 31 - 1
+
+/** A repeated run goes into this folder, so that it does not replace the reports of its suite. */
+const REPEAT_OUT = 'runs/repeat'
+
+export type Execution = ReadySuite & {
+  /** The folder of the shard's journal and runs. */
+  readonly directory: string
+  /** The command that runs the suite again, with the options that change its runs. */
+  readonly command: string
+}
+
+type Abortable = Observer & { readonly signal: AbortSignal }
+
+/** Runs every turn that the scheduler gives until the budget is spent, and appends each outcome to the journal. */
+export async function runShard(scheduler: Scheduler, execution: Execution, observer: Abortable): Promise<void> {
+  const { cells, budgetMs, directory } = execution
+  const { signal, onMessage = () => {} } = observer
+  const startMs = performance.now()
+  const nowMs = () => performance.now() - startMs
+  const timeUp = AbortSignal.timeout(Math.min(budgetMs ?? TIMER_MAX_MS, TIMER_MAX_MS))
+  const limit = AbortSignal.any([signal, timeUp])
+  const counts = cells.map(() => ({ passed: 0, failed: 0, unknown: 0 }))
+  let done = 0
+  for (let turn = scheduler.next(0); turn !== undefined && !timeUp.aborted; turn = scheduler.next(nowMs())) {
+    const label = `${cells[turn.cell]?.name}, seed ${turn.seed}`
+    const left = () =>
+      budgetMs === undefined ? '' : `, ${Math.max(0, Math.round((budgetMs - nowMs()) / 1000))} s left`
+    const cellObserver = {
+      ...prefixed(observer, () => `${counted(done, 'run')} done${left()} · ${label} · `),
+      signal: limit,
+    }
+    cellObserver.onStep?.(turn.errors > 0 ? 'waiting to retry' : 'starting')
+    // This wait also lets signals be handled when there is no pause, since simulated cases never wait.
+    await sleep(Math.max(0, turn.startMs - nowMs()), undefined, { signal })
+    const seen = counts[turn.cell] as typeof KEPT
+    const { attempt, ending } = await runTurn(turn, seen, execution, cellObserver)
+    signal.throwIfAborted()
+    appendToJournal(directory, attempt)
+    scheduler.finish(turn, ending, nowMs())
+    if ('error' in attempt) onMessage(`! ${label}: ${attempt.error.split('\n')[0]}`)
+    if (!('status' in attempt)) continue
+    done += 1
+    seen[attempt.status] += 1
+    if (seen[attempt.status] <= KEPT[attempt.status])
+      onMessage(
+        `${STATUS_SYMBOL[attempt.status]} ${label}: ${attempt.failure?.kind ?? attempt.verdict}, ${attempt.seconds.toFixed(1)} s`,
+      )
+  }
+}
+
+async function runTurn(
+  { cell, seed }: Turn,
+  seen: typeof KEPT,
+  { cells, directory, command }: Execution,
+  observer: Abortable,
+): Promise<{ readonly attempt: Attempt; readonly ending: Ending }> {
+  const { name, system, run, needsSuiteToRepeat } = cells[cell] as ReadyCell
+  const startMs = performance.now()
+  const seconds = () => Math.round(performance.now() - startMs) / 1000
+  const repeat = `${command} --only ${quoted(name)} --seeds ${seed} --out ${REPEAT_OUT}`
+  let begun: string | undefined
+  try {
+    const {
+      kinds: _,
+      folder,
+      failure,
+      ...judged
+    } = await run(seed, {
+      ...observer,
+      out: directory,
+      onBegun: (path) => {
+        begun = path
+      },
+      keeps: (result) => seen[result] < KEPT[result] || (result !== 'passed' && system.runtime !== 'sim'),
+    })
+    const needsSuite = needsSuiteToRepeat === true || isInlineSystem(system.name)
+    const attempt = {
+      cell,
+      ...judged,
+      ...(failure && { failure: { ...failure, ...(needsSuite && { repeat }) } }),
+      ...(folder && { folder: relative(directory, folder) }),
+      seconds: seconds(),
+    }
+    return { attempt, ending: 'verdict' }
+  } catch (error) {
+    if (observer.signal.aborted) {
+      const next = hasHistory(begun) ? { recorded: relative(directory, begun) } : { repeat }
+      return { attempt: { cell, seed, cutOff: true, seconds: seconds(), ...next }, ending: 'other error' }
+    }
+    return {
+      attempt: { cell, seed, error: hideSecrets(errorWords(error), process.env), mayRetry: mayRetry(error) },
+      ending: mayRetry(error) ? 'environment error' : 'other error',
+    }
+  }
+}
+
+/** Removes the `latest` links. They may point to a run that was not kept, and uploaders of artifacts follow links. */
+export function removeLatestLinks(directory: string): void {
+  const folders = readdirSync(directory, { withFileTypes: true }).filter((entry) => entry.isDirectory())
+  for (const { name } of [{ name: '.' }, ...folders]) rmSync(join(directory, name, 'latest'), { force: true })
+}
