@@ -109,7 +109,8 @@ function checkersPage(): string {
   return [
     '# Checkers\n\n',
     markdownTable(['checker', 'what it says when valid'], rows),
-    `\nEach may spend ${DEFAULT_BUDGET.steps / 1e6} million steps and hold ${DEFAULT_BUDGET.bytes / 2 ** 30} GiB; where that is not enough its verdict is unknown.\n`,
+    `\nEach may spend ${DEFAULT_BUDGET.steps / 1e6} million steps and hold ${DEFAULT_BUDGET.bytes / 2 ** 30} GiB; `,
+    'where that is not enough its verdict is unknown.\n',
     '\n## Anomalies\n\nAs in `--expect invalid:stale-read`. A report is headed by the first one in this table that a run has.\n\n',
     markdownTable(
       ['headline', 'anomalies'],
@@ -141,7 +142,8 @@ function modelsPage(): string {
     plain(summary),
     initial === undefined ? '' : `${code(initial.example)}: ${plain(initial.says)}`,
   ])
-  return `# Models\n\nWhat \`--model\` takes; see [checking a history](../guide/checking-a-history.md).\n\n${markdownTable(['model', 'object: functions', '`--initial`, an example'], rows)}`
+  const head = '# Models\n\nWhat `--model` takes; see [checking a history](../guide/checking-a-history.md).\n\n'
+  return head + markdownTable(['model', 'object: functions', '`--initial`, an example'], rows)
 }
 
 function bugsPage(): string {

@@ -3,12 +3,14 @@
  * docs/guide/test-your-own-system.md promises, with compose itself, built from its Go module. The store is wrong on purpose; with
  * QUORUM=yes it is right. Needs Go, Python and a container engine.
  */
+
 import { execFileSync, spawnSync } from 'node:child_process'
 import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { ROOT } from './support/ordeal.ts'
-import { tarball } from './installation.ts'
+import { anomalyNames } from './support/records.ts'
+import { tarball } from './support/tarball.ts'
 
 const COMPOSE = { module: 'github.com/docker/compose/v5', version: 'v5.6.0' }
 const EXAMPLE = join(ROOT, 'docs/examples/kv')
@@ -81,13 +83,16 @@ function store(quorum, seeds) {
 }
 
 function runAt(folder, seed) {
-  const line = `npx ordeal run --compose shop:kv --port 7100 --client 'python3 client.py' --nemesis partition --time 20s --seed ${seed}`
-  const { status, stderr } = spawnSync('sh', ['-c', line], { cwd: folder, encoding: 'utf8' })
-  const path = join(folder, 'runs/latest/record.json')
-  if (!existsSync(path)) return { seed, status, output: stderr.slice(-400) }
-  const { verdict, reasons, results } = JSON.parse(readFileSync(path, 'utf8'))
-  const anomalies = [...new Set(results.flatMap((result) => result.anomalies.map(({ name }) => name)))]
-  return { seed, status, verdict, anomalies, ...(reasons.length > 0 && { reasons }) }
+  const line = `npx ordeal run --compose shop:kv --port 7100 --client 'python3 client.py' --nemesis partition --time 20s --seed ${seed} --json`
+  const { status, stdout, stderr } = spawnSync('sh', ['-c', line], {
+    cwd: folder,
+    encoding: 'utf8',
+    maxBuffer: 1 << 28,
+  })
+  if (!stdout.startsWith('{')) return { seed, status, error: stderr.slice(-400) }
+  const record = JSON.parse(stdout)
+  const { verdict, reasons } = record
+  return { seed, status, verdict, anomalies: anomalyNames(record), ...(reasons.length > 0 && { reasons }) }
 }
 
 export const CASES = { 'compose-stale-read': store('no', [1]), 'compose-quorum': store('yes', [1, 2, 3]) }

@@ -1,15 +1,11 @@
 /** ZooKeeper's reads and ZOOKEEPER-4925, and the writes of a paused leader on ZooKeeper and the Kinesis Client Library. */
+
 import { loadavg } from 'node:os'
 import { ordeal } from './support/ordeal.ts'
+import { anomalyNames, recorded, resultOf, systemArgs } from './support/records.ts'
 
 const REGISTER = '--workload register --rate 100'
 const PAUSED_LEADER = '--workload leadership --nemesis pause:leader --rate 40'
-
-function systemArgs(image, out) {
-  const { status, stderr } = ordeal(`images build ${image}`, out)
-  if (status !== 0) throw new Error(stderr)
-  return `--system ${image.replace(':', ' --version ')}`
-}
 
 /** `expected` is `valid`, or the name of an anomaly. In no run may a stale write pass the resource that checks tokens. */
 function runs(image, args, expected, times, least = times) {
@@ -18,11 +14,9 @@ function runs(image, args, expected, times, least = times) {
     const all = Array.from({ length: times }, (_, at) => ordeal(`${command} --seed ${at + 1} --json`, out))
     const outcomes = all.map(({ record, status }) => [
       record?.verdict ?? `exit ${status}`,
-      ...new Set(record?.results.flatMap(({ anomalies }) => anomalies.map(({ name }) => name))),
+      ...(record === undefined ? [] : anomalyNames(record)),
     ])
-    const stats = all.flatMap(
-      ({ record }) => record?.results.find(({ checker }) => checker === 'leadership')?.stats ?? [],
-    )
+    const stats = all.flatMap(({ record }) => (record && resultOf(record, 'leadership')?.stats) ?? [])
     const [unfenced, fenced] = ['staleEffectsUnfenced', 'staleEffectsFenced'].map((name) =>
       stats.map((each) => each[name]),
     )
@@ -45,8 +39,7 @@ function runs(image, args, expected, times, least = times) {
 function laggingNodeLeads(image, expected, least) {
   return (out) => {
     const command = `guarantees lagging-node-leads ${systemArgs(image, out)} --repeat 10`
-    const { record, seconds, stderr } = ordeal(`${command} --json`, out)
-    if (record === undefined) throw new Error(stderr)
+    const { record, seconds } = recorded(command, out)
     const outcomes = record.map((attempts) => attempts.at(-1).outcome)
     const asExpected = outcomes.filter((outcome) => outcome === expected).length
     return {

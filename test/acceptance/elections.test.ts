@@ -4,7 +4,7 @@ import { CASES as COORDINATION } from './coordination.ts'
 import { CASES } from './elections.ts'
 
 const ordeal = vi.hoisted(() => vi.fn())
-vi.mock('./support/ordeal.ts', () => ({ ordeal, RESULTS: 'results' }))
+vi.mock('./support/ordeal.ts', () => ({ ordeal, ROOT: '.' }))
 vi.mock('node:fs', () => ({ copyFileSync: () => {} }))
 
 function runsAreValid(checker: string, stats: object): void {

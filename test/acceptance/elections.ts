@@ -1,22 +1,18 @@
 /** Elections: the six simulated algorithms, five real tools, and the locks and leases of etcd. */
+
 import { copyFileSync } from 'node:fs'
 import { loadavg } from 'node:os'
 import { join } from 'node:path'
-import { ordeal, RESULTS } from './support/ordeal.ts'
+import { recorded, resultOf } from './support/records.ts'
+import { RESULTS } from './support/results.ts'
 
 const TOOLS = ['etcd', 'zookeeper', 'dynamodb', 'kcl', 'patroni']
 const EARLY = 'lease-ended-early'
 const WITHOUT_QUORUM = ['bully', 'ring', 'store-lease']
 
-function recordOf(args, out) {
-  const ended = ordeal(`${args} --json`, out)
-  if (ended.record === undefined) throw new Error(`exit code ${ended.status}: ${ended.stderr.slice(-400)}`)
-  return ended
-}
-
 /** Keeps the table beside the results. */
 function tableOf(args, name, out) {
-  const { status: exit, record, seconds } = recordOf(`elections ${args}`, out)
+  const { status: exit, record, seconds } = recorded(`elections ${args}`, out)
   copyFileSync(join(out, 'runs', 'elections.md'), join(RESULTS, `elections-${name}.md`))
   const rows = record.rows.map(({ system, faults, runs, figures }) => ({ system, faults, ...runs, ...figures }))
   return { record, figures: { exit, seconds, load: Math.round(loadavg()[0]), rows } }
@@ -49,8 +45,8 @@ function staleHolder(fencing) {
     const runs = Array.from({ length: 10 }, (_, i) => {
       const settings = `--set fencing=${fencing} --set recipe=${i % 2 === 0 ? 'lock' : 'election'}`
       const args = `run --system etcd --workload leadership ${settings} --nemesis pause:leader --time 15s --seed ${i + 1}`
-      const { verdict, results } = recordOf(args, out).record
-      return { ...results.find(({ checker }) => checker === 'leadership'), verdict }
+      const { record } = recorded(args, out)
+      return { ...resultOf(record, 'leadership'), verdict: record.verdict }
     })
     const arrived = runs.filter(({ stats }) => stats.staleEffectsUnfenced > 0).length
     const accepted = runs.filter(({ anomalies }) => anomalies.some(({ name }) => name === 'stale-effect')).length
@@ -66,15 +62,15 @@ function staleHolder(fencing) {
 
 /** Without `pause`, under which etcd has the defect of the next case. */
 function leases(out) {
-  const { record } = recordOf('run --system etcd --workload lease --nemesis kill,partition --time 120s --seed 1', out)
-  const { stats } = record.results.find(({ checker }) => checker === 'lease-expiry')
+  const { record } = recorded('run --system etcd --workload lease --nemesis kill,partition --time 120s --seed 1', out)
+  const { stats } = resultOf(record, 'lease-expiry')
   return { figures: { verdict: record.verdict, ...stats }, met: record.verdict === 'valid' }
 }
 
 /** A Raft leader that resumes after a pause may revoke leases that its successor has renewed. */
 function pausedLeader(out) {
-  const { record } = recordOf('run --system etcd --workload lease --nemesis pause:leader --time 180s --seed 1', out)
-  const { stats, anomalies } = record.results.find(({ checker }) => checker === 'lease-expiry')
+  const { record } = recorded('run --system etcd --workload lease --nemesis pause:leader --time 180s --seed 1', out)
+  const { stats, anomalies } = resultOf(record, 'lease-expiry')
   const figures = {
     version: record.scenario.version,
     pauses: record.faults.length,

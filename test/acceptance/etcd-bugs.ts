@@ -1,5 +1,7 @@
 /** The table of docs/findings/etcd-bugs.md: each scenario ten times on a release that has its bug, and ten times on one that has the fix. */
+import { median, rounded } from '../bench/numbers.ts'
 import { ordeal } from './support/ordeal.ts'
+import { buildImages } from './support/records.ts'
 
 const RUNS = 10
 const FOUND_MIN = 8
@@ -26,17 +28,17 @@ const BUGS = {
 
 /** Seconds are those of the whole command, without the build of its image. */
 function measure({ scenario, signs }, version, out) {
-  ordeal(`images build etcd:${version}`, out)
+  buildImages([`etcd:${version}`], out)
   const runs = Array.from({ length: RUNS }, () => ordeal(`guarantees ${scenario} --version ${version} --json`, out))
   const found = runs.filter((run) => run.status === 1 && signs.every((sign) => signsIn(run.record).includes(sign)))
-  const seconds = runs.map((run) => run.seconds).sort((a, b) => a - b)
+  const seconds = runs.map((run) => run.seconds)
   return {
     version,
     found: found.length,
     foundInTime: found.filter((run) => run.seconds <= SECONDS_MAX).length,
     held: runs.filter(({ status }) => status === 0).length,
-    medianSeconds: seconds[RUNS / 2],
-    maxSeconds: seconds.at(-1),
+    medianSeconds: rounded(median(seconds), 1),
+    maxSeconds: Math.max(...seconds),
   }
 }
 

@@ -1,9 +1,12 @@
 /** etcd's two stale linearizable reads, membership changes under faults, and rolling upgrades under faults. */
+
 import { ordeal } from './support/ordeal.ts'
+import { buildImages, faultsIn, recorded } from './support/records.ts'
 
 /** Each run is a command of its own, so its time includes the cluster's start and every further try. */
 function staleRead(scenario, version, outcome, runs = 10) {
   return (out) => {
+    buildImages([`etcd:${version}`], out)
     const all = Array.from({ length: runs }, () => ordeal(`guarantees ${scenario} --version ${version} --json`, out))
     const tries = all.map(({ record }) => record?.[0] ?? [])
     const ended = (as, verdict) =>
@@ -25,16 +28,9 @@ function staleRead(scenario, version, outcome, runs = 10) {
 
 /** Runs the family with kills and partitions. `details`: the measurements of its faults that were in force. */
 function underFaults(family, args, out) {
-  const { record, stderr, seconds } = ordeal(
-    `run --system etcd --nemesis ${family},kill,partition --rate 200 ${args} --json`,
-    out,
-  )
-  if (record === undefined) throw new Error(stderr)
+  const { record, seconds } = recorded(`run --system etcd --nemesis ${family},kill,partition --rate 200 ${args}`, out)
   const { verdict, results, counts, faults } = record
-  const verified = Object.groupBy(
-    faults.filter(({ phases }) => phases.verified !== undefined),
-    ({ type }) => type,
-  )
+  const verified = Object.groupBy(faultsIn(record, 'verified'), ({ type }) => type)
   const inForce = Object.fromEntries(Object.entries(verified).map(([type, { length }]) => [type, length]))
   const checkers = Object.fromEntries(results.map((result) => [result.checker, result.verdict]))
   const details = (verified[family] ?? []).flatMap(({ detail }) => detail)
@@ -59,6 +55,7 @@ function members(seed) {
 /** All three nodes are upgraded, and all are downgraded again. */
 function upgrade(from, to) {
   return (out) => {
+    buildImages([`etcd:${from}`, `etcd:${to}`], out)
     const { figures, details } = underFaults(
       'upgrade',
       `--version ${from} --upgrade-to ${to} --time 180s --seed 1`,

@@ -3,11 +3,14 @@
  * support. What docs/guide/using-vitest.md and docs/extend/adding-a-nemesis.md tell a reader to do is done, line by line. Needs an engine and npm's
  * registry, from which each Node comes, too.
  */
-import { execFileSync, spawnSync } from 'node:child_process'
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+
+import { spawnSync } from 'node:child_process'
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { installNode } from './support/install-node.ts'
-import { COMMIT, ROOT } from './support/ordeal.ts'
+import { currentCommit, ROOT } from './support/ordeal.ts'
+import { faultsIn } from './support/records.ts'
+import { tarball } from './support/tarball.ts'
 
 /** Shown by the simulator in seconds, so that a test must fail with the witness as its message. */
 const BROKEN = `import { scenario } from 'ordeal/vitest'
@@ -44,17 +47,8 @@ function onNode(major, packageFor) {
   }
 }
 
-export function tarball(out) {
-  execFileSync('npm', ['run', '--silent', 'build'], { cwd: ROOT, stdio: 'ignore' })
-  execFileSync('npm', ['pack', '--ignore-scripts', '--pack-destination', out], { cwd: ROOT, stdio: 'ignore' })
-  return join(
-    out,
-    readdirSync(out).find((name) => name.endsWith('.tgz')),
-  )
-}
-
 function gitUrl() {
-  return `git+file://${ROOT}#${COMMIT}`
+  return `git+file://${ROOT}#${currentCommit()}`
 }
 
 /** Types a line; `# exit N` says how it must end. Where it installs ordeal, `source` is what npm gets; npx installs nothing. */
@@ -88,7 +82,7 @@ function followNemesis(reader) {
     }
   }
   const [full, forgetful] = records
-  const inForce = (full?.faults ?? []).filter(({ phases }) => phases.verified !== undefined).length
+  const inForce = full === undefined ? 0 : faultsIn(full, 'verified').length
   const reason = forgetful?.reasons.join('; ')
   return {
     node: full?.versions.node,

@@ -3,27 +3,22 @@
  * the anomalies that weaker levels allow. 18.4 and 18.6 need micromamba. Cases that need many commits run local processes:
  * on a busy host a whole container gets only as much CPU time as one process.
  */
+
 import { loadavg } from 'node:os'
 import { ordeal } from './support/ordeal.ts'
+import { recorded, resultOf, systemArgs } from './support/records.ts'
 
 const UPSERT = '--set pattern=write-skew --set access=upsert --time 5s'
 const EMPTY_INDEX =
-  '--set pattern=write-skew --set access=whole-table --set hold=pg-locks --set batch=on --set fsync=off --concurrency 16 --rate 100000 --deadline 20s --time 15s'
+  '--set pattern=write-skew --set access=whole-table --set hold=pg-locks --set batch=on --set fsync=off ' +
+  '--concurrency 16 --rate 100000 --deadline 20s --time 15s'
 const MANY_COMMITS =
   '--set pattern=long-write-skew --set hold=5s --set backends=few --set batch=on --set fsync=off --concurrency 16 --deadline 20s --time 14s'
 const LOST_UPDATE = '--set pattern=lost-update --time 5s'
 
-function build(image, out) {
-  if (!image.startsWith('postgres-local')) {
-    const { status, stderr } = ordeal(`images build ${image}`, out)
-    if (status !== 0) throw new Error(stderr)
-  }
-  return `--system ${image.replace(':', ' --version ')}`
-}
-
 function runOnce(command, seed, out) {
   const { record, status, seconds } = ordeal(`${command} --seed ${seed} --json`, out)
-  const { anomalies = [], allowed = [] } = record?.results.find(({ checker }) => checker === 'isolation') ?? {}
+  const { anomalies = [], allowed = [] } = (record && resultOf(record, 'isolation')) ?? {}
   const outcome = [record?.verdict ?? `exit ${status}`, ...[...anomalies, ...allowed].map(({ name }) => name)]
   return { outcome, seconds, committed: record?.counts.all.ok ?? 0, server: record?.versions.server }
 }
@@ -31,7 +26,7 @@ function runOnce(command, seed, out) {
 /** `expected`: a verdict, and names of anomalies; beside `valid` they are those that the level allows. */
 function runs(image, args, expected, { times = 10, least = times, withinSeconds = Infinity } = {}) {
   return (out) => {
-    const command = `run ${build(image, out)} ${args}`
+    const command = `run ${systemArgs(image, out)} ${args}`
     const all = Array.from({ length: times }, (_, at) => runOnce(command, at + 1, out))
     const isExpected = ({ outcome, seconds }) =>
       seconds <= withinSeconds && expected.every((word) => outcome.includes(word))
@@ -56,9 +51,8 @@ const allows = (image, args, anomaly) => runs(image, args, ['valid', anomaly], {
 
 function directed(image, form, expected, times) {
   return (out) => {
-    const command = `guarantees write-skew-after-many-commits:${form} ${build(image, out)} --repeat ${times}`
-    const { record, seconds, stderr } = ordeal(`${command} --json`, out)
-    if (record === undefined) throw new Error(stderr)
+    const command = `guarantees write-skew-after-many-commits:${form} ${systemArgs(image, out)} --repeat ${times}`
+    const { record, seconds } = recorded(command, out)
     const asExpected = record.filter((tries) => tries.at(-1).outcome === expected).length
     return { figures: { command, expected, asExpected, seconds }, met: asExpected === times }
   }

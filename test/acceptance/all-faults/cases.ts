@@ -2,21 +2,19 @@
  * Every fault in turn, on a real cluster and on the simulated one, with nothing left behind on the machine; and a set that
  * grows to thousands of elements meanwhile.
  */
+
 import { withListings } from '../support/left-behind.ts'
-import { ordeal } from '../support/ordeal.ts'
+import { bySeed, faultsIn, operationCount, recorded, resultOf } from '../support/records.ts'
 import { scriptCase } from '../support/script-case.ts'
 
-const SEEDS = [1, 2, 3]
 const ADDS = 5_000
 
 function allFaults(system, seed) {
   return async (out) => {
-    const args = `run --system ${system} --nodes 5 --nemesis all --time 180s --seed ${seed} --json`
-    const { answer, listed, left, gone } = await withListings((environment) => ordeal(args, out, environment))
-    const { status, record, stderr, seconds } = answer
+    const args = `run --system ${system} --nodes 5 --nemesis all --time 180s --seed ${seed}`
+    const { answer, listed, left, gone } = await withListings((environment) => recorded(args, out, environment))
+    const { status, record } = answer
     const traces = { listed, left, gone }
-    if (record === undefined)
-      return { figures: { exit: status, seconds, error: stderr.slice(-400), ...traces }, met: false }
     const coverage = coverageOf(record)
     const figures = { ...outcome(answer), ...coverage, ...traces }
     const isCovered = coverage.neverInForce.length === 0 && coverage.leftOut.length === 0
@@ -25,9 +23,10 @@ function allFaults(system, seed) {
 }
 
 /** By family how many of its faults were measured in force, of how many. */
-function coverageOf({ scenario, faults, leftOut }) {
+function coverageOf(record) {
+  const { scenario, leftOut } = record
   const requested = [...new Set(scenario.nemeses.map(({ family }) => family))].sort()
-  const having = (phase, family) => faults.filter(({ type, phases }) => type === family && phases[phase] !== undefined)
+  const having = (phase, family) => faultsIn(record, phase).filter(({ type }) => type === family)
   return {
     families: requested.length,
     inForce: Object.fromEntries(requested.map((family) => [family, having('verified', family).length])),
@@ -49,7 +48,7 @@ function outcome({ status, record, stderr, seconds }) {
     exit: status,
     verdict,
     reasons,
-    operations: ok + fail + info,
+    operations: operationCount(record),
     ok,
     fail,
     info,
@@ -65,10 +64,9 @@ function outcome({ status, record, stderr, seconds }) {
  */
 function largeSet(out) {
   const faults = '--nemesis all --time 180s'
-  const args = `run --system etcd --nodes 3 --concurrency 1n --workload set ${faults} --seed 1 --json`
-  const run = ordeal(args, out)
-  if (run.record === undefined) return { figures: { exit: run.status, error: run.stderr.slice(-400) }, met: false }
-  const { stats } = run.record.results.find(({ checker }) => checker === 'set-full')
+  const args = `run --system etcd --nodes 3 --concurrency 1n --workload set ${faults} --seed 1`
+  const run = recorded(args, out)
+  const { stats } = resultOf(run.record, 'set-full')
   const { adds, acknowledged, reads, stable, stale, lost, neverRead, unseen, duplicated, garbage } = stats
   const { families, neverInForce } = coverageOf(run.record)
   const figures = {
@@ -94,11 +92,8 @@ function largeSet(out) {
 }
 
 export const CASES = {
-  ...Object.fromEntries(
-    ['etcd', 'raft-kv'].flatMap((system) =>
-      SEEDS.map((seed) => [`all-faults-${system}-${seed}`, allFaults(system, seed)]),
-    ),
-  ),
+  ...bySeed('all-faults-etcd', (seed) => allFaults('etcd', seed)),
+  ...bySeed('all-faults-raft-kv', (seed) => allFaults('raft-kv', seed)),
   'faults-by-node': scriptCase('all-faults/measure-faults.ts', [], ({ held, of }) => of === 36 && held === of),
   'set-5000': largeSet,
 }

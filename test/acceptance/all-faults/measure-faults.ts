@@ -6,12 +6,10 @@
  * Usage: node --conditions=ordeal-source test/acceptance/all-faults/measure-faults.ts
  */
 
-import { resolveSettings } from '../../../harness/contracts/options.ts'
-import { startCluster } from '../../../harness/runtime/docker/cluster.ts'
-import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
-import { imageTag } from '../../../harness/runtime/docker/images/image-tag.ts'
 import { CONTAINER_PORTS } from '../../../harness/runtime/docker/port-names.ts'
 import { etcd } from '../../../systems/etcd/system.ts'
+import { elapsedMs, rounded } from '../../bench/numbers.ts'
+import { startNodes } from '../support/cluster.ts'
 
 const CPU_PERCENT = 10
 const skew = (offsetMs) => ({ offsetUs: offsetMs * 1_000, ratePpm: 0, periodUs: 0 })
@@ -58,16 +56,7 @@ const FAULTS = {
   'wall clock +1 h': wallClock(3_600_000),
 }
 
-await connectEngine()
-const [version] = etcd.versions
-const cluster = await startCluster(etcd, {
-  run: `measure-faults-${process.pid}`,
-  nodes: 3,
-  settings: resolveSettings(etcd.options, {}),
-  image: imageTag(etcd.image(version)),
-  version,
-  ports: [...CONTAINER_PORTS, 'wall-clock'],
-})
+const cluster = await startNodes(etcd, `measure-faults-${process.pid}`, { ports: [...CONTAINER_PORTS, 'wall-clock'] })
 try {
   const rows = []
   for (const [fault, what] of Object.entries(FAULTS))
@@ -82,12 +71,12 @@ async function row(node, { mechanism, begin, check, end, grudge, writers = 0 }) 
   const others = cluster.nodes.filter((other) => other !== node)
   const hit = { nodes: [node], fault: 1, ...(grudge && { grudge: grudge(node, others) }) }
   const leader = await cluster.leader()
-  const setMs = await timed(() => cluster.ports.perform({ ...begin, ...hit }))
+  const setMs = rounded(await elapsedMs(() => cluster.ports.perform({ ...begin, ...hit })), 1)
   const stopWriting = write(node, writers)
   const { holds, detail } = await cluster.ports.measure({ ...check, ...hit })
   await stopWriting()
-  const healMs = await timed(() => cluster.ports.perform({ ...end, ...hit }))
-  const answersAfterMs = await timed(() => cluster.ready(30_000))
+  const healMs = rounded(await elapsedMs(() => cluster.ports.perform({ ...end, ...hit })), 1)
+  const answersAfterMs = rounded(await elapsedMs(() => cluster.ready(30_000)), 1)
   return { leader, mechanism, holds, measured: detail, setMs, healMs, answersAfterMs }
 }
 
@@ -134,10 +123,4 @@ function wallClock(offsetMs) {
 
 function each(nodes, value) {
   return Object.fromEntries(nodes.map((node) => [node, value]))
-}
-
-async function timed(action) {
-  const started = performance.now()
-  await action()
-  return Number((performance.now() - started).toFixed(1))
 }

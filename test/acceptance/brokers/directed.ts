@@ -1,37 +1,32 @@
-/**
- * The repeats of a directed scenario on a broker, played once for two cases: whether what must survive did, and how long the
- * clusters took to start. Fields of the lines: brokers.js.
- */
-import { lineOrError, median } from './runs.ts'
-import { ordeal } from '../support/ordeal.ts'
+/** Cases that repeat a directed scenario on a broker ten times. runs.ts lists the fields of their results. */
+import { median, rounded } from '../../bench/numbers.ts'
+import { recorded } from '../support/records.ts'
 
 const REPEATS = 10
 
-/** Ten repeats, by whichever case asks first. */
+/** Returns a function that runs the repeats on its first call only, so that two cases can share them. */
 export function repeated(scenario, system, args = '') {
   let run
   return (out) => {
-    run ??= ordeal(`guarantees ${scenario} --system ${system}${args} --repeat ${REPEATS} --json`, out)
+    run ??= recorded(`guarantees ${scenario} --system ${system}${args} --repeat ${REPEATS}`, out)
     return run
   }
 }
 
-/** Reached and held in every play. `more`: further figures, of the last try of each. */
+/** The guarantee must hold in every repeat. `more` derives further figures from the last attempt of each repeat. */
 export function survives(repeats, more = () => ({})) {
-  return (out) =>
-    lineOrError(repeats(out), (run) => {
-      const figures = { shows: 'survives', ...outcomes(run, more) }
-      return { figures, met: figures.held === REPEATS }
-    })
+  return (out) => {
+    const figures = { shows: 'survives', ...outcomes(repeats(out), more) }
+    return { figures, met: figures.held === REPEATS }
+  }
 }
 
-/** The script of a real bug, in a version that has it: violated at least so often. */
+/** On a version with a known bug, the guarantee must be violated in at least `least` repeats. */
 export function realBug(repeats, { least, more = () => ({}) }) {
-  return (out) =>
-    lineOrError(repeats(out), (run) => {
-      const figures = { shows: 'real-bug', ...outcomes(run, more) }
-      return { figures, met: figures.violated >= least }
-    })
+  return (out) => {
+    const figures = { shows: 'real-bug', ...outcomes(repeats(out), more) }
+    return { figures, met: figures.violated >= least }
+  }
 }
 
 function outcomes({ record, status, seconds }, more) {
@@ -45,18 +40,19 @@ function outcomes({ record, status, seconds }, more) {
     held: count('held'),
     violated: count('violated'),
     ...more(last),
-    medianSeconds: median(last.map(({ timings }) => (timings.startMs + timings.scriptMs) / 1000)),
+    medianSeconds: rounded(median(last.map(({ timings }) => (timings.startMs + timings.scriptMs) / 1000)), 2),
     seconds,
   }
 }
 
-/** From nothing to nodes that all answer, in every try. */
+/** Measures, over all attempts, how long a new cluster takes until every node answers. */
 export function start(repeats, { nodes, medianMost }) {
-  return (out) =>
-    lineOrError(repeats(out), ({ record }) => {
-      const seconds = record.flatMap((attempts) => attempts.map(({ timings }) => timings.startMs / 1000))
-      const maxSeconds = Number(Math.max(...seconds).toFixed(1))
-      const figures = { shows: 'start', nodes, starts: seconds.length, medianSeconds: median(seconds), maxSeconds }
-      return { figures, met: figures.medianSeconds <= medianMost }
-    })
+  return (out) => {
+    const seconds = repeats(out)
+      .record.flat()
+      .map(({ timings }) => timings.startMs / 1000)
+    const [medianSeconds, maxSeconds] = [rounded(median(seconds), 2), rounded(Math.max(...seconds), 1)]
+    const figures = { shows: 'start', nodes, starts: seconds.length, medianSeconds, maxSeconds }
+    return { figures, met: medianSeconds <= medianMost }
+  }
 }

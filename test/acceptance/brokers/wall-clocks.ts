@@ -1,37 +1,32 @@
-/**
- * Wall clocks of brokers' leaders half an hour off: safety, availability, and the offsets as read back from the memory of the
- * processes. Fields of the lines: brokers.js.
- */
-import { family, isInForce, judged } from './runs.ts'
+/** Runs a broker while its leader's wall clock is up to half an hour off, and reports safety and availability. */
+import { rounded } from '../../bench/numbers.ts'
+import { clockOffsetsMs, faultsIn, recorded } from '../support/records.ts'
+import { family } from './runs.ts'
 
-/** `f`: whose answers tell of availability. `figures`: of the record and of the folder of the run, further ones. */
+/** Availability is measured on the operations of function `f`. `figures` derives more figures from the record and the folder. */
 export function wallClock({ args, f, figures: figuresOf }) {
-  return judged(`run ${args} --nemesis ${family('wall-half-hour')}`, ({ record }, out) => {
-    const { verdict, reasons, faults, availability, leaderChanges } = record
-    const inForce = faults.filter(isInForce)
+  return (out) => {
+    const { record } = recorded(`run ${args} --nemesis ${family('wall-half-hour')}`, out)
+    const { verdict, reasons, availability, leaderChanges } = record
     const gaps = availability.map(({ longestGapNs }) => longestGapNs / 1e9)
     const figures = {
       shows: 'wall-clock',
       verdict,
       reasons,
-      inForce: inForce.length,
-      impugned: faults.filter(({ phases }) => phases.impugned !== undefined).length,
-      offsetsMs: inForce.flatMap(offsetsOf),
+      inForce: faultsIn(record, 'verified').length,
+      impugned: faultsIn(record, 'impugned').length,
+      offsetsMs: clockOffsetsMs(record),
       servedLeast: servedLeast(availability, f),
-      longestGapSeconds: Number(Math.max(0, ...gaps).toFixed(2)),
+      longestGapSeconds: rounded(Math.max(0, ...gaps), 2),
       leaderChanges,
       ...figuresOf(record, out),
     }
-    return { figures, met: verdict === 'valid' && inForce.length > 0 && figures.impugned === 0 }
-  })
+    return { figures, met: verdict === 'valid' && figures.inForce > 0 && figures.impugned === 0 }
+  }
 }
 
-function offsetsOf({ detail }) {
-  return detail.flatMap((nodes) => Object.values(nodes).flatMap((clocks) => clocks.map(({ offsetMs }) => offsetMs)))
-}
-
-/** The smallest share of operations of `f` that were ok while a fault was in force. */
+/** Returns the smallest share of successful operations of function `f` during any one fault. */
 function servedLeast(availability, f) {
   const shares = availability.flatMap(({ byFunction: { [f]: all } }) => (all === undefined ? [] : [all.ok / all.all]))
-  return shares.length === 0 ? undefined : Number(Math.min(...shares).toFixed(2))
+  return shares.length === 0 ? undefined : rounded(Math.min(...shares), 2)
 }

@@ -1,16 +1,18 @@
 /** Suites, shards on other machines, annotations in vitest, bisect, and clients beside the nodes. */
-import { execFileSync, spawnSync } from 'node:child_process'
-import { readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+
+import { execFileSync } from 'node:child_process'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { ordeal, ROOT } from '../support/ordeal.ts'
-import { withSecondMachine } from './second-machine.ts'
+import { median, rounded } from '../../bench/numbers.ts'
+import { ordeal } from '../support/ordeal.ts'
+import { buildImages, recorded } from '../support/records.ts'
 import { kubernetes, swarm } from './jobs.ts'
+import { withSecondMachine } from './second-machine.ts'
 
 export const CASES = {
   'suite-matrix': matrix,
   'suite-swarm': swarm,
   'suite-kubernetes': kubernetes,
-  'suite-vitest': vitest,
   'suite-bisect': bisect,
   'suite-beside': beside,
 }
@@ -51,7 +53,6 @@ function matrix(out) {
     notRun.length === 1 && /6 not run(.*seeds 1,2){3}.*has no image/.test(notRun[0]),
     junit === 'tests="18" failures="2" errors="6"',
     read('whole/index.html').includes('2 failed, 6 not run, 10 passed'),
-    whole.stderr.includes('::error file=whole.yaml,line=12,'),
   ]
   return {
     figures: { exit: whole.status, exitWithout: without.status, seconds: whole.seconds, junit, failing, notRun },
@@ -59,41 +60,15 @@ function matrix(out) {
   }
 }
 
-function vitest(out) {
-  const options =
-    "{ system: 'etcd', settings: { reads: 'serializable' }, nemesis: 'partition', time: '15s', rate: 200 }"
-  writeFileSync(
-    join(out, 'etcd.test.ts'),
-    `import { scenario } from '${ROOT}/harness/vitest.ts'\n\nscenario('etcd', ${options})\n`,
-  )
-  writeFileSync(
-    join(out, 'vitest.config.mjs'),
-    "export default { ssr: { resolve: { conditions: ['ordeal-source', 'node'] } } }\n",
-  )
-  symlinkSync(join(ROOT, 'node_modules'), join(out, 'node_modules'))
-  const env = { ...process.env, GITHUB_ACTIONS: 'true', NO_COLOR: '1' }
-  const { status, stdout } = spawnSync(process.execPath, ['node_modules/vitest/vitest.mjs', 'run'], {
-    cwd: out,
-    env,
-    encoding: 'utf8',
-  })
-  const annotation = (/^::error .*/m.exec(stdout)?.[0] ?? '').replaceAll(`${out}/`, '')
-  const { results } = JSON.parse(readFileSync(join(out, 'runs/latest/record.json'), 'utf8'))
-  const hasSentence = results
-    .flatMap(({ anomalies }) => anomalies)
-    .some(({ sentence }) => annotation.includes(sentence))
-  return {
-    figures: { exit: status, annotation: annotation.split('%0AWitness')[0] },
-    met: status === 1 && /^::error file=etcd.test.ts,.*line=3,/.test(annotation) && hasSentence,
-  }
-}
-
 /** 3.5.28 has the first fix. 3.5.30 is the next version that ordeal builds. */
 function bisect(out) {
   const versions = ['3.5.16', '3.5.30', '3.5.35', '3.5.36']
-  ordeal(`images build ${versions.map((version) => `etcd:${version}`).join(' ')}`, out)
-  const { status, record, seconds } = ordeal(
-    `bisect stale-read-after-retry stale-read-at-removed-leader --versions ${versions} --json`,
+  buildImages(
+    versions.map((version) => `etcd:${version}`),
+    out,
+  )
+  const { status, record, seconds } = recorded(
+    `bisect stale-read-after-retry stale-read-at-removed-leader --versions ${versions}`,
     out,
   )
   const searches = record.map(({ subject, boundaries, versions: tested }) => ({
@@ -133,12 +108,7 @@ function beside(out) {
       ),
     )
     const [onHost, inContainer] = [0, 1].map((side) => rounds.map((round) => round[side]))
-    const ratio = Number(
-      rounds
-        .map(([first, second]) => second / first)
-        .sort((a, b) => a - b)[1]
-        .toFixed(2),
-    )
+    const ratio = rounded(median(rounds.map(([first, second]) => second / first)), 2)
     return {
       figures: { exits, perSecond: { onHost, inContainer }, ratio },
       met: Object.values(exits).join() === '0,0,1,1,0,0' && ratio >= 0.5,

@@ -54,8 +54,9 @@ export async function swarm(out) {
     const missing = record.cells.flatMap(({ name, notRun }) =>
       notRun.map(({ why, seeds }) => `${name}, seeds ${seeds}: ${why}`),
     )
+    const volumes = `--volume ordeal_shards:/shards --volume ${out}/suite.yaml:/suite/suite.yaml`
     docker(
-      `run --rm --network none --env ORDEAL_JOB_ID --volume ordeal_shards:/shards --volume ${out}/suite.yaml:/suite/suite.yaml ${runner} suite suite.yaml --out /shards/${JOB_ID} --shard 3/4`,
+      `run --rm --network none --env ORDEAL_JOB_ID ${volumes} ${runner} suite suite.yaml --out /shards/${JOB_ID} --shard 3/4`,
     )
     const again = compared(merge())
     const networks = JSON.parse(docker(`network inspect ${docker('network ls --quiet').replaceAll('\n', ' ')}`))

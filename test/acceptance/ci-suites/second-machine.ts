@@ -1,10 +1,15 @@
 /** A second engine whose containers this machine cannot reach; machine/start says how it is separated. Needs root. */
+
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { ordeal } from '../support/ordeal.ts'
+import { imageTag } from '../../../harness/runtime/docker/images/image-tag.ts'
+import { LINKS_IMAGE } from '../../../harness/runtime/docker/images/links-image.ts'
+import { runnerImage } from '../../../harness/runtime/docker/images/runner-image.ts'
+import { etcd as ETCD } from '../../../systems/etcd/system.ts'
+import { buildImages } from '../support/records.ts'
 
 export const JOB_ID = 'acceptance'
 export const MACHINE_SCRIPTS = join(import.meta.dirname, 'machine')
@@ -13,9 +18,8 @@ const WAIT_MS = 600_000
 
 /** Calls `use` with a machine that has the images of etcd and of the runner. Its logs stay in `out`. */
 export async function withSecondMachine(out, use) {
-  const built = ordeal('images build etcd runner', out)
-  if (built.status !== 0) throw new Error(built.stderr)
-  const images = built.stdout.trim().split('\n')
+  buildImages(['etcd', 'runner'], out)
+  const images = [LINKS_IMAGE, ETCD.image(ETCD.versions[0]), runnerImage()].map((recipe) => imageTag(recipe))
   const folder = mkdtempSync(join(out, 'm'))
   const child = spawn(join(MACHINE_SCRIPTS, 'start'), [folder], { stdio: ['pipe', 'inherit', 'inherit'] })
   const ended = once(child, 'exit')

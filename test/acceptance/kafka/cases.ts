@@ -2,16 +2,16 @@
  * Kafka: safe settings hold under faults and skewed clocks, unsafe ones are caught, an acknowledged record survives its leader;
  * how long starts and elections take; what is output of bad input.
  */
+
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { caught, family, recovery, refused, safe, harmless } from '../brokers/runs.ts'
-import { wallClock } from '../brokers/wall-clocks.ts'
 import { repeated, start, survives } from '../brokers/directed.ts'
+import { caught, family, harmless, recovery, safe } from '../brokers/runs.ts'
+import { wallClock } from '../brokers/wall-clocks.ts'
+import { bySeed, resultOf } from '../support/records.ts'
 
-const SEEDS = [1, 2, 3]
 const ACKNOWLEDGED = 15_000
 const LOG = '--system kafka --workload log'
-const IDLE = `${LOG} --nemesis none --time 5s --seed 1`
 
 /** Safe settings, three kinds of faults that take turns for two minutes. */
 function faults(seed) {
@@ -25,8 +25,8 @@ function faults(seed) {
 }
 
 /** By the checker's names: what it counts. */
-function logFigures({ results }) {
-  const { stats } = results.find(({ checker }) => checker === 'log')
+function logFigures(record) {
+  const { stats } = resultOf(record, 'log')
   const { acknowledged, anomalies, unread, recovered, polls, recordsPolled } = stats
   return { acknowledged, found: anomalies, unread, recovered, polls, recordsPolled }
 }
@@ -72,7 +72,7 @@ function skewed(seed) {
  * milliseconds since the node's start by its wall clock, and the engine's time beside them.
  */
 function loggedOffsets(out) {
-  const offMs = globSync('runs/*/2*/nodes/*/server.log', { cwd: out }).flatMap((file) => {
+  const offMs = globSync('runs/latest/nodes/*/server.log', { cwd: out }).flatMap((file) => {
     const lines = readFileSync(join(out, file), 'utf8').matchAll(/^(\S+Z) (-?\d+) \[/gm)
     const differences = [...lines].map(([, engine, own]) => Number(own) - Date.parse(engine))
     return differences.map((each) => Math.round(each - differences[0])).filter((each) => Math.abs(each) > 10_000)
@@ -80,7 +80,6 @@ function loggedOffsets(out) {
   return offMs.length === 0 ? [] : [...new Set([Math.min(...offMs), Math.max(...offMs)])]
 }
 
-const bySeed = (name, make) => Object.fromEntries(SEEDS.map((seed) => [`${name}-${seed}`, make(seed)]))
 const SURVIVAL = repeated('acknowledged-record-survives', 'kafka')
 
 export const CASES = {
@@ -96,7 +95,4 @@ export const CASES = {
     until: 'all logs are served',
   }),
   'kafka-start': start(SURVIVAL, { nodes: 3, medianMost: 12 }),
-  'kafka-bad-replication': refused(`${IDLE} --set replication=5`, 2, /replication=5 needs 5 nodes/),
-  'kafka-bad-setting': refused(`${IDLE} --set acks=2`, 2, /acks/),
-  'kafka-bad-heap': refused(`${IDLE} --set heap=16m`, 3, /OutOfMemoryError/),
 }

@@ -9,4 +9,11 @@ const REDRAW_MS = 16
 const isMet = ({ operations, bytes, firstPaintMs, redrawMs }) =>
   operations === 100_000 && bytes <= BYTES && firstPaintMs.median <= FIRST_PAINT_MS && redrawMs.median <= REDRAW_MS
 
-export const CASES = { 'report-page': scriptCase('large-runs/measure-report.ts', [], isMet) }
+export const CASES = {
+  'large-history': scriptCase(
+    'large-runs/measure-history.ts',
+    [],
+    ({ ops, seconds, peakMb }) => ops === 2_000_000 && seconds <= 3 && peakMb <= 700,
+  ),
+  'report-page': scriptCase('large-runs/measure-report.ts', [], isMet),
+}

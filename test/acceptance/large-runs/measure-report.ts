@@ -3,19 +3,20 @@
  * long a redraw takes while zooming, with the machine's load since it tells in wall time. Prints one line of JSON. Usage: node test/acceptance/large-runs/measure-report.ts [OPERATIONS]
  * The run is made up (test/support/sample-run.ts), with a thousand faults and a witness. Needs Chromium.
  */
-import { spawnSync } from 'node:child_process'
+
 import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { loadavg, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { htmlReport } from '../../../reports/html/page.ts'
+import { median, rounded } from '../../bench/numbers.ts'
+import { launchBrowser, NO_BROWSER } from '../../support/chromium.ts'
+import { largeRun } from '../../support/sample-run.ts'
 
 const LOADS = 9
 const REDRAWS = 120
 
 async function measure(operations) {
-  const { htmlReport } = await import('../../../reports/html/page.ts')
-  const { launchBrowser, NO_BROWSER } = await import('../../support/chromium.ts')
-  const { largeRun } = await import('../../support/sample-run.ts')
   if (NO_BROWSER !== undefined) throw new Error(NO_BROWSER)
   const folder = mkdtempSync(join(tmpdir(), 'ordeal-report-'))
   const browser = await launchBrowser()
@@ -38,12 +39,16 @@ async function measure(operations) {
       operations,
       bytes: statSync(file).size,
       madeMs: Math.round(madeMs),
-      firstPaintMs: { least: Math.round(at(paints, 0)), median: Math.round(at(paints, 0.5)) },
+      firstPaintMs: { least: Math.round(at(paints, 0)), median: Math.round(median(paints)) },
       // Of the page's main thread: the same on a busy machine. From navigation past the first paint.
-      openCpuMs: Math.round(at(opened, 0.5)),
-      redrawMs: { least: round(at(redraws, 0)), median: round(at(redraws, 0.5)), p95: round(at(redraws, 0.95)) },
+      openCpuMs: Math.round(median(opened)),
+      redrawMs: {
+        least: rounded(at(redraws, 0), 1),
+        median: rounded(median(redraws), 1),
+        p95: rounded(at(redraws, 0.95), 1),
+      },
       // Likewise, for one redraw with all around it.
-      redrawCpuMs: round(cpuMs),
+      redrawCpuMs: rounded(cpuMs, 1),
       load: Math.round(loadavg()[0] * 10) / 10,
     }
   } finally {
@@ -118,14 +123,5 @@ function at(numbers, share) {
   return sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)]
 }
 
-function round(ms) {
-  return Math.round(ms * 10) / 10
-}
-
 const [operations = '100000'] = process.argv.slice(2)
-if (process.execArgv.includes('--conditions=ordeal-source')) {
-  process.stdout.write(`${JSON.stringify(await measure(Number(operations)))}\n`)
-} else {
-  const arguments_ = ['--conditions=ordeal-source', ...process.argv.slice(1)]
-  process.exitCode = spawnSync(process.execPath, arguments_, { stdio: 'inherit' }).status ?? 1
-}
+console.log(JSON.stringify(await measure(Number(operations))))

@@ -2,7 +2,9 @@
  * Bad links between containers: as bad as asked, in the one direction asked for; bulk transfer in spite of a delay; every link
  * fault on every node of etcd; runs under them; and what the helpers cost while no fault is in force.
  */
+
 import { ordeal } from '../support/ordeal.ts'
+import { faultsIn } from '../support/records.ts'
 import { scriptCase } from '../support/script-case.ts'
 
 const isNear = (value, wanted, by) => Math.abs(value - wanted) <= by
@@ -16,7 +18,7 @@ function underFaults(family) {
         out,
       )
       if (record === undefined) return { seed, exit: status, error: stderr.slice(-400) }
-      const verified = record.faults.filter(({ phases }) => phases.verified !== undefined).length
+      const verified = faultsIn(record, 'verified').length
       return { seed, exit: status, verdict: record.verdict, faults: record.faults.length, verified }
     })
     return {

@@ -7,13 +7,13 @@
  * time of all containers of a cluster for a put, which other work hardly changes; of each the median ratio and all ratios.
  * Usage: node --conditions=ordeal-source test/acceptance/link-faults/measure-helpers.ts [PAIRS [ROUNDS]]
  */
+
 import { loadavg } from 'node:os'
-import { resolveSettings } from '../../../harness/contracts/options.ts'
-import { startCluster } from '../../../harness/runtime/docker/cluster.ts'
 import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
-import { imageTag } from '../../../harness/runtime/docker/images/image-tag.ts'
 import { CONTAINER_PORTS } from '../../../harness/runtime/docker/port-names.ts'
 import { etcd } from '../../../systems/etcd/system.ts'
+import { elapsedMs, median, rounded, sum } from '../../bench/numbers.ts'
+import { put, startNodes } from '../support/cluster.ts'
 
 const PAIRS = Number(process.argv[2] ?? 6)
 const ROUNDS = Number(process.argv[3] ?? 5)
@@ -65,7 +65,7 @@ function byWhat(of) {
 
 /** One cluster from start to end: the median round of each figure. */
 async function measured(name, ports) {
-  const cluster = await started(name, ports)
+  const cluster = await startNodes(etcd, `measure-${name}-${process.pid}`, { ports })
   try {
     if (ports.length > 0) await attach(cluster)
     const rounds = []
@@ -83,24 +83,12 @@ async function roundOf(cluster, name) {
   const node = await cluster.leader()
   const clients = Array.from({ length: CLIENTS }, () => cluster.open(node))
   const one = []
-  for (let i = 0; i < SEQUENTIAL; i++) one.push(await timed(() => put(clients[0], i)))
+  for (let i = 0; i < SEQUENTIAL; i++) one.push(await elapsedMs(() => put(clients[0], i)))
   const cpuBefore = await cpuMs(name)
-  const together = await timed(() => Promise.all(clients.map((client, c) => putShare(client, c))))
+  const together = await elapsedMs(() => Promise.all(clients.map((client, c) => putShare(client, c))))
   const cpu = (await cpuMs(name)) - cpuBefore
   await Promise.all(clients.map((client) => client.close()))
   return { one: median(one), together, cpu: cpu / TOGETHER }
-}
-
-function started(name, ports) {
-  const [version] = etcd.versions
-  return startCluster(etcd, {
-    run: `measure-${name}-${process.pid}`,
-    nodes: 3,
-    settings: resolveSettings(etcd.options, {}),
-    image: imageTag(etcd.image(version)),
-    version,
-    ports,
-  })
 }
 
 /** Every port used once and undone: from then on the daemons run, and the rules and queues that stay are there. */
@@ -128,34 +116,13 @@ async function cpuMs(name) {
   const filters = { label: [`ordeal.run=measure-${name}-${process.pid}`] }
   const all = await docker.listContainers({ filters })
   const stats = all.map(({ Id }) => docker.getContainer(Id).stats({ stream: false, 'one-shot': true }))
-  return (await Promise.all(stats)).reduce((sum, { cpu_stats }) => sum + cpu_stats.cpu_usage.total_usage / 1e6, 0)
+  return sum((await Promise.all(stats)).map(({ cpu_stats }) => cpu_stats.cpu_usage.total_usage / 1e6))
 }
 
 async function putShare(client, c) {
   for (let i = c; i < TOGETHER; i += CLIENTS) await put(client, i)
 }
 
-async function put(client, i) {
-  const { type, error } = await client.invoke({ f: 'write', key: `k${i % 10}`, value: i + 1 }, 10_000)
-  if (type !== 'ok') throw new Error(`a put ended ${type}: ${error?.message}`)
-}
-
-async function timed(action) {
-  const start = performance.now()
-  await action()
-  return performance.now() - start
-}
-
-function median(values) {
-  const sorted = [...values].sort((a, b) => a - b)
-  const middle = sorted.length >> 1
-  return sorted.length % 2 === 1 ? sorted[middle] : mean(sorted[middle - 1], sorted[middle])
-}
-
 function mean(a, b) {
   return (a + b) / 2
-}
-
-function rounded(value, digits) {
-  return Number(value.toFixed(digits))
 }

@@ -9,13 +9,13 @@
  *
  * Usage: node --conditions=ordeal-source test/acceptance/link-faults/measure-links.ts delay|loss|bulk|table
  */
+
 import { setTimeout as later } from 'node:timers/promises'
-import { resolveSettings } from '../../../harness/contracts/options.ts'
-import { startCluster } from '../../../harness/runtime/docker/cluster.ts'
 import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
 import { execIn } from '../../../harness/runtime/docker/exec.ts'
-import { imageTag } from '../../../harness/runtime/docker/images/image-tag.ts'
 import { etcd } from '../../../systems/etcd/system.ts'
+import { elapsedMs } from '../../bench/numbers.ts'
+import { notingAddresses, startNodes } from '../support/cluster.ts'
 
 const GOOD = { lossPpm: 0, duplicatePpm: 0, reorderPpm: 0, reorderUs: 0, delayUs: 0, clogged: false }
 const FAULTS = {
@@ -37,20 +37,11 @@ const DATAGRAMS = 5_000
 
 const run = `measure-links-${process.pid}`
 const addresses = {}
-const system = {
-  ...etcd,
-  container: (plan, node) => {
-    addresses[node.name] = node.address
-    return etcd.container(plan, node)
-  },
-}
 const { docker } = await connectEngine()
-const [version] = etcd.versions
-const settings = resolveSettings(etcd.options, {})
-const cluster = await startCluster(system, { run, nodes: 3, settings, image: imageTag(etcd.image(version)), version })
+const cluster = await startNodes(notingAddresses(etcd, addresses), run)
 try {
   const section = { delay, loss, bulk, table }[process.argv[2]]
-  if (section === undefined) throw new Error('say delay, loss, bulk or table')
+  if (section === undefined) throw new Error('usage: measure-links.ts delay|loss|bulk|table')
   console.log(JSON.stringify(await section()))
 } finally {
   await cluster.stop()
@@ -121,10 +112,10 @@ async function table() {
 async function row(links, what) {
   const { port, check } = stepOf(links, what)
   const leader = await cluster.leader()
-  const setMs = await timed(() => cluster.ports.perform({ ...check, do: 'set', fault: 1 }))
+  const setMs = Math.round(await elapsedMs(() => cluster.ports.perform({ ...check, do: 'set', fault: 1 })))
   const { holds, detail } = await cluster.ports.measure(check)
-  const healMs = await timed(() => cluster.ports.perform({ port, do: 'reset', fault: 1 }))
-  const answersAfterMs = await timed(() => cluster.ready(30_000))
+  const healMs = Math.round(await elapsedMs(() => cluster.ports.perform({ port, do: 'reset', fault: 1 })))
+  const answersAfterMs = Math.round(await elapsedMs(() => cluster.ready(30_000)))
   const mechanism = port === 'rate' ? 'HTB at the sender' : 'NFQUEUE at the receiver'
   return { leader, mechanism, holds, measured: detail.links, setMs, healMs, answersAfterMs }
 }
@@ -210,10 +201,4 @@ function sendBulk(address, port, seconds) {
   return `use IO::Socket::INET; ${CLOCK}
 my $c = IO::Socket::INET->new(PeerAddr => '${address}', PeerPort => ${port}) or die $!;
 my $end = now() + ${seconds}; my $b = 'x' x (1 << 18); while (now() < $end) { syswrite($c, $b) or die $! } close $c`
-}
-
-async function timed(action) {
-  const started = performance.now()
-  await action()
-  return Math.round(performance.now() - started)
 }

@@ -2,9 +2,10 @@
  * porcupine-ts, what it claims of speed, memory, right verdicts and explanations. Times are of warm processes, each case says
  * of how many the best; a machine at other work makes them worthless. Those on Porcupine's data need Go and its module proxy.
  */
-import { CASES as beside } from './against-go.ts'
-import { CASES as right } from './correctness.ts'
+
 import { scriptCase } from '../support/script-case.ts'
+import { CASES as againstGo } from './against-go.ts'
+import { CASES as correctness } from './correctness.ts'
 
 const UNPARTITIONED_MS = 1_000
 /** By operations and clients, in ms; and what may be resident, of the longest, too. */
@@ -26,7 +27,7 @@ const isQuick = ({ operations, clients, bestMs, residentMb }) =>
   bestMs <= REGISTER_MS.get(`${operations} ${clients}`) && residentMb <= RESIDENT_MB
 
 export const CASES = {
-  ...beside,
+  ...againstGo,
   'kv-all-keys': scriptCase(
     'porcupine/measure-kv.ts',
     ['keys', 'c50-bad.txt'],
@@ -66,5 +67,5 @@ export const CASES = {
     const judged = rows.filter(({ model }) => DECIDED.includes(model))
     return judged.length === DECIDED.length && judged.every(({ ms, crashed }) => ms <= DECIDED_MS && crashed > 0)
   }),
-  ...right,
+  ...correctness,
 }

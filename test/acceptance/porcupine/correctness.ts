@@ -4,7 +4,6 @@
  * explanations of etcd's logs against both, planted errors against the tests; and that the package stands alone.
  */
 import { scriptCase } from '../support/script-case.ts'
-import { tested } from '../support/tested.ts'
 
 /** Random histories: of each decider, and of the search in all. */
 const DECIDED = 1_000_000
@@ -15,8 +14,6 @@ const SHIPPED = 10_000
 const WIDEST = 64
 const ETCD = { legal: 23, illegal: 79 }
 const EXPLAINED_MS = 1_000
-const PLANTED = ['planted', 'deciders', 'explain'].map((name) => `test/checkers/porcupine-ts/${name}.test.ts`)
-const PLANTS_LEAST = 150
 
 export const CASES = {
   'decider-histories': scriptCase(
@@ -41,7 +38,4 @@ export const CASES = {
     const isAll = legal === ETCD.legal && witnesses === legal && illegal === ETCD.illegal
     return isRight && isAll && shortest === illegal && cores === illegal && msMost <= EXPLAINED_MS
   }),
-  // Rule or decider, a colon, the error.
-  'planted-errors': tested(PLANTED, { least: PLANTS_LEAST, only: '^(?!through checkOperations).*: ' }),
-  packed: tested(['test/checkers/porcupine-ts/packed.test.ts'], { least: 4 }),
 }

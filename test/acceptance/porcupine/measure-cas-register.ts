@@ -5,8 +5,10 @@
  * half of the steps or twice as many as another one: `mean-growth` is of many histories.
  * Usage: node --conditions=ordeal-source test/acceptance/porcupine/measure-cas-register.ts time|growth|mean-growth [RUNS]
  */
+
 import { execFileSync } from 'node:child_process'
 import { checkOperations, modelOf } from 'porcupine-ts'
+import { peakMb, rounded, sum } from '../../bench/numbers.ts'
 import { generatedOperations } from '../../bench/porcupine/histories.ts'
 
 const TIMED = [
@@ -50,8 +52,8 @@ function growths() {
     const checked = lengths.map((operations) => SEEDS.map((seed) => inProcess({ operations, clients, seed }, 1)))
     return checked.slice(1).map((longer, i) => {
       const [before, after] = [checked[i], longer].map((ofSeeds) => ofSeeds.map(({ steps }) => steps))
-      const times = after.map((steps, seed) => rounded(steps / before[seed]))
-      const together = rounded(sum(after) / sum(before))
+      const times = after.map((steps, seed) => rounded(steps / before[seed], 2))
+      const together = rounded(sum(after) / sum(before), 2)
       const types = [...checked[i], ...longer].flatMap((one) => one.types)
       return { clients, from: lengths[i], to: lengths[i + 1], before, after, times, together, wrong: wrong(types) }
     })
@@ -70,7 +72,7 @@ function meanGrowths() {
     const lengths = all.filter((operations) => operations <= LONGEST_OF_MEAN)
     const means = lengths.map((operations) => meanSteps(operations, clients))
     return means.slice(1).map((longer, i) => {
-      const times = rounded(longer.mean / means[i].mean)
+      const times = rounded(longer.mean / means[i].mean, 2)
       return { clients, from: lengths[i], to: lengths[i + 1], before: means[i], after: longer, times }
     })
   })
@@ -97,33 +99,21 @@ function inProcess(shape, runs) {
 function check(shape, runs) {
   const { model } = modelOf('cas-register')
   const operations = generatedOperations(shape)
-  const peaks = [peak()]
+  const peaks = [peakMb()]
   const ms = []
   const types = []
   let steps = 0
   for (let run = 0; run < runs; run++) {
     const before = performance.now()
     const outcome = checkOperations(model, operations)
-    ms.push(Number((performance.now() - before).toFixed(1)))
+    ms.push(rounded(performance.now() - before, 1))
     types.push(outcome.type)
     steps = outcome.steps
-    peaks.push(peak())
+    peaks.push(peakMb())
   }
   return { types, ms, steps, loadedMb: peaks[0], firstMb: peaks[1], residentMb: peaks.at(-1) }
 }
 
-function peak() {
-  return Math.round(process.resourceUsage().maxRSS / 1024)
-}
-
 function wrong(types) {
   return types.filter((type) => type !== 'linearizable').length
-}
-
-function sum(numbers) {
-  return numbers.reduce((total, each) => total + each, 0)
-}
-
-function rounded(number) {
-  return Number(number.toFixed(2))
 }

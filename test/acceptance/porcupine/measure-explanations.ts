@@ -5,10 +5,12 @@
  * is replayed. Prints one line of JSON.
  * Usage: node --conditions=ordeal-source test/acceptance/porcupine/measure-explanations.ts [RUNS]
  */
+
 import { checkOperations, explainViolation, modelOf, replayProblem } from 'porcupine-ts'
 import { justInTime } from '../../../checkers/linearizability/just-in-time.ts'
 import { readEvents } from '../../../checkers/porcupine-ts/src/formats/index.ts'
 import { readOperations } from '../../../checkers/porcupine-ts/src/history/read-operations.ts'
+import { median } from '../../bench/numbers.ts'
 import { etcdVerdicts, porcupineFiles } from '../../checkers/porcupine-ts/porcupine-data.ts'
 import { coreProblem } from '../../checkers/support/core-problem.ts'
 import { before, through } from '../../checkers/support/search-battery.ts'
@@ -84,7 +86,7 @@ console.log(
     problems: [...legal, ...illegal]
       .filter(({ problem }) => problem !== undefined)
       .map(({ name, problem }) => `${name}: ${problem}`),
-    core: { least: sizes[0], median: sizes[sizes.length >> 1], most: sizes.at(-1) },
+    core: { least: sizes[0], median: median(sizes), most: sizes.at(-1) },
     msMost: Number(slowest.ms.toFixed(1)),
     slowest: slowest.name,
     asked,

@@ -4,13 +4,14 @@
  * survives its leader; a real bug; wall clocks of leaders; how long a queue is without a leader and a cluster takes to start; and
  * input that is refused.
  */
-import { caught, isInForce, judged, recovery, refused, safe, harmless } from '../brokers/runs.ts'
+import { sum } from '../../bench/numbers.ts'
+import { realBug, repeated, start, survives } from '../brokers/directed.ts'
+import { caught, harmless, recovery, safe } from '../brokers/runs.ts'
 import { wallClock } from '../brokers/wall-clocks.ts'
-import { repeated, realBug, start, survives } from '../brokers/directed.ts'
-import { plantedLoss } from './planted-loss.ts'
+import { anomalyNames, bySeed, faultsIn, recorded, resultOf } from '../support/records.ts'
 import { scriptCase } from '../support/script-case.ts'
+import { plantedLoss } from './planted-loss.ts'
 
-const SEEDS = [1, 2, 3]
 const CONFIRMED_MIN = 15_000
 const FAULTS = 'kill,pause,partition'
 const HALF_AN_HOUR_MS = 1_800_000
@@ -36,13 +37,13 @@ function queueFigures({ results, availability }) {
 /** Of each kind of fault the share of operations that were ok while it was in force, and the longest time without any, in ms. */
 function served(availability) {
   const rows = Object.groupBy(availability, ({ type }) => type)
-  const sum = (faults, what) =>
-    faults.flatMap(({ byFunction }) => Object.values(byFunction)).reduce((total, counts) => total + counts[what], 0)
+  const count = (faults, what) =>
+    sum(faults.flatMap(({ byFunction }) => Object.values(byFunction).map((counts) => counts[what])))
   return Object.fromEntries(
     Object.entries(rows).map(([type, faults]) => [
       type,
       {
-        okPercent: Math.round((100 * sum(faults, 'ok')) / Math.max(1, sum(faults, 'all'))),
+        okPercent: Math.round((100 * count(faults, 'ok')) / Math.max(1, count(faults, 'all'))),
         longestGapMs: Math.round(Math.max(...faults.map(({ longestGapNs }) => longestGapNs)) / 1e6),
       },
     ]),
@@ -63,9 +64,10 @@ function faults(workload, seed, metadata) {
 
 /** 4.3 keeps bindings in Khepri, so an event that is published through a node that was paused need not be routed yet. */
 function lateBindings(seed) {
-  return judged(`run ${RABBITMQ} pubsub --version 4.3.6 --nemesis pause --time 120s --seed ${seed}`, (run, out) => {
-    const { verdict, reasons, results } = run.record
-    const { stats } = results.find(({ checker }) => checker === 'pubsub')
+  return (out) => {
+    const run = recorded(`run ${RABBITMQ} pubsub --version 4.3.6 --nemesis pause --time 120s --seed ${seed}`, out)
+    const { verdict, reasons } = run.record
+    const { stats } = resultOf(run.record, 'pubsub')
     const planted = verdict === 'valid' ? plantedLoss(out) : undefined
     const figures = {
       shows: 'bindings',
@@ -73,7 +75,7 @@ function lateBindings(seed) {
       seconds: run.seconds,
     }
     return { figures, met: verdict === 'valid' && planted.found }
-  })
+  }
 }
 
 const FAMILIES_LEAST = 15
@@ -81,15 +83,15 @@ const FAMILIES_LEAST = 15
 function allFamilies(version, workload, seed) {
   const set = workload === 'log' ? ' --set queue-type=stream' : ''
   const args = `run ${RABBITMQ} ${workload}${set} --version ${version} --nemesis all --time 120s --seed ${seed}`
-  return judged(args, ({ record, seconds }) => {
-    const { verdict, reasons, results, scenario, faults, counts, leaderChanges } = record
-    const inForce = new Set(faults.filter(isInForce).map(({ type }) => type))
+  return (out) => {
+    const { record, seconds } = recorded(args, out)
+    const { verdict, reasons, scenario, counts, leaderChanges } = record
+    const inForce = new Set(faultsIn(record, 'verified').map(({ type }) => type))
     const notInForce = scenario.nemeses.map(({ family }) => family).filter((family) => !inForce.has(family))
-    const found = results.flatMap(({ anomalies }) => anomalies.map(({ name }) => name))
-    const common = { shows: 'all', version, workload, verdict, reasons, found: [...new Set(found)] }
+    const common = { shows: 'all', version, workload, verdict, reasons, found: anomalyNames(record) }
     const figures = { ...common, families: inForce.size, notInForce, ok: counts.all.ok, leaderChanges, seconds }
     return { figures, met: verdict === 'valid' && inForce.size >= FAMILIES_LEAST }
-  })
+  }
 }
 
 const ALL_FAMILIES = Object.fromEntries(
@@ -153,7 +155,6 @@ function isReadBack({ holds, before, during, after, published }, offsetMs) {
 }
 
 const skewed = (seed) => wallClock({ args: `${QUEUE} --time 60s --seed ${seed}`, f: 'publish', figures: queueFigures })
-const bySeed = (name, make) => Object.fromEntries(SEEDS.map((seed) => [`${name}-${seed}`, make(seed)]))
 const termsOf = (repeats) => ({ terms: repeats.map(({ story: { numbers } }) => `${numbers.T} to ${numbers.T2}`) })
 
 const SURVIVAL = repeated('confirmed-message-survives', 'rabbitmq')
@@ -164,7 +165,7 @@ export const CASES = {
   ...bySeed('rabbitmq-queue', (seed) => faults('queue', seed)),
   ...bySeed('rabbitmq-pubsub', (seed) => faults('pubsub', seed)),
   'rabbitmq-queue-khepri': faults('queue', 1, 'khepri'),
-  ...Object.fromEntries([...SEEDS, 4, 5].map((seed) => [`rabbitmq-late-bindings-${seed}`, lateBindings(seed)])),
+  ...bySeed('rabbitmq-late-bindings', lateBindings, [1, 2, 3, 4, 5]),
   ...ALL_FAMILIES,
   ...Object.fromEntries(Object.entries(CONTROLS).map(([name, run]) => [`rabbitmq-${name}`, run])),
   'rabbitmq-confirmed-message-survives': survives(SURVIVAL, termsOf),
@@ -175,7 +176,7 @@ export const CASES = {
   ...bySeed('rabbitmq-wall-clock', skewed),
   ...Object.fromEntries(
     [HALF_AN_HOUR_MS, -HALF_AN_HOUR_MS].map((offsetMs) => [
-      `rabbitmq-wall-clock-${offsetMs > 0 ? 'ahead' : 'behind'}`,
+      `rabbitmq-reads-clock-${offsetMs > 0 ? 'ahead' : 'behind'}`,
       scriptCase('rabbitmq/measure-wall-clock.ts', [String(offsetMs)], (figures) => isReadBack(figures, offsetMs)),
     ]),
   ),
@@ -190,5 +191,4 @@ export const CASES = {
     [],
     ({ code, logLine, left }) => ['NOT_READY', 'NODE_DIED'].includes(code) && logLine !== null && left.length === 0,
   ),
-  'rabbitmq-unknown-value': refused(`${QUEUE} --set queue-type=quorun`, 2, /quorun[\s\S]*quorum/),
 }

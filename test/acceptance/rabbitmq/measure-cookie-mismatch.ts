@@ -4,13 +4,10 @@
  * Usage: node --conditions=ordeal-source test/acceptance/rabbitmq/measure-cookie-mismatch.ts
  */
 
-import { resolveSettings } from '../../../harness/contracts/options.ts'
-import { startCluster } from '../../../harness/runtime/docker/cluster.ts'
 import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
-import { imageTag } from '../../../harness/runtime/docker/images/image-tag.ts'
 import { rabbitmq } from '../../../systems/rabbitmq/system.ts'
+import { startNodes } from '../support/cluster.ts'
 
-const [version = ''] = rabbitmq.versions
 const run = `cookies-${process.pid}`
 const system = {
   ...rabbitmq,
@@ -19,9 +16,7 @@ const system = {
     return { ...spec, environment: { ...spec.environment, ORDEAL_COOKIE: node.name } }
   },
 }
-const settings = resolveSettings(rabbitmq.options, {})
-const options = { run, nodes: 2, settings, image: imageTag(rabbitmq.image(version)), version, readyDeadlineMs: 25_000 }
-const error = await startCluster(system, options).then(
+const error = await startNodes(system, run, { nodes: 2, readyDeadlineMs: 25_000 }).then(
   async (cluster) => {
     await cluster.stop()
     return { code: 'STARTED', message: '' }

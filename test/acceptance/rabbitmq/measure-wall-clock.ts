@@ -4,26 +4,17 @@
  * slowly) are off the machine's, as the node says. Prints one line of JSON, in ms.
  * Usage: node --conditions=ordeal-source test/acceptance/rabbitmq/measure-wall-clock.ts OFFSET_MS
  */
+
 import { execFileSync } from 'node:child_process'
-import { resolveSettings } from '../../../harness/contracts/options.ts'
-import { startCluster } from '../../../harness/runtime/docker/cluster.ts'
-import { imageTag } from '../../../harness/runtime/docker/images/image-tag.ts'
 import { rabbitmq } from '../../../systems/rabbitmq/system.ts'
+import { startNodes } from '../support/cluster.ts'
 
 const CONTROL = '/usr/lib/rabbitmq/bin/rabbitmqctl'
 const offsetMs = Number(process.argv[2])
-if (!Number.isInteger(offsetMs)) throw new Error('usage: measure-wall-clock-beam.js OFFSET_MS')
-const [version = ''] = rabbitmq.versions
+if (!Number.isInteger(offsetMs)) throw new Error('usage: measure-wall-clock.ts OFFSET_MS')
 const run = `measure-beam-${process.pid}`
 const skew = { offsetUs: offsetMs * 1_000, ratePpm: 0, periodUs: 0 }
-const cluster = await startCluster(rabbitmq, {
-  run,
-  nodes: 3,
-  settings: resolveSettings(rabbitmq.options, {}),
-  image: imageTag(rabbitmq.image(version)),
-  version,
-  ports: ['wall-clock'],
-})
+const cluster = await startNodes(rabbitmq, run, { ports: ['wall-clock'] })
 try {
   const client = cluster.open('n2')
   await client.invoke({ f: 'declare', key: 'k0', value: null }, 10_000)

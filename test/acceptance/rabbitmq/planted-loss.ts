@@ -2,9 +2,11 @@
  * A lost event, planted in the history of a run that was valid: the last event that reached the queue `everything` is taken out of all
  * that its consumers received. `ordeal check` must find it.
  */
-import { cpSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
+
+import { cpSync, realpathSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ordeal } from '../support/ordeal.ts'
+import { readJsonLines } from '../support/records.ts'
 
 const QUEUE = 'everything'
 
@@ -13,10 +15,7 @@ export function plantedLoss(out) {
   const planted = join(out, 'planted')
   cpSync(realpathSync(join(out, 'runs', 'latest')), planted, { recursive: true })
   const file = join(planted, 'history.jsonl')
-  const ops = readFileSync(file, 'utf8')
-    .trim()
-    .split('\n')
-    .map((line) => JSON.parse(line))
+  const ops = readJsonLines(file)
   const received = ops.filter(({ type, key, value }) => type === 'ok' && key === QUEUE && value?.deliveries)
   const reached = new Set(received.flatMap(({ value }) => value.deliveries.map(([event]) => event)))
   const { event } = ops.findLast(

@@ -3,18 +3,18 @@
  * And on the simulated Raft KV: every form a thousand times,
  * and the deliberate bugs that a scenario must call violated.
  */
-import { execFileSync } from 'node:child_process'
+
 import { globSync } from 'node:fs'
 import { join } from 'node:path'
-import { ordeal } from '../support/ordeal.ts'
-import { scriptCase } from '../support/script-case.ts'
+import { median, rounded, sum } from '../../bench/numbers.ts'
+import { buildImages, recorded } from '../support/records.ts'
+import { runScript, scriptCase } from '../support/script-case.ts'
 
 const REPEAT = 10
 
 /** One form, repeated ten times: what was reached, at which try, what held, how long a play took. */
 function repeated(args, out) {
-  const run = ordeal(`guarantees ${args} --system etcd --repeat ${REPEAT} --json`, out)
-  if (run.record === undefined) return { exit: run.status, seconds: run.seconds, error: run.stderr.slice(-400) }
+  const run = recorded(`guarantees ${args} --system etcd --repeat ${REPEAT}`, out)
   const repeats = run.record
   const last = repeats.map((attempts) => attempts.at(-1))
   const seconds = last.map(({ timings }) => (timings.startMs + timings.scriptMs + timings.evidenceMs) / 1000)
@@ -27,16 +27,10 @@ function repeated(args, out) {
     held: last.filter(({ outcome }) => outcome === 'held').length,
     violated: last.filter(({ outcome }) => outcome === 'violated').length,
     valid: last.filter(({ verdict }) => verdict === 'valid').length,
-    medianSeconds: Number(median(seconds).toFixed(1)),
-    maxSeconds: Number(Math.max(...seconds).toFixed(1)),
+    medianSeconds: rounded(median(seconds), 1),
+    maxSeconds: rounded(Math.max(...seconds), 1),
     seconds: run.seconds,
   }
-}
-
-function median(values) {
-  const sorted = [...values].sort((a, b) => a - b)
-  const middle = sorted.length >> 1
-  return sorted.length % 2 === 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2
 }
 
 /** Reached and held every time, at most one retry each. */
@@ -62,8 +56,7 @@ function byPackets(form) {
 /** Every form a thousand times on raft-kv: reached at the first try and held, all in a minute. */
 function simulated(out) {
   const repeat = 1000
-  const run = ordeal(`guarantees --system raft-kv --seed 1 --repeat ${repeat} --json`, out)
-  if (run.record === undefined) return { figures: { exit: run.status, error: run.stderr.slice(-400) }, met: false }
+  const run = recorded(`guarantees --system raft-kv --seed 1 --repeat ${repeat}`, out)
   const least = (what) => Math.min(...run.record.map((form) => form[what]))
   const figures = {
     exit: run.status,
@@ -81,8 +74,8 @@ function simulated(out) {
 function simulatedBug(bug, form) {
   return (out) => {
     const repeats = 100
-    const run = ordeal(`guarantees ${form} --system raft-kv --set bug=${bug} --seed 1 --repeat ${repeats} --json`, out)
-    const violated = run.record?.[0]?.violated
+    const run = recorded(`guarantees ${form} --system raft-kv --set bug=${bug} --seed 1 --repeat ${repeats}`, out)
+    const violated = run.record[0].violated
     return {
       figures: { exit: run.status, form, repeats, violated, seconds: run.seconds },
       met: violated >= 0.95 * repeats,
@@ -106,14 +99,12 @@ function sameAsEtcd(out) {
     'old-term-entry-overwritten --version 3.7.3',
     'minority-write-rolled-back:client-deadline --version 3.5.16',
   ]
-  for (const each of args) ordeal(`guarantees ${each} --system etcd`, out)
+  buildImages(['etcd:3.7.3', 'etcd:3.5.16'], out)
+  for (const each of args) recorded(`guarantees ${each} --system etcd`, out)
   const folders = globSync('runs/*/*try*/evidence/n*', { cwd: out }).map((folder) => join(out, folder))
-  const script = join(import.meta.dirname, 'compare-wal.ts')
-  const command = ['--conditions=ordeal-source', script, ...folders]
-  const lines = execFileSync(process.execPath, command, { encoding: 'utf8' }).trim().split('\n')
-  const compared = lines.map((line) => JSON.parse(line))
+  const compared = runScript('raft-guarantees/compare-wal.ts', folders).map((line) => JSON.parse(line))
   const same = compared.filter((each) => each.same).length
-  const entries = compared.reduce((sum, each) => sum + each.entries, 0)
+  const entries = sum(compared.map((each) => each.entries))
   return { figures: { logs: compared.length, same, entries }, met: compared.length >= 5 && same === compared.length }
 }
 

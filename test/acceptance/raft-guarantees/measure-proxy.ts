@@ -7,10 +7,9 @@
  * Usage: node --conditions=ordeal-source test/acceptance/raft-guarantees/measure-proxy.ts
  */
 
-import { resolveSettings } from '../../../harness/contracts/options.ts'
-import { startCluster } from '../../../harness/runtime/docker/cluster.ts'
-import { imageTag } from '../../../harness/runtime/docker/images/image-tag.ts'
 import { etcd } from '../../../systems/etcd/system.ts'
+import { elapsedMs, median, rounded } from '../../bench/numbers.ts'
+import { notingAddresses, put, startNodes } from '../support/cluster.ts'
 
 const ROUNDS = 21
 const SEQUENTIAL = 300
@@ -20,20 +19,10 @@ const CLIENTS = 16
 const clusters = {}
 const addresses = {}
 for (const peers of ['direct', 'proxied']) {
-  const byNode = {}
-  addresses[peers] = byNode
-  const system = {
-    ...etcd,
-    container: (plan, node) => {
-      byNode[node.name] = node.address
-      return etcd.container(plan, node)
-    },
-  }
-  clusters[peers] = await startCluster(system, {
-    run: `measure-${peers}-${process.pid}`,
-    nodes: 3,
-    settings: resolveSettings(etcd.options, { peers }),
-    image: imageTag(etcd.image('3.7.3')),
+  addresses[peers] = {}
+  const system = notingAddresses(etcd, addresses[peers])
+  clusters[peers] = await startNodes(system, `measure-${peers}-${process.pid}`, {
+    settings: { peers },
     version: '3.7.3',
   })
 }
@@ -44,23 +33,23 @@ try {
       const node = await clusters[peers].leader()
       const clients = Array.from({ length: CLIENTS }, () => clusters[peers].open(node))
       const puts = {
-        grpc: (c, i) => putByGrpc(clients[c], i),
-        gateway: (_, i) => putByGateway(addressOf(peers, node), i),
+        grpc: (c, i) => put(clients[c], i),
+        gateway: (_, i) => putByGateway(addresses[peers][node], i),
       }
       const one = []
-      for (let i = 0; i < SEQUENTIAL; i++) one.push(await timed(() => puts.grpc(0, i)))
-      const gateway = await timed(() => together(puts.gateway))
-      const grpc = await timed(() => together(puts.grpc))
+      for (let i = 0; i < SEQUENTIAL; i++) one.push(await elapsedMs(() => puts.grpc(0, i)))
+      const gateway = await elapsedMs(() => together(puts.gateway))
+      const grpc = await elapsedMs(() => together(puts.grpc))
       await Promise.all(clients.map((client) => client.close()))
       if (round < 0) continue // the first warms both up
       taken[peers].one.push(median(one))
       taken[peers].gateway.push(gateway)
       taken[peers].grpc.push(grpc)
     }
-  const figure = (ms) => Number(median(ms).toFixed(2))
+  const figure = (ms) => rounded(median(ms), 2)
   const ratios = (kind) => {
     const sorted = taken.direct[kind].map((direct, i) => taken.proxied[kind][i] / direct).sort((a, b) => a - b)
-    const [low, middle, high] = [1, 2, 3].map((quarter) => Number(sorted[(quarter * ROUNDS) >> 2].toFixed(3)))
+    const [low, middle, high] = [1, 2, 3].map((quarter) => rounded(sorted[(quarter * ROUNDS) >> 2], 3))
     return { ratio: middle, quartiles: [low, high] }
   }
   console.log(
@@ -82,17 +71,12 @@ try {
   await Promise.all(Object.values(clusters).map((cluster) => cluster.stop()))
 }
 
-function together(put) {
+function together(send) {
   return Promise.all(
     Array.from({ length: CLIENTS }, async (_, c) => {
-      for (let i = c; i < TOGETHER; i += CLIENTS) await put(c, i)
+      for (let i = c; i < TOGETHER; i += CLIENTS) await send(c, i)
     }),
   )
-}
-
-async function putByGrpc(client, i) {
-  const { type, error } = await client.invoke({ f: 'write', key: `k${i % 10}`, value: i + 1 }, 10_000)
-  if (type !== 'ok') throw new Error(`a put ended ${type}: ${error?.message}`)
 }
 
 async function putByGateway(address, i) {
@@ -101,20 +85,4 @@ async function putByGateway(address, i) {
   const answer = await fetch(`http://${address}:2379/v3/kv/put`, { method: 'POST', body })
   if (!answer.ok) throw new Error(`a put was answered ${answer.status}`)
   await answer.text()
-}
-
-/** Of the node, as the system that started it saw it. */
-function addressOf(peers, node) {
-  return addresses[peers][node]
-}
-
-async function timed(action) {
-  const started = performance.now()
-  await action()
-  return performance.now() - started
-}
-
-function median(values) {
-  const sorted = [...values].sort((a, b) => a - b)
-  return sorted[sorted.length >> 1]
 }

@@ -2,17 +2,22 @@
  * A host that others use, too: whatever ends a run, nothing of it stays and nobody else's cluster is touched; and two runs
  * side by side do not disturb each other. Needs root, for the listings and for another host's name.
  */
+
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs'
+import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as later } from 'node:timers/promises'
 import { Random } from '../../../harness/core/random.ts'
+import { elapsedMs, sum } from '../../bench/numbers.ts'
 import { withListings } from '../support/left-behind.ts'
+import { currentCommit, SHIM } from '../support/ordeal.ts'
+import { faultsIn, readJsonLines } from '../support/records.ts'
+import { RESULTS } from '../support/results.ts'
 import { changesWithoutCause, mayChange, nodesOf, stateOf } from './node-states.ts'
-import { COMMIT, RESULTS, SHIM } from '../support/ordeal.ts'
 
-const ROWS = join(RESULTS, 'shared-host-ends.jsonl')
+/** The rows measured so far. The file exists only while the case is unfinished, so that it can resume. */
+const ROWS = join(RESULTS, 'fifty-signals.partial')
 const COUNT = 50
 const SEED = 18
 const SHORT = 'run --system etcd --nodes 3 --time 1s --rate 100 --seed 7'
@@ -54,13 +59,13 @@ function start(args, out, { environment = {}, before = [] } = {}) {
  * ended before the signal, another moment is drawn. Each row is kept when it is known, and those of this commit are not done again.
  */
 async function fiftySignals(out) {
-  const known = existsSync(ROWS) ? readFileSync(ROWS, 'utf8').trim().split('\n').filter(Boolean).map(JSON.parse) : []
-  const rows = known.filter(({ commit }) => commit === COMMIT)
+  const commit = currentCommit()
+  const rows = existsSync(ROWS) ? readJsonLines(ROWS).filter((row) => row.commit === commit) : []
   if (rows.length < COUNT) {
     const other = await startOther(out)
     const whole = start(SHORT, out)
     await once(whole.child.stderr, 'data')
-    const wholeMs = await timed(() => whole.ended)
+    const wholeMs = await elapsedMs(() => whole.ended)
     for (let i = 1; i <= COUNT; i++) {
       if (rows.some((row) => row.row === i)) continue
       const random = Random.stream(SEED, `moments of row ${i}`)
@@ -68,12 +73,13 @@ async function fiftySignals(out) {
       let ended
       do ended = await endAt(signal, Math.round(random.fraction() * wholeMs), wholeMs, out, other)
       while (ended.met && ended.during === AFTER_ITS_END)
-      const row = { row: i, ...ended, commit: COMMIT }
+      const row = { row: i, ...ended, commit }
       appendFileSync(ROWS, `${JSON.stringify(row)}\n`)
       rows.push(row)
     }
     await other.end()
   }
+  rmSync(ROWS, { force: true })
   const missed = rows.filter(({ met }) => !met)
   const by = (key) =>
     Object.fromEntries([...Map.groupBy(rows, (row) => row[key])].map(([name, of]) => [name, of.length]))
@@ -89,22 +95,17 @@ async function fiftySignals(out) {
   }
 }
 
-async function timed(action) {
-  const began = performance.now()
-  await action()
-  return performance.now() - began
-}
-
 async function endAt(signal, atMs, wholeMs, out, other) {
   const temporary = join(out, 'tmp')
   mkdirSync(temporary, { recursive: true })
   const { answer, left } = await withListings(async (mark) => {
     const environment = { ...mark, TMPDIR: temporary }
-    const { child, output, ended } = start(SHORT, out, { environment })
+    rmSync(join(out, 'runs'), { recursive: true, force: true })
+    const { child, ended } = start(SHORT, out, { environment })
     await once(child.stderr, 'data')
     await Promise.race([later(atMs), ended])
     const wasOver = child.exitCode !== null
-    const during = wasOver ? AFTER_ITS_END : momentOf(output.stderr)
+    const during = wasOver ? AFTER_ITS_END : phaseOf(join(out, 'runs', 'latest'))
     child.kill(signal)
     const exit = await ended
     // A handler removes everything; after a SIGKILL the next start does, or this.
@@ -119,12 +120,10 @@ async function endAt(signal, atMs, wholeMs, out, other) {
   return { met, signal, atMs, wholeMs: Math.round(wholeMs), during, exit, left, files, othersUntouched: others }
 }
 
-/** The last step that it told of. */
-function momentOf(stderr) {
-  const last = stderr.trim().split('\n').at(-1) ?? ''
-  return (
-    /^(running|making|starting|waiting|main|recovery|final|checking|removed)/.exec(last)?.[0] ?? 'before its first word'
-  )
+/** Returns how far the run has come, judging by the files in its folder. */
+function phaseOf(folder) {
+  if (existsSync(join(folder, 'record.json'))) return 'reporting'
+  return statSync(join(folder, 'history.jsonl'), { throwIfNoEntry: false })?.size > 0 ? 'running' : 'starting'
 }
 
 /** The run of another user, by the labels of another host, for as long as the case takes. */
@@ -136,7 +135,7 @@ async function startOther(out) {
   const history = join(folder, 'latest', 'history.jsonl')
   const isOver = () => run.child.exitCode !== null
   while (!(existsSync(history) && readFileSync(history, 'utf8').includes('"type":"ok"')) && !isOver()) await later(200)
-  const nodes = nodesOf(run.output.stderr)
+  const nodes = nodesOf(run.child.pid)
   const listing = () => JSON.stringify(nodes.map(stateOf))
   const first = listing()
   return {
@@ -167,7 +166,7 @@ async function sideBySide(out) {
   })
   while (!isOver) {
     const fromMs = Date.now()
-    const states = runs.map(({ output }) => nodesOf(output.stderr).map(stateOf))
+    const states = runs.map(({ child }) => nodesOf(child.pid).map(stateOf))
     samples.push({ fromMs, toMs: Date.now(), states })
     await Promise.race([later(SAMPLE_MS), ended])
   }
@@ -186,14 +185,14 @@ async function sideBySide(out) {
         ),
       ),
     )
-    const sum = (name) => parts.reduce((total, part) => total + part[name], 0)
+    const total = (name) => sum(parts.map((part) => part[name]))
     return {
-      quiet: sum('quiet'),
-      duringOtherFault: sum('duringOtherFault'),
+      quiet: total('quiet'),
+      duringOtherFault: total('duringOtherFault'),
       changed: parts.flatMap(({ changed }) => changed),
     }
   })
-  const inForce = records.map(({ faults }) => faults.filter(({ phases }) => phases.verified !== undefined).length)
+  const inForce = records.map((record) => faultsIn(record, 'verified').length)
   const figures = {
     verdicts,
     exits,

@@ -7,9 +7,9 @@ const STATE =
 const NETWORK = `nft --stateless list ruleset; iptables-save | grep -v '^[#:]'; tc qdisc show; tc class show dev eth0 | cut -d ' ' -f 1-12`
 
 /** Names of the containers of a run that has output so much on stderr. */
-export function nodesOf(stderr) {
-  const network = /making the network (\S+)/.exec(stderr)?.[1]
-  return network === undefined ? [] : ['n1', 'n2', 'n3'].map((node) => `${network}-${node}`)
+export function nodesOf(pid) {
+  const network = stdoutOf('docker', ['network', 'ls', '--filter', `label=ordeal.pid=${pid}`, '--format', '{{.Name}}'])
+  return network === '' ? [] : ['n1', 'n2', 'n3'].map((node) => `${network}-${node}`)
 }
 
 export function stateOf(node) {

@@ -2,11 +2,13 @@
  * The simulator: determinism over processes and versions of Node, every deliberate defect caught, clean seeds, speed, and how
  * small a failing run gets. Needs no container engine; the other Node comes from npm.
  */
+
 import { execFileSync, spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { installNode } from '../support/install-node.ts'
-import { ordeal, ROOT } from '../support/ordeal.ts'
+import { ordeal, SHIM } from '../support/ordeal.ts'
+import { recorded } from '../support/records.ts'
 import { scriptCase } from '../support/script-case.ts'
 
 const OTHER_NODE = 22
@@ -25,35 +27,30 @@ function determinism(out) {
   const args = 'explore --system raft-kv --seeds 200 --json'
   const [first, second] = [ordeal(args, out), ordeal(`${args} --workers 1`, out)]
   const node = join(installNode(OTHER_NODE, out), 'node')
-  const shim = join(ROOT, 'harness', 'cli', 'ordeal.js')
-  const other = spawnSync(node, [shim, ...args.split(' ')], { cwd: out, encoding: 'utf8', maxBuffer: 1 << 28 })
+  const other = spawnSync(node, [SHIM, ...args.split(' ')], { cwd: out, encoding: 'utf8', maxBuffer: 1 << 28 })
   const hashes = [first.record.hash, second.record.hash, JSON.parse(other.stdout).hash]
   const version = execFileSync(node, ['--version'], { encoding: 'utf8' }).trim()
   return { figures: { seeds: 200, hashes, otherNode: version }, met: new Set(hashes).size === 1 }
 }
 
 /** Known seeds and scripts, as `npm test` repeats them; or with `search` the seeds are looked for anew. */
-function bugs(search) {
-  return (out) => {
-    const { record, seconds, status } = ordeal(`bugs --json${search ? ' --search' : ''}`, out)
-    const rows = record.map(({ bug, script, seed, searched }) => ({
-      bug,
-      byScript:
-        script.fired.length > 0 && script.missed.length + script.wronglyFired.length + script.firedHealthy.length === 0,
-      seed: seed?.seed,
-      by: seed?.caughtBy?.checker,
-      healthy: seed?.healthy,
-      ...(searched === undefined ? {} : { searched }),
-    }))
-    const caught = rows.filter(
-      ({ byScript, by, healthy }) => byScript && by !== undefined && healthy === 'valid',
-    ).length
-    return { figures: { caught, of: rows.length, seconds, rows }, met: status === 0 && caught === rows.length }
-  }
+function bugsSearched(out) {
+  const { record, seconds, status } = recorded('bugs --search', out)
+  const rows = record.map(({ bug, script, seed, searched }) => ({
+    bug,
+    byScript:
+      script.fired.length > 0 && script.missed.length + script.wronglyFired.length + script.firedHealthy.length === 0,
+    seed: seed?.seed,
+    by: seed?.caughtBy?.checker,
+    healthy: seed?.healthy,
+    searched,
+  }))
+  const caught = rows.filter(({ byScript, by, healthy }) => byScript && by !== undefined && healthy === 'valid').length
+  return { figures: { caught, of: rows.length, seconds, rows }, met: status === 0 && caught === rows.length }
 }
 
 function clean(out) {
-  const { record, seconds } = ordeal('explore --system raft-kv --seeds 10000 --json', out)
+  const { record, seconds } = recorded('explore --system raft-kv --seeds 10000', out)
   const never = Object.entries(record.marks)
     .filter(([, count]) => count === 0)
     .map(([mark]) => mark)
@@ -65,8 +62,8 @@ function clean(out) {
 /** From the first failing seed of a random search to the smallest run that shows the same anomaly. */
 function shrunk(bug) {
   return (out) => {
-    ordeal(`explore --bug ${bug} --seeds 5000 --until-failure --json`, out)
-    const { record, seconds } = ordeal(`shrink runs/raft-kv-${bug}/latest --json`, out)
+    recorded(`explore --bug ${bug} --seeds 5000 --until-failure`, out)
+    const { record, seconds } = recorded(`shrink runs/raft-kv-${bug}/latest`, out)
     const planned = JSON.parse(readFileSync(join(out, 'runs', `raft-kv-${bug}-shrunk`, 'latest', 'case.json'), 'utf8'))
     const figures = {
       faults: planned.faults.length,
@@ -82,8 +79,7 @@ function shrunk(bug) {
 
 export const CASES = {
   'simulator-determinism': determinism,
-  bugs: bugs(false),
-  'bugs-searched': bugs(true),
+  'bugs-searched': bugsSearched,
   'explore-10000-seeds': clean,
   'simulator-speed': scriptCase(
     'simulator/measure-speed.ts',

@@ -3,6 +3,7 @@
  * and by two processes at once, by turns: medians of five rounds, and each of them. Prints one line of JSON.
  * Usage: node --conditions=ordeal-source test/acceptance/simulator/measure-speed.ts [RUNS]
  */
+
 import { execFile } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
@@ -15,6 +16,7 @@ import { Random } from '../../../harness/core/random.ts'
 import { partsOf } from '../../../harness/execute/campaign/campaign-parts.ts'
 import { FAULT_FAMILIES } from '../../../nemesis/index.ts'
 import { raftKv } from '../../../systems/raft-kv/system.ts'
+import { median, rounded } from '../../bench/numbers.ts'
 
 const RUNS = Number(process.argv[2] ?? 150)
 const ROUNDS = 5
@@ -88,7 +90,6 @@ else {
     const args = ['--conditions=ordeal-source', self, `${RUNS}`, `${seed}`]
     return JSON.parse((await promisify(execFile)(process.execPath, args)).stdout)
   }
-  const round = (value) => Number(value.toFixed(2))
   const speeds = []
   const together = []
   const ratios = []
@@ -98,9 +99,9 @@ else {
     const one = await child(i * 1_000)
     const two = await Promise.all([child(10_000 + i * 1_000), child(20_000 + i * 1_000)])
     const ofTwo = two[0].runsPerSecond + two[1].runsPerSecond
-    speeds.push(round(one.runsPerSecond))
-    together.push(round(ofTwo))
-    ratios.push(round(ofTwo / one.runsPerSecond))
+    speeds.push(rounded(one.runsPerSecond, 2))
+    together.push(rounded(ofTwo, 2))
+    ratios.push(rounded(ofTwo / one.runsPerSecond, 2))
     operations += one.operationsPerRun / ROUNDS
     for (const { invalid } of [one, ...two]) notValid += invalid
   }
@@ -116,8 +117,4 @@ else {
       notValid,
     }),
   )
-}
-
-function median(values) {
-  return values.toSorted((a, b) => a - b)[values.length >> 1]
 }

@@ -1,14 +1,19 @@
-/** Runs the command as a user would, for the cases of all suites. */
+/** Runs the `ordeal` command as a user would. */
 import { execFileSync, spawnSync } from 'node:child_process'
 import { join } from 'node:path'
+import { rounded } from '../../bench/numbers.ts'
 
 export const ROOT = join(import.meta.dirname, '../../..')
-/** A file of JSON lines for each suite, and the tables made of them. */
-export const RESULTS = join(ROOT, 'docs', 'measured', 'results')
 export const SHIM = join(ROOT, 'harness', 'cli', 'ordeal.js')
-export const COMMIT = execFileSync('git', ['rev-parse', '--short', 'HEAD'], { cwd: ROOT, encoding: 'utf8' }).trim()
 
-/** Runs ordeal in an own folder for its files; the record it scriptCase, its exit code, and how long it took. */
+export function currentCommit() {
+  return execFileSync('git', ['rev-parse', '--short=8', 'HEAD'], { cwd: ROOT, encoding: 'utf8' }).trim()
+}
+
+/**
+ * Runs ordeal in the folder `out`, with `args` split at spaces. Returns the exit code, the duration, and as `record` the
+ * JSON that the command printed, if any.
+ */
 export function ordeal(args, out, environment = {}) {
   const started = performance.now()
   const { status, stdout, stderr } = spawnSync(process.execPath, [SHIM, ...args.split(' ')], {
@@ -18,5 +23,5 @@ export function ordeal(args, out, environment = {}) {
     maxBuffer: 1 << 28,
   })
   const record = /^[{[]/.test(stdout) ? JSON.parse(stdout) : undefined
-  return { status, stdout, stderr, record, seconds: Number(((performance.now() - started) / 1000).toFixed(1)) }
+  return { status, stderr, record, seconds: rounded((performance.now() - started) / 1000, 1) }
 }

@@ -1,14 +1,18 @@
-/** Runs one of the measuring scripts, which print their figures as one line of JSON, for the cases of all suites. */
+/** Runs measuring scripts. Each has its own process, so that its time and memory do not depend on earlier cases. */
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
-import { ROOT } from './ordeal.ts'
 
-/** A case: the figures of the last line that the script prints, and whether they meet the bar. */
+/** Returns the JSON lines that the script prints. Its path is relative to test/acceptance. */
+export function runScript(script, args) {
+  const command = ['--conditions=ordeal-source', join(import.meta.dirname, '..', script), ...args]
+  const stdout = execFileSync(process.execPath, command, { encoding: 'utf8', maxBuffer: 1 << 26 })
+  return stdout.trim().split('\n')
+}
+
+/** Returns a case whose figures are the last line that the script prints, and whose target is `isMet`. */
 export function scriptCase(script, args, isMet) {
   return () => {
-    const command = ['--conditions=ordeal-source', join(ROOT, 'test', 'acceptance', script), ...args]
-    const options = { encoding: 'utf8', maxBuffer: 1 << 26 }
-    const figures = JSON.parse(execFileSync(process.execPath, command, options).trim().split('\n').at(-1))
+    const figures = JSON.parse(runScript(script, args).at(-1))
     return { figures, met: isMet(figures) }
   }
 }

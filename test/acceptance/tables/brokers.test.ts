@@ -5,7 +5,6 @@ import { brokersTable } from './brokers.ts'
 const COMMON = { commit: 'abc1234', date: '2026-08-05' }
 const SAFE = { ...COMMON, shows: 'safe', verdict: 'valid', leaderChanges: 7, acknowledged: 15_000 }
 const KAFKA = [
-  { ...SAFE, case: 'kafka-log-1', workload: 'log', settings: 'acks=all', found: { 'lost-write': 99 } },
   {
     ...SAFE,
     case: 'kafka-log-1',
@@ -49,7 +48,7 @@ it('adds up the newest lines of each case, and says what was not measured', () =
     'not measured yet',
     '0 of 30000 |',
   ])
-  expect(cells(text, 'kept or delivered')?.at(-1)).toBe('2 of 30000 |')
+  expect(cells(text, 'stored or delivered')?.at(-1)).toBe('2 of 30000 |')
   expect(cells(text, 'safe settings')?.at(-1)).toBe('log: `acks=all`; 1 of 2 runs valid, 14 leader changes |')
   expect(cells(text, '**median')?.at(-1)).toBe('2.5 s of 10 kills until all logs are served, 4 s at most |')
   expect(text).toContain('| Kafka | `acks=1` | the leader is killed | lost-write in 9 | 9 of 10 |')
@@ -65,7 +64,7 @@ it('puts RabbitMQ beside Kafka', () => {
   ]
   const text = brokersTable({ rabbitmq })
   expect(cells(text, '**delivery**')?.[1]).toBe('0 of 15000')
-  expect(cells(text, 'an acknowledged one')?.[1]).toBe('held 10 of 10')
+  expect(cells(text, 'an acknowledged message')?.[1]).toBe('held 10 of 10')
   expect(cells(text, 'leaders’ wall clocks')?.[1]).toBe('1 of 1 valid; 0.07 s at most without any answer')
 })
 

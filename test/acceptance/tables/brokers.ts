@@ -1,11 +1,10 @@
 /**
- * RabbitMQ against Kafka as the checks saw them, from the newest line of each case of both suites (the fields: brokers.js). Pure but
+ * RabbitMQ against Kafka as the checks saw them, from the results line of each case of both suites (the fields: brokers.js). Pure but
  * for its last lines: `node test/acceptance/tables/brokers.ts` prints it as Markdown; with --write it becomes results/brokers.md.
  */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
-import { RESULTS } from '../support/ordeal.ts'
+
+import { sum } from '../../bench/numbers.ts'
+import { table } from './markdown.ts'
 
 const BROKERS = [
   ['rabbitmq', 'RabbitMQ'],
@@ -21,22 +20,22 @@ const INVENTED = ['unexpected', 'garbage-read', 'aborted-read', 'delivered-thoug
 
 /** `lines`: by broker the parsed lines of its suite, oldest first. */
 export function brokersTable(lines) {
-  const newest = Object.fromEntries(BROKERS.map(([name]) => [name, newestOf(lines[name] ?? [])]))
-  const row = (what, cell) => [what, ...BROKERS.map(([name]) => cell(newest[name], name) ?? NOT_MEASURED)]
+  const results = Object.fromEntries(BROKERS.map(([name]) => [name, lines[name] ?? []]))
+  const row = (what, cell) => [what, ...BROKERS.map(([name]) => cell(results[name], name) ?? NOT_MEASURED)]
   const rows = [
     row('safe settings, under kill, pause and partition', safeSettings),
     row('**delivery**: lost, of those acknowledged', (all) => counted(all, LOST)),
-    row('kept or delivered more than once, and not output to be', (all) => counted(all, TWICE)),
+    row('stored or delivered twice without a redelivery flag', (all) => counted(all, TWICE)),
     row('delivered though nobody sent it', (all) => counted(all, INVENTED)),
-    row('**order**: out of it', (all) => counted(all, MISORDERED)),
+    row('**order**: delivered out of order', (all) => counted(all, MISORDERED)),
     row('**replay**', replay),
-    row('an acknowledged one survives the crash of its leader (S1)', survives),
+    row('an acknowledged message survives the crash of its leader', survives),
     row('**median time to recover** after a leader was killed', recovery),
     row('leaders\u2019 wall clocks up to 30 minutes off', wallClock),
     row('three nodes ready', start),
   ]
   const losses = BROKERS.flatMap(([name, title]) =>
-    newest[name]
+    results[name]
       .filter(({ shows }) => shows === 'control')
       .map(({ settings, what, caught, of, anomalies }) => [
         title,
@@ -47,29 +46,17 @@ export function brokersTable(lines) {
       ]),
   )
   return [
-    table(['as the checks saw it', ...BROKERS.map(([, title]) => title)], rows),
+    table(['', ...BROKERS.map(([, title]) => title)], rows),
     '',
-    '## What is lost or doubled, by setting',
+    '## Unsafe settings',
     '',
-    losses.length === 0
-      ? `${NOT_MEASURED}.`
-      : table(['broker', 'setting', 'what is done to it', 'found', 'caught'], losses),
+    losses.length === 0 ? `${NOT_MEASURED}.` : table(['broker', 'setting', 'fault', 'found', 'caught'], losses),
     '',
-    sources(newest),
+    sources(results),
   ].join('\n')
 }
 
-/** The last line of each case. */
-function newestOf(lines) {
-  return [...new Map(lines.map((line) => [line.case, line])).values()]
-}
-
-function table(head, rows) {
-  return [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n')
-}
-
 const safeRuns = (all) => all.filter(({ shows }) => shows === 'safe')
-const sum = (values) => values.reduce((total, each) => total + each, 0)
 const only = (all, kind) => all.find(({ shows }) => shows === kind)
 
 function safeSettings(all) {
@@ -92,7 +79,9 @@ function replay(all, broker) {
   const runs = safeRuns(all)
   if (runs.length === 0) return undefined
   if (broker === 'rabbitmq') return 'none: an acknowledged message is gone'
-  return `${sum(runs.map(({ recordsPolled }) => recordsPolled ?? 0))} records polled, many of them again and again from the beginning: ${sum(runs.map(({ found }) => found?.['inconsistent-offsets'] ?? 0))} at another offset than before`
+  const polled = sum(runs.map(({ recordsPolled }) => recordsPolled ?? 0))
+  const moved = sum(runs.map(({ found }) => found?.['inconsistent-offsets'] ?? 0))
+  return `${polled} records polled, many of them repeatedly; ${moved} at another offset than before`
 }
 
 function survives(all) {
@@ -124,23 +113,12 @@ function named(anomalies = {}) {
     .join(', ')
 }
 
-function sources(newest) {
+function sources(results) {
   const from = BROKERS.flatMap(([name, title]) => {
-    const commits = [...new Set(newest[name].map(({ commit, date }) => `${commit}, ${date}`))]
+    const commits = [...new Set(results[name].map(({ commit, date }) => `${commit}, ${date}`))]
     return commits.length === 0 ? [] : [`${title}: ${commits.join('; ')}`]
   })
   return from.length === 0
     ? `\`npm run acceptance ${BROKERS.map(([name]) => name).join(' ')}\` measures it.`
-    : `From rabbitmq.jsonl and kafka.jsonl. ${from.join('. ')}.`
-}
-
-if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  const linesOf = (suite) => {
-    const file = join(RESULTS, `${suite}.jsonl`)
-    const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n').filter(Boolean) : []
-    return lines.map((line) => JSON.parse(line))
-  }
-  const text = `# RabbitMQ against Kafka, as the checks saw them\n\nMade by \`node test/acceptance/tables/brokers.ts --write\`.\n\n${brokersTable(Object.fromEntries(BROKERS.map(([name]) => [name, linesOf(name)])))}\n`
-  if (process.argv.includes('--write')) writeFileSync(join(RESULTS, 'brokers.md'), text)
-  else process.stdout.write(text)
+    : `Measured at these commits. ${from.join('. ')}.`
 }

@@ -17,7 +17,7 @@ describe('the table of faults by node', () => {
   it('has a row for each, with the newest line of each case', () => {
     const newer = { ...LINE, commit: 'def', rows: [KILL, { ...KILL, node: 'n2', holds: false }] }
     const links = { ...LINE, case: 'link-faults-by-node', rows: [{ ...KILL, fault: 'clog', measured: [] }] }
-    const text = faultTable([LINE, links, newer])
+    const text = faultTable([links, newer])
     expect(text.split('\n').slice(0, 6)).toEqual([
       'From `faults-by-node` at def, 2026-01-02; `link-faults-by-node` at abc, 2026-01-02.',
       '',
@@ -39,7 +39,7 @@ it.each([
   [[{ bitsPerSecond: 980_000 }, { bitsPerSecond: 1_010_000 }], '0.98 to 1.01 Mbit/s'],
   [
     [{ sent: 500, lost: 50, duplicates: 0, overtaken: 3, minUs: 9_000, medianUs: 10_000, maxUs: 12_000 }],
-    'median delay 10.0 ms, varying by 3.0 ms, 10.0 % lost, 0 doubled, 3 overtaken, of 500',
+    'median delay 10.0 ms, varying by 3.0 ms, 10.0 % lost, 0 duplicated, 3 overtaken, of 500',
   ],
   [{ n1: [{ offsetMs: -5000.4, ratePpm: 0 }] }, 'its process reads -5.000 s'],
   [

@@ -2,9 +2,10 @@
  * Wall clocks: skewed in the leader of an etcd and read back from etcd itself, and etcd linearizable while its leader's clock
  * is off, by what the family draws and by an hour in every fault.
  */
+
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { ordeal } from '../support/ordeal.ts'
+import { bySeed, clockOffsetsMs, faultsIn, operationCount, recorded } from '../support/records.ts'
 import { scriptCase } from '../support/script-case.ts'
 
 const SEEDS = [1, 2, 3, 4, 5]
@@ -45,38 +46,27 @@ export default {
 
 function linearizable(nemesis, seed, out) {
   if (nemesis.startsWith('./')) writeFileSync(join(out, nemesis), AN_HOUR)
-  const args = `run --system etcd --nodes 3 --workload register --nemesis ${nemesis} --time 30s --seed ${seed} --json`
-  const { status, record, stderr, seconds } = ordeal(args, out)
-  if (record === undefined) return { figures: { exit: status, seconds, error: stderr.slice(-400) }, met: false }
-  const { verdict, counts, faults, leaderChanges } = record
-  const number = (phase) => faults.filter(({ phases }) => phases[phase] !== undefined).length
+  const args = `run --system etcd --nodes 3 --workload register --nemesis ${nemesis} --time 30s --seed ${seed}`
+  const { status, record, seconds } = recorded(args, out)
+  const { verdict, leaderChanges } = record
+  const number = (phase) => faultsIn(record, phase).length
   const figures = {
     exit: status,
     verdict,
-    operations: counts.all.ok + counts.all.fail + counts.all.info,
+    operations: operationCount(record),
     inForce: number('verified'),
     impugned: number('impugned'),
     skipped: number('skipped'), // nobody led, or nobody could say, when its time had come
-    offsetsMs: faults.flatMap(offsetsOf),
+    offsetsMs: clockOffsetsMs(record),
     leaderChanges,
     seconds,
   }
   return { figures, met: verdict === 'valid' && figures.inForce > 0 && figures.impugned === 0 }
 }
 
-/** As read back from the processes. */
-function offsetsOf({ phases, detail }) {
-  if (phases.verified === undefined) return []
-  return detail.flatMap((nodes) => Object.values(nodes).flatMap((clocks) => clocks.map(({ offsetMs }) => offsetMs)))
-}
-
 export const CASES = {
   'etcd-wall-60s-ahead': readBack(60_000),
   'etcd-wall-5s-behind': readBack(-5_000),
-  ...Object.fromEntries(
-    SEEDS.flatMap((seed) => [
-      [`etcd-wall-jump-leader-${seed}`, (out) => linearizable('wall-jump:leader', seed, out)],
-      [`etcd-wall-hour-leader-${seed}`, (out) => linearizable('./wall-hour.mjs', seed, out)],
-    ]),
-  ),
+  ...bySeed('etcd-wall-jump-leader', (seed) => (out) => linearizable('wall-jump:leader', seed, out), SEEDS),
+  ...bySeed('etcd-wall-hour-leader', (seed) => (out) => linearizable('./wall-hour.mjs', seed, out), SEEDS),
 }

@@ -5,40 +5,32 @@
  * how long it takes to put the clock off and to put it right.
  * Usage: node --conditions=ordeal-source test/acceptance/wall-clocks/measure-wall-clock.ts OFFSET_MS
  */
+
 import { setTimeout as later } from 'node:timers/promises'
-import { resolveSettings } from '../../../harness/contracts/options.ts'
-import { startCluster } from '../../../harness/runtime/docker/cluster.ts'
 import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
-import { imageTag } from '../../../harness/runtime/docker/images/image-tag.ts'
 import { etcd } from '../../../systems/etcd/system.ts'
+import { elapsedMs, rounded } from '../../bench/numbers.ts'
+import { startNodes } from '../support/cluster.ts'
 
 /** Members look at one another's clocks every half a minute; the first look after the fault may come that late. */
 const WARNED_DEADLINE_MS = 75_000
 const offsetMs = Number(process.argv[2])
-if (!Number.isInteger(offsetMs) || offsetMs === 0) throw new Error('usage: measure-wall-clock.js OFFSET_MS')
-const version = etcd.versions[0]
+if (!Number.isInteger(offsetMs) || offsetMs === 0) throw new Error('usage: measure-wall-clock.ts OFFSET_MS')
 const run = `measure-wall-${process.pid}`
 const skew = { offsetUs: offsetMs * 1_000, ratePpm: 0, periodUs: 0 }
 
 const { docker } = await connectEngine()
-const cluster = await startCluster(etcd, {
-  run,
-  nodes: 3,
-  settings: resolveSettings(etcd.options, {}),
-  image: imageTag(etcd.image(version)),
-  version,
-  ports: ['wall-clock'],
-})
+const cluster = await startNodes(etcd, run, { ports: ['wall-clock'] })
 try {
   const leader = await cluster.leader()
   const since = Date.now()
-  const applyMs = await timed(() =>
+  const applyMs = await elapsedMs(() =>
     cluster.ports.perform({ port: 'wall-clock', do: 'set', fault: 1, nodes: [leader], skew }),
   )
   const measured = await cluster.ports.measure({ port: 'wall-clock', fault: 1, nodes: [leader], skew })
   const aheadMs = await loggedAheadMs(leader, since)
   const warnings = await drifts(since)
-  const healMs = await timed(() => cluster.ports.perform({ port: 'wall-clock', do: 'reset', fault: 1 }))
+  const healMs = await elapsedMs(() => cluster.ports.perform({ port: 'wall-clock', do: 'reset', fault: 1 }))
   const healed = await cluster.ports.measure({
     port: 'wall-clock',
     fault: 1,
@@ -53,8 +45,8 @@ try {
     warnedBy: [...new Set(warnings.map(({ node }) => (node === leader ? 'leader' : 'follower')))].join(', '),
     driftWarned: warnings.map(({ drift }) => drift)[0] ?? null,
     logAheadMs: aheadMs,
-    applyMs,
-    healMs,
+    applyMs: rounded(applyMs, 2),
+    healMs: rounded(healMs, 2),
     healed: healed.holds,
     leaderKept: (await cluster.leader()) === leader,
   }
@@ -95,10 +87,4 @@ async function linesOf(node, since) {
     engineTime,
     ...JSON.parse(json),
   }))
-}
-
-async function timed(act) {
-  const started = performance.now()
-  await act()
-  return Number((performance.now() - started).toFixed(2))
 }

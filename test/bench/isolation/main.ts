@@ -5,12 +5,13 @@
  * `warmSeconds` is the same check repeated in that process, after Node has compiled the code.
  * Usage: npm run bench:isolation -- [CASE...]
  */
+
 import { execFileSync } from 'node:child_process'
-import { appendFileSync, createReadStream, mkdtempSync, rmSync } from 'node:fs'
+import { appendFileSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { createInterface } from 'node:readline'
-import { checkIsolation } from 'isolation-ts'
+import { simulatedHistory } from '../../checkers/isolation-ts/simulated-history.ts'
+import { median, rounded } from '../numbers.ts'
 
 const BLIND = { transactions: 16_000, sessions: 24, keys: 10_000, ops: 8, object: 'register', blind: true }
 const LONG = { transactions: 100_000, sessions: 50, keys: 10_000, ops: 20, object: 'register' }
@@ -33,79 +34,45 @@ const LINES_PER_WRITE = 10_000
 const REPEATS = 9
 
 const args = process.argv.slice(2)
-if (args[0] === '--once') console.log(JSON.stringify(await once(CASES[args[1]], args[2])))
-else if (args.every((name) => name in CASES)) {
+if (args.every((name) => name in CASES)) {
   execFileSync('npx', ['tsc', '-p', join(import.meta.dirname, '../../../checkers/isolation-ts/tsconfig.build.json')])
   const rows = []
-  for (const name of args.length > 0 ? args : Object.keys(CASES)) rows.push(await row(name))
+  for (const name of args.length > 0 ? args : Object.keys(CASES)) rows.push(row(name))
   console.log(JSON.stringify({ rows }))
 } else {
   console.error(`unknown case. Valid values: ${Object.keys(CASES).join(', ')}`)
   process.exitCode = 2
 }
 
-async function row(name) {
+function row(name) {
   const { shape, bar } = CASES[name]
-  const whole = await median(name, shape.transactions)
+  const whole = measure(name, shape.transactions)
   // A tenth of the small history would measure only the compiler.
-  const other = await median(name, shape.blind ? shape.transactions * 10 : shape.transactions / 10)
+  const other = measure(name, shape.blind ? shape.transactions * 10 : shape.transactions / 10)
   const growth = shape.blind ? other.seconds / whole.seconds : whole.seconds / other.seconds
-  const figures = { name, ...whole, growth: rounded(growth) }
+  const figures = { name, ...whole, growth: rounded(growth, 2) }
   console.error(JSON.stringify(figures))
   return { ...figures, missed: Object.keys(bar).filter((figure) => figures[figure] > bar[figure]) }
 }
 
-async function median(name, transactions) {
-  // Imported here, so that the measured processes do not load Node's reader of TypeScript.
-  const { simulatedHistory } = await import('../../checkers/isolation-ts/simulated-history.ts')
+function measure(name, transactions) {
   const lines = simulatedHistory({ ...CASES[name].shape, transactions }).map((each) => `${JSON.stringify(each)}\n`)
   const folder = mkdtempSync(join(tmpdir(), 'ordeal-bench-'))
   try {
     const file = join(folder, 'history.jsonl')
     for (let at = 0; at < lines.length; at += LINES_PER_WRITE)
       appendFileSync(file, lines.slice(at, at + LINES_PER_WRITE).join(''))
-    const runs = [1, 2, 3].map(() =>
-      JSON.parse(execFileSync(process.execPath, [import.meta.filename, '--once', name, file])),
-    )
-    return Object.fromEntries(Object.keys(runs[0]).map((figure) => [figure, middle(runs.map((run) => run[figure]))]))
+    const { shape, level } = CASES[name]
+    const options = { level, sessionOrder: true, realTime: shape.times === true }
+    const repeats = WEAK.includes(level) && transactions === shape.transactions ? REPEATS : 0
+    const runs = [1, 2, 3].map(() => {
+      const command = [join(import.meta.dirname, 'measured-process.js'), file, JSON.stringify(options), `${repeats}`]
+      const { warm, ...figures } = JSON.parse(execFileSync(process.execPath, command))
+      return repeats === 0 ? figures : { ...figures, warmSeconds: median(warm) }
+    })
+    const medianOf = (figure) => rounded(median(runs.map((run) => run[figure])), 3)
+    return Object.fromEntries(Object.keys(runs[0]).map((figure) => [figure, medianOf(figure)]))
   } finally {
     rmSync(folder, { recursive: true })
   }
-}
-
-async function once({ shape, level }, file) {
-  const history = []
-  for await (const line of createInterface(createReadStream(file))) history.push(JSON.parse(line))
-  const megabytesBefore = peakMegabytes()
-  const check = () => {
-    const { verdict } = checkIsolation(history, { level, sessionOrder: true, realTime: shape.times === true })
-    if (verdict !== 'kept') throw new Error(`a valid history is ${verdict}`)
-  }
-  const seconds = cpuSeconds(check)
-  const megabytes = peakMegabytes()
-  const peer = cpuSeconds(() => {
-    for (const transaction of history) JSON.parse(JSON.stringify(transaction))
-  })
-  const figures = { seconds: rounded(seconds), timesJson: rounded(seconds / peer), megabytes, megabytesBefore }
-  if (!WEAK.includes(level) || history.length !== shape.transactions) return figures
-  return { ...figures, warmSeconds: rounded(middle(Array.from({ length: REPEATS }, () => cpuSeconds(check)))) }
-}
-
-function middle(numbers) {
-  return numbers.toSorted((a, b) => a - b)[numbers.length >> 1]
-}
-
-function cpuSeconds(work) {
-  const before = process.cpuUsage()
-  work()
-  const { user, system } = process.cpuUsage(before)
-  return (user + system) / 1e6
-}
-
-function peakMegabytes() {
-  return Math.round(process.resourceUsage().maxRSS / 1024)
-}
-
-function rounded(number) {
-  return Number(number.toPrecision(3))
 }

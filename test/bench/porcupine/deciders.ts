@@ -4,10 +4,12 @@
  * CPU time is that of all threads, the garbage collector's included.
  * Usage: npm run bench:deciders -- [--operations N] [--clients N] [--runs N] [--only MODEL] [--json]
  */
+
 import { execFileSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { checkOperations, modelOf } from 'porcupine-ts'
+import { peakMb } from '../numbers.ts'
 import { DECIDED, decidedHistory } from './decider-histories.ts'
 
 const { values: options } = parseArgs({
@@ -36,7 +38,7 @@ function measured(model) {
     bestCpu = Math.min(bestCpu, (user + system) / 1000)
     if (type !== 'linearizable') throw new Error(`${model}: ${type}`)
   }
-  const residentMb = Math.round(process.resourceUsage().maxRSS / 1024)
+  const residentMb = peakMb()
   return { model, operations: history.length, crashed, ms: Math.round(best), cpuMs: Math.round(bestCpu), residentMb }
 }
 

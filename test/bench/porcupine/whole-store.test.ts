@@ -2,9 +2,9 @@
 import { checkOperations, type KvInput, type KvOutput, kv, type Operation, replayProblem } from 'porcupine-ts'
 import { expect, it } from 'vitest'
 import { Random } from '../../../harness/core/random.ts'
-import { wholeStore } from './whole-store.ts'
 import { objectHistory } from '../../checkers/support/object-histories.ts'
 import { kvObject } from '../../checkers/support/objects.ts'
+import { wholeStore } from './whole-store.ts'
 
 const KEYS = ['a', 'b', 'c']
 type Keyed = KvInput & { readonly key: string }

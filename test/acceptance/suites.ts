@@ -1,0 +1,51 @@
+/**
+ * All acceptance cases, by suite and name. A case is a function that receives an empty folder and returns `{ figures, met }`,
+ * where `met` is true if the figures reach the case's target.
+ */
+import { CASES as allFaults } from './all-faults/cases.ts'
+import { CASES as ciSuites } from './ci-suites/cases.ts'
+import { CASES as composeProject } from './compose-project.ts'
+import { CASES as coordination } from './coordination.ts'
+import { CASES as elections } from './elections.ts'
+import { CASES as etcdBugs } from './etcd-bugs.ts'
+import { CASES as etcdMembers } from './etcd-members.ts'
+import { CASES as etcdTransactions } from './etcd-transactions.ts'
+import { CASES as installation } from './installation.ts'
+import { CASES as isolation } from './isolation/cases.ts'
+import { CASES as kafka } from './kafka/cases.ts'
+import { CASES as largeRuns } from './large-runs/cases.ts'
+import { CASES as linkFaults } from './link-faults/cases.ts'
+import { CASES as porcupine } from './porcupine/cases.ts'
+import { CASES as rabbitmq } from './rabbitmq/cases.ts'
+import { CASES as raftGuarantees } from './raft-guarantees/cases.ts'
+import { CASES as registerRuns } from './register-runs.ts'
+import { CASES as sharedHost } from './shared-host/cases.ts'
+import { CASES as simulator } from './simulator/cases.ts'
+import { CASES as sql } from './sql.ts'
+import { CASES as wallClocks } from './wall-clocks/cases.ts'
+import { CASES as watches } from './watches.ts'
+
+export const SUITES = {
+  'all-faults': allFaults,
+  'ci-suites': ciSuites,
+  'compose-project': composeProject,
+  coordination,
+  elections,
+  'etcd-bugs': etcdBugs,
+  'etcd-members': etcdMembers,
+  'etcd-transactions': etcdTransactions,
+  installation,
+  isolation,
+  kafka,
+  'large-runs': largeRuns,
+  'link-faults': linkFaults,
+  porcupine,
+  rabbitmq,
+  'raft-guarantees': raftGuarantees,
+  'register-runs': registerRuns,
+  'shared-host': sharedHost,
+  simulator,
+  sql,
+  'wall-clocks': wallClocks,
+  watches,
+}

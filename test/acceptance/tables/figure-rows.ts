@@ -1,0 +1,289 @@
+/**
+ * The rows of the table in docs/measured/README.md, by section. A row has a description, the cases behind it (named as for
+ * `npm run acceptance`), and a function that phrases the figure from the stored results of those cases.
+ */
+import { rounded, sum } from '../../bench/numbers.ts'
+
+/** Formats a number with at most this many decimals, and with spaces between thousands. */
+const n = (value, decimals = 0) => rounded(value, decimals).toLocaleString('en-US').replaceAll(',', ' ')
+const values = (results, field) => results.map((result) => result[field])
+const total = (results, field) => n(sum(values(results, field)))
+const most = (results, field, decimals) => n(Math.max(...values(results, field)), decimals)
+const count = (results, isCounted) => `${results.filter(isCounted).length} of ${results.length}`
+const valid = (results) => `valid in ${count(results, ({ verdict }) => verdict === 'valid')} runs`
+const named = (rows, name) => rows.find((row) => row.name === name)
+const cost = ({ seconds, megabytes }) => `${n(seconds, 1)} s, ${n(megabytes)} MB`
+const percentOver = (ratio) => `${n(100 * (ratio - 1), 1)} %`
+
+function span(numbers, decimals) {
+  const [low, high] = [n(Math.min(...numbers), decimals), n(Math.max(...numbers), decimals)]
+  return low === high ? low : `${low} to ${high}`
+}
+
+const REAL_CLUSTERS = [
+  [
+    'etcd, 5 nodes, kills and partitions, 60 s',
+    'etcd-kill-partition',
+    ([run]) => `${run.verdict}; ${n(run.operations)} operations, ${run.faultsInForce} faults in force`,
+  ],
+  [
+    'etcd, 5 nodes, `--nemesis all`, 180 s',
+    'all-faults-etcd-*',
+    (runs) => {
+      const families = span(runs.map((run) => run.families - run.neverInForce.length))
+      return `${valid(runs)}; ${families} fault families in force; ${count(runs, ({ left }) => Object.keys(left).length > 0)} left anything on the host`
+    },
+  ],
+  [
+    'a set on etcd, 3 nodes, the same faults',
+    'set-5000',
+    ([run]) => `${run.lost} of ${n(run.acknowledged)} acknowledged adds lost`,
+  ],
+  [
+    'RabbitMQ 4.0.5 and 4.3.6, `--nemesis all`',
+    'rabbitmq-all-*',
+    (runs) => `${valid(runs)}; ${span(values(runs, 'families'))} fault families in force`,
+  ],
+  [
+    'safe settings of RabbitMQ and Kafka; kill, pause, partition',
+    'rabbitmq-queue-* rabbitmq-pubsub-* kafka-log-*',
+    (runs) => {
+      const anomalies = sum(runs.flatMap(({ found }) => Object.values(found)))
+      return `${valid(runs)}; ${anomalies} of ${total(runs, 'acknowledged')} acknowledged messages lost, duplicated or out of order`
+    },
+  ],
+  [
+    'unsafe settings of both brokers',
+    'rabbitmq-auto-ack rabbitmq-no-confirms rabbitmq-transient kafka-control-*',
+    (cases) => `the loss or duplicate is found in ${total(cases, 'caught')} of ${total(cases, 'of')} runs`,
+  ],
+  [
+    "the leader's clock off by up to a day (etcd) or 30 minutes (brokers)",
+    'etcd-wall-jump-* etcd-wall-hour-* rabbitmq-wall-clock-* kafka-wall-*',
+    valid,
+  ],
+  [
+    'start of three nodes, median',
+    'rabbitmq-start kafka-start',
+    ([rabbitmq, kafka]) => `RabbitMQ ${n(rabbitmq.medianSeconds, 1)} s, Kafka ${n(kafka.medianSeconds, 1)} s`,
+  ],
+  [
+    'recovery after the leader is killed, median',
+    'rabbitmq-recovery kafka-recovery',
+    ([rabbitmq, kafka]) => `RabbitMQ ${n(rabbitmq.medianSeconds, 2)} s, Kafka ${n(kafka.medianSeconds, 2)} s`,
+  ],
+  [
+    'watches of etcd, `--nemesis all`, 180 s',
+    'watches-1 watches-2 watches-3',
+    (runs) => {
+      const checks = values(runs, 'allCheckers')
+      const checkCost = `${most(checks, 'cpuSeconds', 1)} s of CPU and ${most(checks, 'megabytes')} MB`
+      return `${valid(runs)}; up to ${most(runs, 'events')} events, checked in at most ${checkCost}`
+    },
+  ],
+  [
+    'etcd, 5 nodes, `members,kill,partition`, 180 s',
+    'etcd-members-*',
+    (runs) => `${valid(runs)}; ${span(runs.map((run) => run.removed + run.promoted))} removals and promotions`,
+  ],
+]
+
+const DIRECTED_SCENARIOS = [
+  [
+    'etcd, each form 10 times',
+    'leader-crash-* minority-write-* figure-8*',
+    (forms) =>
+      `${forms.length} forms; reached and held in ${total(forms, 'held')} of ${total(forms, 'repeats')}; median ${span(values(forms, 'medianSeconds'))} s`,
+  ],
+  [
+    'raft-kv, each form 1 000 times',
+    'raft-kv-1000-repeats',
+    ([run]) =>
+      `${run.forms} forms; each reached and held in ${run.heldLeast < run.repeats ? 'at least ' : ''}${n(run.heldLeast)}; ${n(run.seconds)} s in all`,
+  ],
+]
+
+const SIMULATOR = [
+  [
+    '5 nodes, 60 simulated seconds, 2 000 operations, with faults and checks',
+    'simulator-speed',
+    ([speed]) => `${n(speed.runsPerSecond, 1)} runs a second; two processes do ${speed.ratioOfTwo} times as many`,
+  ],
+  [
+    '10 000 random cases without a defect',
+    'explore-10000-seeds',
+    ([run]) => `${n(run.verdicts.valid)} valid, ${run.never.length} coverage marks not reached; ${n(run.seconds)} s`,
+  ],
+  [
+    'the same 200 seeds on Node 22 and 24',
+    'simulator-determinism',
+    ([{ hashes }]) => (new Set(hashes).size === 1 ? 'the same events' : 'different events'),
+  ],
+  [
+    'a failing case after `shrink`',
+    'shrink-*',
+    (runs) =>
+      `at most ${most(runs, 'faults')} faults and ${most(runs, 'operations')} operations; at most ${most(runs, 'seconds', 1)} s`,
+  ],
+  [
+    'six election algorithms, 1 000 seeds each',
+    'elections-simulated',
+    ([run]) => `${total(run.rows, 'valid')} runs valid, ${run.defectsFound} planted defects found; ${n(run.seconds)} s`,
+  ],
+]
+
+const FAULTS = [
+  [
+    '100 ms of delay on one directed link of three nodes',
+    'one-link-delayed',
+    ([link]) => `${n(link.oneWayMs, 2)} ms; ${n(link.othersOneWayMs, 2)} ms on the other links`,
+  ],
+  [
+    '10 % loss on one directed link',
+    'one-link-lossy',
+    ([link]) => `${link.percent} %; ${Math.max(link.otherWayPercent, link.otherPairPercent)} % on the other links`,
+  ],
+  [
+    'helpers attached, no fault in force, 16 clients',
+    'idle-helpers',
+    ([{ ratio, bareRatio }]) =>
+      `${percentOver(ratio.together)} slower; two clusters without helpers differ by ${n(100 * Math.abs(bareRatio.together - 1), 1)} %`,
+  ],
+  [
+    "the proxy between etcd's members",
+    'peer-proxy',
+    ([proxy]) =>
+      `${percentOver(proxy.ratio)} slower through the JSON gateway, ${percentOver(proxy.saturated.ratio)} through gRPC`,
+  ],
+  [
+    'TCP over a link that delays data by 10 ms',
+    'bulk-at-10-ms',
+    ([link]) => `${n(link.dataDelayedMbit / 1_000, 1)} Gbit/s`,
+  ],
+]
+
+const INSTALLATION = [
+  [
+    '[test your own system](../guide/test-your-own-system.md), including the installation',
+    'compose-stale-read',
+    ([{ runs, seconds }]) => `${runs[0].verdict} (${runs[0].anomalies?.join(', ')}) after ${seconds} s`,
+  ],
+  [
+    'the tutorials in an empty folder, from a tarball or a git URL, on Node 22 and 24',
+    'installation',
+    (cases) => `${cases.flatMap(({ failed }) => failed).length} of ${total(cases, 'steps')} steps fail`,
+  ],
+  [
+    'runs ended by a signal at random moments',
+    'fifty-signals',
+    ([{ asBefore, rows }]) => `${asBefore} of ${rows} left nothing behind and did not touch another user's cluster`,
+  ],
+  [
+    'two runs at once, `--nemesis all`',
+    'side-by-side',
+    ([{ verdicts, nodes }]) =>
+      `${verdicts.join(' and ')}; ${nodes.flatMap(({ changed }) => changed).length} changes to a node that its own run did not cause`,
+  ],
+]
+
+const HISTORIES = [
+  ['reading 2 000 000 lines of history', 'large-history', ([read]) => `${n(read.seconds, 1)} s, ${read.peakMb} MB`],
+  ['reading a 1 GB log of etcd', 'wal-1gb', ([read]) => `${n(read.seconds)} s, ${read.peakMb} MB`],
+  [
+    'the report of 100 000 operations',
+    'report-page',
+    ([page]) =>
+      `${n(page.bytes / 1e6, 1)} MB, first paint ${page.firstPaintMs.median} ms, redraw ${n(page.redrawMs.median)} ms (medians)`,
+  ],
+]
+
+const PORCUPINE = [
+  [
+    "Porcupine's 102 etcd histories; porcupine-ts uses one core, Porcupine both",
+    'etcd-logs',
+    ([logs]) =>
+      `1/${n(logs.ratio)} of Porcupine's time; ${logs.wrong.length} verdicts wrong, ${logs.slower} histories slower`,
+  ],
+  [
+    '1 000 000 operations on one register, 5 clients',
+    'cas-register-time',
+    ([{ rows }]) => {
+      const { bestMs, residentMb, loadedMb } = rows.find(({ operations }) => operations === 1_000_000)
+      return `${n(bestMs / 1_000, 2)} s, ${residentMb} MB, of which ${loadedMb} MB are in use before the check`
+    },
+  ],
+  [
+    'steps for ten times the operations',
+    'cas-register-mean-growth cas-register-growth',
+    ([mean, single]) =>
+      `${n(mean.most, 2)} times as many on average, up to ${n(single.most, 1)} times for single histories`,
+  ],
+  [
+    '1 000 000 operations of 20 clients, some crashed',
+    'decider-speed',
+    ([{ rows }]) =>
+      `${span(
+        rows.map(({ ms }) => ms / 1_000),
+        1,
+      )} s for each of ${rows.length} models`,
+  ],
+  [
+    'random histories, decided by a direct algorithm and by search',
+    'decider-histories',
+    ([run]) => `${run.disagreements} disagreements in ${n(run.histories * run.deciders)}`,
+  ],
+  [
+    'random histories of every shipped model, 1 s each',
+    'shipped-histories',
+    ([{ models, wrong, undecided }]) =>
+      `${models} models; ${wrong} wrong; undecided: ${undecided.once} with unique values, ${undecided.repeated} with repeated values`,
+  ],
+]
+
+const ISOLATION = [
+  [
+    'random histories at all levels, against enumeration',
+    'isolation-exact-*',
+    (cases) => `${total(cases, 'wrong')} of ${total(cases, 'histories')} wrong`,
+  ],
+  [
+    '16 000 register transactions',
+    'isolation-speed',
+    ([{ rows }]) =>
+      `serializable ${cost(named(rows, 'serializable'))}; snapshot isolation ${cost(named(rows, 'snapshot-isolation'))}`,
+  ],
+  [
+    'the same at the five weak levels',
+    'isolation-speed',
+    ([{ rows }]) => {
+      const weak = rows.filter(({ name, warmSeconds }) => warmSeconds !== undefined && name !== 'reading-sessions')
+      return `${span(values(weak, 'seconds'), 2)} s in a new process, ${span(values(weak, 'warmSeconds'), 3)} s in a warm one`
+    },
+  ],
+  [
+    'causal, with 20 keys in place of 10 000 and sessions that only read',
+    'isolation-speed',
+    ([{ rows }]) => {
+      const { seconds, warmSeconds } = named(rows, 'reading-sessions')
+      return `${n(seconds, 2)} s in a new process, ${n(warmSeconds, 2)} s in a warm one`
+    },
+  ],
+  ['100 000 transactions of 20 operations, serializable', 'isolation-speed', ([{ rows }]) => cost(named(rows, 'long'))],
+  [
+    '1 000 000 transactions on lists, strict serializable',
+    'isolation-speed',
+    ([{ rows }]) => cost(named(rows, 'lists')),
+  ],
+  ['ten times the transactions', 'isolation-speed', ([{ rows }]) => `at most ${most(rows, 'growth')} times the time`],
+]
+
+export const SECTIONS = {
+  'Real clusters': REAL_CLUSTERS,
+  'Directed scenarios': DIRECTED_SCENARIOS,
+  Simulator: SIMULATOR,
+  Faults: FAULTS,
+  'Installation and shared hosts': INSTALLATION,
+  'Histories and reports': HISTORIES,
+  'porcupine-ts': PORCUPINE,
+  'isolation-ts': ISOLATION,
+}

@@ -1,0 +1,33 @@
+/** Builds the table in docs/measured/README.md from the stored results. */
+import { casesNamed } from '../runner.ts'
+import { table } from './markdown.ts'
+
+/** `results` holds the stored results by suite. Throws if a row names a case that `suites` does not have. */
+export function figuresTable(sections, suites, results) {
+  const rows = Object.entries(sections).flatMap(([title, rows]) => [
+    [`**${title}**`, '', '', ''],
+    ...rows.map(([what, names, phrase]) => {
+      const stored = names.split(' ').flatMap((name) => resultsNamed(name, suites, results))
+      const commits = new Set(stored.map(({ commit }) => commit.slice(0, 7)))
+      const cases = names
+        .split(' ')
+        .map((name) => `\`${name}\``)
+        .join(', ')
+      const isMissed = stored.some(({ met }) => !met)
+      return [what, figureOf(stored, phrase), isMissed ? `${cases} (**missed**)` : cases, [...commits].join(', ')]
+    }),
+  ])
+  return table(['what', 'figure', 'cases', 'commits'], rows)
+}
+
+function resultsNamed(name, suites, results) {
+  const cases = casesNamed(suites, name)
+  if (cases.length === 0) throw new Error(`the table of figures names '${name}', which selects no case`)
+  return cases.flatMap((each) => results[each.suite]?.find((result) => result.case === each.name) ?? [])
+}
+
+function figureOf(stored, phrase) {
+  if (stored.length === 0) return 'not measured'
+  const broken = stored.find(({ met, error }) => !met && error !== undefined)
+  return broken === undefined ? phrase(stored) : `\`${broken.case}\` ended with an error`
+}

@@ -1,0 +1,42 @@
+/** The pages of docs/measured that are derived from the stored results. */
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { SUITES } from '../suites.ts'
+import { PUBLISHED_RESULTS, readResults } from '../support/results.ts'
+import { brokersTable } from './brokers.ts'
+import { faultTable } from './faults-by-node.ts'
+import { SECTIONS } from './figure-rows.ts'
+import { figuresTable } from './figures.ts'
+
+export const README = join(PUBLISHED_RESULTS, '..', 'README.md')
+/** Matches the first table under the heading "Figures". The rest of the README is written by hand. */
+const FIGURES = /(?<=^## Figures\n\n)(?:\|.*\n)+/m
+
+/** Returns the text that each page should have, by its path. */
+export function derivedPages() {
+  const results = readResults(PUBLISHED_RESULTS)
+  const readme = readFileSync(README, 'utf8')
+  if (!FIGURES.test(readme)) throw new Error(`${README} has no table directly under the heading "Figures"`)
+  const brokers = `# RabbitMQ against Kafka
+
+\`npm run acceptance rabbitmq kafka\` measures these figures and rewrites this page.
+
+${brokersTable(results)}
+`
+  const faults = `# Every kind of fault at each node of a three-node etcd
+
+\`npm run acceptance faults-by-node link-faults-by-node\` measures these figures and rewrites this page. *Healed in* is the time that it took
+to undo the fault. *All answer after* is the time from then until every node answered a linearizable read again.
+
+${faultTable(Object.values(results).flat())}
+`
+  return {
+    [README]: readme.replace(FIGURES, () => `${figuresTable(SECTIONS, SUITES, results)}\n`),
+    [join(PUBLISHED_RESULTS, 'brokers.md')]: brokers,
+    [join(PUBLISHED_RESULTS, 'faults-by-node.md')]: faults,
+  }
+}
+
+export function writePages() {
+  for (const [path, text] of Object.entries(derivedPages())) writeFileSync(path, text)
+}
