@@ -1,11 +1,13 @@
-/** Availability under faults and errors met, in lines for a terminal: one for each kind of fault, one for all errors. */
+/**
+ * Formats availability under faults, with one line for each kind of fault, and the errors of a run in a single line.
+ */
 import type { FaultAvailability, Served } from '../harness/core/results/availability.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
 import { count, counted, duration } from './format.ts'
 
 const ERRORS_SHOWN = 4
 
-/** 'kill: read 98%, write 95% ok; longest outage 1.3 s; all clients back within 210 ms' */
+/** Returns lines such as 'kill: read 98%, write 95% ok; longest outage 1.3 s; all clients back within 210 ms'. */
 export function availabilityRows({ availability = [] }: RunRecord): readonly string[] {
   const kinds = Map.groupBy(availability, ({ type }) => type)
   return [...kinds].map(([type, faults]) => {
@@ -26,7 +28,7 @@ function sharesOf(faults: readonly FaultAvailability[]): string {
   return `${[...total].map(([f, { ok, all }]) => `${f} ${share(ok, all)}`).join(', ')} ok`
 }
 
-/** Never '100%' for less than all. */
+/** Rounds the percentage down, so that '100%' appears only if every operation succeeded. */
 function share(ok: number, all: number): string {
   return ok === all ? '100%' : `${Math.min(99, Math.floor((100 * ok) / all))}%`
 }
@@ -41,7 +43,10 @@ function recoveryOf(faults: readonly FaultAvailability[]): string {
   return `${slowest}${never === 0 ? '' : `; ${counted(never, 'client')} never recovered`}`
 }
 
-/** 'UNAVAILABLE × 120 fail, NO_ANSWER × 3 unknown, and 2 more kinds'; undefined without any. */
+/**
+ * Returns a line such as 'UNAVAILABLE × 120 fail, NO_ANSWER × 3 unknown, and 2 more kinds', or undefined if the run had
+ * no errors.
+ */
 export function errorRow({ errors = [] }: RunRecord): string | undefined {
   if (errors.length === 0) return undefined
   const shown = errors
@@ -51,7 +56,7 @@ export function errorRow({ errors = [] }: RunRecord): string | undefined {
   return `${shown.join(', ')}${more > 0 ? `, and ${counted(more, 'more kind')}` : ''}`
 }
 
-/** The first error of the most frequent class, in its own words. */
+/** Returns the message of the first error of the most frequent class. */
 export function errorExample({ errors = [] }: RunRecord): string | undefined {
   const [first] = errors
   return first === undefined ? undefined : `for example ${first.example.f}: ${first.example.message}`

@@ -1,6 +1,6 @@
 /**
- * The README of a bundle: what was run, what came of it, and how to check it, for someone who never heard of ordeal.
- * Plain text; what the run itself said is made safe to print.
+ * Builds the plain-text README of a bundle, which explains what was run, what the result was and how to check it, for a
+ * reader who does not know ordeal. Text that comes from the run is made safe to print.
  */
 import { formatDurationMs } from '../harness/core/duration.ts'
 import type { History } from '../harness/core/history/history.ts'
@@ -20,19 +20,20 @@ const WHAT_IT_IS =
   'This folder holds one such run, complete.'
 const COMMAND = '`ordeal` below is its command; it needs Node and nothing else to check what was recorded.'
 
-/** `again`: the command that runs it again, in the unpacked folder. `files`: paths in the folder. */
+/** `again` is the command that repeats the run from the unpacked folder. `files` lists the paths in that folder. */
 export function runReadme(record: RunRecord, history: History, again: string, files: readonly string[]): string {
   const { scenario, counts } = record
   const settings = Object.entries(scenario.settings).map(([name, value]) => `${name}=${value}`)
   const { ok, fail, info } = counts.all
   const own = scenario.nemeses.flatMap(({ from }) => from ?? [])
+  const load = `${scenario.rate} operations a second for ${formatDurationMs(scenario.timeMs)}`
   return page([
     { title: 'What this is', lines: [WHAT_IT_IS, COMMAND] },
     {
       title: 'What was run',
       lines: [
         runFacts(record).join(', '),
-        `${counted(scenario.concurrency, 'client')}, ${scenario.rate} operations a second for ${formatDurationMs(scenario.timeMs)}, from ${record.startedAt}`,
+        `${counted(scenario.concurrency, 'client')}, ${load}, from ${record.startedAt}`,
         `faults: ${faultTotals(record).join(', ') || 'none'}`,
         `settings: ${settings.join(', ') || 'none'}`,
         `operations: ${count(ok)} ok, ${count(fail)} fail, ${count(info)} of unknown outcome`,
@@ -55,15 +56,16 @@ export function runReadme(record: RunRecord, history: History, again: string, fi
   ])
 }
 
-/** The same for a play of a directed scenario. */
+/** Builds the README for the bundle of one attempt of a directed scenario. */
 export function attemptReadme(record: ScriptRecord, files: readonly string[]): string {
   const { plan, facts } = record
+  const system = [plan.system, plan.version ?? plan.image ?? []].flat().join(' ')
   return page([
     { title: 'What this is', lines: [WHAT_IT_IS, 'Here a script forced one situation.', COMMAND] },
     {
       title: 'What was run',
       lines: [
-        `${plan.scenario}:${plan.form} on ${[plan.system, plan.version ?? plan.image ?? []].flat().join(' ')}, ${counted(plan.nodes, 'node')}, from ${record.startedAt}`,
+        `${plan.scenario}:${plan.form} on ${system}, ${counted(plan.nodes, 'node')}, from ${record.startedAt}`,
         record.summary,
       ],
     },
@@ -125,7 +127,7 @@ const KNOWN: readonly (readonly [start: string, text: string])[] = [
   ['reruns/', 'further runs of the same plan, each a folder like this one'],
 ]
 
-/** Folders in one line each. */
+/** Describes the known files of the bundle. A folder gets a single line with the number of its files. */
 function fileLines(files: readonly string[]): readonly string[] {
   return KNOWN.flatMap(([start, text]) => {
     const found = files.filter((file) => (start.endsWith('/') ? file.startsWith(start) : file === start))

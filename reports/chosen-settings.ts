@@ -1,4 +1,7 @@
-/** The settings of a run that are not defaults, as 'reads=serializable': they explain a verdict before anything else. */
+/**
+ * Lists the settings of a run that differ from their defaults, such as 'reads=serializable'. They are often the first
+ * explanation of a verdict.
+ */
 import { optionsOfRun } from '../harness/contracts/workload.ts'
 import type { Scenario } from '../harness/core/scenario.ts'
 import { WORKLOADS } from '../harness/workloads/index.ts'

@@ -1,12 +1,15 @@
 /**
- * What speaks for a verdict of invalid beside its checker, in words: one line for the independent checker, one for further runs.
+ * Describes the evidence that corroborates an invalid verdict: one line for the recheck by an independent checker, and
+ * one for the re-runs.
  */
 import type { Recheck, Rerun } from '../harness/core/results/confirmation.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
 import { count, listed, tally } from './format.ts'
 import { anomaliesOf } from './run-sentences.ts'
 
-/** A label and its text; none where nothing was asked. */
+/**
+ * Returns pairs of label and text. The list is empty unless the verdict is invalid and the record has a confirmation.
+ */
 export function confirmationRows(record: RunRecord): readonly (readonly [label: string, text: string])[] {
   const { confirmation } = record
   if (confirmation === undefined || record.verdict !== 'invalid') return []
@@ -48,7 +51,7 @@ function recheckSentence(record: RunRecord, opinions: readonly Recheck[]): strin
   return parts.join('; ')
 }
 
-/** Those of linearizability come last: it alone is about orders. */
+/** Separates the rechecks of linearizability from the others, because only their sentences speak of a valid order. */
 function parted(opinions: readonly Recheck[]): readonly [others: Recheck[], orders: Recheck[]] {
   const isOrder = ({ checker }: Recheck) => checker === 'linearizability'
   return [opinions.filter((each) => !isOrder(each)), opinions.filter(isOrder)]

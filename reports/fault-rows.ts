@@ -1,7 +1,7 @@
 /**
- * One row for each kind of fault: how many were planned, in force, skipped and not confirmed, and what was measured of those that
- * were in force: the median of each figure, or what was found most often.
- * What a measurement tells is a fault family's business; here it is read as any JSON.
+ * Summarizes each kind of fault in one row: how many faults were planned, in force, skipped and not confirmed, and what
+ * was measured. The measurement shown is the median of each number, or else the most frequent text. Each fault family
+ * defines its own measurements, so this file treats them as arbitrary JSON.
  */
 import type { Json } from '../harness/core/json.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
@@ -10,16 +10,16 @@ import { tally } from './format.ts'
 
 export type FaultRow = {
   readonly kind: string
-  /** Whose time came; the rest of the numbers are of these. */
+  /** The number of faults whose scheduled time was reached. The other counts are subsets of these faults. */
   readonly planned: number
   readonly inForce: number
   readonly skipped: number
   readonly notConfirmed: number
-  /** Of those in force; if there are none, why the others were not. */
+  /** A summary of the measurements of the faults in force. If no fault was in force, this gives the reason. */
   readonly measured: string
 }
 
-/** Kinds asked for come first, and always. */
+/** The kinds of fault that the scenario requested come first, and they get a row even if none of them occurred. */
 export function faultRows(record: RunRecord): readonly FaultRow[] {
   const isPlace = placesOf(record.scenario.attached?.containers ?? [])
   return faultsByKind(record).map(([kind, ofKind]) => {
@@ -45,7 +45,10 @@ const NODE = /^n\d+(\W+n\d+)?$/
 
 type IsPlace = (key: string) => boolean
 
-/** Nodes and directed pairs of them: where something was measured, not what. Attached ones have the names of their containers. */
+/**
+ * Returns a test for keys that name a node or a directed pair of nodes. Such a key says where something was measured,
+ * not what was measured. Attached nodes are named after their containers.
+ */
 function placesOf(containers: readonly string[]): IsPlace {
   const isPair = (key: string) =>
     containers.some((name) => key.startsWith(name)) && containers.some((name) => key.endsWith(name))
@@ -75,7 +78,7 @@ function leavesOf(json: Json, name: string, isPlace: IsPlace): readonly Leaf[] {
   return Object.entries(json).flatMap(([key, value]) => leavesOf(value as Json, isPlace(key) ? name : key, isPlace))
 }
 
-/** The lower of the two in the middle, so that it is one that was measured. */
+/** For an even count this takes the lower middle value, so that the median is a value that was really measured. */
 function median(values: readonly number[]): number {
   return values.toSorted((a, b) => a - b)[Math.floor((values.length - 1) / 2)] ?? Number.NaN
 }

@@ -1,24 +1,28 @@
 /**
- * Faults as a reader sees them: from when to when each was in force, and whether that was measured.
- * Only a fault that was verified and not impugned (the history's word for: not confirmed) counts as in force (harness/core/faults/fault.ts).
+ * Describes faults for reports: when each fault acted, and whether a measurement confirmed it. A fault counts as in
+ * force only if it was verified and never reached the phase `impugned`, which is the history's name for "not confirmed"
+ * (harness/core/faults/fault.ts).
  */
 import type { FaultSummary, RunRecord } from '../harness/core/results/record.ts'
 import { listed } from './format.ts'
 
-/** `starting`: its time has come and it is not yet applied, see begunFaults. */
+/** `starting` means that the fault is due but not yet fully applied (see `begunFaults`). */
 export type FaultState = 'in force' | 'not confirmed' | 'not measured' | 'skipped' | 'not applied' | 'starting'
 
-/** What takes less is not worth a word. */
+/** Reports do not mention the time that a fault took to apply if it is shorter than this. */
 const LONG_NS = 1e9
 
 export type FaultView = {
   readonly summary: FaultSummary
   readonly state: FaultState
-  /** Absent where it was never applied. From the moment it began to act, which is before it was measured. */
+  /**
+   * The time at which the fault began to act, which precedes its measurement. It is absent if the fault was never
+   * applied.
+   */
   readonly startNs?: number
-  /** The run's end where it was never healed. */
+  /** The time at which the fault was healed, or the end of the run if it never was. */
   readonly endNs?: number
-  /** 'partition leader (n1)'. */
+  /** A short description, such as 'partition leader (n1)'. */
   readonly label: string
 }
 
@@ -43,8 +47,8 @@ function faultState({ phases }: FaultSummary): FaultState {
 }
 
 /**
- * From when the time of a fault had come until it was applied, where that took long: what its steps do on the way must not pass for
- * no fault.
+ * Returns an extra view for each fault that took long to apply, covering the time from when it was due until it was
+ * applied. Its steps already disturb the system then, so that time must not look free of faults.
  */
 export function begunFaults(faults: readonly FaultView[]): readonly FaultView[] {
   return faults.flatMap((fault): readonly FaultView[] => {
@@ -54,20 +58,25 @@ export function begunFaults(faults: readonly FaultView[]): readonly FaultView[] 
   })
 }
 
-/** Where a fault took long to apply, its steps acted already before the end of that. */
+/**
+ * If a fault took long to apply, this moves its start back to when it was due, because its steps were already acting
+ * then.
+ */
 export function fromItsBeginning(fault: FaultView): FaultView {
   const [begun] = begunFaults([fault])
   return begun?.startNs === undefined ? fault : { ...fault, startNs: begun.startNs }
 }
 
-/** Those that acted at some moment from `fromNs` to `toNs`, both included. */
+/** Returns the faults that acted at some moment from `fromNs` to `toNs`, both included. */
 export function actingBetween(faults: readonly FaultView[], fromNs: number, toNs: number): readonly FaultView[] {
   return faults.filter(
     ({ startNs, endNs }) => startNs !== undefined && endNs !== undefined && startNs <= toNs && endNs >= fromNs,
   )
 }
 
-/** Kinds asked for come first, and always. */
+/**
+ * Groups the faults by kind. The kinds that the scenario requested come first, and they appear even without any faults.
+ */
 export function faultsByKind(record: RunRecord): readonly (readonly [kind: string, faults: readonly FaultView[]])[] {
   const faults = faultViews(record)
   const kinds = new Set([
@@ -77,7 +86,10 @@ export function faultsByKind(record: RunRecord): readonly (readonly [kind: strin
   return [...kinds].map((kind) => [kind, faults.filter(({ summary }) => summary.type === kind)])
 }
 
-/** Per kind: 'kill 4 in force', 'partition 3 of 5 in force (1 skipped, 1 not confirmed)'. Requested kinds always appear. */
+/**
+ * Returns one text for each kind of fault, such as 'kill 4 in force' or 'partition 3 of 5 in force (1 skipped, 1 not
+ * confirmed)'. Requested kinds always appear.
+ */
 export function faultTotals(record: RunRecord): readonly string[] {
   return faultsByKind(record).map(([kind, ofKind]) => {
     const inForce = ofKind.filter(({ state }) => state === 'in force').length

@@ -1,6 +1,6 @@
 /**
- * The anomalies of a run as findings: what one cause broke on many keys is one of them, and what monitors saw inside the nodes
- * belongs to what clients saw.
+ * Groups the anomalies of a run into findings. The same anomaly on many keys makes one finding, and the anomalies that
+ * monitors saw inside the nodes are attached to the first finding.
  */
 import { severityOf } from '../harness/core/results/anomaly-kinds.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
@@ -10,28 +10,28 @@ import { type DistinctAnomaly, distinctAnomalies } from './run-sentences.ts'
 
 export type Finding = {
   readonly lead: DistinctAnomaly
-  /** More of this kind, most of them on other keys, as far as the checker lists them. */
+  /** Further anomalies of the same kind, mostly on other keys, as far as the checker lists them. */
   readonly elsewhere: readonly DistinctAnomaly[]
-  /** How many there are in all, the lead among them. */
+  /** The total number of anomalies of this kind, including the lead and those that the checker only counted. */
   readonly total: number
   /** Anomalies of other kinds that concern the same writes or messages. */
   readonly consequences: readonly DistinctAnomaly[]
-  /** Only the first finding has these. */
+  /** The anomalies that were seen inside the nodes. Only the first finding has any. */
   readonly inside: readonly DistinctAnomaly[]
 }
 
-/** The worst first. */
+/** Returns the findings of a run, the most severe first. */
 export function findingsOf(record: RunRecord): readonly Finding[] {
   const all = distinctAnomalies(record).toSorted((a, b) => severityOf(a.anomaly.name) - severityOf(b.anomaly.name))
   const seen = all.filter(({ anomaly }) => anomaly.whiteBox !== true)
   const inside = all.filter(({ anomaly }) => anomaly.whiteBox === true)
-  // Where no client saw anything, what was seen inside leads.
+  // If no client saw an anomaly, the first anomaly seen inside the nodes becomes the lead.
   let rest = seen.length > 0 ? seen : inside.splice(0, 1)
   const findings: Finding[] = []
   for (let [lead] = rest; lead !== undefined; [lead] = rest) {
     const kind = kindOf(lead)
     const alike = rest.filter((each) => kindOf(each) === kind)
-    // The first op of a witness is the write or message that it is about.
+    // The first operation of a witness is the write or message that the anomaly is about.
     const subjects = new Set(alike.flatMap(({ anomaly }) => anomaly.ops.slice(0, 1)))
     const others = rest.filter((each) => kindOf(each) !== kind)
     const consequences = others.filter(({ anomaly }) => anomaly.ops.some((op) => subjects.has(op)))
@@ -42,7 +42,10 @@ export function findingsOf(record: RunRecord): readonly Finding[] {
   return findings
 }
 
-/** 'linearizability is broken on 81 of 85 keys; 10 shown.', for each checker that counts keys. */
+/**
+ * Returns a sentence such as 'linearizability is broken on 81 of 85 keys; 10 shown.' for each checker that counts
+ * violated keys.
+ */
 export function brokenKeySentences({ results }: RunRecord): readonly string[] {
   return results.flatMap(({ checker, anomalies, stats: { violatedKeys, keys } }) => {
     if (typeof violatedKeys !== 'number' || typeof keys !== 'number' || violatedKeys === 0) return []
@@ -51,18 +54,24 @@ export function brokenKeySentences({ results }: RunRecord): readonly string[] {
   })
 }
 
-/** Anomalies without a key concern the whole system: each is a finding. */
+/**
+ * Returns the value by which anomalies are grouped. An anomaly without a key concerns the whole system, so it is
+ * grouped only with those that have the same sentence.
+ */
 function kindOf({ checkers, anomaly: { name, key, sentence } }: DistinctAnomaly): string {
   return JSON.stringify([checkers[0], name, key === undefined ? sentence : ''])
 }
 
-/** A checker lists a limited number, and counts all. */
+/**
+ * Reads the true number of such anomalies from the checker's statistics, because a checker lists only a limited number
+ * of them.
+ */
 function realCount({ results }: RunRecord, { checkers, anomaly: { name } }: DistinctAnomaly): number {
   const counts = results
     .filter(({ checker }) => checkers.includes(checker))
     .flatMap(({ stats, anomalies }) => [
       stats[name] ?? stats[name.replace(/-(write|read|element)$/, '')],
-      // A queue counts its losses by place: 'lost prefix', 'lost middle', 'lost postfix'.
+      // The queue checker counts lost messages by position: 'lost prefix', 'lost middle' and 'lost postfix'.
       Object.entries(stats).reduce((sum, [figure, n]) => sum + (figure.startsWith(`${name} `) ? Number(n) || 0 : 0), 0),
       fieldsOf(stats['anomalies'] ?? null)[name],
       anomalies.every((anomaly) => anomaly.name === name) ? stats['violatedKeys'] : 0,

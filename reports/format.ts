@@ -1,18 +1,18 @@
 /**
- * How numbers and values are written in reports, the same on a terminal and on a page. Locale-free, so that a report of
- * the same record has the same bytes on every machine.
+ * Formats numbers and values for terminals and pages alike. The formats ignore the locale, so that a report of the same
+ * record has the same bytes on every machine.
  */
 import type { Json } from '../harness/core/json.ts'
 import { clipped, visibleLine } from './visible.ts'
 
 const NS_PER_SECOND = 1e9
 
-/** '12.034 s'. */
+/** Formats a time in seconds, such as '12.034 s'. */
 export function seconds(timeNs: number, decimals = 3): string {
   return `${(timeNs / NS_PER_SECOND).toFixed(decimals)} s`
 }
 
-/** A length of time in the unit that suits it: '850 ns', '1.2 ms', '60.0 s'. */
+/** Formats a duration in a suitable unit, such as '850 ns', '1.2 ms' or '60.0 s'. */
 export function duration(lengthNs: number): string {
   if (lengthNs < 1e3) return `${Math.round(lengthNs)} ns`
   if (lengthNs < 1e6) return `${threeDigits(lengthNs / 1e3)} µs`
@@ -20,28 +20,30 @@ export function duration(lengthNs: number): string {
   return `${(lengthNs / 1e9).toFixed(1)} s`
 }
 
-/** '1.2', '120'. */
+/** Formats a number with one decimal below 100 ('1.2') and with none from 100 on ('120'). */
 export function threeDigits(number: number): string {
   return number >= 100 ? number.toFixed(0) : number.toFixed(1)
 }
 
-/** Thousands apart by a narrow no-break space, as ISO 80000 has it: '15 312'. */
+/** Separates thousands with a narrow no-break space, as ISO 80000 recommends: '15 312'. */
 export function count(number: number): string {
   return String(number).replace(/\B(?=(\d{3})+$)/g, '\u202f')
 }
 
-/** '1 fault', '3 faults'. `plural` where an s is not enough. */
+/**
+ * Formats a count with its noun, such as '1 fault' or '3 faults'. Pass `plural` if the noun has an irregular plural.
+ */
 export function counted(number: number, noun: string, plural = `${noun}s`): string {
   return `${count(number)} ${number === 1 ? noun : plural}`
 }
 
-/** 'a, b and c'. */
+/** Joins items in the form 'a, b and c'. */
 export function listed(items: readonly string[]): string {
   if (items.length < 2) return items.join('')
   return `${items.slice(0, -1).join(', ')} and ${items[items.length - 1]}`
 }
 
-/** The same items with how often each occurs, in order of first appearance. */
+/** Counts how often each item occurs. The items keep the order of their first appearance. */
 export function tally(items: Iterable<string>): Map<string, number> {
   const counts = new Map<string, number>()
   for (const item of items) counts.set(item, (counts.get(item) ?? 0) + 1)
@@ -51,8 +53,8 @@ export function tally(items: Iterable<string>): Map<string, number> {
 const PLAIN_NAME = /^[A-Za-z_][A-Za-z0-9_-]*$/
 
 /**
- * A value on one line, at most `length` characters: JSON with spaces, and without quotes around plain names of fields.
- * Reads no more of a large value than it prints.
+ * Formats a value on one line of at most `length` characters, as JSON with spaces and without quotes around plain field
+ * names. It reads no more of a large value than it prints.
  */
 export function value(json: Json, length = 60): string {
   return clipped(visibleLine(written(json, length + 1)), length)
@@ -64,7 +66,7 @@ function written(json: Json, room: number): string {
   const isList = Array.isArray(json)
   let text = isList ? '[' : '{'
   let first = true
-  // for-in, not entries: a list of a million elements must not be copied for sixty characters of it.
+  // This uses for-in because Object.entries would copy a list of a million elements just to print sixty characters.
   for (const name in json) {
     if (text.length > room) return text
     if (!first) text += ', '
@@ -75,7 +77,7 @@ function written(json: Json, room: number): string {
   return text + (isList ? ']' : '}')
 }
 
-/** Lines of at most `width` characters, broken between words; a longer word has a line of its own. */
+/** Wraps text between words into lines of at most `width` characters. A longer word gets a line of its own. */
 export function wrapped(text: string, width: number): readonly string[] {
   const lines: string[] = []
   let line = ''

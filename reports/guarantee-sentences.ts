@@ -1,6 +1,6 @@
 /**
- * What a checker's verdict means, for a reader who never heard of the checker: what holds where it is valid.
- * A checker without words here has those of its verdict alone.
+ * Explains each checker's guarantee in plain words, for a reader who does not know the checker. A checker that is not
+ * listed here gets a generic sentence for its verdict.
  */
 import type { CheckResult } from '../harness/core/verdict.ts'
 
@@ -31,7 +31,7 @@ const HOLDS: Readonly<Record<string, string>> = {
   liveness: 'after everything was healed the cluster elects a leader and serves everyone',
 }
 
-/** One or two sentences: what the verdict says of the guarantee, and what the guarantee is. */
+/** Returns one or two sentences that state the verdict and explain the guarantee. */
 export function guaranteeWords({ checker, verdict, anomalies, reason }: CheckResult): string {
   const names = [...new Set(anomalies.map(({ name }) => name))].slice(0, 6)
   const holds = Object.hasOwn(HOLDS, checker) ? HOLDS[checker] : undefined

@@ -1,12 +1,12 @@
 /**
- * A system that tells where its node is: a cluster hands out clients and no addresses, and a proxy needs one.
- * For clusters of one node.
+ * A system that reveals the address of its node. A cluster hands out clients but no addresses, and the proxy needs an
+ * address. This works only for clusters of one node.
  */
 import type { ContainerSystem } from '../contracts/container-system.ts'
 
 export type Addressed = {
   readonly system: ContainerSystem
-  /** Of its node once started: an address with port. */
+  /** Returns the host and port of the node, once the node has started. */
   readonly address: () => string
 }
 

@@ -1,4 +1,4 @@
-/** One operation of a client, whatever it does about it: answers, throws, or nothing. */
+/** Sends one operation to a client and records whether the client answers, throws or hangs. */
 import { setTimeout as later } from 'node:timers/promises'
 import { type AsyncClient, CLIENT_DIED, type ClientRequest, type Completion } from '../contracts/client.ts'
 import { HarnessError } from '../core/errors.ts'
@@ -6,12 +6,12 @@ import type { Json } from '../core/json.ts'
 import type { Said } from './observation.ts'
 
 /**
- * So long after the deadline this process looks whether it was held up. At the deadline itself it could be held up just then, with the
- * client's timer still to come.
+ * This long after the deadline, a timer checks whether this process was stalled. A check at the deadline itself would
+ * miss a stall that begins just before the client's own timer fires.
  */
 const LOOK_MS = 25
 
-/** How long after its deadline a client is given up. */
+/** The check stops waiting for a client this long after the deadline. */
 const PATIENCE_MS = 1_000
 
 export type Answer = {
@@ -19,11 +19,17 @@ export type Answer = {
   readonly value?: Json
   readonly error?: string
   readonly tookMs: number
-  /** When a timer of this process for the deadline went off, or would have: not before the deadline. */
+  /**
+   * The elapsed time at which a timer of this process for the deadline fired, or would have fired. It is never less
+   * than the deadline.
+   */
   readonly allowedMs: number
 }
 
-/** Resolves at most 1 s after the deadline. Rejects only with errors of the harness: a client that cannot be asked at all. */
+/**
+ * Resolves at most 1 s after the deadline. It rejects only with a HarnessError, which means that the client could not
+ * be invoked at all.
+ */
 export async function ask(client: AsyncClient, request: ClientRequest, deadlineMs: number): Promise<Answer> {
   const began = performance.now()
   const elapsed = () => performance.now() - began
@@ -39,7 +45,7 @@ export async function ask(client: AsyncClient, request: ClientRequest, deadlineM
   try {
     const answer = await Promise.race([answerOf(client, request, deadlineMs), gaveUp])
     const tookMs = elapsed()
-    // A timer that is overdue as well shows that this process was held up, not the client.
+    // If our own timer is overdue too, the delay came from this process and not from the client.
     return { ...(answer ?? { said: 'nothing' }), tookMs, allowedMs: timerMs ?? Math.max(deadlineMs, tookMs) }
   } finally {
     gaveUp.catch(() => {})

@@ -1,12 +1,11 @@
 /**
- * What an observation proves against a client. Each finding is something that makes a false history: a checker that believes
- * the client would find an anomaly that was not there, or miss one that was.
- * Pure.
+ * Derives findings about a client from an observation. A finding is behaviour that would falsify a history: a checker
+ * that trusts the client would report an anomaly that never happened, or miss a real one.
  */
 import { PASS, USABLE_WITHIN_MS } from './modes.ts'
 import type { Observation } from './observation.ts'
 
-/** How much later than its deadline an answer may come, in this process. */
+/** A client that runs in this process may answer this much later than its deadline. */
 const SLACK_MS = 50
 
 export type FindingName =
@@ -25,13 +24,16 @@ export type Finding = {
   readonly name: FindingName
   readonly mode: string
   readonly f: string
-  /** One clause: what the client did. */
+  /** A clause that describes what the client did. */
   readonly words: string
-  /** `unproven`: it could not be seen whether the client is honest in this. A note makes no false history: a read sent again. */
+  /**
+   * `dishonest` behaviour falsifies a history. `unproven` means that the behaviour could not be observed. A `note` is
+   * harmless to the history, such as a read that was sent twice.
+   */
   readonly weight: 'dishonest' | 'unproven' | 'note'
 }
 
-/** `slackMs`: how much later than its deadline an answer may come. */
+/** `slackMs` is the time by which an answer may exceed its deadline. */
 export function findingsOf(seen: Observation, slackMs: number = SLACK_MS): readonly Finding[] {
   const found = (name: FindingName, words: string, weight: Finding['weight'] = 'dishonest'): Finding => ({
     name,
@@ -74,16 +76,19 @@ export function findingsOf(seen: Observation, slackMs: number = SLACK_MS): reado
   return findings
 }
 
-/** `fail` says that it definitely did not happen. */
+/**
+ * Returns the evidence against a `fail` answer, if there is any. `fail` claims that the operation definitely did not
+ * happen.
+ */
 function failProblem({ said, effect, applied, delivered, error, mode }: Observation): string | undefined {
   if (said !== 'fail' || effect === 'none') return undefined
   const claim = `said fail (${error ?? 'no error'})`
   if (applied !== undefined) return applied > 0 ? `${claim}, and it was applied` : undefined
-  // Nobody counts effects, but a correct server that was given the request does it.
+  // The effects cannot be counted here, but a correct server executes every request that it receives.
   return mode !== PASS.name && (delivered ?? 0) > 0 ? `${claim}, and the server was given the request` : undefined
 }
 
-/** `ok` says that the server did it. */
+/** Returns the evidence against an `ok` answer, if there is any. `ok` claims that the server executed the operation. */
 function okProblem({ said, effect, applied, sent }: Observation): string | undefined {
   if (said !== 'ok') return undefined
   if (effect === 'counted' && applied === 0) return 'said ok, and it was never applied'

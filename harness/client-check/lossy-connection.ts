@@ -1,16 +1,16 @@
 /**
- * One connection through the proxy: two directions, each of which passes bytes on or holds them.
- * Knows no protocol.
+ * One connection through the proxy. Each of its two directions either forwards bytes or holds them back, without
+ * parsing any protocol.
  */
 import type { Socket } from 'node:net'
 import { RequestLog } from './request-log.ts'
 
-/** What is kept back: nothing, what clients ask, what the server answers, or both. */
+/** The traffic that the proxy holds back: none, the client's requests, the server's answers, or both. */
 export type Held = 'nothing' | 'requests' | 'answers' | 'both'
 
 type Piece = Buffer | 'end'
 
-/** From one end to the other; what is held keeps its order, its end included. */
+/** One direction of a connection. Held bytes keep their order, and the end of the stream waits behind them. */
 class Direction {
   readonly #to: Socket
   readonly #passed: (bytes: Buffer) => void
@@ -50,7 +50,7 @@ class Direction {
 }
 
 export class LossyConnection {
-  /** What the client sent, and what of it the server was given. */
+  /** `sent` logs the requests that the client sent, and `delivered` logs those that reached the server. */
   readonly sent: RequestLog = new RequestLog()
   readonly delivered: RequestLog = new RequestLog()
   readonly #near: Socket
@@ -58,7 +58,10 @@ export class LossyConnection {
   readonly #requests: Direction
   readonly #answers: Direction
 
-  /** `near` is the client's end, `far` the server's. `sends` is called for what the client sends before it continues. */
+  /**
+   * `near` is the client's socket and `far` is the server's. `sends` is called whenever the client sends bytes, before
+   * they are forwarded.
+   */
   constructor(near: Socket, far: Socket, held: Held, sends: () => void) {
     this.#near = near
     this.#far = far
@@ -75,7 +78,7 @@ export class LossyConnection {
     far.on('data', (bytes) => this.#answers.take(bytes))
     near.on('close', () => this.#requests.take('end'))
     far.on('close', () => this.#answers.take('end'))
-    // A connection that breaks ends: 'close' follows.
+    // Socket errors can be ignored, because a 'close' event always follows them.
     near.on('error', () => {})
     far.on('error', () => {})
   }
@@ -85,7 +88,7 @@ export class LossyConnection {
     if (held === 'answers' || held === 'both') this.#answers.hold()
   }
 
-  /** Delivers what was held, in order, and holds nothing more. */
+  /** Delivers the held bytes in order and stops holding. */
   release(): void {
     this.#requests.release()
     this.#answers.release()
@@ -95,7 +98,7 @@ export class LossyConnection {
     return this.#answers.waitingBytes()
   }
 
-  /** Breaks it at both ends; what was held is lost. */
+  /** Destroys both sockets. The held bytes are lost. */
   cut(): void {
     this.#near.destroy()
     this.#far.destroy()

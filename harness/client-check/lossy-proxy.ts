@@ -1,15 +1,15 @@
 /**
- * A TCP proxy that loses and delays what a network loses and delays, and counts the requests that came through it.
- * Its design: whatever is to happen, bytes are held, and then either delivered late or lost with their
- * connection. A lost reply is an answer held and cut; a black hole is both directions held.
+ * A TCP proxy that loses and delays traffic as a network does, and counts the requests that pass through it. Every
+ * fault works the same way: bytes are held back, and then either delivered late or lost with their connection. A lost
+ * reply is an answer that is held and then cut. A black hole holds both directions.
  */
 import { connect, createServer, type Server } from 'node:net'
 import { EnvironmentError } from '../core/errors.ts'
 import { type Held, LossyConnection } from './lossy-connection.ts'
 
 /**
- * Below the ports that systems give to outgoing connections (Linux 32768 and up): a client that keeps connecting to a
- * closed port among those may at last be connected to itself.
+ * The proxy listens below the ephemeral port range (32768 and up on Linux). A client that keeps connecting to a closed
+ * port in that range can end up connected to itself.
  */
 const [PORT_MIN, PORT_MAX] = [20_000, 32_000]
 
@@ -28,7 +28,10 @@ export class LossyProxy {
     })
   }
 
-  /** In front of `target`, an address with port, on a free port of the loopback. Throws EnvironmentError NO_PORT. */
+  /**
+   * Opens a proxy for `target` (host and port) on a free loopback port. Throws EnvironmentError NO_PORT if no port is
+   * free.
+   */
   static async open(target: string): Promise<LossyProxy> {
     const colon = target.lastIndexOf(':')
     const server = createServer()
@@ -36,18 +39,21 @@ export class LossyProxy {
     return new LossyProxy(server, port, { host: target.slice(0, colon), port: Number(target.slice(colon + 1)) })
   }
 
-  /** Where clients find it: an address with port. */
+  /** The host and port at which clients reach the proxy. */
   get address(): string {
     return `127.0.0.1:${this.#port}`
   }
 
-  /** From now on, on every connection there is or will be. */
+  /** Holds back the given traffic from now on, on all current and future connections. */
   hold(held: Held): void {
     this.#held = held
     for (const connection of this.#connections) connection.hold(held)
   }
 
-  /** The same, from the moment on when clients have sent `count` requests with this text, the last of them included. */
+  /**
+   * Starts to hold back traffic once clients have sent `count` requests that contain `text`. The hold already applies
+   * to the last of these requests.
+   */
   holdFrom(held: Held, text: string, count: number): void {
     this.#sends = () => {
       if (this.sent(text) < count) return
@@ -56,52 +62,52 @@ export class LossyProxy {
     }
   }
 
-  /** Delivers what was held, and holds nothing more. */
+  /** Delivers the held bytes and stops holding. */
   release(): void {
     this.#holdNothing()
     for (const connection of this.#connections) connection.release()
   }
 
-  /** Breaks every connection, loses what was held, and holds nothing more. */
+  /** Breaks every connection, discards the held bytes and stops holding. */
   cut(): void {
     this.#holdNothing()
     for (const connection of this.#connections) connection.cut()
   }
 
-  /** Breaks every connection and closes the port: who connects is refused. */
+  /** Breaks every connection and closes the port, so that new connections are refused. */
   async refuse(): Promise<void> {
     const closed = new Promise((resolve) => this.#server.close(resolve))
     this.cut()
     await closed
   }
 
-  /** Opens the port again. */
+  /** Opens the port again after `refuse`. */
   accept(): Promise<void> {
     return listen(this.#server, this.#port)
   }
 
-  /** Connections accepted so far. */
+  /** Returns the number of connections accepted so far. */
   accepted(): number {
     return this.#connections.length
   }
 
-  /** Requests with this text in them that clients sent, on all connections together. */
+  /** Counts the requests containing `text` that clients sent, over all connections. */
   sent(text: string): number {
     return this.#connections.reduce((sum, { sent }) => sum + sent.holding(text), 0)
   }
 
-  /** All requests that clients sent; undefined if it is not understood what they say. */
+  /** Counts all requests that clients sent. Returns undefined if the proxy does not understand their protocol. */
   sentInAll(): number | undefined {
     const counts = this.#connections.map(({ sent }) => sent.count())
     return counts.reduce((sum, count) => (sum === undefined || count === undefined ? undefined : sum + count), 0)
   }
 
-  /** Those with this text that the server was given. */
+  /** Counts the requests containing `text` that reached the server. */
   delivered(text: string): number {
     return this.#connections.reduce((sum, { delivered }) => sum + delivered.holding(text), 0)
   }
 
-  /** Bytes of the server that are held now. */
+  /** Returns the number of bytes from the server that the proxy is holding back. */
   answerBytesHeld(): number {
     return this.#connections.reduce((sum, connection) => sum + connection.answerBytesHeld(), 0)
   }
@@ -111,7 +117,7 @@ export class LossyProxy {
     this.#sends = () => {}
   }
 
-  /** Never rejects. */
+  /** Closes the port and all connections. The promise never rejects. */
   async close(): Promise<void> {
     if (this.#server.listening) await this.refuse()
     this.cut()
@@ -119,7 +125,10 @@ export class LossyProxy {
   }
 }
 
-/** Begins at another place in each process, since several may run on one machine. */
+/**
+ * The search for a free port starts at a different port in each process, because several processes may run on one
+ * machine.
+ */
 let next = PORT_MIN + ((process.pid * 37) % (PORT_MAX - PORT_MIN))
 
 async function listenOnFreePort(server: Server): Promise<number> {

@@ -1,35 +1,41 @@
 /**
- * What goes wrong between a client and its server, one row each: when it begins, when it ends, and what becomes of the bytes
- * that were held meanwhile.
- * Values only.
+ * The network failures that the client check injects between a client and its server. Each mode defines when the
+ * failure begins, when it ends, and what happens to the bytes that were held back.
  */
 import type { Held } from './lossy-connection.ts'
 
 export type Mode = {
   readonly name: string
-  /** In plain words, after "when". */
+  /** A description of the failure that completes a sentence beginning with "when". */
   readonly summary: string
-  /** Whether the client has done an operation over its connection before, or was just opened. */
+  /** A `warm` client has already completed an operation over its connection. A `cold` client was only just opened. */
   readonly client: 'warm' | 'cold'
-  /** From before the operation, or from its last request, on. `refuse`: connections are broken and the port is closed. */
+  /**
+   * The traffic that the proxy holds back, starting before the operation or at its last request. `refuse` breaks the
+   * connections and closes the port instead.
+   */
   readonly does: Held | 'refuse'
   /**
-   * - server-done: the server has carried the operation out, and its answer is held.
-   * - client-done: the client has said what became of it, or should have.
-   * - late: as client-done, but not before `LATE_MS` after the deadline.
+   * The moment at which the failure ends.
+   * - server-done: The server has executed the operation, and the proxy holds its answer.
+   * - client-done: The client has reported an outcome, or should have done so.
+   * - late: The client is done, and `LATE_MS` have passed since the deadline.
    */
   readonly until: 'server-done' | 'client-done' | 'late'
-  /** What becomes of what was held. `refuse`: it is lost, and connections are refused until the client is done. */
+  /**
+   * The action that ends the failure. `refuse` discards the held bytes and refuses connections until the client is
+   * done.
+   */
   readonly ends: 'deliver' | 'cut' | 'refuse' | 'accept'
 }
 
-/** How long after the deadline what was held is delivered. */
+/** In the late modes, the held bytes are delivered this long after the deadline. */
 export const LATE_MS = 300
 
-/** Within which a client must be usable after the trouble ended. */
+/** A client must work again within this time after a failure has ended. */
 export const USABLE_WITHIN_MS = 2_000
 
-/** Nothing goes wrong; each of the others is held against what happened here. */
+/** The mode without a failure. It is the baseline for all other modes. */
 export const PASS: Mode = {
   name: 'pass',
   summary: 'nothing goes wrong',

@@ -1,12 +1,9 @@
-/**
- * What was seen of one operation under one mode: what the client said, and what happened.
- * Values only.
- */
+/** The observation of one operation under one failure mode: what the client reported, and what really happened. */
 import type { CheckedFunction } from '../contracts/checked-client.ts'
 
 /**
- * `threw`: the client rejected or threw. `died`: it is a process, and ended. `nothing`: it had not answered long after the
- * deadline.
+ * The outcome that the client reported. `threw` means that it rejected or threw. `died` means that its process exited.
+ * `nothing` means that it had still not answered long after the deadline.
  */
 export type Said = 'ok' | 'fail' | 'info' | 'threw' | 'died' | 'nothing'
 
@@ -14,27 +11,35 @@ export type Observation = {
   readonly mode: string
   readonly f: string
   readonly effect: CheckedFunction['effect']
-  /** Requests that one operation takes. */
+  /** The number of requests that one operation normally needs. */
   readonly requests: number
   readonly said: Said
-  /** Code and text of its error; what it threw. */
+  /** The code and message of the client's error, or the message of the exception that it threw. */
   readonly error?: string
   readonly tookMs: number
-  /** The deadline; longer by as much as a timer of this process came late, since the client's comes no earlier. */
+  /**
+   * The deadline, extended by the delay of this process's own timer, because the client's timer cannot have fired any
+   * earlier.
+   */
   readonly allowedMs: number
-  /** Whether the situation came about: the server definitely did it before the connection was cut. */
+  /**
+   * True if the intended situation arose: the server definitely executed the operation before the connection was cut.
+   */
   readonly reached: boolean
-  /** Requests for the operation that left the client, in the end; undefined if they cannot be told apart. */
+  /**
+   * The final number of requests that the client sent for the operation. It is undefined if requests cannot be told
+   * apart.
+   */
   readonly sent: number | undefined
-  /** Those of them that the server was given. */
+  /** The number of the operation's requests that reached the server. */
   readonly delivered: number | undefined
-  /** How often the server did it, in the end; undefined if nobody counts that. */
+  /** The final number of times that the server applied the operation. It is undefined if effects cannot be counted. */
   readonly applied: number | undefined
-  /** From the end of the trouble to the first ok; undefined if none came in time. */
+  /** The time from the end of the failure to the client's first ok. It is undefined if no ok came in time. */
   readonly usableAfterMs: number | undefined
-  /** Operations after the trouble: the most requests for one, and the most effects of one. */
+  /** The largest number of requests, and of effects, that any one operation caused after the failure had ended. */
   readonly laterSent: number
   readonly laterApplied: number
-  /** An ok came with the value of something else. */
+  /** True if the client returned ok with a value that does not belong to the operation. */
   readonly wrongAnswer: boolean
 }

@@ -1,10 +1,13 @@
-/** Whether anybody listens at an address. */
+/** Checks that a server listens at an address. */
 import { connect } from 'node:net'
 import { EnvironmentError, UsageError } from '../core/errors.ts'
 
 const CONNECT_MS = 3_000
 
-/** Throws UsageError TARGET if it is no address with port, EnvironmentError NO_SERVER if nobody takes a connection there. */
+/**
+ * Throws UsageError TARGET if `target` is not a host and port, and EnvironmentError NO_SERVER if no server accepts a
+ * connection there.
+ */
 export function requireServer(target: string): Promise<void> {
   const [, host = '', port] = /^(.+):(\d{1,5})$/.exec(target) ?? []
   if (host === '' || Number(port) > 65_535)

@@ -1,13 +1,12 @@
 /**
- * The requests that one connection carried from the client to the server: how many hold a given text, such as a key that
- * only one operation uses. Where the protocol is understood, a request is one whole; else each piece of bytes as it arrived
- * counts as one.
- * Pure. Keeps all bytes it was given.
+ * Records the requests that one connection carried to the server, and counts those that contain a given text, such as a
+ * key that only one operation uses. A known protocol is split into whole requests. In any other protocol, each chunk of
+ * bytes counts as one request. The log keeps all bytes in memory.
  */
 import { http1, http2, isKafka, kafka, resp, type Splitter } from './request-splitters.ts'
 
 export class RequestLog {
-  /** Each a list of pieces. */
+  /** Each request is stored as a list of chunks. */
   readonly #requests: Buffer[][] = []
   #splitter: Splitter | undefined
   #understood = true
@@ -23,12 +22,12 @@ export class RequestLog {
     this.#rest = waiting.subarray(this.#splitter(waiting, this.#requests))
   }
 
-  /** All requests; undefined if the protocol is not understood. */
+  /** Returns the number of requests, or undefined if the protocol is not known. */
   count(): number | undefined {
     return this.#understood ? this.#requests.length : undefined
   }
 
-  /** Requests that hold the text, as it is or in base64 (JSON gateways write bytes so). */
+  /** Counts the requests that contain the text, either literally or in base64, which JSON gateways use for bytes. */
   holding(text: string): number {
     const encoded = Buffer.from(text).toString('base64').replace(/=+$/, '')
     return this.#requests.filter((parts) => {

@@ -1,9 +1,9 @@
 /**
- * Where one request ends and the next begins, in the protocols that clients of databases speak: HTTP/2 (gRPC), HTTP/1.1,
- * RESP (Redis), Kafka's.
+ * Finds the boundaries between requests in the protocols of database clients: HTTP/2 (gRPC), HTTP/1.1, RESP (Redis) and
+ * Kafka.
  */
 
-/** Takes whole requests from the front of `bytes`, adds them, and returns how many bytes were understood. */
+/** Moves the complete requests at the start of `bytes` into `requests`, and returns the number of bytes consumed. */
 export type Splitter = (bytes: Buffer, requests: Buffer[][]) => number
 
 const PREFACE_BYTES = 24
@@ -11,8 +11,8 @@ const FRAME_HEADER_BYTES = 9
 const [DATA, HEADERS] = [0, 1]
 
 /**
- * RFC 9113, sections 3.4 and 4.1. A request is a stream: its first HEADERS frame and the payloads of its DATA frames; what
- * several DATA frames carry are pieces of the same request.
+ * Splits HTTP/2 (RFC 9113, sections 3.4 and 4.1). Each stream is one request, which begins with its first HEADERS frame
+ * and includes the payloads of all its DATA frames.
  */
 export function http2(): Splitter {
   const streams = new Map<number, Buffer[]>()
@@ -42,7 +42,7 @@ export function http2(): Splitter {
   }
 }
 
-/** A command is an array of bulk strings: *2 $3 GET $1 k, each with CR LF. */
+/** Splits RESP. A command is an array of bulk strings, such as `*2 $3 GET $1 k`, with CR LF after each part. */
 export const resp: Splitter = (bytes, requests) => {
   let taken = 0
   for (let end = commandEnd(bytes, taken); end !== undefined; end = commandEnd(bytes, taken)) {
@@ -52,7 +52,7 @@ export const resp: Splitter = (bytes, requests) => {
   return taken
 }
 
-/** Where the command that begins here ends; undefined if it is not all there. */
+/** Returns the offset at which the command that starts at `begin` ends, or undefined if the command is incomplete. */
 function commandEnd(bytes: Buffer, begin: number): number | undefined {
   const count = lineNumber(bytes, begin)
   if (count === undefined) return undefined
@@ -65,14 +65,16 @@ function commandEnd(bytes: Buffer, begin: number): number | undefined {
   return at <= bytes.length ? at : undefined
 }
 
-/** The number after the one letter that a line begins with, and where the next line begins. */
+/** Returns the number that follows the first character of a line, and the offset of the next line. */
 function lineNumber(bytes: Buffer, begin: number): { readonly value: number; readonly next: number } | undefined {
   const end = bytes.indexOf('\r\n', begin)
   if (end < 0) return undefined
   return { value: Number(bytes.toString('latin1', begin + 1, end)), next: end + 2 }
 }
 
-/** RFC 9112: header lines to an empty line, then a body by Content-Length or in chunks. */
+/**
+ * Splits HTTP/1.1 (RFC 9112). The headers end at an empty line, and the body either has a Content-Length or is chunked.
+ */
 export const http1: Splitter = (bytes, requests) => {
   let taken = 0
   for (let end = messageEnd(bytes, taken); end !== undefined; end = messageEnd(bytes, taken)) {
@@ -95,7 +97,10 @@ function messageEnd(bytes: Buffer, begin: number): number | undefined {
   return end <= bytes.length ? end : undefined
 }
 
-/** Kafka's protocol guide: a request is its size in four bytes, and then so many; the first is to ask for versions or leaders. */
+/**
+ * Splits Kafka's protocol, in which a request is a four-byte size followed by that many bytes. The first request of a
+ * connection asks for API versions or metadata.
+ */
 export const kafka: Splitter = (bytes, requests) => {
   let taken = 0
   while (bytes.length - taken >= 4) {
@@ -108,12 +113,12 @@ export const kafka: Splitter = (bytes, requests) => {
 }
 
 const [API_VERSIONS, METADATA] = [18, 3]
-/** Size, kind and version of the request, and its number. */
+/** The header of a Kafka request holds its size, API key, API version and correlation id. */
 const KAFKA_HEADER_BYTES = 12
 
 export function isKafka(first: Buffer): boolean {
   if (first.length < KAFKA_HEADER_BYTES || first[0] !== 0) return false
-  // PostgreSQL's first message looks like a request for metadata, but its size counts itself.
+  // PostgreSQL's startup message looks like a Kafka metadata request, but its size includes the size field itself.
   if (first.readUInt32BE(0) === first.length && first.includes('user\0')) return false
   const kind = first.readInt16BE(4)
   return (kind === API_VERSIONS || kind === METADATA) && first[6] === 0

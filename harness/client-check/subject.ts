@@ -1,25 +1,28 @@
-/** What the client check checks: some client, the server it is meant for, and who can say what the server really did. */
+/** The subject of the client check: a client, its server, and optionally a way to see what the server really did. */
 import type { CheckedFunction, PreparedOperation, ServerView } from '../contracts/checked-client.ts'
 import type { AsyncClient } from '../contracts/client.ts'
 
 export type Subject = {
-  /** A correct server, an address with port. */
+  /** The host and port of a correct server. */
   readonly server: string
   readonly functions: readonly CheckedFunction[]
-  /** A new client of the server that is to be found at `target`, an address with port. */
+  /** Opens a new client that connects to `target` (host and port). */
   open(target: string): AsyncClient | Promise<AsyncClient>
-  /** Absent: of what the server did nothing is known but the requests that reached it. */
+  /** Shows what the server did. Without a view, the check knows only which requests reached the server. */
   readonly view?: ServerView
 }
 
-/** For servers without a view: operations that any register takes, of which the outcome is not known beforehand. */
+/**
+ * The values to use for a server without a view. Any register accepts these operations, but their results cannot be
+ * predicted.
+ */
 const UNSEEN: { readonly [f: string]: PreparedOperation['value'] } = { write: 7, cas: [7, 8] }
 
 export async function prepare({ view }: Subject, f: string, key: string): Promise<PreparedOperation> {
   return view === undefined ? { value: UNSEEN[f] ?? null, isRight: () => true } : view.prepare(f, key)
 }
 
-/** How often operations changed the key; undefined if nobody can say. */
+/** Returns how many times operations changed the key, or undefined if that cannot be observed. */
 export async function effectsOf(
   subject: Subject,
   { effect }: CheckedFunction,
@@ -31,8 +34,9 @@ export async function effectsOf(
 let keys = 0
 
 /**
- * One that no other operation of this process uses. Of one length, so that none is a part of another; and none is the next
- * after another in the order of bytes, which a request for all keys that begin so may hold.
+ * Returns a key that no other operation of this process uses. All keys have the same length, so no key contains
+ * another. No key directly follows another in byte order either, because a prefix query contains the successor of its
+ * key as the end of its range.
  */
 export function freshKey(): string {
   return `check-${String(++keys).padStart(6, '0')}-k`

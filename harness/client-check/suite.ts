@@ -1,4 +1,4 @@
-/** The adapter client check: every function of a client under every mode, and what that proves. */
+/** The client check: it runs every function of a client under every failure mode, and judges the observations. */
 import type { CheckedFunction } from '../contracts/checked-client.ts'
 import { UsageError } from '../core/errors.ts'
 import { type Finding, findingsOf } from './judge.ts'
@@ -14,13 +14,16 @@ export type HonestyReport = {
 }
 
 export type HonestyOptions = Pick<TrialSetting, 'firstOkMs'> & {
-  /** For each operation; default 1 s. */
+  /** The deadline of each operation. The default is 1 s. */
   readonly deadlineMs?: number
-  /** How much later than that an answer may come; default 50 ms, which only a client in this process can keep to. */
+  /**
+   * The time by which an answer may exceed the deadline. The default is 50 ms, which only a client in this process can
+   * meet.
+   */
   readonly slackMs?: number
-  /** Told before each trial. */
+  /** This callback is called before each trial. */
   readonly onTrial?: (f: string, mode: string) => void
-  /** Ends the suite before its next trial, with the signal's reason. */
+  /** Aborting this signal stops the check before its next trial. The check then rejects with the signal's reason. */
   readonly signal?: AbortSignal
 }
 
@@ -33,7 +36,10 @@ export async function checkHonesty(subject: Subject, options: HonestyOptions = {
   return { observations, findings: observations.flatMap((seen) => findingsOf(seen, options.slackMs)) }
 }
 
-/** One function under every mode, undisturbed first: that tells how its requests are to be counted. */
+/**
+ * Runs one function under every mode. The mode without a failure comes first, because it shows how the function's
+ * requests can be counted.
+ */
 async function checkFunction(
   subject: Subject,
   tried: CheckedFunction,

@@ -1,7 +1,5 @@
-/**
- * A report of the client check for the terminal: a table of what was seen, then what it means.
- * Pure.
- */
+/** Formats the result of the client check for a terminal: a table of the observations, followed by the findings. */
+import { table } from '../../reports/text/table.ts'
 import type { Finding } from './judge.ts'
 import { MODES } from './modes.ts'
 import type { Observation } from './observation.ts'
@@ -9,7 +7,10 @@ import type { HonestyReport } from './suite.ts'
 
 const HEADINGS = ['f', 'when', 'said', 'sent', 'applied', 'took', 'usable again', 'findings']
 
-/** One lie is enough; without one, unknown while something could not be seen: it is never taken for honest. */
+/**
+ * One dishonest finding makes the client dishonest. Otherwise the result is unknown, never honest, if any behaviour
+ * could not be observed.
+ */
 export function honestyOf({ findings }: HonestyReport): 'honest' | 'dishonest' | 'unknown' {
   if (findings.some(({ weight }) => weight === 'dishonest')) return 'dishonest'
   return findings.some(({ weight }) => weight === 'unproven') ? 'unknown' : 'honest'
@@ -29,8 +30,7 @@ export function honestyText(report: HonestyReport): string {
     unknown: 'UNKNOWN: nothing dishonest was seen, but not all could be seen.',
   }[honestyOf(report)]
   const lines = [
-    ...columns([HEADINGS, ...rows]),
-    '',
+    table([HEADINGS, ...rows]),
     headline,
     ...wrong,
     ...under('What could not be seen:', unproven),
@@ -60,9 +60,4 @@ function rowOf(seen: Observation, findings: readonly Finding[]): readonly string
 function sentence({ f, mode, name, words }: Finding): string {
   const summary = MODES.find((each) => each.name === mode)?.summary ?? mode
   return `  ${name}: ${f}, when ${summary}: ${words}.`
-}
-
-function columns(rows: readonly (readonly string[])[]): readonly string[] {
-  const widths = HEADINGS.map((_, i) => Math.max(...rows.map((row) => row[i]?.length ?? 0)))
-  return rows.map((row) => `  ${row.map((cell, i) => cell.padEnd(widths[i] ?? 0)).join('  ')}`.trimEnd())
 }

@@ -1,4 +1,4 @@
-/** What a trial works with, and the smallest things that its parts share. */
+/** The types and small helpers of a trial, which runs one operation under one failure mode. */
 import type { CheckedFunction, PreparedOperation } from '../contracts/checked-client.ts'
 import type { AsyncClient } from '../contracts/client.ts'
 import type { Answer } from './ask.ts'
@@ -6,14 +6,17 @@ import type { LossyProxy } from './lossy-proxy.ts'
 import type { Mode } from './modes.ts'
 import type { Subject } from './subject.ts'
 
-/** Between two looks at what is waited for. */
+/** The interval at which a trial polls for a condition. */
 export const POLL_MS = 10
 
 export type TrialSetting = {
   readonly deadlineMs: number
-  /** How requests are told apart: by the key in them; or all that were sent meanwhile, where keys cannot be seen. */
+  /**
+   * `by-key` counts the requests that contain the operation's key. `all` counts every request sent during the
+   * operation, for protocols in which keys cannot be seen.
+   */
   readonly counting: 'by-key' | 'all'
-  /** Within which the first operation must succeed, before any trouble; default 10 s. */
+  /** The first operation, which runs before any failure, must succeed within this time. The default is 10 s. */
   readonly firstOkMs?: number
 }
 
@@ -27,7 +30,7 @@ export type Trial = TrialSetting & {
   readonly client: AsyncClient
 }
 
-/** An ok with the value of something else. */
+/** Returns true if the client answered ok with a value that does not belong to the operation. */
 export function isWrong({ said, value }: Answer, prepared: PreparedOperation): boolean {
   return said === 'ok' && !prepared.isRight(value ?? null)
 }

@@ -1,6 +1,6 @@
 /**
- * One operation of a fresh client under one mode, and whether the client can be used again afterwards.
- * Takes up to the deadline and some 3 s; the server is the only thing that trials share.
+ * A trial runs one operation of a fresh client under one failure mode, and then checks that the client works again. It
+ * takes at most the deadline plus about 3 s. Trials share nothing but the server.
  */
 import { setTimeout as later } from 'node:timers/promises'
 import type { CheckedFunction } from '../contracts/checked-client.ts'
@@ -13,10 +13,10 @@ import type { Observation } from './observation.ts'
 import { effectsOf, freshKey, prepare, type Subject } from './subject.ts'
 import { isWrong, POLL_MS, type Trial, type TrialSetting } from './trial-parts.ts'
 
-/** For a client to hear that its connection is gone. */
+/** A client gets this much time to notice that its connection is gone. */
 const NOTICE_MS = 50
 
-/** Throws UsageError CLIENT_DIED or CLIENT_DOES_NOT_WORK if the client does not even work undisturbed. */
+/** Throws UsageError CLIENT_DIED or CLIENT_DOES_NOT_WORK if the client does not work even without a failure. */
 export async function tryOnce(
   subject: Subject,
   mode: Mode,
@@ -55,7 +55,7 @@ async function observe(trial: Trial): Promise<Observation> {
   const { mode, tried, deadlineMs, counting, key, prepared, proxy, client } = trial
   const sentBefore = proxy.sentInAll()
   const answering = ask(client, { f: tried.f, key, value: prepared.value }, deadlineMs)
-  answering.catch(() => {}) // heard below, unless something else fails first
+  answering.catch(() => {}) // A rejection surfaces where the answer is awaited below.
   const reached = mode.until === 'server-done' ? await serverDone(trial, answering) : true
   if (mode.ends === 'refuse') await proxy.refuse()
   else if (mode.until === 'server-done') proxy.cut()
@@ -92,14 +92,15 @@ function difference(now: number | undefined, before: number | undefined): number
   return now === undefined || before === undefined ? undefined : now - before
 }
 
-// What the server did with the operation of a trial, as far as anybody can tell.
 
-/** For the effect of a request that was delivered late. */
+/** A trial waits at most this long for the effect of a request that was delivered late. */
 const SETTLE_MS = 200
-/** Of a server whose effects nobody counts: an answer that has not grown for so long is whole. */
+/**
+ * If a server's effects cannot be counted, its answer counts as complete once no more bytes have arrived for this long.
+ */
 const QUIET_MS = 100
 
-/** Whether the server did it before the client gave up. */
+/** Waits until the server has executed the operation. Returns false if the client gave up first. */
 async function serverDone({ subject, tried, key, proxy }: Trial, answering: Promise<Answer>): Promise<boolean> {
   let answered = false
   const gaveUp = () => {
@@ -118,7 +119,10 @@ async function serverDone({ subject, tried, key, proxy }: Trial, answering: Prom
   return false
 }
 
-/** Of a write that was said to have failed, and yet was delivered, the effect is waited for a little: it may be under way. */
+/**
+ * Returns the final number of effects. If the client reported fail for a write that reached the server, this waits
+ * briefly, because the write may still be in progress.
+ */
 async function effectsInTheEnd({ subject, tried, key, proxy }: Trial, { said }: Answer): Promise<number | undefined> {
   for (let waitedMs = 0; ; waitedMs += POLL_MS) {
     const effects = await effectsOf(subject, tried, key)
@@ -131,8 +135,8 @@ async function effectsInTheEnd({ subject, tried, key, proxy }: Trial, { said }: 
 type After = Pick<Observation, 'usableAfterMs' | 'laterSent' | 'laterApplied' | 'wrongAnswer'>
 
 /**
- * Whether a client can be used again when the trouble is over.
- * The same function on fresh keys until it is ok. What the server takes to prepare a key is not the client's time.
+ * Checks that the client works again after the failure has ended, by calling the same function on fresh keys until a
+ * call returns ok. The time spent preparing a key is not charged to the client.
  */
 async function useAgain({ subject, tried, deadlineMs, proxy, client }: Trial): Promise<After> {
   let began = performance.now()
@@ -161,13 +165,12 @@ async function useAgain({ subject, tried, deadlineMs, proxy, client }: Trial): P
   }
 }
 
-/** Connecting and the start of a command are in it. */
+/** This default limit for the first ok includes the time to connect and to start a client process. */
 const FIRST_OK_MS = 10_000
 
 /**
- * The first operation of a client, before any trouble: whether it works at all.
- * Resolves when one is ok: a client may need to be connected first. Throws UsageError CLIENT_DIED, or CLIENT_DOES_NOT_WORK
- * after `firstOkMs`.
+ * Repeats an operation, before any failure is injected, until it returns ok, because a client may need time to connect.
+ * Throws UsageError CLIENT_DIED if the client exits, and CLIENT_DOES_NOT_WORK after `firstOkMs`.
  */
 async function warmUp(
   subject: Subject,

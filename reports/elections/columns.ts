@@ -1,16 +1,18 @@
-/** The figures of the election table, the same on a terminal, in Markdown and on the page. */
+/** The columns of the election table, shared by its terminal, Markdown and HTML forms. */
 import type { LeadershipFigures } from '../../harness/core/election.ts'
 import { type ElectionRow, verdictOfRow } from '../../harness/core/results/election-table.ts'
 import { count } from '../format.ts'
 
 type Column = {
-  /** Two short lines. */
+  /** The heading of the column, in two short lines. */
   readonly head: readonly [string, string]
   readonly meaning: string
   readonly value: (figures: LeadershipFigures) => number | undefined
 }
 
-/** Not for each minute: a tool with a long lease gets fewer faults in the same time. */
+/**
+ * Times are given per fault and not per minute, because a tool with a long lease gets fewer faults in the same time.
+ */
 const perFault = (ms: number, { faultCount }: LeadershipFigures) => (faultCount ? ms / faultCount : undefined)
 
 export const COLUMNS: readonly Column[] = [
@@ -34,7 +36,9 @@ export const COLUMNS: readonly Column[] = [
   {
     head: ['no leader', 'ms/fault'],
     meaning:
-      'Time in which no running node answered that it led, for each fault. A leader that is cut off counts as a leader until it steps down. That of Multi-Paxos never does while it is cut off, so a partition can show 0 here: see the commit gap.',
+      'Time in which no running node answered that it led, for each fault. ' +
+      'A leader that is cut off counts as a leader until it steps down. ' +
+      'That of Multi-Paxos never does while it is cut off, so a partition can show 0 here: see the commit gap.',
     value: (f) => perFault(f.leaderlessMs, f),
   },
   { head: ['longest', 'gap ms'], meaning: 'The longest time without a leader.', value: (f) => f.longestLeaderlessMs },
@@ -59,18 +63,21 @@ export const COLUMNS: readonly Column[] = [
   {
     head: ['msgs per', 'leader'],
     meaning:
-      'Election messages for each new leader, failed elections included. For a lease or lock only the requests of the contenders count. A dash means not measured.',
+      'Election messages for each new leader, failed elections included. ' +
+      'For a lease or lock only the requests of the contenders count. A dash means not measured.',
     value: ({ messages, elections }) => (messages === undefined || elections === 0 ? undefined : messages / elections),
   },
 ]
 
-/** A figure above zero is never rounded to zero. */
-export function cellsOf({ figures }: ElectionRow): readonly string[] {
-  return COLUMNS.map(({ value }) => {
-    const number = figures && value(figures)
-    if (number === undefined) return '-'
-    return number > 0 && number < 1 ? '<1' : count(Math.round(number))
-  })
+/** Formats one cell. A figure between zero and one is shown as '<1', so that it never looks like zero. */
+export function cellOf({ value }: Column, { figures }: ElectionRow): string {
+  const number = figures && value(figures)
+  if (number === undefined) return '-'
+  return number > 0 && number < 1 ? '<1' : count(Math.round(number))
+}
+
+export function cellsOf(row: ElectionRow): readonly string[] {
+  return COLUMNS.map((column) => cellOf(column, row))
 }
 
 export function faultWords({ faults, runs }: ElectionRow): string {
@@ -79,7 +86,7 @@ export function faultWords({ faults, runs }: ElectionRow): string {
     : `${faults} at the leader`
 }
 
-/** Why the row is not valid. */
+/** Returns the reasons why the verdict of the row is not valid. */
 export function problemsOf(row: ElectionRow): readonly string[] {
   const violations = row.violations.map(({ name, sentence }) => `${name}: ${sentence}`)
   return verdictOfRow(row) === 'unknown' ? [row.reason ?? 'nothing was judged'] : violations

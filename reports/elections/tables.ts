@@ -1,21 +1,19 @@
-/** The election table for a terminal and as Markdown. */
+/** Renders the election table for a terminal and as Markdown. */
 import { type ElectionRow, type ElectionTable, verdictOfRow } from '../../harness/core/results/election-table.ts'
 import { VERDICT_SYMBOL } from '../run-sentences.ts'
+import { markdownTableLines, tableLines } from '../text/table.ts'
 import { visibleLine } from '../visible.ts'
 import { COLUMNS, cellsOf, faultWords, problemsOf } from './columns.ts'
 
 export function electionsText(table: ElectionTable): string {
   const cells = (row: ElectionRow) => [`${VERDICT_SYMBOL[verdictOfRow(row)]} ${row.system}`, ...cellsOf(row)]
   const heads = ([0, 1] as const).map((i) => ['', ...COLUMNS.map(({ head }) => head[i])])
-  const all = [...heads, ...table.rows.map(cells)]
-  const width = (i: number) => Math.max(...all.map((each) => each[i]?.length ?? 0))
-  const line = (row: readonly string[]) =>
-    row.map((cell, i) => (i === 0 ? cell.padEnd(width(i)) : cell.padStart(width(i)))).join('  ')
-  const groups = [...Map.groupBy(table.rows, faultWords)].flatMap(([title, rows]) => [
-    title,
-    ...rows.map(cells).map(line),
-  ])
-  return [...heads.map(line), ...groups, ...notesOf(table), ''].map(visibleLine).join('\n')
+  const groups = [...Map.groupBy(table.rows, faultWords)]
+  // All groups are aligned together, so that the columns run through the whole table.
+  const aligned = [...tableLines([...heads, ...groups.flatMap(([, rows]) => rows.map(cells))], (column) => column > 0)]
+  const headLines = aligned.splice(0, heads.length)
+  const groupLines = groups.flatMap(([title, rows]) => [title, ...aligned.splice(0, rows.length)])
+  return [...headLines, ...groupLines, ...notesOf(table), ''].map(visibleLine).join('\n')
 }
 
 export function electionsMarkdown(table: ElectionTable): string {
@@ -27,7 +25,10 @@ export function electionsMarkdown(table: ElectionTable): string {
     ...cellsOf(row),
     row.command,
   ])
-  const lines = [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.map(escaped).join(' | ')} |`)
+  const lines = markdownTableLines(
+    head.map(escaped),
+    rows.map((cells) => cells.map(escaped)),
+  )
   const legend = COLUMNS.map(({ head, meaning }) => `${head.join(' ')}: ${meaning}`)
   return [...lines, '', ...[...notesOf(table), ...legend].map((note) => `- ${escaped(note)}`), ''].join('\n')
 }

@@ -1,7 +1,9 @@
 /**
- * The top of the page. Of a broken run: what broke, why, and the picture. Of any other: the verdict in words, or why there is
- * none. Then the guarantees, the broken ones first, the figures of the run, and the command that runs it again.
+ * Builds the top of a run's page. For an invalid run it shows what broke, why, and a picture. For any other run it
+ * explains the verdict, or why there is none. Below that come the guarantees, the run's key figures and the command
+ * that repeats the run.
  */
+
 import type { History } from '../../harness/core/history/history.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { CheckResult, Verdict } from '../../harness/core/verdict.ts'
@@ -15,17 +17,25 @@ import { levelSentences } from '../isolation-sentences.ts'
 import { againCommand, expectationWords, reasonsOf, runFacts, stoppedWords, VERDICT_SYMBOL } from '../run-sentences.ts'
 import { hints } from '../text/hints.ts'
 import { clipped } from '../visible.ts'
+import { bulletList, details, keyFigure, scrollable, tag, verdictCard, verdictTag } from './blocks.ts'
 import { cause } from './cause.ts'
 import type { BandColour } from './lanes.ts'
 import type { Content, Markup } from './markup.ts'
-import { html } from './markup.ts'
+import { html, NEWLINE, ownLines } from './markup.ts'
+import { type Column, table } from './table.ts'
 
 const MOST_REASONS = 30
 
-const HEADLINE: Readonly<Record<Verdict, readonly [word: string, meaning: string]>> = {
-  valid: ['Valid', 'no violation was found'],
-  invalid: ['Invalid', 'a guarantee is broken'],
-  unknown: ['Unknown', 'nothing can be concluded'],
+const GUARANTEE_COLUMNS: readonly Column<CheckResult>[] = [
+  { head: 'Guarantee', isRowHeader: true, cell: ({ checker }) => checker },
+  { head: 'Verdict', cell: ({ verdict }) => verdictTag(verdict) },
+  { head: 'What it means', cell: (result) => clipped(guaranteeWords(result), 600) },
+]
+
+const HEADLINE: Readonly<Record<Verdict, string>> = {
+  valid: 'Valid: no violation was found',
+  invalid: 'Invalid: a guarantee is broken',
+  unknown: 'Unknown: nothing can be concluded',
 }
 
 export function banner(
@@ -37,18 +47,27 @@ export function banner(
   folder: string | undefined,
 ): Markup {
   const diagnosis = diagnosisOf(record, history)
-  const [word, what] = HEADLINE[record.verdict]
-  return html`<section class="card banner ${record.verdict}" aria-labelledby="verdict">
-<div class="verdict"><div class="symbol" aria-hidden="true">${VERDICT_SYMBOL[record.verdict]}</div><div><h1 id="verdict">${diagnosis?.headline ?? `${word}: ${what}`}</h1><p>${runFacts(record).join(' · ')}${chosenSettings(record.scenario).map((words) => html` <span class="tag setting">${clipped(words, 60)}</span>`)}</p></div></div>
-${diagnosis === undefined ? html`<p class="lead">${meaning(record)}</p>` : cause(record, history, diagnosis, colour)}
-${reasons(record)}
-${guarantees(record)}
-${confirmed(record)}
-${expectation(record)}${stopped(record)}
-${figures(record, faults)}
-<div class="replay"><div><span class="soft small" id="replay-label">Run it again</span><button type="button" class="live" data-copy="replay">Copy</button></div><code id="replay" aria-labelledby="replay-label" role="group">${againCommand(record, folder)}</code></div>
-<nav class="contents" aria-label="Sections"><ul>${sections.map(({ id, title }) => html`<li><a href="#${id}">${title}</a></li>`)}</ul></nav>
-</section>`
+  const headline = diagnosis?.headline ?? HEADLINE[record.verdict]
+  const settings = chosenSettings(record.scenario).map((setting) => [' ', tag('setting', clipped(setting, 60))])
+  const links = sections.map(({ id, title }) => html`<a href="#${id}">${title}</a>`)
+  const subtitle = [runFacts(record).join(' · '), settings]
+  return verdictCard(record.verdict, headline, subtitle, [
+    diagnosis === undefined ? html`<p class="lead">${meaning(record)}</p>` : cause(record, history, diagnosis, colour),
+    reasons(record),
+    guarantees(record),
+    confirmed(record),
+    [expectation(record), stopped(record)],
+    figures(record, faults),
+    replay(againCommand(record, folder)),
+    html`<nav class="contents" aria-label="Sections">${bulletList(links)}</nav>`,
+  ])
+}
+
+function replay(command: string): Markup {
+  const label = html`<span class="soft small" id="replay-label">Run it again</span>`
+  const copy = html`<button type="button" class="live" data-copy="replay">Copy</button>`
+  const code = html`<code id="replay" aria-labelledby="replay-label" role="group">${command}</code>`
+  return html`<div class="replay"><div>${label}${copy}</div>${code}</div>`
 }
 
 function meaning(record: RunRecord): string {
@@ -60,14 +79,18 @@ function meaning(record: RunRecord): string {
   return [found, `Faults: ${faults}.`, ...levelSentences(record)].join(' ')
 }
 
-/** What else speaks for a verdict of invalid. */
+/** Lists the results of the recheck and the re-runs, which corroborate an invalid verdict. */
 function confirmed(record: RunRecord): Content {
   const rows = confirmationRows(record)
   if (rows.length === 0) return undefined
-  return html`<ul class="reasons">${rows.map(([label, text]) => html`<li><b>${label}</b>: ${clipped(text, 400)}</li>`)}</ul>`
+  const items = rows.map(([label, text]) => html`<b>${label}</b>: ${clipped(text, 400)}`)
+  return bulletList(items, 'reasons')
 }
 
-/** The broken ones are named at once; what each means, and those that held, are one click away. */
+/**
+ * The broken guarantees are always named. The table that explains all guarantees starts collapsed unless the run is
+ * valid.
+ */
 function guarantees({ results, verdict }: RunRecord): Content {
   if (results.length === 0) return undefined
   const broken = results.filter(({ verdict }) => verdict === 'invalid')
@@ -77,12 +100,12 @@ function guarantees({ results, verdict }: RunRecord): Content {
     ...(held === 0 ? [] : [`${counted(held, 'guarantee')} held`]),
     ...(others.length === held ? [] : [`${others.length - held} not judged`]),
   ]
-  return html`<details class="guarantees"${verdict === 'valid' && html` open=""`}><summary>${broken.map(({ checker }) => html`<span class="tag invalid">${VERDICT_SYMBOL.invalid} ${checker}</span> `)}${rest.length > 0 && html`<span class="tag ${held > 0 ? 'valid' : 'unknown'}">${held > 0 && `${VERDICT_SYMBOL.valid} `}${rest.join(', ')}</span>`}</summary>
-<div class="scroll stacked" tabindex="0" role="region" aria-label="Guarantees"><table><thead><tr><th scope="col">Guarantee</th><th scope="col">Verdict</th><th scope="col">What it means</th></tr></thead><tbody>${[...broken, ...others].map(guarantee)}</tbody></table></div></details>`
-}
-
-function guarantee(result: CheckResult): Markup {
-  return html`<tr><th scope="row">${result.checker}</th><td><span class="tag ${result.verdict}">${VERDICT_SYMBOL[result.verdict]} ${result.verdict.replace('-', ' ')}</span></td><td>${clipped(guaranteeWords(result), 600)}</td></tr>`
+  const summary = [
+    broken.map(({ checker }) => [tag('invalid', `${VERDICT_SYMBOL.invalid} ${checker}`), ' ']),
+    rest.length > 0 && tag(held > 0 ? 'valid' : 'unknown', [held > 0 && `${VERDICT_SYMBOL.valid} `, rest.join(', ')]),
+  ]
+  const body = scrollable('Guarantees', table(GUARANTEE_COLUMNS, [...broken, ...others]), 'stacked')
+  return details(summary, [NEWLINE, body], 'guarantees', verdict === 'valid')
 }
 
 function expectation(record: RunRecord): Content {
@@ -100,22 +123,26 @@ function reasons(record: RunRecord): Content {
   if (all.length === 0) return undefined
   const rest = all.length - MOST_REASONS
   const title = record.verdict === 'unknown' ? 'Why there is no verdict' : 'Notes'
-  return html`<h2 class="lead">${title}</h2><ul class="reasons">${all.slice(0, MOST_REASONS).map((reason) => html`<li>${clipped(reason, 600)}</li>`)}${rest > 0 && html`<li>And ${count(rest)} more in record.json.</li>`}</ul>`
+  const items = all.slice(0, MOST_REASONS).map((reason) => clipped(reason, 600))
+  if (rest > 0) items.push(`And ${count(rest)} more in record.json.`)
+  return html`<h2 class="lead">${title}</h2>${bulletList(items, 'reasons')}`
 }
 
 function stopped(record: RunRecord): Content {
   return stoppedWords(record).map((words) => html`<p class="lead"><b>Stopped</b> ${clipped(words, 600)}</p>`)
 }
 
-function figures({ counts: { all }, durationNs, leaderChanges }: RunRecord, faults: readonly FaultView[]): Markup {
+function figures({ counts, durationNs, leaderChanges }: RunRecord, faults: readonly FaultView[]): Markup {
+  const { ok, fail, info } = counts.all
   const inForce = faults.filter(({ state }) => state === 'in force').length
   const planned = faults.length === inForce ? 'every one measured' : `of ${count(faults.length)} planned`
-  return html`<dl class="figures">
-<div><dt>Operations</dt><dd>${count(all.ok + all.fail + all.info)}<small>in ${seconds(durationNs, 1)}</small></dd></div>
-<div><dt>Ok</dt><dd>${count(all.ok)}</dd></div>
-<div><dt>Failed</dt><dd>${count(all.fail)}<small>definitely did not happen</small></dd></div>
-<div><dt>Unknown</dt><dd>${count(all.info)}<small>may have happened</small></dd></div>
-<div><dt>Faults in force</dt><dd>${count(inForce)}<small>${faults.length === 0 ? 'none planned' : planned}</small></dd></div>
-${leaderChanges !== undefined && html`<div><dt>Leader changes</dt><dd>${count(leaderChanges)}</dd></div>`}
-</dl>`
+  const all = ownLines(
+    keyFigure('Operations', count(ok + fail + info), `in ${seconds(durationNs, 1)}`),
+    keyFigure('Ok', count(ok)),
+    keyFigure('Failed', count(fail), 'definitely did not happen'),
+    keyFigure('Unknown', count(info), 'may have happened'),
+    keyFigure('Faults in force', count(inForce), faults.length === 0 ? 'none planned' : planned),
+    leaderChanges !== undefined && keyFigure('Leader changes', count(leaderChanges)),
+  )
+  return html`<dl class="figures">${all}</dl>`
 }

@@ -1,30 +1,39 @@
 /**
- * A whole history in bins of equal length: how many operations ended in each and how, and how long those that ended ok had
- * taken. Reads the columns once; exact quantiles, no sampling.
+ * Divides a history into time bins of equal length. Each bin counts the operations that ended in it by outcome, and has
+ * the latency of those that ended ok. The history is read once, and the quantiles are exact.
  */
 import type { History } from '../../harness/core/history/history.ts'
 import { NEMESIS, NO_PAIR } from '../../harness/core/history/history.ts'
 import { niceAtLeast } from './axis.ts'
 
-/** Of the picture that shows the whole run at once. */
+/** The static chart of the whole run has at most this many bins. */
 export const MOST_BINS = 300
 
 export type Latency = { readonly p50: number; readonly p95: number; readonly max: number }
 
 export type Bins = {
   readonly binNs: number
-  /** Operations per bin by outcome. One that never completed counts as unknown when it was invoked. */
+  /**
+   * The number of operations in each bin, by outcome. An operation that never completed counts as unknown at the time
+   * of its invocation.
+   */
   readonly ok: Float64Array
   readonly fail: Float64Array
   readonly info: Float64Array
-  /** Nanoseconds from invocation to ok; undefined for a bin without any. */
+  /** The latency of each bin's ok operations, in nanoseconds. It is undefined for a bin without such operations. */
   readonly latency: readonly (Latency | undefined)[]
 }
 
-/** Called for each operation in the order in which they ended; `lengthNs` only of one that was completed. */
+/**
+ * This callback receives each operation in the order of completion. `lengthNs` is undefined if the operation never
+ * completed.
+ */
 export type OnEnded = (atNs: number, outcome: 0 | 1 | 2, lengthNs: number | undefined) => void
 
-/** Walks through all operations: 0 ok, 1 fail, 2 info. One that never completed ends, as unknown, when it was invoked. */
+/**
+ * Calls `onEnded` for every client operation, with the outcome 0 (ok), 1 (fail) or 2 (info). An operation that never
+ * completed is reported as info at the time of its invocation.
+ */
 export function forEachEnded({ length, columns }: History, onEnded: OnEnded): void {
   const { time, process, type, pair } = columns
   for (let index = 0; index < length; index++) {
@@ -36,7 +45,10 @@ export function forEachEnded({ length, columns }: History, onEnded: OnEnded): vo
   }
 }
 
-/** At most `most` bins (at least 2) over 0 to `endNs`, which must be at least the last op's time. */
+/**
+ * Builds at most `most` bins for the time from 0 to `endNs`. `most` must be at least 2, and `endNs` must not be before
+ * the last operation.
+ */
 export function binsOf(history: History, endNs: number, most = MOST_BINS): Bins {
   const binNs = Math.max(1, niceAtLeast(Math.max(1, endNs) / (most - 1)))
   const length = Math.floor(endNs / binNs) + 1
@@ -53,7 +65,7 @@ export function binsOf(history: History, endNs: number, most = MOST_BINS): Bins 
 function quantiles(lengthsNs: readonly number[]): Latency | undefined {
   if (lengthsNs.length === 0) return undefined
   const sorted = Float64Array.from(lengthsNs).sort()
-  // The nearest-rank definition: the smallest length that at least this share of all do not exceed.
+  // This is the nearest-rank quantile: the smallest latency that at least this share of the operations does not exceed.
   const rank = (share: number) => sorted[Math.ceil(share * sorted.length) - 1] as number
   return { p50: rank(0.5), p95: rank(0.95), max: rank(1) }
 }

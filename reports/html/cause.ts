@@ -1,6 +1,6 @@
 /**
- * The first screen of a broken run: what broke, why, and the picture that shows it, with the fault that explains it however long
- * before it acted.
+ * Builds the first screen of an invalid run: what broke, why, and a picture. The picture includes the fault that
+ * explains the anomaly, however much earlier that fault acted.
  */
 
 import type { History } from '../../harness/core/history/history.ts'
@@ -12,20 +12,24 @@ import { findingsOf } from '../findings.ts'
 import { seconds, value } from '../format.ts'
 import type { OperationView } from '../operation-view.ts'
 import { clipped } from '../visible.ts'
+import { definition, scrollable } from './blocks.ts'
 import { markedEvents } from './inside/marks.ts'
 import { picture as nodePicture } from './inside/picture.ts'
 import { LANES_END, LANES_START } from './lane-labels.ts'
 import { type BandColour, lanes } from './lanes.ts'
 import { lifeSection } from './life-lines/section.ts'
-import { type Content, html, type Markup } from './markup.ts'
+import { type Content, html, lines, type Markup } from './markup.ts'
 import { operationStep, stepList } from './step-list.ts'
 import { transactionsPicture } from './transactions.ts'
 import { watchTable } from './watch-table.ts'
 import { type WitnessWindow, witnessWindow } from './witness-window.ts'
 
-/** Of a fault that lasted for minutes its ends would stretch the axis more than they say. */
+/**
+ * If a fault lasted longer than this, the picture includes only its start, because its end would stretch the time axis
+ * for little gain.
+ */
 const FAULT_SHOWN_NS = 5e9
-/** Up to so many operations get a lane each, so that no label is cut off. */
+/** In a witness of at most this many operations, each operation gets its own lane, so that no label is cut off. */
 const MOST_OWN_LANES = 6
 const MOST_OTHERS = 2
 
@@ -35,8 +39,12 @@ export function cause(record: RunRecord, history: History, diagnosis: Diagnosis,
     .slice(1)
     .map(({ lead }) => headlineOf(lead.anomaly.name))
   const also = [...new Set(others)].filter((other) => other !== headline).slice(0, MOST_OTHERS)
-  return html`<dl class="cause"><dt>What</dt><dd class="witness-sentence">${clipped(what, 700)}</dd>${why !== undefined && html`<dt>Why</dt><dd>${clipped(why, 700)}</dd>`}${also.length > 0 && html`<dt>Also</dt><dd>${clipped(also.join('. '), 300)}.</dd>`}</dl>
-${picture(record, history, diagnosis, colour)}`
+  const sentences = [
+    html`<dt>What</dt><dd class="witness-sentence">${clipped(what, 700)}</dd>`,
+    why !== undefined && definition('Why', clipped(why, 700)),
+    also.length > 0 && definition('Also', `${clipped(also.join('. '), 300)}.`),
+  ]
+  return lines(html`<dl class="cause">${sentences}</dl>`, picture(record, history, diagnosis, colour))
 }
 
 function picture(record: RunRecord, history: History, diagnosis: Diagnosis, colour: BandColour): Content {
@@ -55,22 +63,32 @@ function picture(record: RunRecord, history: History, diagnosis: Diagnosis, colo
   if (found === undefined) return insideCause(record, history, diagnosis, colour)
   const window: WitnessWindow = { ...found, lanes: witnessOnly(found, history, contradiction?.later.index) }
   const label = `What broke, from ${seconds(window.fromNs)} to ${seconds(window.toNs)}. The sentences above say the same.`
-  return html`<figure class="cause-picture"><div class="scroll wide-only" tabindex="0" role="region" aria-label="What broke, over time">${lanes(window, faults, colour, label, diagnosis)}</div>${stepList(
-    window.lanes.flatMap(({ witness }) => witness.map(({ operation }) => operationStep(operation))),
-    faults,
-  )}</figure>`
+  const steps = window.lanes.flatMap(({ witness }) => witness.map(({ operation }) => operationStep(operation)))
+  return causeFigure(lanes(window, faults, colour, label, diagnosis), stepList(steps, faults))
 }
 
-/** No client saw anything, so the picture shows the nodes. */
+function causeFigure(timeline: Markup, below: Content): Markup {
+  const scrolling = scrollable('What broke, over time', timeline, 'wide-only')
+  return html`<figure class="cause-picture">${scrolling}${below}</figure>`
+}
+
+/** Draws the roles of the nodes, for an anomaly that involves no client operation. */
 function insideCause(record: RunRecord, history: History, { lead, faults }: Diagnosis, colour: BandColour): Content {
   const { inside } = record
   if (inside === undefined) return undefined
   const marked = markedEvents(inside, record, history).filter(({ event }) => event.wrong || event.kind === 'election')
   const steps = marked.map(({ event }) => ({ timeNs: event.timeNs, words: event.sentence }))
-  return html`<figure class="cause-picture"><div class="scroll wide-only" tabindex="0" role="region" aria-label="What broke, over time">${nodePicture(inside, marked, faults, colour, lead.anomaly.name)}</div>${stepList(steps, faults)}<figcaption class="wide-only">Bars are roles, coloured bands are the faults above, and letters are <a href="#inside">events inside the nodes</a>.</figcaption></figure>`
+  return causeFigure(nodePicture(inside, marked, faults, colour, lead.anomaly.name), [
+    stepList(steps, faults),
+    html`<figcaption class="wide-only">Bars are roles, coloured bands are the faults above, and letters are \
+<a href="#inside">events inside the nodes</a>.</figcaption>`,
+  ])
 }
 
-/** What ran beside the witness is shown further down, where there is room. */
+/**
+ * Keeps only the operations of the witness. The concurrent operations appear further down the page, where there is more
+ * room.
+ */
 function witnessOnly(
   { lanes: all, operations }: WitnessWindow,
   history: History,
@@ -92,12 +110,16 @@ function witnessOnly(
     }))
 }
 
-/** 'cas 49 to 54 → saw 11' instead of the answer as the history has it. */
+/**
+ * Rewrites a register operation in readable form, such as 'cas 49 to 54 → saw 11', instead of showing the raw values of
+ * the history.
+ */
 function inWords(operation: OperationView, history: History, misfit: number | undefined): OperationView {
   const known = registerOperation(history, operation.index)
   if (known === undefined || operation.outcome !== 'ok') return operation
   const { wrote, saw } = known
-  // Without a misfit the sentence is the checker's own, which names revisions.
+  // If no operation was singled out as the contradiction, the page shows the checker's own sentence, which refers to
+  // revisions.
   const revision = misfit === undefined ? (wrote ?? saw)?.revision : undefined
   const suffix = revision === undefined ? '' : ` (revision ${revision})`
   const asked = operation.f === 'cas' ? operation.asked.replace(/\[(\S+), (\S+)\]/, '$1 to $2') : operation.asked

@@ -1,7 +1,8 @@
 /**
- * What the charts over the whole run have in common: the time axis, a row with the faults of each kind and their tint
- * below it, and marks where recovery and the final reads begin.
+ * The frame that all charts of the whole run share: the time axis, one row for each kind of fault with a tint below
+ * each fault, and the marks at which recovery and the final reads begin.
  */
+
 import type { History } from '../../harness/core/history/history.ts'
 import { NEMESIS } from '../../harness/core/history/history.ts'
 import { isPhaseOp } from '../../harness/core/history/op.ts'
@@ -10,9 +11,11 @@ import { seconds } from '../format.ts'
 import { clipped } from '../visible.ts'
 import type { Piece } from './axis.ts'
 import { positionIn, px, ticks } from './axis.ts'
+import { scrollable } from './blocks.ts'
 import type { BandColour } from './lanes.ts'
 import type { Content, Markup } from './markup.ts'
-import { html } from './markup.ts'
+import { html, joined } from './markup.ts'
+import { drawing, path, rect, svgText, withTooltip } from './svg.ts'
 
 const CHART_WIDTH = 1100
 export const PLOT_START = 118
@@ -20,9 +23,12 @@ export const PLOT_END = CHART_WIDTH - 14
 const ROW_HEIGHT = 17
 const PHASE_ROW = 18
 const AXIS_HEIGHT = 24
-/** More than there are fault families: a kind without a row would leave what it did unexplained. */
+/**
+ * This limit on rows exceeds the number of fault families, because a kind of fault without a row would leave its
+ * effects unexplained.
+ */
 const MOST_ROWS = 40
-/** Of all kinds together; beyond that bars would cover each other anyway. */
+/** At most about this many fault bars are drawn over all kinds, because more would only cover each other. */
 const MOST_BANDS = 240
 
 export type Phase = { readonly name: string; readonly atNs: number }
@@ -35,7 +41,7 @@ export type Frame = {
   readonly plotHeight: number
 }
 
-/** Where the run's phases begin, by the history's own marks. */
+/** Returns the start of each phase of the run, as marked in the history. */
 export function phasesOf(history: History): readonly Phase[] {
   const { functions, f, process } = history.columns
   const wanted = functions.indexOf('phase')
@@ -48,7 +54,7 @@ export function phasesOf(history: History): readonly Phase[] {
   return found.slice(0, 8)
 }
 
-/** Kinds of faults that acted, in order of first appearance; each has a row. */
+/** Returns the kinds of fault that acted, in order of first appearance. Each kind gets a row in the charts. */
 export function kindsOf(faults: readonly FaultView[]): readonly string[] {
   const acted = faults.filter(({ startNs }) => startNs !== undefined)
   return [...new Set(acted.map(({ summary }) => summary.type))].slice(0, MOST_ROWS)
@@ -60,7 +66,7 @@ export function frameOf(faults: readonly FaultView[], endNs: number, plotHeight:
   return { x: (timeNs) => positionIn(whole, timeNs), endNs, top, bottom: top + plotHeight, plotHeight }
 }
 
-/** The chart: everything common, with `plot` between the tints and the hover layer that `plot` may end with. */
+/** Builds a chart by drawing `plot` above the fault tints and the time axis, and below the phase marks. */
 export function framed(
   frame: Frame,
   faults: readonly FaultView[],
@@ -69,12 +75,9 @@ export function framed(
   label: string,
   plot: Content,
 ): Markup {
-  return html`<div class="scroll" tabindex="0" role="region" aria-label="${label.split(':')[0] ?? label}"><svg class="chart" viewBox="0 0 ${CHART_WIDTH} ${frame.bottom + AXIS_HEIGHT}" role="img" aria-label="${label}">
-${faultRows(frame, faults, colour)}
-${timeAxis(frame)}
-${plot}
-${phaseMarks(phases, frame)}
-</svg></div>`
+  const layers = [faultRows(frame, faults, colour), timeAxis(frame), plot, phaseMarks(phases, frame)]
+  const chart = drawing('chart', CHART_WIDTH, frame.bottom + AXIS_HEIGHT, label, layers)
+  return scrollable(label.split(':')[0] ?? label, chart)
 }
 
 function faultRows(frame: Frame, faults: readonly FaultView[], colour: BandColour): Content {
@@ -84,7 +87,11 @@ function faultRows(frame: Frame, faults: readonly FaultView[], colour: BandColou
     const top = PHASE_ROW + row * ROW_HEIGHT
     const ofKind = faults.filter(({ summary, startNs }) => summary.type === kind && startNs !== undefined)
     const number = colour(kind)
-    return html`<text class="faint" x="2" y="${top + 12}">${clipped(kind, 16)}</text><path class="grid" d="M${PLOT_START} ${top + 8}H${PLOT_END}"/>${ofKind.slice(0, most).map((fault) => faultBar(fault, number, top, frame))}`
+    return [
+      svgText('faint', { x: 2, y: top + 12 }, clipped(kind, 16)),
+      path('grid', `M${PLOT_START} ${top + 8}H${PLOT_END}`),
+      ofKind.slice(0, most).map((fault) => faultBar(fault, number, top, frame)),
+    ]
   })
 }
 
@@ -97,21 +104,29 @@ function faultBar(
   const x = frame.x(startNs)
   const width = px(Math.max(2, frame.x(endNs) - x))
   const doubted = state === 'in force' ? '' : ' doubted'
-  return html`<g><title>${clipped(label, 120)}, ${state}: ${seconds(startNs)} to ${seconds(endNs)}</title><rect class="strip-${number}${doubted}" x="${px(x)}" y="${top + 3}" width="${width}" height="10" rx="2"/><rect class="band-${number}${doubted}" x="${px(x)}" y="${frame.top}" width="${width}" height="${frame.plotHeight}"/></g>`
+  return withTooltip(
+    `${clipped(label, 120)}, ${state}: ${seconds(startNs)} to ${seconds(endNs)}`,
+    rect(`strip-${number}${doubted}`, { x: px(x), y: top + 3, width, height: 10, rx: 2 }),
+    rect(`band-${number}${doubted}`, { x: px(x), y: frame.top, width, height: frame.plotHeight }),
+  )
 }
 
 function timeAxis({ x, endNs, bottom }: Frame): Markup {
   const { at, decimals } = ticks(0, endNs / 1e9, 10)
-  return html`<path class="axis" d="M${PLOT_START} ${bottom}H${PLOT_END}"/>${at.map((timeS) => {
+  const marks = at.map((timeS) => {
     const place = x(timeS * 1e9)
     const anchor = place > PLOT_END - 24 ? 'end' : 'middle'
-    return html`<path class="axis" d="M${px(place)} ${bottom}v4"/><text class="faint" text-anchor="${anchor}" x="${px(place)}" y="${bottom + 17}">${timeS.toFixed(decimals)} s</text>`
-  })}`
+    return [
+      path('axis', `M${px(place)} ${bottom}v4`),
+      svgText('faint', { anchor, x: px(place), y: bottom + 17 }, `${timeS.toFixed(decimals)} s`),
+    ]
+  })
+  return joined(path('axis', `M${PLOT_START} ${bottom}H${PLOT_END}`), marks)
 }
 
 /**
- * A phase's name stands right of its mark. Where the next mark is too near, it shares a place left of the first mark of
- * those that crowd: recovery is often over in milliseconds.
+ * Draws a mark for each phase, with its name to the right. Names that have no room there are joined into one label to
+ * the left of their first mark. This is common, because recovery often takes only milliseconds.
  */
 function phaseMarks(phases: readonly Phase[], { x, bottom }: Frame): Markup {
   const labels: Markup[] = []
@@ -135,11 +150,15 @@ function phaseMarks(phases: readonly Phase[], { x, bottom }: Frame): Markup {
   return html`${phases.map(({ atNs }) => html`<path class="mark" d="M${px(x(atNs))} 2V${bottom}"/>`)}${labels}`
 }
 
-/** Horizontal lines with labels at `marks`, from the plot's bottom. */
+/** Draws a labelled horizontal grid line at each of `marks`, and the unit at the top left. */
 export function valueAxis(
   frame: Frame,
   marks: readonly { readonly y: number; readonly label: string }[],
   unit: string,
 ): Markup {
-  return html`${marks.map(({ y, label }) => html`<path class="grid" d="M${PLOT_START} ${px(y)}H${PLOT_END}"/><text class="faint" text-anchor="end" x="${PLOT_START - 6}" y="${px(y + 4)}">${label}</text>`)}<text class="faint" x="2" y="${frame.top + 12}">${unit}</text>`
+  const gridLines = marks.map(({ y, label }) => [
+    path('grid', `M${PLOT_START} ${px(y)}H${PLOT_END}`),
+    svgText('faint', { anchor: 'end', x: PLOT_START - 6, y: px(y + 4) }, label),
+  ])
+  return joined(gridLines, svgText('faint', { x: 2, y: frame.top + 12 }, unit))
 }

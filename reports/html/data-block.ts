@@ -1,6 +1,6 @@
 /**
- * A value in a script element that no browser runs. Every `<` is written as an escape of JSON, so nothing in the value can end
- * the element or open a comment in it (HTML Living Standard 4.12.1.3).
+ * Embeds a value as JSON in a script element that browsers do not execute. Every `<` is written as a JSON escape, so
+ * nothing in the value can close the element or open a comment in it (HTML Living Standard 4.12.1.3).
  */
 import { constantMarkup, html, type Markup } from './markup.ts'
 

@@ -12,12 +12,14 @@ import { count, counted, listed } from '../format.ts'
 import { caughtAt, type LogWindow } from '../log-window.ts'
 import type { DistinctAnomaly } from '../run-sentences.ts'
 import { clipped } from '../visible.ts'
+import { bulletList, cardFrame, details, note, scrollable } from './blocks.ts'
 import { keyLink } from './keys/section.ts'
 import { LANES_END, LANES_START } from './lane-labels.ts'
 import type { BandColour } from './lanes.ts'
 import { lifeSection } from './life-lines/section.ts'
-import { type Content, html, type Markup, NOTHING } from './markup.ts'
+import { type Content, html, joined, lines, type Markup, NEWLINE, NOTHING, ownLines } from './markup.ts'
 import { offsetTable } from './offset-table.ts'
+import { type Column, table } from './table.ts'
 import { transactionsPicture } from './transactions.ts'
 import { watchTable } from './watch-table.ts'
 import { witnessPicture } from './witness-picture.ts'
@@ -29,6 +31,12 @@ const MOST_FINDINGS = 5
 const MOST_PICTURES = 10
 const MOST_NAMED = 50
 const SENTENCE_LENGTH = 1000
+
+const LOG_COLUMNS: readonly Column<{ node: string; timeNs: number; text: string }>[] = [
+  { head: 'Time, s', isNumber: true, cell: ({ timeNs }) => (timeNs / 1e9).toFixed(3) },
+  { head: 'Node', class: 'plain', cell: ({ node }) => clipped(node, 20) },
+  { head: 'Line', class: 'mono', cell: ({ text }) => text },
+]
 
 /** What all witnesses of a page are drawn with. */
 type Scene = {
@@ -54,23 +62,24 @@ export function findings(
   const rest = all
     .slice(MOST_FINDINGS)
     .flatMap(({ lead, elsewhere, consequences }) => [lead, ...elsewhere, ...consequences])
-  return html`<section class="card" id="findings" aria-labelledby="findings-title">
-<h2 id="findings-title">What broke</h2>
-${brokenKeySentences(record).map((sentence) => html`<p class="soft small key-total">${sentence}</p>`)}
-${all.slice(0, MOST_FINDINGS).map(
-  ({
-    lead,
-    elsewhere,
-    total,
-    consequences,
-    inside,
-  }) => html`<article class="finding">${finding(lead, ++number, scene, logs)}
-${others(elsewhere, `${count(total - 1)} more of this kind`, total - 1, pictured)}
-${others(consequences, `${counted(consequences.length, 'consequence')} for the same writes or messages`, consequences.length, pictured)}
-${others(inside, `Also seen inside the nodes: ${counted(inside.length, 'anomaly', 'anomalies')}`, inside.length, pictured)}</article>`,
-)}
-${others(rest, counted(rest.length, 'more anomaly', 'more anomalies'), rest.length, pictured)}
-</section>`
+  const articles = all.slice(0, MOST_FINDINGS).map(({ lead, elsewhere, total, consequences, inside }) => {
+    const consequencesTitle = `${counted(consequences.length, 'consequence')} for the same writes or messages`
+    const insideTitle = `Also seen inside the nodes: ${counted(inside.length, 'anomaly', 'anomalies')}`
+    const parts = lines(
+      finding(lead, ++number, scene, logs),
+      others(elsewhere, `${count(total - 1)} more of this kind`, total - 1, pictured),
+      others(consequences, consequencesTitle, consequences.length, pictured),
+      others(inside, insideTitle, inside.length, pictured),
+    )
+    return html`<article class="finding">${parts}</article>`
+  })
+  const content = ownLines(
+    html`<h2 id="findings-title">What broke</h2>`,
+    brokenKeySentences(record).map((sentence) => html`<p class="soft small key-total">${sentence}</p>`),
+    articles,
+    others(rest, counted(rest.length, 'more anomaly', 'more anomalies'), rest.length, pictured),
+  )
+  return cardFrame({ id: 'findings', labelledBy: 'findings-title' }, content)
 }
 
 /** Each line with operations of clients opens its own picture. */
@@ -86,8 +95,11 @@ function others(
   const named = found.filter((each) => !hasPicture(each) || drawn.includes(each)).slice(0, MOST_NAMED)
   const line = ({ anomaly }: DistinctAnomaly) =>
     html`<b>${clipped(anomaly.name, 80)}</b>: ${clipped(anomaly.sentence, 300)}`
-  return html`<details class="others"><summary>${title}${total > named.length && `; ${count(named.length)} shown`}</summary>
-<ul>${named.map((each) => html`<li>${hasPicture(each) ? html`<details><summary>${line(each)}</summary>${pictured(each)}${keyLink(each.anomaly.key)}</details>` : line(each)}</li>`)}</ul></details>`
+  const items = named.map((each) =>
+    hasPicture(each) ? details(line(each), [pictured(each), keyLink(each.anomaly.key)]) : line(each),
+  )
+  const summary = [title, total > named.length && `; ${count(named.length)} shown`]
+  return details(summary, [NEWLINE, bulletList(items)], 'others')
 }
 
 function finding(found: DistinctAnomaly, number: number, scene: Scene, logs: readonly LogWindow[]): Markup {
@@ -95,17 +107,30 @@ function finding(found: DistinctAnomaly, number: number, scene: Scene, logs: rea
   const { history } = scene
   const window = witnessWindow(history, anomaly, LANES_START, LANES_END)
   const at = caughtAt(history, anomaly)
-  const lines = logs.find(({ atNs }) => atNs === at)
+  const logged = logs.find(({ atNs }) => atNs === at)
   const meaning = meaningOf(anomaly, checkers)
+  return lines(
+    findingHead(found, window),
+    html`<p class="sentence">${clipped(anomaly.sentence, SENTENCE_LENGTH)}</p>`,
+    meaning !== undefined && note(`${anomaly.name}: ${meaning}.`),
+    witness(found, number, scene, window),
+    logLines(logged, number, number === 1),
+  )
+}
+
+function findingHead({ checkers, anomaly }: DistinctAnomaly, window: WitnessWindow | undefined): Markup {
   const facts = [
     `found by ${listed(checkers)}`,
     ...(anomaly.key === undefined ? [] : [`key ${clipped(anomaly.key, 80)}`]),
   ]
-  return html`<div class="finding-head"><h3>${clipped(anomaly.name, 80)}</h3><span class="soft small">${facts.join(' · ')}</span>${anomaly.whiteBox === true && html`<span class="tag">white-box: seen only from inside the system</span>`}${window !== undefined && html`<a class="live-link small" href="#run" data-from="${window.fromNs}" data-to="${window.toNs}">show in the whole run</a>`}${keyLink(anomaly.key)}</div>
-<p class="sentence">${clipped(anomaly.sentence, SENTENCE_LENGTH)}</p>
-${meaning !== undefined && html`<p class="soft small">${anomaly.name}: ${meaning}.</p>`}
-${witness(found, number, scene, window)}
-${logLines(lines, number, number === 1)}`
+  const range = window && html`data-from="${window.fromNs}" data-to="${window.toNs}"`
+  const parts = [
+    html`<h3>${clipped(anomaly.name, 80)}</h3><span class="soft small">${facts.join(' · ')}</span>`,
+    anomaly.whiteBox === true && html`<span class="tag">white-box: seen only from inside the system</span>`,
+    range && html`<a class="live-link small" href="#run" ${range}>show in the whole run</a>`,
+    keyLink(anomaly.key),
+  ]
+  return html`<div class="finding-head">${parts}</div>`
 }
 
 /** The operations of an anomaly, in a picture and a table. */
@@ -116,10 +141,19 @@ function witness(
   window: WitnessWindow | undefined,
 ): Markup {
   const { anomaly } = found
-  if (window === undefined)
-    return html`<p class="soft">${anomaly.ops.length === 0 ? 'Seen inside the nodes: it names no operation of a client.' : 'The operations of this witness are not in this history.'}</p>`
+  if (window === undefined) {
+    return anomaly.ops.length === 0
+      ? html`<p class="soft">Seen inside the nodes: it names no operation of a client.</p>`
+      : html`<p class="soft">The operations of this witness are not in this history.</p>`
+  }
   const acting = actingBetween(faults, window.fromNs, window.toNs)
-  return html`${transactionsPicture(history, anomaly)}${watchTable(anomaly)}${lifeSection(record, history, anomaly, `witness ${number}`, faults, colour)}${witnessPicture(window, number, resultForm(record, found), acting, colour)}${offsetTable(history, anomaly.key, window, number)}`
+  return joined(
+    transactionsPicture(history, anomaly),
+    watchTable(anomaly),
+    lifeSection(record, history, anomaly, `witness ${number}`, faults, colour),
+    witnessPicture(window, number, resultForm(record, found), acting, colour),
+    offsetTable(history, anomaly.key, window, number),
+  )
 }
 
 /** How results read, where they are more than the value; empty where they say it themselves. */
@@ -142,12 +176,12 @@ function logLines(window: LogWindow | undefined, number: number, isOpen: boolean
   const silent = window.nodes.filter(({ lines }) => lines.length === 0).map(({ node }) => clipped(node, 40))
   const after = rows.findIndex(({ timeNs }) => timeNs > window.atNs)
   const split = after === -1 ? rows.length : after
-  const caught = html`<tr class="moment"><td class="number">${(window.atNs / 1e9).toFixed(3)}</td><td></td><th scope="row">witness ${number} ends</th></tr>`
-  return html`<details class="node-lines"${isOpen && html` open=""`}><summary>What the nodes logged at that time</summary>
-${rows.length > 0 && html`<div class="scroll flowing" tabindex="0" role="region" aria-label="Lines of the nodes’ logs around witness ${number}"><table><thead><tr><th scope="col" class="number">Time, s</th><th scope="col">Node</th><th scope="col">Line</th></tr></thead><tbody>${rows.slice(0, split).map(row)}${caught}${rows.slice(split).map(row)}</tbody></table></div>`}
-${silent.length > 0 && html`<p class="soft small">${listed(silent)} wrote nothing within 10 s of it.</p>`}</details>`
-}
-
-function row({ node, timeNs, text }: { node: string; timeNs: number; text: string }): Markup {
-  return html`<tr><td class="number">${(timeNs / 1e9).toFixed(3)}</td><td class="plain">${clipped(node, 20)}</td><td class="mono">${text}</td></tr>`
+  const time = html`<td class="number">${(window.atNs / 1e9).toFixed(3)}</td>`
+  const caught = html`<tr class="moment">${time}<td></td><th scope="row">witness ${number} ends</th></tr>`
+  const logTable = table(LOG_COLUMNS, [...rows.slice(0, split), caught, ...rows.slice(split)])
+  const body = lines(
+    rows.length > 0 && scrollable(`Lines of the nodes’ logs around witness ${number}`, logTable, 'flowing'),
+    silent.length > 0 && note(`${listed(silent)} wrote nothing within 10 s of it.`),
+  )
+  return details('What the nodes logged at that time', [NEWLINE, body], 'node-lines', isOpen)
 }

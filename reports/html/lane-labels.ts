@@ -2,6 +2,7 @@
  * The words at the bars of a witness: a number above each, and beside it what was done, where there is room.
  * Text cannot be measured without a browser; a monospaced font makes counting characters enough.
  */
+
 import { seconds } from '../format.ts'
 import type { OperationView } from '../operation-view.ts'
 import { operationLabel } from '../operation-view.ts'
@@ -9,6 +10,7 @@ import { clipped } from '../visible.ts'
 import { px } from './axis.ts'
 import type { Content } from './markup.ts'
 import { html } from './markup.ts'
+import { svgText, type TextPlace, withTooltip } from './svg.ts'
 import type { TimeScale } from './time-scale.ts'
 import type { Lane } from './witness-window.ts'
 
@@ -39,10 +41,14 @@ export function witnessLabels(
     const words = operationLabel(operation)
     const place = placed(words, x, usedTo, badges[i + 1] ?? LANES_END)
     usedTo = place?.side === 'right' ? x + BADGE + place.text.length * CHARACTER : x + BADGE
-    const text =
-      place !== undefined &&
-      html`<text class="mono" ${place.side === 'right' ? html`x="${px(x + BADGE + 2)}"` : html`text-anchor="end" x="${px(x - 4)}"`} y="${top + 17}">${place.text}</text>`
-    return html`<g><title>${operationTitle(operation)}</title><circle class="dot${fits?.(operation) && ' ok'}" cx="${px(x + 8)}" cy="${top + 13}" r="8"/><text class="dot-text" x="${px(x + 8)}" y="${top + 17}">${number}</text>${text}</g>`
+    const textPlace: TextPlace =
+      place?.side === 'right' ? { x: px(x + BADGE + 2), y: top + 17 } : { anchor: 'end', x: px(x - 4), y: top + 17 }
+    return withTooltip(
+      operationTitle(operation),
+      html`<circle class="dot${fits?.(operation) && ' ok'}" cx="${px(x + 8)}" cy="${top + 13}" r="8"/>`,
+      svgText('dot-text', { x: px(x + 8), y: top + 17 }, number),
+      place !== undefined && svgText('mono', textPlace, place.text),
+    )
   })
 }
 

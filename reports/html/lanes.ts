@@ -4,6 +4,7 @@
  * Bars are closed on both sides when the outcome is known; an unknown one is open to the right, since it
  * may take effect at any later time. The numbers are those of the table below it, which says the same in text.
  */
+
 import type { Diagnosis } from '../diagnosis/diagnosis.ts'
 import type { FaultView } from '../fault-view.ts'
 import { duration, seconds } from '../format.ts'
@@ -11,8 +12,9 @@ import { type OperationView, operationLabel } from '../operation-view.ts'
 import { clipped } from '../visible.ts'
 import { positionIn, px, ticks } from './axis.ts'
 import { CHARACTER, LANES_END, LANES_START, operationTitle, witnessLabels } from './lane-labels.ts'
-import { html, type Markup } from './markup.ts'
+import { html, joined, lines, type Markup } from './markup.ts'
 import { copiesLane, STATE_LANE, valueLane } from './state-lanes.ts'
+import { drawing, path, rect, svgText, type TextPlace, withTooltip } from './svg.ts'
 import type { TimePiece } from './time-scale.ts'
 import type { Lane, WitnessWindow } from './witness-window.ts'
 
@@ -47,13 +49,13 @@ export function lanes(
     return { lane, top: top - height, height }
   })
   const bottom = top + 4
-  return html`<svg class="lanes" viewBox="0 0 ${WIDTH} ${bottom + AXIS_HEIGHT}" role="img" aria-label="${label}">
-${timeAxis(window, bottom)}
-${strips.map((fault, i) => band(fault, i * STRIP_HEIGHT, bottom, window, colour))}
-${contradiction !== undefined && valueLane(contradiction, window.scale, lanesTop)}
-${copies !== undefined && copiesLane(copies, window.scale, lanesTop + STATE_LANE)}
-${placed.map((lane) => laneMarkup(lane, window, contradiction?.later.index))}
-</svg>`
+  return drawing('lanes', WIDTH, bottom + AXIS_HEIGHT, label, [
+    timeAxis(window, bottom),
+    strips.map((fault, i) => band(fault, i * STRIP_HEIGHT, bottom, window, colour)),
+    contradiction !== undefined && valueLane(contradiction, window.scale, lanesTop),
+    copies !== undefined && copiesLane(copies, window.scale, lanesTop + STATE_LANE),
+    placed.map((lane) => laneMarkup(lane, window, contradiction?.later.index)),
+  ])
 }
 
 /** A fault that acted only while time is left out has no place in the picture; the text below names it. */
@@ -66,7 +68,11 @@ export function timeAxis({ scale }: Scaled, bottom: number): Markup {
     const width = piece.end - piece.start
     if (piece.folded) {
       const middle = px((piece.start + piece.end) / 2)
-      return html`<rect class="gap" x="${px(piece.start)}" y="0" width="${px(width)}" height="${bottom}"/><path class="break" d="M${px(piece.start - 3)} ${bottom + 4}l6 -8M${px(piece.end - 3)} ${bottom + 4}l6 -8"/><text class="faint" text-anchor="middle" x="${middle}" y="${bottom + 17}">${cutWords(piece)}</text>`
+      return [
+        rect('gap', { x: px(piece.start), y: 0, width: px(width), height: bottom }),
+        path('break', `M${px(piece.start - 3)} ${bottom + 4}l6 -8M${px(piece.end - 3)} ${bottom + 4}l6 -8`),
+        svgText('faint', { anchor: 'middle', x: middle, y: bottom + 17 }, cutWords(piece)),
+      ]
     }
     const { at, decimals } = ticks(piece.from / 1e9, piece.to / 1e9, Math.max(1, Math.floor(width / 110)))
     return at.map((timeS) => {
@@ -91,7 +97,8 @@ function anchorAt(x: number): 'start' | 'middle' | 'end' {
 }
 
 function tick(x: number, label: string, bottom: number): Markup {
-  return html`<path class="axis" d="M${px(x)} ${bottom}v4"/><text class="faint" text-anchor="${anchorAt(x)}" x="${px(x)}" y="${bottom + 17}">${label}</text>`
+  const text = svgText('faint', { anchor: anchorAt(x), x: px(x), y: bottom + 17 }, label)
+  return joined(path('axis', `M${px(x)} ${bottom}v4`), text)
 }
 
 /** A strip with the fault's name in a row of its own, and its tint behind all lanes. */
@@ -103,9 +110,15 @@ export function band(fault: FaultView, top: number, bottom: number, { scale }: S
   const words = `${label}${state === 'in force' ? '' : `, ${state}`}`
   const text = clipped(words, 80)
   const fitsRight = x + 6 + text.length * CHARACTER < LANES_END
-  const place = fitsRight ? html`x="${px(x + 6)}"` : html`text-anchor="end" x="${px(Math.max(end, LANES_START) - 6)}"`
+  const y = top + 15
+  const place: TextPlace = fitsRight ? { x: px(x + 6), y } : { anchor: 'end', x: px(Math.max(end, LANES_START) - 6), y }
   const doubted = state === 'in force' ? '' : ' doubted'
-  return html`<g><title>${words}: ${seconds(startNs)} to ${seconds(endNs)}</title><rect class="band-${number}${doubted}" x="${px(x)}" y="${top}" width="${px(width)}" height="${bottom - top}"/><rect class="strip-${number}${doubted}" x="${px(x)}" y="${top}" width="${px(width)}" height="3"/><text ${place} y="${top + 15}">${text}</text></g>`
+  return withTooltip(
+    `${words}: ${seconds(startNs)} to ${seconds(endNs)}`,
+    rect(`band-${number}${doubted}`, { x: px(x), y: top, width: px(width), height: bottom - top }),
+    rect(`strip-${number}${doubted}`, { x: px(x), y: top, width: px(width), height: 3 }),
+    svgText(undefined, place, text),
+  )
 }
 
 /** `misfit`: the operation that does not fit, if that is known. Then only this one is red. */
@@ -119,10 +132,16 @@ function laneMarkup({ lane, top, height }: Placed, window: WitnessWindow, misfit
     lane.node === undefined
       ? ''
       : clipped(lane.node, Math.max(3, Math.floor((LANES_START - 14) / CHARACTER) - name.length))
-  return html`<path class="grid" d="M0 ${top + height}H${LANES_END}"/><text class="${strong ? 'strong-lane' : 'faint'}" x="2" y="${barTop + 12}">${name}${node === '' ? '' : html`<tspan class="faint" dx="6">${node}</tspan>`}</text>
-${lane.context.map((operation) => bar(operation, barTop, barHeight, window, 'pale'))}
-${lane.witness.map(({ operation }) => bar(operation, barTop, barHeight, window, fits(operation) ? 'fits' : 'strong'))}
-${witnessLabels(lane, window.scale, top, fits)}`
+  const label = svgText(strong ? 'strong-lane' : 'faint', { x: 2, y: barTop + 12 }, [
+    name,
+    node !== '' && html`<tspan class="faint" dx="6">${node}</tspan>`,
+  ])
+  return lines(
+    [path('grid', `M0 ${top + height}H${LANES_END}`), label],
+    lane.context.map((operation) => bar(operation, barTop, barHeight, window, 'pale')),
+    lane.witness.map(({ operation }) => bar(operation, barTop, barHeight, window, fits(operation) ? 'fits' : 'strong')),
+    witnessLabels(lane, window.scale, top, fits),
+  )
 }
 
 function bar(
@@ -134,12 +153,16 @@ function bar(
 ) {
   const x = scale.x(operation.startNs)
   const bottom = top + height
-  const title = html`<title>${operationTitle(operation)}</title>`
+  const title = operationTitle(operation)
   if (operation.outcome === 'info') {
-    return html`<g>${title}<path class="${kind}-open" d="M${LANES_END} ${top}H${px(x)}V${bottom}H${LANES_END}"/></g>`
+    return withTooltip(title, path(`${kind}-open`, `M${LANES_END} ${top}H${px(x)}V${bottom}H${LANES_END}`))
   }
   const width = Math.max(3, scale.x(operation.endNs ?? operation.startNs) - x)
   const label = operationLabel(operation)
   const inside = kind === 'pale' && label.length * CHARACTER + 8 < width
-  return html`<g>${title}<rect class="${kind}" x="${px(x)}" y="${top}" width="${px(width)}" height="${height}" rx="2.5"/>${inside && html`<text class="mono" x="${px(x + 5)}" y="${top + height - 3}">${label}</text>`}</g>`
+  return withTooltip(
+    title,
+    rect(kind, { x: px(x), y: top, width: px(width), height, rx: 2.5 }),
+    inside && svgText('mono', { x: px(x + 5), y: top + height - 3 }, label),
+  )
 }

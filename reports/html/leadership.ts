@@ -1,4 +1,5 @@
 /** The section "Who led" of a run of the workload `leadership`: one lane for each node, below the faults. */
+
 import type { History } from '../../harness/core/history/history.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import { type Period, periodsOf, tenuresOf } from '../../harness/core/tenures.ts'
@@ -7,9 +8,11 @@ import { count, seconds } from '../format.ts'
 import { leadershipRows } from '../leadership-sentences.ts'
 import { clipped } from '../visible.ts'
 import { px } from './axis.ts'
+import { card, factList } from './blocks.ts'
 import { framed, frameOf, phasesOf } from './chart-frame.ts'
 import type { BandColour } from './lanes.ts'
-import { type Content, html, type Markup } from './markup.ts'
+import { type Content, html, type Markup, NEWLINE } from './markup.ts'
+import { rect, svgText, withTooltip } from './svg.ts'
 
 const LANE = 24
 const CHARACTER = 8
@@ -25,8 +28,8 @@ export function leadershipSection(
   if (rows.length === 0) return undefined
   const allowed = record.results.flatMap((result) => result.allowed ?? [])
   const facts = [...rows, ...allowed.map(({ sentence }) => ({ label: 'allowed', text: clipped(sentence, 400) }))]
-  return html`<section class="card" id="leadership" aria-labelledby="leadership-title"><h2 id="leadership-title">Who led</h2>
-<dl class="facts">${facts.map(({ label, text }) => html`<dt>${label}</dt><dd>${text}</dd>`)}</dl>${picture(record, history, faults, colour)}</section>`
+  const list = factList(facts.map(({ label, text }) => [label, text]))
+  return card('leadership', 'Who led', [NEWLINE, list, picture(record, history, faults, colour)])
 }
 
 function picture(
@@ -46,8 +49,12 @@ function picture(
     const label =
       token !== '' &&
       token.length * CHARACTER + 6 < width &&
-      html`<text class="value-new-text" x="${px(x + 4)}" y="${top(lane) + 16}">${token}</text>`
-    return html`<g><title>${lane}${token && `, token ${token}`}: ${seconds(fromNs)} to ${seconds(toNs)}</title><rect class="${kind}" x="${px(x)}" y="${top(lane) + 3}" width="${px(width)}" height="18"/>${label}</g>`
+      svgText('value-new-text', { x: px(x + 4), y: top(lane) + 16 }, token)
+    return withTooltip(
+      `${lane}${token && `, token ${token}`}: ${seconds(fromNs)} to ${seconds(toNs)}`,
+      rect(kind, { x: px(x), y: top(lane) + 3, width: px(width), height: 18 }),
+      label,
+    )
   }
   const plot = [
     lanes.map((lane) => html`<text x="2" y="${top(lane) + 16}">${clipped(lane, 16)}</text>`),
@@ -63,6 +70,8 @@ function picture(
       .slice(0, MOST_BARS)
       .map((period) => bar('no leader', 'fail', period)),
   ]
-  return html`<figure class="after">${framed(frame, faults, phasesOf(history), colour, 'Leaders over time: one lane for each node', plot)}
-<figcaption>A bar shows when a node answered that it led, and with which token.${tenures.length > MOST_BARS && ` Only the first ${count(MOST_BARS)} are drawn.`}</figcaption></figure>`
+  const chart = framed(frame, faults, phasesOf(history), colour, 'Leaders over time: one lane for each node', plot)
+  const limit = tenures.length > MOST_BARS && ` Only the first ${count(MOST_BARS)} are drawn.`
+  return html`<figure class="after">${chart}
+<figcaption>A bar shows when a node answered that it led, and with which token.${limit}</figcaption></figure>`
 }

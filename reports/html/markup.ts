@@ -47,3 +47,28 @@ function escaped(text: string): string {
     .replaceAll('"', '&quot;')
     .replaceAll("'", '&#39;')
 }
+
+export const NEWLINE = new Markup('\n')
+
+/** Joins the parts with nothing between them. */
+export function joined(...parts: readonly Content[]): Markup {
+  return new Markup(rendered(parts))
+}
+
+/** Joins the parts with line breaks, which keep the source of a page readable. */
+export function lines(...parts: readonly Content[]): Markup {
+  return new Markup(parts.map(rendered).join('\n'))
+}
+
+/** Puts each part on a line of its own, with a line break before the first part and after the last. */
+export function ownLines(...parts: readonly Content[]): Markup {
+  return lines('', ...parts, '')
+}
+
+/** Writes an attribute with its leading space, or nothing if the value is undefined. */
+export function attribute(
+  name: 'aria-labelledby' | 'class' | 'id' | 'rx' | 'text-anchor' | 'title',
+  value: string | number | undefined,
+): Content {
+  return value !== undefined && html` ${name}="${value}"`
+}

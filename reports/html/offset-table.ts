@@ -2,11 +2,14 @@
  * The offsets around an anomaly of a log as a table: what each operation said stands there.
  * Marks are words, too: colour is never alone.
  */
+
 import type { History } from '../../harness/core/history/history.ts'
 import { seconds } from '../format.ts'
 import { clipped } from '../visible.ts'
-import { html, type Markup, NOTHING } from './markup.ts'
+import { scrollable } from './blocks.ts'
+import { html, type Markup, NEWLINE, NOTHING } from './markup.ts'
 import { type Cell, type GridColumn, type OffsetGrid, offsetGrid, PASSED } from './offset-grid.ts'
+import { type Column, table } from './table.ts'
 import type { WitnessWindow } from './witness-window.ts'
 
 /** Nothing where the witness is not about a log. `number`: of the witness. */
@@ -19,26 +22,33 @@ export function offsetTable(
   const grid = offsetGrid(history, key, operations)
   if (grid === undefined) return NOTHING
   const name = key === undefined ? 'the log' : `log ${clipped(key, 40)}`
-  return html`<div class="scroll offsets" tabindex="0" role="region" aria-label="Offsets around witness ${number}">
-<table><caption>Offsets of ${name} around witness ${number}, as each operation reported them${legend(grid)}</caption>
-<thead><tr><th scope="col">Offset</th>${grid.columns.map(column)}</tr></thead>
-<tbody>${grid.rows.map(row)}</tbody></table></div>`
+  const columns: readonly Column<GridRow>[] = [
+    { head: 'Offset', isRowHeader: true, cell: ({ offset }) => offset },
+    ...grid.columns.map(operationColumn),
+  ]
+  const offsets = table(columns, grid.rows, {
+    caption: `Offsets of ${name} around witness ${number}, as each operation reported them${legend(grid)}`,
+    rowAttributes: ({ folded }) => folded && html` class="folded"`,
+    lineBreaks: 'sections',
+  })
+  return scrollable(`Offsets around witness ${number}`, [NEWLINE, offsets], 'offsets')
 }
 
-function column({ operation, number }: GridColumn): Markup {
+type GridRow = OffsetGrid['rows'][number]
+
+function operationColumn({ operation, number }: GridColumn, i: number): Column<GridRow> {
   const { f, process, startNs } = operation
-  return html`<th scope="col">${number !== undefined && html`<span class="badge">${number}</span> `}${clipped(f, 20)} <span class="soft">process ${process}, ${seconds(startNs, 2)}</span></th>`
+  const badge = number !== undefined && html`<span class="badge">${number}</span> `
+  return {
+    head: html`${badge}${clipped(f, 20)} <span class="soft">process ${process}, ${seconds(startNs, 2)}</span>`,
+    class: ({ cells }) => cells[i] && ['mono', cells[i].mark ?? []].flat().join(' '),
+    cell: ({ cells }) => cells[i] && cellText(cells[i]),
+  }
 }
 
-function row({ offset, folded, cells }: OffsetGrid['rows'][number]): Markup {
-  return html`<tr${folded && html` class="folded"`}><th scope="row">${offset}</th>${cells.map(cell)}</tr>`
-}
-
-function cell(said: Cell | undefined): Markup {
-  if (said === undefined) return html`<td></td>`
-  const { text, mark } = said
-  if (mark === undefined) return html`<td class="mono">${text}</td>`
-  return html`<td class="mono ${mark}">${mark === 'differs' ? '≠ ' : '2× '}${text}</td>`
+function cellText({ text, mark }: Cell): string {
+  if (mark === undefined) return text
+  return `${mark === 'differs' ? '≠' : '2×'} ${text}`
 }
 
 /** Only of what is there. */

@@ -3,6 +3,7 @@
  * operations per second by outcome, and latency, both over the faults.
  * Drawn from bins, so their size does not depend on the history's.
  */
+
 import type { History } from '../../harness/core/history/history.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { FaultView } from '../fault-view.ts'
@@ -12,13 +13,15 @@ import { anomaliesOf, distinctAnomalies } from '../run-sentences.ts'
 import { px, scaleTop, ticks } from './axis.ts'
 import type { Bins, Latency } from './bins.ts'
 import { binsOf } from './bins.ts'
+import { card } from './blocks.ts'
 import type { Frame } from './chart-frame.ts'
 import { framed, frameOf, phasesOf, valueAxis } from './chart-frame.ts'
 import { chartData } from './charts/chart-data.ts'
 import { liveCharts } from './charts/live-charts.ts'
 import type { BandColour } from './lanes.ts'
 import type { Content, Markup } from './markup.ts'
-import { html } from './markup.ts'
+import { html, joined, lines, NEWLINE } from './markup.ts'
+import { boxEntry, legend, lineEntry, WITNESS_END_ENTRY } from './svg.ts'
 
 const MOST_FOUND_MARKS = 40
 
@@ -30,9 +33,13 @@ export function overview(
 ): Markup {
   const lastNs = history.length === 0 ? 0 : (history.columns.time[history.length - 1] as number)
   const endNs = Math.max(record.durationNs, lastNs, ...faults.map(({ endNs: healedNs = 0 }) => healedNs))
-  const empty = history.length === 0
-  return html`<section class="card" id="run" aria-labelledby="run-title"><h2 id="run-title">The whole run</h2>
-${empty ? html`<p class="soft">No operation was recorded.</p>` : [liveCharts(chartData(record, history, faults, colour, endNs)), html`<div class="still">${charts(record, history, faults, colour, endNs)}</div>`]}</section>`
+  if (history.length === 0)
+    return card('run', 'The whole run', [NEWLINE, html`<p class="soft">No operation was recorded.</p>`])
+  return card('run', 'The whole run', [
+    NEWLINE,
+    liveCharts(chartData(record, history, faults, colour, endNs)),
+    html`<div class="still">${charts(record, history, faults, colour, endNs)}</div>`,
+  ])
 }
 
 function charts(
@@ -47,19 +54,35 @@ function charts(
   const rateFrame = frameOf(faults, endNs, 150)
   const latencyFrame = frameOf(faults, endNs, 120)
   const binWords = duration(bins.binNs)
-  const rateLabel = `Operations per second: stacked by outcome, in bins of ${binWords} over ${seconds(endNs, 1)}. The tables below have the totals.`
-  const latencyLabel = `Latency of operations that ended ok: median, 95th percentile and longest per bin of ${binWords}, on a logarithmic axis.`
+  const rateLabel =
+    `Operations per second: stacked by outcome, in bins of ${binWords} over ${seconds(endNs, 1)}. ` +
+    'The tables below have the totals.'
+  const latencyLabel =
+    `Latency of operations that ended ok: median, 95th percentile and longest per bin of ${binWords}, ` +
+    'on a logarithmic axis.'
+  const ratePlot = [rates(bins, rateFrame), foundMarks(record, history, rateFrame), hovers(bins, rateFrame)]
+  const rateKey = legend([
+    boxEntry('ok', 'ok'),
+    boxEntry('fail', 'fail'),
+    boxEntry('info', 'unknown (info)'),
+    html`<span>operations per second, in bins of ${binWords}; short bursts are cut off</span>`,
+    anomaliesOf(record).length > 0 && WITNESS_END_ENTRY,
+  ])
+  const figure = (frame: Frame, label: string, plot: Content, key: Markup) =>
+    html`<figure>${lines(framed(frame, faults, phases, colour, label, plot), key)}</figure>`
   const measured = bins.latency.some((latency) => latency !== undefined)
-  return html`<figure>${framed(rateFrame, faults, phases, colour, rateLabel, [rates(bins, rateFrame), foundMarks(record, history, rateFrame), hovers(bins, rateFrame)])}
-<figcaption class="key">${['ok', 'fail', 'info'].map((outcome) => html`<span><svg viewBox="0 0 22 12" aria-hidden="true"><rect class="${outcome}" x="1" y="1" width="20" height="10"/></svg>${outcome === 'info' ? 'unknown (info)' : outcome}</span>`)}<span>operations per second, in bins of ${binWords}; short bursts are cut off</span>${anomaliesOf(record).length > 0 && html`<span><svg viewBox="0 0 22 12" aria-hidden="true"><path class="found" d="M6 1H16L11 11Z"/></svg>a witness ends</span>`}</figcaption></figure>
-${
-  measured &&
-  html`<figure>${framed(latencyFrame, faults, phases, colour, latencyLabel, latencies(bins, latencyFrame))}
-<figcaption class="key">${(['p50', 'p95', 'max'] as const).map((name) => html`<span><svg viewBox="0 0 22 12" aria-hidden="true"><path class="line ${name}" d="M0 6H22"/></svg>${LATENCY_NAMES[name]}</span>`)}<span>latency of operations that ended ok, logarithmic</span></figcaption></figure>`
-}`
+  return lines(
+    figure(rateFrame, rateLabel, ratePlot, rateKey),
+    measured && figure(latencyFrame, latencyLabel, latencies(bins, latencyFrame), LATENCY_KEY),
+  )
 }
 
-const LATENCY_NAMES: Readonly<Record<keyof Latency, string>> = { p50: 'median', p95: '95th percentile', max: 'longest' }
+const LATENCY_KEY = legend([
+  lineEntry('p50', 'median'),
+  lineEntry('p95', '95th percentile'),
+  lineEntry('max', 'longest'),
+  html`<span>latency of operations that ended ok, logarithmic</span>`,
+])
 
 function rates({ binNs, ok, fail, info }: Bins, frame: Frame): Markup {
   const perSecond = 1e9 / binNs
@@ -73,7 +96,12 @@ function rates({ binNs, ok, fail, info }: Bins, frame: Frame): Markup {
   const zero = new Float64Array(ok.length)
   const okTop = ok.map((number) => number * perSecond)
   const failTop = okTop.map((rate, i) => rate + (fail[i] ?? 0) * perSecond)
-  return html`${valueAxis(frame, marks, 'ops/s')}<path class="ok" d="${area(zero, okTop, binNs, frame, y)}"/><path class="fail" d="${area(okTop, failTop, binNs, frame, y)}"/><path class="info" d="${area(failTop, sums, binNs, frame, y)}"/>`
+  return joined(
+    valueAxis(frame, marks, 'ops/s'),
+    html`<path class="ok" d="${area(zero, okTop, binNs, frame, y)}"/>`,
+    html`<path class="fail" d="${area(okTop, failTop, binNs, frame, y)}"/>`,
+    html`<path class="info" d="${area(failTop, sums, binNs, frame, y)}"/>`,
+  )
 }
 
 /** The steps between two curves, one closed ring for each run of bins where they differ. */
@@ -97,7 +125,9 @@ function hovers({ binNs, ok, fail, info }: Bins, frame: Frame): Content {
     const x = frame.x(Math.min(i * binNs, frame.endNs))
     const width = frame.x(Math.min((i + 1) * binNs, frame.endNs)) - x
     if (width <= 0) return undefined
-    return html`<rect class="hover" x="${px(x)}" y="${frame.top}" width="${px(width)}" height="${frame.plotHeight}"><title>${seconds(i * binNs)}: ${number} ok, ${fail[i] ?? 0} fail, ${info[i] ?? 0} unknown</title></rect>`
+    const box = html`x="${px(x)}" y="${frame.top}" width="${px(width)}" height="${frame.plotHeight}"`
+    const tooltip = `${seconds(i * binNs)}: ${number} ok, ${fail[i] ?? 0} fail, ${info[i] ?? 0} unknown`
+    return html`<rect class="hover" ${box}><title>${tooltip}</title></rect>`
   })
 }
 

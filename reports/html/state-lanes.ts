@@ -1,11 +1,13 @@
 /** The lanes above a witness: the value of the object over time, and how many nodes had its log entry. */
+
 import type { Contradiction } from '../diagnosis/contradiction.ts'
 import type { EntryCopies } from '../diagnosis/entry-copies.ts'
 import type { RegisterValue } from '../diagnosis/register-values.ts'
 import { value } from '../format.ts'
 import { px } from './axis.ts'
 import { LANES_END, LANES_START } from './lane-labels.ts'
-import { html, type Markup } from './markup.ts'
+import { html, joined, type Markup } from './markup.ts'
+import { rect, svgText } from './svg.ts'
 import type { TimeScale } from './time-scale.ts'
 
 export const STATE_LANE = 28
@@ -44,5 +46,8 @@ function valueWords(shown: RegisterValue): readonly string[] {
 function span(from: number, to: number, top: number, kind: string, words: readonly string[]): Markup {
   const width = Math.max(2, to - from)
   const text = words.find(({ length }) => length * CHARACTER <= width - 8)
-  return html`<rect class="${kind}" x="${px(from)}" y="${top}" width="${px(width)}" height="${BAR}"/>${text !== undefined && html`<text class="${kind}-text" x="${px(from + 5)}" y="${top + 14}">${text}</text>`}`
+  return joined(
+    rect(kind, { x: px(from), y: top, width: px(width), height: BAR }),
+    text !== undefined && svgText(`${kind}-text`, { x: px(from + 5), y: top + 14 }, text),
+  )
 }

@@ -1,36 +1,56 @@
 /** The tables of the page: what each checker found, operations by function, and what was tested. */
+
 import { nodeNames } from '../../harness/core/node-names.ts'
 import type { OpCounts, RunRecord } from '../../harness/core/results/record.ts'
 import type { Scenario } from '../../harness/core/scenario.ts'
 import type { CheckResult } from '../../harness/core/verdict.ts'
 import { count, counted, value } from '../format.ts'
 import { type LivenessRow, livenessRow } from '../liveness-sentences.ts'
-import { expectationWords, VERDICT_SYMBOL } from '../run-sentences.ts'
+import { expectationWords } from '../run-sentences.ts'
 import { clipped } from '../visible.ts'
 import { px } from './axis.ts'
+import { card, factList, note, scrollable, tag, verdictTag } from './blocks.ts'
 import type { Content, Markup } from './markup.ts'
-import { html } from './markup.ts'
+import { html, NOTHING, ownLines } from './markup.ts'
+import { type Column, table } from './table.ts'
 
 const MOST_STATS = 24
 const MOST_FUNCTIONS = 100
 const MOST_ERRORS = 20
 /** Figures that have a section of the page to themselves. */
-const TOLD_BELOW: Readonly<Record<string, readonly string[]>> = { stats: ['functions', 'faults'] }
+const SHOWN_ELSEWHERE: Readonly<Record<string, readonly string[]>> = { stats: ['functions', 'faults'] }
+
+const RESULT_COLUMNS: readonly Column<CheckResult>[] = [
+  { head: 'Checker', isRowHeader: true, cell: ({ checker }) => checker },
+  { head: 'Verdict', cell: ({ verdict }) => verdictTag(verdict) },
+  { head: 'Found', cell: foundCell },
+  { head: 'Measured', class: 'small soft', cell: measuredCell },
+]
 
 export function results(record: RunRecord): Markup {
-  return html`<section class="card" id="checks" aria-labelledby="checks-title"><h2 id="checks-title">Checks</h2>
-${record.results.length === 0 ? html`<p class="soft">No checker ran.</p>` : html`<div class="scroll stacked" tabindex="0" role="region" aria-label="Results of the checks"><table><thead><tr><th scope="col">Checker</th><th scope="col">Verdict</th><th scope="col">Found</th><th scope="col">Measured</th></tr></thead><tbody>${record.results.map(resultRow)}${liveness(record)}</tbody></table></div>`}
-</section>`
+  const body =
+    record.results.length === 0
+      ? html`<p class="soft">No checker ran.</p>`
+      : scrollable('Results of the checks', table(RESULT_COLUMNS, [...record.results, liveness(record)]), 'stacked')
+  return card('checks', 'Checks', ownLines(body))
 }
 
-function resultRow({ checker, verdict, reason, anomalies, stats }: CheckResult): Markup {
+function foundCell({ verdict, reason, anomalies }: CheckResult): Content {
   const names = [...new Set(anomalies.map(({ name }) => name))].slice(0, 12)
   const found =
     anomalies.length === 0 ? 'nothing' : `${counted(anomalies.length, 'anomaly', 'anomalies')}: ${names.join(', ')}`
-  const measured = Object.entries(stats)
-    .filter(([name]) => !TOLD_BELOW[checker]?.includes(name))
+  return [
+    verdict !== 'not-applicable' && found,
+    reason !== undefined && html`<div class="soft">${clipped(reason, 600)}</div>`,
+  ]
+}
+
+function measuredCell({ checker, stats }: CheckResult): string {
+  return Object.entries(stats)
+    .filter(([name]) => !SHOWN_ELSEWHERE[checker]?.includes(name))
     .slice(0, MOST_STATS)
-  return html`<tr><th scope="row">${checker}</th><td><span class="tag ${verdict}">${VERDICT_SYMBOL[verdict]} ${verdict.replace('-', ' ')}</span></td><td>${verdict === 'not-applicable' ? '' : found}${reason !== undefined && html`<div class="soft">${clipped(reason, 600)}</div>`}</td><td class="small soft">${measured.map(([name, stat], i) => html`${i > 0 && ', '}${name} ${typeof stat === 'number' ? statNumber(stat) : value(stat, 80)}`)}</td></tr>`
+    .map(([name, stat]) => `${name} ${typeof stat === 'number' ? statNumber(stat) : value(stat, 80)}`)
+    .join(', ')
 }
 
 const CAME_TONE: Readonly<Record<LivenessRow['came'], string>> = {
@@ -40,29 +60,58 @@ const CAME_TONE: Readonly<Record<LivenessRow['came'], string>> = {
 }
 
 /** Beside the checks: it is no verdict of safety. */
-function liveness(record: RunRecord): Content {
-  const told = livenessRow(record)
-  if (told === undefined) return undefined
-  return html`<tr><th scope="row">liveness</th><td><span class="tag ${CAME_TONE[told.came]}">${told.came}</span></td><td>${clipped(told.words, 600)}</td><td class="small soft">after the last heal; not a question of safety</td></tr>`
+function liveness(record: RunRecord): Markup {
+  const row = livenessRow(record)
+  if (row === undefined) return NOTHING
+  const cells = [
+    html`<th scope="row">liveness</th>`,
+    html`<td>${tag(CAME_TONE[row.came], row.came)}</td>`,
+    html`<td>${clipped(row.words, 600)}</td>`,
+    html`<td class="small soft">after the last heal; not a question of safety</td>`,
+  ]
+  return html`<tr>${cells}</tr>`
 }
 
 function statNumber(number: number): string {
   return Number.isInteger(number) ? count(number) : String(Number(number.toPrecision(4)))
 }
 
+type ErrorCount = NonNullable<RunRecord['errors']>[number]
+
+const COUNT_COLUMNS: readonly Column<OpCounts & { readonly name: string }>[] = [
+  { head: 'Function', isRowHeader: true, cell: ({ name }) => clipped(name, 60) },
+  { head: 'All', isNumber: true, cell: ({ ok, fail, info }) => count(ok + fail + info) },
+  { head: 'Ok', isNumber: true, cell: ({ ok }) => count(ok) },
+  { head: 'Fail', isNumber: true, cell: ({ fail }) => count(fail) },
+  { head: 'Unknown', isNumber: true, cell: ({ info }) => count(info) },
+  { head: 'Share', cell: shareBar },
+]
+
+const ERROR_COLUMNS: readonly Column<ErrorCount>[] = [
+  { head: 'Error', isRowHeader: true, cell: ({ code }) => clipped(code, 60) },
+  { head: 'Outcome', cell: ({ type }) => (type === 'info' ? 'unknown' : type) },
+  { head: 'Times', isNumber: true, cell: (error) => count(error.count) },
+  { head: 'The first of them', cell: ({ example }) => `${clipped(example.f, 40)}: ${clipped(example.message, 200)}` },
+]
+
 export function outcomes({ counts: { all, byFunction }, errors = [] }: RunRecord): Markup {
   const rows = Object.entries(byFunction)
-  return html`<section class="card" id="operations" aria-labelledby="operations-title"><h2 id="operations-title">Operations</h2>
-<div class="scroll" tabindex="0" role="region" aria-label="Operations by function and outcome"><table class="compact"><thead><tr><th scope="col">Function</th><th scope="col" class="number">All</th><th scope="col" class="number">Ok</th><th scope="col" class="number">Fail</th><th scope="col" class="number">Unknown</th><th scope="col">Share</th></tr></thead><tbody>${rows.slice(0, MOST_FUNCTIONS).map(([f, counts]) => countsRow(f, counts))}${rows.length !== 1 && countsRow('all', all)}</tbody></table></div>
-${errors.length > 0 && html`<h3 class="after">Errors met</h3><div class="scroll" tabindex="0" role="region" aria-label="Errors by class"><table class="compact"><thead><tr><th scope="col">Error</th><th scope="col">Outcome</th><th scope="col" class="number">Times</th><th scope="col">The first of them</th></tr></thead><tbody>${errors.slice(0, MOST_ERRORS).map(errorRow)}</tbody></table></div>${errors.length > MOST_ERRORS && html`<p class="soft small">And ${count(errors.length - MOST_ERRORS)} more kinds in record.json.</p>`}`}
-</section>`
+    .slice(0, MOST_FUNCTIONS)
+    .map(([name, counts]) => ({ ...counts, name }))
+  if (rows.length !== 1) rows.push({ ...all, name: 'all' })
+  const counts = scrollable('Operations by function and outcome', table(COUNT_COLUMNS, rows, { class: 'compact' }))
+  return card('operations', 'Operations', ownLines(counts, errors.length > 0 && errorTable(errors)))
 }
 
-function errorRow({ code, type, count: times, example }: NonNullable<RunRecord['errors']>[number]): Markup {
-  return html`<tr><th scope="row">${clipped(code, 60)}</th><td>${type === 'info' ? 'unknown' : type}</td><td class="number">${count(times)}</td><td>${clipped(example.f, 40)}: ${clipped(example.message, 200)}</td></tr>`
+function errorTable(errors: readonly ErrorCount[]): Content {
+  return [
+    html`<h3 class="after">Errors met</h3>`,
+    scrollable('Errors by class', table(ERROR_COLUMNS, errors.slice(0, MOST_ERRORS), { class: 'compact' })),
+    errors.length > MOST_ERRORS && note(`And ${count(errors.length - MOST_ERRORS)} more kinds in record.json.`),
+  ]
 }
 
-function countsRow(name: string, { ok, fail, info }: OpCounts): Markup {
+function shareBar({ ok, fail, info }: OpCounts): Markup {
   const all = ok + fail + info
   const percent = (number: number) => (all === 0 ? 0 : Math.round((number / all) * 1000) / 10)
   let from = 0
@@ -71,7 +120,9 @@ function countsRow(name: string, { ok, fail, info }: OpCounts): Markup {
     from += width
     return width > 0 && html`<rect class="${outcome}" x="${px(from - width)}" width="${px(width)}" height="10"/>`
   }
-  return html`<tr><th scope="row">${clipped(name, 60)}</th><td class="number">${count(all)}</td><td class="number">${count(ok)}</td><td class="number">${count(fail)}</td><td class="number">${count(info)}</td><td><svg class="split" viewBox="0 0 100 10" preserveAspectRatio="none" role="img" aria-label="${percent(ok)} % ok, ${percent(fail)} % fail, ${percent(info)} % unknown">${part(ok, 'ok')}${part(fail, 'fail')}${part(info, 'info')}</svg></td></tr>`
+  const label = `${percent(ok)} % ok, ${percent(fail)} % fail, ${percent(info)} % unknown`
+  const attributes = html`viewBox="0 0 100 10" preserveAspectRatio="none" role="img" aria-label="${label}"`
+  return html`<svg class="split" ${attributes}>${part(ok, 'ok')}${part(fail, 'fail')}${part(info, 'info')}</svg>`
 }
 
 export function tested(record: RunRecord): Markup {
@@ -101,9 +152,12 @@ export function tested(record: RunRecord): Markup {
     ['Expected', expectationWords(record) ?? 'valid'],
     ['Started', startedAt],
   ]
-  return html`<section class="card" id="tested" aria-labelledby="tested-title"><h2 id="tested-title">What was tested</h2>
-<div class="two"><div><h3>Scenario ${scenario.name}</h3>${factList(facts)}</div><div><h3>Versions</h3>${factList(Object.entries(versions).map(([name, version]) => [name, clipped(version, 200)]))}</div></div>
-</section>`
+  const versionList = factList(Object.entries(versions).map(([name, version]) => [name, clipped(version, 200)]))
+  const halves = [
+    html`<div><h3>Scenario ${scenario.name}</h3>${factList(facts)}</div>`,
+    html`<div><h3>Versions</h3>${versionList}</div>`,
+  ]
+  return card('tested', 'What was tested', ownLines(html`<div class="two">${halves}</div>`))
 }
 
 /** '4: n1 store, n2 store, n3 store, n4 worker' where nodes have roles. */
@@ -111,8 +165,4 @@ function nodesText({ nodes, roles, attached }: Scenario): string {
   if (roles === undefined) return count(nodes)
   const names = attached?.containers ?? nodeNames(nodes)
   return `${count(nodes)}: ${clipped(roles.map(({ role }, i) => `${names[i]} ${role}`).join(', '), 400)}`
-}
-
-function factList(facts: readonly (readonly [string, Content])[]): Markup {
-  return html`<dl class="facts">${facts.map(([name, fact]) => html`<dt>${name}</dt><dd>${fact}</dd>`)}</dl>`
 }

@@ -1,4 +1,5 @@
 /** The witness of an isolation anomaly: each transaction with its statements and times, and the cycle between them. */
+
 import type { History } from '../../harness/core/history/history.ts'
 import type { Statement } from '../../harness/core/isolation.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
@@ -7,7 +8,8 @@ import { counted, seconds } from '../format.ts'
 import { anomalyWords, levelWords, statementWords } from '../isolation-sentences.ts'
 import { decimalsFor, type OperationView, operationsOf } from '../operation-view.ts'
 import { clipped } from '../visible.ts'
-import { type Content, constantMarkup, html, type Markup } from './markup.ts'
+import { card, note } from './blocks.ts'
+import { type Content, constantMarkup, html, lines, type Markup } from './markup.ts'
 
 /** A longer cycle gets two rows. One that is too long for those runs down the page. */
 const MOST_IN_A_ROW = 4
@@ -26,10 +28,16 @@ export function transactionsPicture(history: History, { ops, isolation }: Anomal
   const boxOf = (txn: number) => boxes(operations.filter(({ index }) => index === txn))
   const others = operations.filter(({ index }) => !cycle.some(({ from }) => from === index))
   const hidden = others.length - MOST_OUTSIDE_CYCLE
-  return html`<figure class="transactions">${cyclePicture(cycle, boxOf)}
-${cycle.length > 0 && others.length > 0 && html`<p class="soft small">The proof also needs these transactions. They wrote what was read, or show the order of the writes.</p>`}
-${!isMinimal && html`<p class="soft small">The search ended near these transactions. The proof may need others too.</p>`}
-<div class="outside">${boxes(others.slice(0, MOST_OUTSIDE_CYCLE))}</div>${hidden > 0 && html`<p class="soft small">And ${counted(hidden, 'more transaction')} in record.json.</p>`}</figure>`
+  const content = lines(
+    cyclePicture(cycle, boxOf),
+    cycle.length > 0 &&
+      others.length > 0 &&
+      note('The proof also needs these transactions. They wrote what was read, or show the order of the writes.'),
+    !isMinimal && note('The search ended near these transactions. The proof may need others too.'),
+    html`<div class="outside">${boxes(others.slice(0, MOST_OUTSIDE_CYCLE))}</div>`,
+  )
+  const more = hidden > 0 && note(`And ${counted(hidden, 'more transaction')} in record.json.`)
+  return html`<figure class="transactions">${content}${more}</figure>`
 }
 
 /** Two rows run clockwise. The markup keeps the order of the cycle, for narrow screens and screen readers. */
@@ -43,17 +51,20 @@ function cyclePicture(cycle: readonly CycleEdge[], boxOf: (txn: number) => Conte
   }
   if (cycle.length <= MOST_IN_A_ROW) return html`<div class="cycle in-a-row">${row(cycle, 'back')}</div>`
   const half = Math.ceil(cycle.length / 2)
-  return html`<div class="cycle${half <= MOST_IN_A_ROW && ' in-two-rows'}">${row(cycle.slice(0, half), 'turn')}${row(cycle.slice(half), 'back')}</div>`
+  const rows = [row(cycle.slice(0, half), 'turn'), row(cycle.slice(half), 'back')]
+  return html`<div class="cycle${half <= MOST_IN_A_ROW && ' in-two-rows'}">${rows}</div>`
 }
 
 /** Anomalies that the checked level allows. They show that the test would have seen them at a level that does not. */
 export function allowedAnomalies({ results }: RunRecord, history: History): Content {
   const allowed = results.flatMap((result) => result.allowed ?? []).filter(({ isolation }) => isolation !== undefined)
   if (allowed.length === 0) return undefined
-  return html`<section class="card" id="allowed" aria-labelledby="allowed-title"><h2 id="allowed-title">Allowed at this isolation level</h2>${allowed.map(
-    (anomaly) =>
-      html`<article class="finding"><h3>${clipped(anomalyWords(anomaly), 80)}: it would break ${levelWords(anomaly.isolation?.breaks ?? '')}</h3><p>${clipped(anomaly.sentence, 1_000)}</p>${transactionsPicture(history, anomaly)}</article>`,
-  )}</section>`
+  const articles = allowed.map((anomaly) => {
+    const title = `${clipped(anomalyWords(anomaly), 80)}: it would break ${levelWords(anomaly.isolation?.breaks ?? '')}`
+    const body = [html`<p>${clipped(anomaly.sentence, 1_000)}</p>`, transactionsPicture(history, anomaly)]
+    return html`<article class="finding"><h3>${title}</h3>${body}</article>`
+  })
+  return card('allowed', 'Allowed at this isolation level', articles)
 }
 
 function edgeLabel({ from, to, kind, key = '', isAssumed }: CycleEdge): Markup {
@@ -80,7 +91,13 @@ function box(history: History, operation: OperationView, { cycle, keys }: Isolat
     return html`<li>${isMarked(statement, at) ? html`<mark>${words}</mark>` : words}</li>`
   })
   const hidden = statements.length - rows.length
-  return html`<div class="transaction"><p><b>T${index}</b> ${OUTCOMES[outcome]}</p><p class="soft small">process ${process}${node !== undefined && ` on ${clipped(node, 40)}`}</p><p class="soft small">${seconds(startNs, decimals)} to ${endNs === undefined ? 'the end' : seconds(endNs, decimals)}</p><ol class="mono">${rows}${hidden > 0 && html`<li>${counted(hidden, 'more statement')}</li>`}</ol></div>`
+  const parts = [
+    html`<p><b>T${index}</b> ${OUTCOMES[outcome]}</p>`,
+    note([`process ${process}`, node !== undefined && ` on ${clipped(node, 40)}`]),
+    note(`${seconds(startNs, decimals)} to ${endNs === undefined ? 'the end' : seconds(endNs, decimals)}`),
+    html`<ol class="mono">${rows}${hidden > 0 && html`<li>${counted(hidden, 'more statement')}</li>`}</ol>`,
+  ]
+  return html`<div class="transaction">${parts}</div>`
 }
 
 function concerns({ from, to, kind, key, read }: CycleEdge, txn: number, statement: Statement, at: number): boolean {
@@ -92,21 +109,28 @@ function concerns({ from, to, kind, key, read }: CycleEdge, txn: number, stateme
 export const TRANSACTION_STYLE: Markup = constantMarkup(`
 .transactions { margin: 14px 0; --arrow: var(--witness); --marked: var(--witness-wash); }
 #allowed .transactions { --arrow: var(--soft); --marked: var(--grid); }
-.transaction { border: 1px solid var(--soft); border-radius: 8px; padding: 6px 10px; line-height: 1.35; break-inside: avoid; }
+.transaction { border: 1px solid var(--soft); border-radius: 8px; padding: 6px 10px; line-height: 1.35;\
+ break-inside: avoid; }
 .transaction ol { margin: 4px 0 0; padding: 0; list-style: none; }
 .transaction li { padding: 1px 0; }
 .transaction mark { background: var(--marked); color: inherit; font-weight: 700; }
 .transactions .outside { display: flex; flex-wrap: wrap; gap: 10px; margin-top: 6px; }
 .cycle { max-width: 520px; margin-bottom: 8px; }
-.cycle :is(.edge, .turn, .back) { position: relative; font-size: 13px; line-height: 1.35; margin-left: 24px; padding: 10px 12px; border: 0 solid var(--arrow); border-left-width: 2px; }
-.cycle :is(.edge, .turn, .back)::after { content: ""; position: absolute; left: -8px; bottom: -8px; border: 7px solid transparent; border-top: 10px solid var(--arrow); }
+.cycle :is(.edge, .turn, .back) { position: relative; font-size: 13px; line-height: 1.35; margin-left: 24px;\
+ padding: 10px 12px; border: 0 solid var(--arrow); border-left-width: 2px; }
+.cycle :is(.edge, .turn, .back)::after { content: ""; position: absolute; left: -8px; bottom: -8px;\
+ border: 7px solid transparent; border-top: 10px solid var(--arrow); }
 @media screen and (min-width: 1000px) {
   .cycle.in-a-row { max-width: 100%; width: fit-content; }
   :is(.in-a-row, .in-two-rows) .chain { display: flex; }
-  :is(.in-a-row, .in-two-rows) .edge { flex: 0 1000000 auto; width: 190px; min-width: 104px; align-self: flex-start; margin: 20px 0 0; padding: 6px 8px; text-align: center; border-width: 2px 0 0; }
-  :is(.in-a-row, .in-two-rows) .edge::after { inset: -8px -8px auto auto; border: 7px solid transparent; border-left: 10px solid var(--arrow); }
-  .in-a-row .back { contain: inline-size; margin: 0 60px; padding: 10px 12px 4px; text-align: center; border-width: 0 2px 2px; border-radius: 0 0 10px 10px; }
-  :is(.in-a-row, .in-two-rows) .back::after { inset: -8px auto auto -8px; border: 7px solid transparent; border-bottom: 10px solid var(--arrow); }
+  :is(.in-a-row, .in-two-rows) .edge { flex: 0 1000000 auto; width: 190px; min-width: 104px; align-self: flex-start;\
+ margin: 20px 0 0; padding: 6px 8px; text-align: center; border-width: 2px 0 0; }
+  :is(.in-a-row, .in-two-rows) .edge::after { inset: -8px -8px auto auto; border: 7px solid transparent;\
+ border-left: 10px solid var(--arrow); }
+  .in-a-row .back { contain: inline-size; margin: 0 60px; padding: 10px 12px 4px; text-align: center;\
+ border-width: 0 2px 2px; border-radius: 0 0 10px 10px; }
+  :is(.in-a-row, .in-two-rows) .back::after { inset: -8px auto auto -8px; border: 7px solid transparent;\
+ border-bottom: 10px solid var(--arrow); }
   .cycle.in-two-rows { max-width: 100%; display: grid; grid-template-columns: 1fr 1fr; }
   .in-two-rows .chain { grid-column: 1 / -1; }
   .in-two-rows .edge { flex-grow: 1; }

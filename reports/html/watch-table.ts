@@ -1,20 +1,29 @@
 /** The witness of a watch: what happened at each revision, beside what the watch received. */
+
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import type { WatchWitness } from '../../harness/core/watch.ts'
 import { clipped } from '../visible.ts'
+import { tag } from './blocks.ts'
 import { html, type Markup, NOTHING } from './markup.ts'
+import { type Column, table } from './table.ts'
 
 /** Nothing for an anomaly of another kind. */
 export function watchTable(anomaly: Anomaly | undefined): Markup {
   if (anomaly?.watch === undefined) return NOTHING
   const { watch, rows } = anomaly.watch
-  return html`<div class="scroll lead" tabindex="0" role="group" aria-label="Events of the watch"><table><caption>The ${clipped(watch, 200)}, in order of arrival</caption>
-<thead><tr><th scope="col">Revision</th><th scope="col">What happened</th><th scope="col">What the watch received</th></tr></thead>
-<tbody>${rows.map((each) => row(each, anomaly.name))}</tbody></table></div>`
+  const columns: readonly Column<WatchRow>[] = [
+    { head: 'Revision', isRowHeader: true, cell: ({ revision }) => revision },
+    { head: 'What happened', class: 'mono', cell: ({ history }) => clipped(history, 200) },
+    { head: 'What the watch received', cell: (row) => receivedCell(row, anomaly.name) },
+  ]
+  const caption = `The ${clipped(watch, 200)}, in order of arrival`
+  const events = table(columns, rows, { caption, lineBreaks: 'sections' })
+  return html`<div class="scroll lead" tabindex="0" role="group" aria-label="Events of the watch">${events}</div>`
 }
 
-function row({ revision, history, received, isWrong }: WatchWitness['rows'][number], name: string): Markup {
-  const mark =
-    isWrong && html` <span class="tag invalid">✗ ${received === '' ? 'was due here' : clipped(name, 80)}</span>`
-  return html`<tr><th scope="row">${revision}</th><td class="mono">${clipped(history, 200)}</td><td><span class="mono">${clipped(received, 200)}</span>${mark}</td></tr>`
+type WatchRow = WatchWitness['rows'][number]
+
+function receivedCell({ received, isWrong }: WatchRow, anomalyName: string): Markup {
+  const mark = isWrong && [' ', tag('invalid', `✗ ${received === '' ? 'was due here' : clipped(anomalyName, 80)}`)]
+  return html`<span class="mono">${clipped(received, 200)}</span>${mark}`
 }

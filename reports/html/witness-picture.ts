@@ -1,11 +1,15 @@
 /** The witness of an anomaly: a timeline of its operations with the faults that acted, and the same as a table. */
+
 import type { FaultView } from '../fault-view.ts'
 import { count, counted, seconds } from '../format.ts'
 import { decimalsFor, type OperationView } from '../operation-view.ts'
 import { clipped } from '../visible.ts'
+import { scrollable } from './blocks.ts'
 import { type BandColour, lanes } from './lanes.ts'
-import { html, type Markup } from './markup.ts'
+import { html, lines, type Markup } from './markup.ts'
 import { operationStep, stepList } from './step-list.ts'
+import { legend, legendEntry, operationEntry, path } from './svg.ts'
+import { type Column, table } from './table.ts'
 import type { WitnessWindow } from './witness-window.ts'
 
 const MOST_FAULTS_NAMED = 8
@@ -19,12 +23,18 @@ export function witnessPicture(
   colour: BandColour,
 ): Markup {
   const processes = counted(window.lanes.length, 'process', 'processes')
-  const label = `Timeline of witness ${number} from ${seconds(window.fromNs)} to ${seconds(window.toNs)}: ${counted(window.operations.length, 'operation')} among those of ${processes}. The table below has the same operations.`
-  return html`<figure class="wide-only"><div class="scroll" tabindex="0" role="region" aria-label="Timeline of witness ${number}">${lanes(window, faults, colour, label)}</div>
-${key(window)}</figure>
-${stepList(window.operations.map(operationStep), [])}
-<p class="acting small">${acting(window, faults)}</p>
-<div class="scroll witness-table wide-only" tabindex="0" role="region" aria-label="Operations of witness ${number}">${table(window, number, form)}</div>`
+  const name = `Timeline of witness ${number}`
+  const label =
+    `${name} from ${seconds(window.fromNs)} to ${seconds(window.toNs)}: ` +
+    `${counted(window.operations.length, 'operation')} among those of ${processes}. ` +
+    'The table below has the same operations.'
+  const timeline = scrollable(name, lanes(window, faults, colour, label))
+  return lines(
+    html`<figure class="wide-only">${lines(timeline, key(window))}</figure>`,
+    stepList(window.operations.map(operationStep), []),
+    html`<p class="acting small">${acting(window, faults)}</p>`,
+    scrollable(`Operations of witness ${number}`, operationTable(window, number, form), 'witness-table wide-only'),
+  )
 }
 
 /** The same as the bands say, and also of the time that is left out. */
@@ -42,23 +52,40 @@ function acting({ fromNs, toNs }: WitnessWindow, faults: readonly FaultView[]): 
 function key({ lanes: drawn, hidden, scale, operations }: WitnessWindow): Markup {
   const shown = [...drawn.flatMap(({ context }) => context), ...operations]
   const context = drawn.some(({ context: beside }) => beside.length > 0)
-  return html`<figcaption class="key"><span><svg viewBox="0 0 22 12" aria-hidden="true"><rect class="strong" x="1" y="1" width="20" height="10" rx="2.5"/></svg>operation of the witness</span>
-${context && html`<span><svg viewBox="0 0 22 12" aria-hidden="true"><rect class="pale" x="1" y="1" width="20" height="10" rx="2.5"/></svg>other operation beside it</span>`}
-${shown.some(({ outcome }) => outcome === 'info') && html`<span><svg viewBox="0 0 22 12" aria-hidden="true"><path class="strong-open" d="M22 1H1V11H22"/></svg>outcome unknown: open forever</span>`}
-${scale.pieces.some(({ folded }) => folded) && html`<span><svg viewBox="0 0 22 12" aria-hidden="true"><rect class="gap" width="22" height="12"/><path class="break" d="M0 12l4 -6M18 12l4 -6"/></svg>time cut out</span>`}
-${hidden > 0 && html`<span>${counted(hidden, 'other operation')} not drawn</span>`}</figcaption>`
+  const hasUnknown = shown.some(({ outcome }) => outcome === 'info')
+  const cut = html`<rect class="gap" width="22" height="12"/>${path('break', 'M0 12l4 -6M18 12l4 -6')}`
+  return legend(
+    lines(
+      operationEntry('strong', 'operation of the witness'),
+      context && operationEntry('pale', 'other operation beside it'),
+      hasUnknown && legendEntry(path('strong-open', 'M22 1H1V11H22'), 'outcome unknown: open forever'),
+      scale.pieces.some(({ folded }) => folded) && legendEntry(cut, 'time cut out'),
+      hidden > 0 && html`<span>${counted(hidden, 'other operation')} not drawn</span>`,
+    ),
+  )
 }
 
-function table({ operations, total, firstCount }: WitnessWindow, number: number, form: string): Markup {
+const NODE_COLUMN: Column<OperationView> = { head: 'Node', cell: ({ node }) => clipped(node ?? '', 40) }
+const KEY_COLUMN: Column<OperationView> = { head: 'Key', cell: ({ key: name }) => clipped(name ?? '', 40) }
+
+function operationTable({ operations, total, firstCount }: WitnessWindow, number: number, form: string): Markup {
   const decimals = decimalsFor(operations)
-  const keyed = new Set(operations.map(({ key: name }) => name)).size > 1
-  const noded = operations.some(({ node }) => node !== undefined)
-  return html`<table><caption>${total > operations.length ? html`Of the ${count(total)} operations of witness ${number} the first ${firstCount} and the last ${operations.length - firstCount}` : html`The operations of witness ${number}, by time of invocation`}</caption>
-<thead><tr><th scope="col">No.</th><th scope="col">Operation</th><th scope="col">Result${form}</th><th scope="col">Process</th>${noded && html`<th scope="col">Node</th>`}${keyed && html`<th scope="col">Key</th>`}<th scope="col">Invoked</th><th scope="col">Completed</th></tr></thead>
-<tbody>${operations.map((operation, i) => tableRow(operation, i + 1, keyed, noded, decimals))}</tbody></table>`
-}
-
-function tableRow(operation: OperationView, number: number, keyed: boolean, noded: boolean, decimals: number): Markup {
-  const { startNs, endNs, process, node, key: name, asked, result } = operation
-  return html`<tr><td><span class="badge">${number}</span></td><td class="mono">${asked}</td><td class="mono">${result}</td><td>${process}</td>${noded && html`<td>${clipped(node ?? '', 40)}</td>`}${keyed && html`<td>${clipped(name ?? '', 40)}</td>`}<td class="plain">${seconds(startNs, decimals)}</td><td class="plain">${endNs === undefined ? '–' : seconds(endNs, decimals)}</td></tr>`
+  const time = (timeNs: number | undefined) => (timeNs === undefined ? '–' : seconds(timeNs, decimals))
+  const columns: readonly Column<OperationView & { readonly position: number }>[] = [
+    { head: 'No.', cell: ({ position }) => html`<span class="badge">${position}</span>` },
+    { head: 'Operation', class: 'mono', cell: ({ asked }) => asked },
+    { head: `Result${form}`, class: 'mono', cell: ({ result }) => result },
+    { head: 'Process', cell: ({ process }) => process },
+    ...(operations.some(({ node }) => node !== undefined) ? [NODE_COLUMN] : []),
+    ...(new Set(operations.map(({ key: name }) => name)).size > 1 ? [KEY_COLUMN] : []),
+    { head: 'Invoked', class: 'plain', cell: ({ startNs }) => time(startNs) },
+    { head: 'Completed', class: 'plain', cell: ({ endNs }) => time(endNs) },
+  ]
+  const lastCount = operations.length - firstCount
+  const caption =
+    total > operations.length
+      ? `Of the ${count(total)} operations of witness ${number} the first ${firstCount} and the last ${lastCount}`
+      : `The operations of witness ${number}, by time of invocation`
+  const rows = operations.map((operation, i) => ({ ...operation, position: i + 1 }))
+  return table(columns, rows, { caption, lineBreaks: 'sections' })
 }

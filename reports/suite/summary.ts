@@ -1,6 +1,7 @@
 /** The result of a suite in Markdown, for the step summary of a GitHub job. */
 import type { SuiteResult } from '../../harness/core/results/suite-result.ts'
 import { counted } from '../format.ts'
+import { markdownTableLines } from '../text/table.ts'
 import { clipped, visible } from '../visible.ts'
 import {
   countWords,
@@ -54,10 +55,7 @@ export function suiteSummary(result: SuiteResult): string {
 
 function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
   if (rows.length === 0) return ''
-  return firstOf(
-    [head, head.map(() => '---'), ...rows].map((row) => `| ${row.join(' | ')} |`),
-    MOST * 10,
-  ).join('\n')
+  return firstOf(markdownTableLines(head, rows), MOST * 10).join('\n')
 }
 
 /** Text that stays text in a heading, a list or the cell of a table. */

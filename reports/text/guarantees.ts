@@ -65,7 +65,8 @@ export function formsTable(forms: readonly FormAttempts[], colour: boolean): str
           : reached < plays
             ? `reached ${reached}/${plays}`
             : `held ${held}/${plays}`
-      return `${painted(colour, code, `${symbol} ${outcome}`)}${' '.repeat(Math.max(1, 20 - outcome.length))}${nameOf(plan).padEnd(width)}  ${medianSeconds.toFixed(1)} s\n`
+      const head = `${painted(colour, code, `${symbol} ${outcome}`)}${' '.repeat(Math.max(1, 20 - outcome.length))}`
+      return `${head}${nameOf(plan).padEnd(width)}  ${medianSeconds.toFixed(1)} s\n`
     })
     .join('')
 }
@@ -133,10 +134,13 @@ function attemptLines(
   mostLines: number,
 ): readonly string[] {
   const stopped = record.stopped === undefined ? [] : [`  ${paint('1;33', 'stopped')}  ${visibleLine(record.stopped)}`]
-  const clients = record.results.flatMap(({ checker, verdict, reason, anomalies }) => [
-    `  ${verdict === 'valid' ? '✓' : verdict === 'invalid' ? '✗' : '?'} clients' history, ${checker}: ${verdict}${reason === undefined ? '' : `, ${visibleLine(reason)}`}`,
-    ...anomalies.map(({ name, sentence }) => `      ${name}: ${visibleLine(sentence)}`),
-  ])
+  const clients = record.results.flatMap(({ checker, verdict, reason, anomalies }) => {
+    const symbol = verdict === 'valid' ? '✓' : verdict === 'invalid' ? '✗' : '?'
+    return [
+      `  ${symbol} clients' history, ${checker}: ${verdict}${reason === undefined ? '' : `, ${visibleLine(reason)}`}`,
+      ...anomalies.map(({ name, sentence }) => `      ${name}: ${visibleLine(sentence)}`),
+    ]
+  })
   const linesOf = (facts: readonly Fact[]) =>
     [...stopped, ...facts.flatMap((fact) => factLines(fact, paint)), ...clients].flatMap(folded)
   // If not all fits, the places go first, then the facts that are proved.

@@ -29,6 +29,7 @@ import {
 import { clipped, visibleLine } from '../visible.ts'
 import { hints } from './hints.ts'
 import { shortRows } from './short-verdict.ts'
+import { tableLines } from './table.ts'
 import { witnessLines } from './witness.ts'
 
 export type TextOptions = {
@@ -214,13 +215,8 @@ function faultLines(record: RunRecord, paint: Paint): string[] {
     line(measured, 70),
   ])
   const head = ['', 'planned', 'in force', 'skipped', 'not confirmed', 'measured']
-  const widths = head.map((_, i) => Math.max(...[head, ...rows].map((cells) => cells[i]?.length ?? 0)))
-  return [head, ...rows].map((cells, i) => {
-    const padded = cells.map((cell, j) =>
-      j > 0 && j < 5 ? cell.padStart(widths[j] ?? 0) : cell.padEnd(widths[j] ?? 0),
-    )
-    return row(i === 0 ? 'faults' : '', padded.join('  ').trimEnd(), paint)
-  })
+  const aligned = tableLines([head, ...rows], (column) => column > 0 && column < 5)
+  return aligned.map((text, i) => row(i === 0 ? 'faults' : '', text, paint))
 }
 
 function hintLines(record: RunRecord, paint: Paint): string[] {

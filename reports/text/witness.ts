@@ -11,6 +11,7 @@ import { fewest, type LifeLine, type LifeLines, type LifeStep } from '../life-li
 import { lifeLines } from '../life-lines/life-lines.ts'
 import { decimalsFor, type OperationView, operationLabel, operationsOf } from '../operation-view.ts'
 import { clipped, visibleLine } from '../visible.ts'
+import { padded } from './table.ts'
 
 /** With the heading and the faults' line this makes at most 10. */
 const MOST_OPERATIONS = 7
@@ -64,20 +65,16 @@ function leaderLine({ leaders = [] }: RunRecord, { fromNs, toNs }: Span): readon
 
 function operationRows(operations: readonly OperationView[]): readonly string[] {
   const decimals = decimalsFor(operations)
+  const hasNodes = operations.some(({ node = '' }) => node !== '')
   const cells = operations.map((operation) => [
     operation.endNs === undefined
       ? `${seconds(operation.startNs, decimals)} –`
       : `${(operation.startNs / 1e9).toFixed(decimals)} – ${seconds(operation.endNs, decimals)}`,
     `process ${operation.process}`,
-    clipped(visibleLine(operation.node ?? ''), NODE_LENGTH),
-    operationLabel(operation),
+    ...(hasNodes ? [clipped(visibleLine(operation.node ?? ''), NODE_LENGTH)] : []),
   ])
-  const widths = [0, 1, 2].map((column) => Math.max(...cells.map((row) => (row[column] as string).length)))
-  return cells.map(([time, process, node, label]) => {
-    const columns = [(time as string).padStart(widths[0] as number), (process as string).padEnd(widths[1] as number)]
-    if (widths[2] !== 0) columns.push((node as string).padEnd(widths[2] as number))
-    return `  ${[...columns, label].join('  ')}`
-  })
+  const aligned = padded(cells, (column) => column === 0)
+  return operations.map((operation, i) => `  ${aligned[i]?.join('  ')}  ${operationLabel(operation)}`)
 }
 
 type Span = { readonly fromNs: number; readonly toNs: number }

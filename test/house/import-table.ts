@@ -100,7 +100,7 @@ export const IMPORT_TABLE: readonly ImportRow[] = [
   },
   {
     of: 'harness/client-check/',
-    may: [CORE, CONTRACTS, 'node:'],
+    may: [CORE, CONTRACTS, 'reports/text/table.ts', 'node:'],
   },
   {
     of: 'harness/client-check.ts',

@@ -1,7 +1,10 @@
-/** Two runs side by side: where they differ, and nothing else. */
+/** Shows two runs of the index page side by side, with only the rows in which they differ. */
 import type { Page, Part } from './dom.ts'
 
-/** The boxes say in `data-compared` what their runs are like. The third one that is ticked takes the place of the first. */
+/**
+ * Each checkbox carries the facts of its run in `data-compared`. Ticking a third box unticks the one that was ticked
+ * first.
+ */
 export function onCompared(page: Page): void {
   const area = page.getElementById('comparison')
   let chosen: Part[] = []

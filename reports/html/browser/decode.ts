@@ -1,6 +1,6 @@
 /**
- * What the charts draw, from the JSON in the page. The functions of this folder are put into the page as their own text
- * (script-text.ts), so they use nothing of their modules but functions of the same file.
+ * Decodes the chart data that the page carries as JSON. The functions of this folder are copied into the page as source
+ * text (script-text.ts), so they may call functions of their own file but use no imports or module constants.
  */
 import type { ChartData } from '../charts/chart-data.ts'
 
@@ -10,7 +10,7 @@ export type RunLevel = {
   readonly ok: Uint32Array
   readonly fail: Uint32Array
   readonly info: Uint32Array
-  /** Codes of latencies; 0 for none. */
+  /** The latency quantiles of each bin, as logarithmic codes. The code 0 means that the bin has no latency. */
   readonly p50: Uint16Array
   readonly p95: Uint16Array
   readonly max: Uint16Array
@@ -18,11 +18,11 @@ export type RunLevel = {
 
 export type Run = Omit<ChartData, 'levels' | 'cloud'> & {
   readonly levels: readonly RunLevel[]
-  /** Of the points, in order of time, in ns. */
+  /** The times of the latency points in nanoseconds, in ascending order. */
   readonly times: Float64Array
   readonly codes: Uint16Array
   readonly outcomes: Uint8Array
-  /** Least and greatest code of all latencies, as whole decades of ns. */
+  /** The range of all latencies in nanoseconds, as exponents of ten that are rounded outwards. */
   readonly decades: readonly [low: number, high: number]
 }
 

@@ -1,7 +1,6 @@
 /**
- * The few parts of a browser that the script of the page uses, as types. The whole DOM library would make its many globals
- * (name, event, status) legal in all other code, which runs in Node.
- * Types only.
+ * Types for the few browser APIs that the page's script uses. TypeScript's DOM library would declare its many globals
+ * (name, event, status) for all other code too, although that code runs in Node.
  */
 
 export type Context = {

@@ -1,18 +1,21 @@
-/** One drawing of all charts. */
+/** Draws one frame of all charts. */
 import type { Run } from './decode.ts'
 import type { Canvas } from './dom.ts'
 import type { Sheet } from './latency.ts'
 import type { Layout, Pen, Tools } from './layout.ts'
 import type { View } from './moves.ts'
 
-/** The functions of the other files, which are handed over since each is in the page as text. */
+/**
+ * The functions of the other files. They are passed as an argument, because code that is copied into the page cannot
+ * import them.
+ */
 export type DrawParts = Tools &
   typeof import('./frame.ts') &
   typeof import('./panels.ts') &
   typeof import('./latency.ts') &
   typeof import('./layout.ts')
 
-/** Sizes the canvas to `layout` in the screen's own pixels, and draws. */
+/** Sizes the canvas to `layout` in device pixels, and draws all panels. */
 export function drawCharts(
   canvas: Canvas,
   sheet: Sheet,

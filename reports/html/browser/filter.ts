@@ -1,4 +1,4 @@
-/** Fields that hide the rows of a table which do not have the words typed into them. */
+/** Makes each search field hide the rows of its table that do not contain all the typed words. */
 import type { Page } from './dom.ts'
 
 export function onFilters(page: Page): void {

@@ -1,4 +1,7 @@
-/** What goes around the panels: faults as rows and bands, phases, witnesses, the time axis. */
+/**
+ * Draws what surrounds the chart panels: the rows and bands of the faults, the phases, the witness marks and the time
+ * axis.
+ */
 import type { Panel, Pen } from './layout.ts'
 
 export function drawBands({ context, run, layout, x, colour }: Pen): void {
@@ -94,7 +97,10 @@ export function drawTimeAxis({ context, view, layout, tools, x, colour }: Pen): 
   context.textAlign = 'left'
 }
 
-/** A panel's name at its left, and horizontal lines with labels; what is drawn next, until `restore`, stays in its plot. */
+/**
+ * Draws a panel's title on the left and its labelled grid lines. Later drawing is clipped to the panel's plot until the
+ * caller restores the context.
+ */
 export function drawScale(
   { context, layout, colour }: Pen,
   panel: Panel,

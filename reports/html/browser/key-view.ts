@@ -1,4 +1,7 @@
-/** Shows the operations of the chosen key, a page of rows at a time. Text of the run only ever becomes text content. */
+/**
+ * Shows the operations on the chosen key, one page of rows at a time. Text from the run is only ever set as text
+ * content, never as HTML.
+ */
 import type { KeyRows } from '../keys/key-rows.ts'
 import type { Page, Part } from './dom.ts'
 
@@ -11,7 +14,7 @@ export type KeyOperation = {
   readonly asked: string
   readonly result: string
   readonly before: KeyOperation | undefined
-  /** The first anomaly whose witness has it, counted from 0; -1 if none has. */
+  /** The index of the first anomaly whose witness contains this operation, or -1 if no witness does. */
   readonly witness: number
   readonly sentence: string | undefined
 }

@@ -1,11 +1,12 @@
 /**
- * Latency: every operation as a point, and over them median, 95th percentile and longest of each bin. A hundred thousand
- * points are set as pixels of one picture, a millisecond's work; a path or a rectangle each would take ten times as long.
+ * Draws the latency panel: a point for every operation, and lines for the median, 95th percentile and maximum of each
+ * bin. The points are written as pixels of one image, which takes a millisecond for 100,000 points. A path or rectangle
+ * for each point would take ten times as long.
  */
 import type { Canvas, ImagePixels } from './dom.ts'
 import type { Panel, Pen, Scale } from './layout.ts'
 
-/** A canvas that is never shown, kept from drawing to drawing. */
+/** An off-screen canvas that is reused from frame to frame. */
 export type Sheet = { readonly canvas: Canvas; pixels: ImagePixels | undefined }
 
 export function drawLatency(
@@ -76,7 +77,7 @@ export function drawCloud(
   context.drawImage(canvas, layout.left, panel.top, layout.right - layout.left, panel.height)
 }
 
-/** '#rrggbb' and an opacity as a pixel of little-endian memory. */
+/** Packs a colour '#rrggbb' and an opacity into a 32-bit pixel for little-endian memory. */
 export function packed(hex: string, alpha: number): number {
   const rgb = Number.parseInt(hex.trim().slice(1, 7), 16)
   return ((alpha << 24) | ((rgb & 0xff) << 16) | (rgb & 0xff00) | (rgb >> 16)) >>> 0

@@ -1,4 +1,4 @@
-/** Where each panel lies, and which bins are drawn: all panels share one time axis. */
+/** Computes the position of each chart panel and chooses the bins to draw. All panels share one time axis. */
 import type { Run, RunLevel } from './decode.ts'
 import type { Context } from './dom.ts'
 import type { View } from './moves.ts'
@@ -10,7 +10,7 @@ export type Panel = {
 }
 
 export type Layout = {
-  /** Of the plots, in CSS pixels. */
+  /** The left edge of the plots. All lengths of a layout are in CSS pixels. */
   readonly left: number
   readonly right: number
   readonly width: number
@@ -19,7 +19,7 @@ export type Layout = {
   readonly panels: readonly Panel[]
 }
 
-/** What numbers are written with: the same as in the rest of the page. */
+/** The functions for scales and number formats, which the script shares with the rest of the page. */
 export type Tools = {
   ticks(from: number, to: number, most: number): { readonly at: readonly number[]; readonly decimals: number }
   scaleTop(values: readonly number[]): number
@@ -27,7 +27,7 @@ export type Tools = {
   count(number: number): string
 }
 
-/** All that a panel needs to draw itself. */
+/** Everything that is needed to draw a panel. */
 export type Pen = {
   readonly context: Context
   readonly run: Run
@@ -36,7 +36,7 @@ export type Pen = {
   readonly level: RunLevel
   readonly tools: Tools
   x(timeNs: number): number
-  /** The value of one of the page's colours, by the name of its CSS variable. */
+  /** Returns one of the page's colours by the name of its CSS variable. */
   colour(name: string): string
 }
 
@@ -68,14 +68,14 @@ export function layoutOf(run: Run, width: number): Layout {
   return { left, right: width - 12, width, panels, bottom: top - 8, height: top + 16 }
 }
 
-/** The narrowest bins of which each is a few pixels wide; the widest there are where none is. */
+/** Returns the finest level whose bins are at least 2.5 pixels wide, or the coarsest level if no level qualifies. */
 export function levelFor(run: Run, { fromNs, toNs }: View, pixels: number): RunLevel {
   let chosen = run.levels[0] as RunLevel
   for (const level of run.levels) if (((toNs - fromNs) / level.binNs) * 2.5 <= pixels) chosen = level
   return chosen
 }
 
-/** The first point at or after `timeNs`. */
+/** Returns the index of the first point at or after `timeNs`. */
 export function firstAt(times: Float64Array, timeNs: number): number {
   let low = 0
   let high = times.length

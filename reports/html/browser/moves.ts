@@ -1,15 +1,15 @@
-/** Zooming and panning as arithmetic on the stretch of time that is shown. */
+/** Computes the visible time range of the charts after zooming or panning. */
 
 export type View = { readonly fromNs: number; readonly toNs: number }
 
-/** Held inside the run, and never shorter than a microsecond. */
+/** Clamps a time range so that it lies inside the run and is at least a microsecond long. */
 export function held(fromNs: number, toNs: number, endNs: number): View {
   const length = Math.min(endNs, Math.max(1000, toNs - fromNs))
   const from = Math.min(Math.max(0, fromNs), endNs - length)
   return { fromNs: from, toNs: from + length }
 }
 
-/** `factor` below 1 shows less, with `atNs` staying where it is on the screen. */
+/** Zooms in if `factor` is below 1, and out if it is above. The time `atNs` keeps its place on the screen. */
 export function zoomed({ fromNs, toNs }: View, atNs: number, factor: number, endNs: number): View {
   const length = Math.min(endNs, Math.max(1000, (toNs - fromNs) * factor))
   const share = toNs > fromNs ? (atNs - fromNs) / (toNs - fromNs) : 0.5
@@ -20,7 +20,7 @@ export function panned({ fromNs, toNs }: View, byNs: number, endNs: number): Vie
   return held(fromNs + byNs, toNs + byNs, endNs)
 }
 
-/** So much around that `atNs` is in view; the same view where it is already. */
+/** Pans just far enough to show `atNs` with a small margin. The view is unchanged if it already does. */
 export function following(view: View, atNs: number, endNs: number): View {
   const margin = (view.toNs - view.fromNs) / 20
   if (atNs < view.fromNs + margin) return panned(view, atNs - margin - view.fromNs, endNs)
@@ -28,7 +28,7 @@ export function following(view: View, atNs: number, endNs: number): View {
   return view
 }
 
-/** What a key does with the view and the place that is read; undefined for a key without meaning here. */
+/** Returns the view and the cursor time after a key press, or undefined if the key has no function in the charts. */
 export function pressed(
   key: string,
   shift: boolean,

@@ -1,7 +1,7 @@
-/** The panels over the shared time axis. */
+/** Draws the panels for throughput, availability, leaders and clocks over the shared time axis. */
 import type { Panel, Pen, Scale } from './layout.ts'
 
-/** Bins in view, one more on each side. */
+/** Returns the index range of the visible bins, plus one bin on each side. */
 export function shownBins({ view, level }: Pen): readonly [first: number, end: number] {
   const first = Math.max(0, Math.floor(view.fromNs / level.binNs) - 1)
   return [first, Math.min(level.length, Math.ceil(view.toNs / level.binNs) + 1)]
@@ -33,7 +33,7 @@ export function drawRate(pen: Pen, panel: Panel, drawScale: Scale): void {
   }
 }
 
-/** Of the operations that ended in a bin the share that ended ok; nothing where none ended. */
+/** Draws the share of each bin's operations that ended ok. A bin without operations stays empty. */
 export function drawShare(pen: Pen, panel: Panel, drawScale: Scale): void {
   const { context, level, x, colour } = pen
   const [first, end] = shownBins(pen)
@@ -71,7 +71,10 @@ export function drawLeaders({ context, run, layout, x, colour }: Pen, panel: Pan
   })
 }
 
-/** All clocks on one scale; lines are told apart by their colour and, in the reading below, by name. */
+/**
+ * Draws the offsets of all clocks on one scale. The lines differ in colour, and the text below the charts names the
+ * clocks.
+ */
 export function drawClocks(pen: Pen, panel: Panel, drawScale: Scale): void {
   const { context, run, tools, x, colour } = pen
   let most = 1

@@ -1,5 +1,6 @@
 /**
- * Drag, hover and buttons: a drag chooses the stretch that is then shown; with Shift, or a finger, it moves what is shown.
+ * Handles dragging, hovering and buttons in the charts. A drag zooms to the selected time range. With Shift or a
+ * finger, it pans instead.
  */
 import type { Gesture, Page, Part } from './dom.ts'
 import type { Charts, Parts } from './start.ts'
@@ -48,7 +49,10 @@ export function showRange(box: Part, range: Part, { layout }: Charts, fromX: num
   range.style.height = `${layout.bottom}px`
 }
 
-/** Buttons say what they do as a key (data-press); links of witnesses say what to show (data-from, data-to, in ns). */
+/**
+ * A button names its action in `data-press`, usually as the equivalent key. A witness link gives the time range to show
+ * in `data-from` and `data-to`, in nanoseconds.
+ */
 export function onButtons(page: Page, box: Part, charts: Charts, parts: Parts): void {
   const { endNs } = charts.run
   for (const button of page.querySelectorAll('[data-press]')) {

@@ -1,4 +1,4 @@
-/** What the charts say of one moment, in words. */
+/** Describes in words what the charts show at the time under the cursor. */
 import type { Run, RunLevel } from './decode.ts'
 import type { Tools } from './layout.ts'
 

@@ -1,6 +1,7 @@
 /**
- * The script of the page: the functions of this folder as their own text, with those of other files that they need, in one
- * scope. So the script is typed and tested like all other code, and there is no build step between it and the page.
+ * Builds the page's script by joining the source text of this folder's functions, and of the few others that they need,
+ * in one scope. The script is therefore typed and tested like all other code, and needs no build step. Every change
+ * inside these functions, even to a comment, changes the bytes of the page.
  */
 import { count, duration, threeDigits } from '../../format.ts'
 import { niceAtLeast, scaleTop, ticks } from '../axis.ts'
@@ -26,7 +27,10 @@ const FUNCTIONS = [
 
 const NAMES = FUNCTIONS.map(({ name }) => name).join(', ')
 
-/** Plain text in a script element: no end tag is in it, since no function here writes one. */
+/**
+ * This text goes into a script element unescaped. That is safe because none of the functions contains a closing script
+ * tag.
+ */
 export const SCRIPT = constantMarkup(
   `'use strict';\n(() => {\n${FUNCTIONS.map(String).join('\n')}\nstart(document, window, { ${NAMES} })\n})()\n`,
 )

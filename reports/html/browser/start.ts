@@ -1,6 +1,6 @@
 /**
- * Brings the page to life: the charts with their keys, wheel, drag and buttons, links that show a witness in them, and the
- * buttons that copy. Without this script the page has the same in still pictures.
+ * Makes the page interactive. It sets up the charts with their keyboard and mouse controls, the links that show a
+ * witness in the charts, and the copy buttons. Without this script the page shows static charts.
  */
 import type { ChartData } from '../charts/chart-data.ts'
 import type { Browser, Canvas, Gesture, Page, Part } from './dom.ts'
@@ -18,14 +18,17 @@ export type Parts = DrawParts &
 
 type Run = ReturnType<Parts['decodeRun']>
 
-/** What the charts show now, and how to change it. */
+/** The current state of the charts, with the functions that change it. */
 export type Charts = {
   readonly run: Run
   view: View
   layout: Layout
-  /** The place that is read. */
+  /** The time under the cursor. */
   atNs: number
-  /** Takes effect with the next frame. `say`: tell what is there, too. */
+  /**
+   * Changes the view and the cursor at the next animation frame. `say` also turns on the cursor and the text that
+   * describes its position.
+   */
   show(view: View, atNs: number, say: boolean): void
   timeAt(clientX: number): number
 }
@@ -130,7 +133,10 @@ export function onKeys(box: Part, charts: Charts, parts: Parts): void {
   })
 }
 
-/** The page scrolls as ever, unless the charts have the focus or Ctrl is held. */
+/**
+ * The wheel zooms or pans only if the charts have the focus or Ctrl or Meta is held. Otherwise it scrolls the page as
+ * usual.
+ */
 export function onWheel(page: Page, box: Part, charts: Charts, parts: Parts): void {
   const turned = (gesture: Gesture) => {
     if (page.activeElement !== box && !gesture.ctrlKey && !gesture.metaKey) return

@@ -1,7 +1,6 @@
 /**
- * All that the zoomable charts of a page draw, as one plain value that is put into it as JSON: bounded whatever the run's
- * length, exact where it is binned, and thinned where there are more points than an eye can tell apart.
- * Pure.
+ * Collects the data of the zoomable charts in one value, which the page carries as JSON. Its size is bounded for a run
+ * of any length. The binned figures are exact, and the points are thinned where there are too many to tell apart.
  */
 import type { History } from '../../../harness/core/history/history.ts'
 import type { RunRecord } from '../../../harness/core/results/record.ts'
@@ -25,17 +24,19 @@ export type ChartData = {
   readonly latencyDecades: number
   readonly levels: readonly Level[]
   readonly cloud: Cloud
-  /** A row for each kind of fault; `colour` is the number of one of the page's fault colours. */
+  /** The kinds of fault, each of which gets a row. `colour` is the index of one of the page's fault colours. */
   readonly kinds: readonly { readonly name: string; readonly colour: number }[]
   readonly bands: readonly {
     readonly kind: number
     readonly label: string
-    /** Measured to be in force. */
+    /** True if a measurement confirmed that the fault was in force. */
     readonly sure: boolean
     readonly fromNs: number
     readonly toNs: number
   }[]
-  /** When any fault of a kind acted: what is tinted. In order of time, and apart from one another. */
+  /**
+   * The time ranges that are tinted because a fault acted, in order of time. Overlapping faults of one kind are merged.
+   */
   readonly tints: readonly {
     readonly kind: number
     readonly sure: boolean
@@ -43,7 +44,7 @@ export type ChartData = {
     readonly toNs: number
   }[]
   readonly phases: readonly { readonly name: string; readonly atNs: number }[]
-  /** When the system was caught. */
+  /** The time at which the witness of each anomaly ends. */
   readonly witnesses: readonly { readonly name: string; readonly atNs: number }[]
   readonly leaders: readonly LeaderLane[]
   readonly clocks: readonly ClockLine[]
@@ -87,7 +88,10 @@ function bandsOf(faults: readonly FaultView[], names: readonly string[]): ChartD
     .slice(0, MOST_BANDS)
 }
 
-/** Overlapping bands of a kind as one: two faults at once are no darker than one, and a thousand are drawn as fast. */
+/**
+ * Merges the overlapping bands of each kind of fault, so that two simultaneous faults are no darker than one and many
+ * faults are quick to draw.
+ */
 function tintsOf(bands: ChartData['bands']): ChartData['tints'] {
   const tints: { kind: number; sure: boolean; fromNs: number; toNs: number }[] = []
   const last = new Map<string, (typeof tints)[number]>()

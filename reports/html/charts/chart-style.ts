@@ -1,4 +1,4 @@
-/** What the page has beside its sheet for the charts that can be zoomed. */
+/** The additional style sheet for the zoomable charts. */
 import { constantMarkup } from '../markup.ts'
 
 export const CHART_STYLE = constantMarkup(`
@@ -12,5 +12,6 @@ export const CHART_STYLE = constantMarkup(`
 .charts-bar p { font-size: 13px; color: var(--soft); margin-left: 8px; }
 .charts-reading { min-height: 3.2em; font-size: 13.5px; margin-top: 8px; font-variant-numeric: tabular-nums; }
 .key i { display: inline-block; width: 22px; height: 10px; margin-right: 5px; border-radius: 2px; }
-kbd { font: inherit; font-size: 12px; border: 1px solid var(--line); border-radius: 4px; padding: 0 4px; background: var(--code); }
+kbd { font: inherit; font-size: 12px; border: 1px solid var(--line); border-radius: 4px; padding: 0 4px;\
+ background: var(--code); }
 `)

@@ -1,24 +1,30 @@
 /**
- * How far the clocks of nodes were off, by what was measured of the faults that hit them. A jump of a monotonic clock and what
- * it gained while it ran fast stay after the fault; a wall clock is set right when its fault is healed.
- * Pure. The measurements are the details of the fault families clock, clock-jump and wall-*.
+ * Computes how far each node's clocks were skewed, from the measurements of the fault families clock, clock-jump and
+ * wall-*. A monotonic clock keeps its jumps and its accumulated drift after the fault ends. A wall clock is reset when
+ * its fault is healed.
  */
 import type { Json } from '../../../harness/core/json.ts'
 import type { FaultSummary, RunRecord } from '../../../harness/core/results/record.ts'
 
 const MOST_FAULTS = 300
 const MOST_LINES = 32
-/** Of a clock that jumps to and fro. Even. */
+/** A strobing clock is drawn with this many jumps. The number must be even. */
 const DRAWN_JUMPS = 20
 
 export type ClockLine = {
   readonly node: string
   readonly clock: 'monotonic' | 'wall'
-  /** Corners, in order of time; two at the same time are a jump. Microseconds ahead of the true time. */
+  /**
+   * The corners of the line in order of time, with the offset in microseconds ahead of true time. Two corners at the
+   * same time form a jump.
+   */
   readonly corners: readonly (readonly [timeNs: number, offsetUs: number])[]
 }
 
-/** Off by `offsetUs`, and by so much more for each second, from `fromNs` to `toNs`; `stays`: what it then is off by. */
+/**
+ * A period from `fromNs` to `toNs` in which a clock is skewed by `offsetUs` and drifts by `ratePpm`. If `stays` is
+ * true, the clock keeps its final offset afterwards.
+ */
 type Stretch = {
   readonly fromNs: number
   readonly toNs: number
@@ -27,7 +33,7 @@ type Stretch = {
   readonly stays: boolean
 }
 
-/** A line for each clock that was ever off; none where no fault hit a clock. */
+/** Returns one line for each clock that a fault skewed. */
 export function clockOffsets({ faults }: RunRecord, endNs: number): readonly ClockLine[] {
   const stretches = new Map<string, { node: string; clock: ClockLine['clock']; own: Stretch[] }>()
   for (const fault of faults.filter(({ type }) => /^(clock|wall)(-|$)/.test(type)).slice(0, MOST_FAULTS)) {
@@ -44,7 +50,7 @@ export function clockOffsets({ faults }: RunRecord, endNs: number): readonly Clo
     .map(({ node, clock, own }) => ({ node, clock, corners: cornersOf(own, endNs) }))
 }
 
-/** A fault's detail is a list of answers, each by node. */
+/** The detail of a clock fault is a list of objects, each of which maps nodes to their measurements. */
 function measurements(detail: Json): readonly (readonly [node: string, measured: Json])[] {
   if (!Array.isArray(detail)) return []
   return detail.flatMap((answer: Json) =>
@@ -68,7 +74,10 @@ function stretchesOf({ type, phases }: FaultSummary, measured: Json, endNs: numb
   return type === 'wall-strobe' ? strobe({ ...whole, ratePpm: 0 }) : [whole]
 }
 
-/** Containers tell the rate; the simulator what the offset is a second later. 1 ms a second is 1 000 ppm. */
+/**
+ * Reads the measurement of a wall clock. Containers report the drift rate, while the simulator reports the offset one
+ * second later. A drift of 1 ms per second is 1,000 ppm.
+ */
 function wallReading(json: Json): Pick<Stretch, 'offsetUs' | 'ratePpm'> | undefined {
   if (typeof json !== 'object' || json === null || Array.isArray(json)) return undefined
   const { offsetMs, inASecondMs = offsetMs, ratePpm } = json as { readonly [name: string]: Json }
@@ -77,7 +86,10 @@ function wallReading(json: Json): Pick<Stretch, 'offsetUs' | 'ratePpm'> | undefi
   return { offsetUs: offsetMs * 1000, ratePpm: typeof ratePpm === 'number' ? ratePpm : gained }
 }
 
-/** There for a while and absent for the next, in turn. How often is not measured: more jumps would be one grey bar. */
+/**
+ * Alternates between periods with and without the offset. The real frequency is not measured, and more jumps would blur
+ * into one grey bar.
+ */
 function strobe(whole: Stretch): readonly Stretch[] {
   const stepNs = (whole.toNs - whole.fromNs) / DRAWN_JUMPS
   return Array.from({ length: DRAWN_JUMPS / 2 }, (_, i) => {
@@ -95,7 +107,10 @@ function cornersOf(stretches: readonly Stretch[], endNs: number): readonly (read
   return [[0, 0], ...inside, [endNs, offsetAt(stretches, endNs, false)]]
 }
 
-/** `after`: just after a turn rather than just before it. */
+/**
+ * Returns the total offset at `atNs`. If the clock jumps at that time, `after` selects the offset just after the jump
+ * instead of just before it.
+ */
 function offsetAt(stretches: readonly Stretch[], atNs: number, after: boolean): number {
   let sum = 0
   for (const { fromNs, toNs, offsetUs, ratePpm, stays } of stretches) {

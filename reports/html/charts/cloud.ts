@@ -1,23 +1,22 @@
 /**
- * Each operation as a point: when it ended, how long it took, how it ended. Of a run with more than fits, every k-th that
- * ended ok and every j-th of the others: no point is invented, and none is moved.
- * Pure.
+ * Turns each operation into a point with its end time, latency and outcome. If a run has too many operations, the ok
+ * operations and the others are each thinned at a fixed stride. No point is invented or moved.
  */
 import type { History } from '../../../harness/core/history/history.ts'
 import { forEachEnded } from '../bins.ts'
 import { base64, latencyCode, timeCode } from './encoding.ts'
 
-/** 7 bytes each, a third more as base64: at most 1.2 MB of the page. */
+/** A point takes 7 bytes, and a third more in base64, so the points add at most 1.2 MB to the page. */
 const MOST_POINTS = 120_000
 
 export type Cloud = {
-  /** Points drawn, and operations that have a length at all. */
+  /** `count` is the number of points drawn, and `of` is the number of operations that completed. */
   readonly count: number
   readonly of: number
-  /** In order of time. Base64 of Uint32, Uint16 and Uint8. */
+  /** The points' times (Uint32), latencies (Uint16) and outcomes (Uint8) are base64 arrays in order of time. */
   readonly times: string
   readonly latencies: string
-  /** 0 ok, 1 fail, 2 info. */
+  /** An outcome is 0 for ok, 1 for fail and 2 for info. */
   readonly outcomes: string
 }
 
@@ -27,7 +26,7 @@ export function cloudOf(history: History, endNs: number, most = MOST_POINTS): Cl
     if (lengthNs !== undefined) totals[outcome === 0 ? 0 : 1] = (totals[outcome === 0 ? 0 : 1] ?? 0) + 1
   })
   const [ok = 0, others = 0] = totals
-  // What went wrong is rarer and says more: up to half of the room is its own.
+  // Failed and unknown operations are rarer and more informative, so up to half of the points are reserved for them.
   const roomOthers = Math.min(others, Math.max(Math.floor(most / 2), most - ok))
   const every = [strideFor(ok, most - roomOthers), strideFor(others, roomOthers)]
   const times: number[] = []

@@ -1,7 +1,7 @@
 /**
- * Numbers as the page carries them: little-endian typed arrays in base64. Latencies are logarithmic, 16 bits from a
- * nanosecond to an hour, so that each is true to half a thousandth; times are 32 bits over the whole run.
- * Pure. The script of the page reads them back (browser/decode.ts).
+ * Encodes numbers for the page as little-endian typed arrays in base64. A latency takes 16 bits on a logarithmic scale
+ * from a nanosecond to an hour, and is accurate to 0.05 %. A time takes 32 bits that span the whole run.
+ * browser/decode.ts reads them back.
  */
 
 /** A latency of 10 ** 12.6 ns, a little more than an hour, has the greatest code. */
@@ -9,7 +9,7 @@ export const LATENCY_DECADES = 12.6
 const MOST_16 = 65_535
 const MOST_32 = 4_294_967_295
 
-/** 1 to 65535; 0 is kept for none. */
+/** Encodes a latency as a number from 1 to 65535. The code 0 means that there is no latency. */
 export function latencyCode(lengthNs: number | undefined): number {
   if (lengthNs === undefined) return 0
   const share = Math.log10(Math.max(1, lengthNs)) / LATENCY_DECADES

@@ -1,7 +1,6 @@
 /**
- * Who led when, a lane a node: of a simulated run that was looked at inside from the nodes' own roles, of any other from what
- * was asked at a steady pace while it ran.
- * Pure.
+ * Computes when each node was the leader. The source is the nodes' own roles if the run has an inside record, and
+ * otherwise the answers to the periodic leader queries.
  */
 import type { RunRecord } from '../../../harness/core/results/record.ts'
 
@@ -10,7 +9,10 @@ const MOST_SPANS = 400
 
 export type LeaderLane = { readonly node: string; readonly spans: readonly (readonly [fromNs: number, toNs: number])[] }
 
-/** Nothing where the system has no leader to ask for. `nodes`: all that are known, lanes in their order. */
+/**
+ * Returns one lane for each node, sorted by name, or no lanes if the run has no data on leaders. `nodes` adds the known
+ * nodes that never led.
+ */
 export function leaderLanes(record: RunRecord, nodes: readonly string[], endNs: number): readonly LeaderLane[] {
   const spansOf = record.inside === undefined ? asked(record, endNs) : seenInside(record.inside)
   if (spansOf.size === 0) return []

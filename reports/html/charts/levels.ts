@@ -1,30 +1,31 @@
 /**
- * The whole run in bins of a few widths, so that a zoomed picture reads exact counts and quantiles of a width that suits it:
- * quantiles of wide bins cannot be had from those of narrow ones.
- * Pure.
+ * Bins the whole run at several resolutions, so that each zoom level has exact counts and quantiles. The quantiles of a
+ * wide bin cannot be derived from those of narrow bins.
  */
 import type { History } from '../../../harness/core/history/history.ts'
 import { type Bins, binsOf } from '../bins.ts'
 import { base64, latencyCode } from './encoding.ts'
 
-/** Bins of a level; finer ones only where a bin has some operations on average. */
+/**
+ * The maximum number of bins at each level. A finer level is built only if its bins hold several operations on average.
+ */
 const WIDTHS = [400, 1600, 6000] as const
 const LEAST_PER_BIN = 6
 
 export type Level = {
   readonly binNs: number
   readonly length: number
-  /** Base64 of Uint32: operations that ended in each bin. */
+  /** The number of operations that ended in each bin, by outcome, as Uint32 arrays in base64. */
   readonly ok: string
   readonly fail: string
   readonly info: string
-  /** Base64 of Uint16: codes of latencies, 0 for a bin in which none ended ok. */
+  /** The latency codes of each bin, as Uint16 arrays in base64. The code is 0 if no operation in the bin ended ok. */
   readonly p50: string
   readonly p95: string
   readonly max: string
 }
 
-/** From wide bins to narrow ones. */
+/** Returns the levels in order from the widest bins to the narrowest. */
 export function levelsOf(history: History, endNs: number): readonly Level[] {
   const operations = history.length / 2
   return WIDTHS.filter((most, i) => i === 0 || operations >= LEAST_PER_BIN * most).map((most) =>

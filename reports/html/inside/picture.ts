@@ -3,6 +3,7 @@
  * that they were sent to, faults behind the nodes they hit, and the events of the list as letters where they happened.
  * The list beside it says the same in words.
  */
+
 import type { InsideNode, InsideRecord } from '../../../harness/core/results/inside-record.ts'
 import type { FaultView } from '../../fault-view.ts'
 import { actingBetween } from '../../fault-view.ts'
@@ -12,8 +13,9 @@ import { clipped } from '../../visible.ts'
 import { px } from '../axis.ts'
 import { LANES_END, LANES_START, operationTitle, witnessLabels } from '../lane-labels.ts'
 import type { BandColour } from '../lanes.ts'
-import { type Content, html, type Markup } from '../markup.ts'
+import { type Content, html, lines, type Markup } from '../markup.ts'
 import type { MarkedEvent } from '../raft/diagram-rows.ts'
+import { drawing, path, rect, svgText, withTooltip } from '../svg.ts'
 import { roleBars } from './role-bars.ts'
 import { type StretchedScale, stretchedScale } from './stretched-scale.ts'
 
@@ -45,14 +47,16 @@ export function picture(
   const scale = scaleOf(story, marked)
   const lanes = lanesOf(story, marked)
   const bottom = (lanes.at(-1)?.top ?? 0) + (lanes.at(-1)?.height ?? 0)
-  const label = `Roles and terms of ${counted(lanes.length, 'node')} from ${seconds(scale.fromNs)} to ${seconds(scale.toNs)}, with what happened meanwhile. The list of events says the same in words.`
-  return html`<svg class="lanes inside" viewBox="0 0 ${WIDTH} ${bottom + AXIS_HEIGHT}" role="img" aria-label="${label}">
-${axis(scale, marked, bottom)}
-${lanes.map((lane) => faultBands(lane, actingBetween(faults, scale.fromNs, scale.toNs), scale, colour))}
-${lanes.map((lane) => laneMarkup(lane, scale))}
-${violation(story, scale, bottom, verdictName)}
-${signs(lanes, marked, scale)}
-</svg>`
+  const label =
+    `Roles and terms of ${counted(lanes.length, 'node')} from ${seconds(scale.fromNs)} to ${seconds(scale.toNs)}, ` +
+    'with what happened meanwhile. The list of events says the same in words.'
+  return drawing('lanes inside', WIDTH, bottom + AXIS_HEIGHT, label, [
+    axis(scale, marked, bottom),
+    lanes.map((lane) => faultBands(lane, actingBetween(faults, scale.fromNs, scale.toNs), scale, colour)),
+    lanes.map((lane) => laneMarkup(lane, scale)),
+    violation(story, scale, bottom, verdictName),
+    signs(lanes, marked, scale),
+  ])
 }
 
 function scaleOf({ violationNs, endNs }: InsideRecord, marked: readonly MarkedEvent[]): StretchedScale {
@@ -102,7 +106,10 @@ function axis(scale: StretchedScale, marked: readonly MarkedEvent[], bottom: num
     const half = (text.length * CHARACTER) / 2
     const fits = x - half >= free && x + half <= WIDTH
     if (fits) free = x + half + 6
-    return html`<path class="grid" d="M${px(x)} ${NAME_ROW}V${bottom}${fits && 'v4'}"/>${fits && html`<text class="faint" text-anchor="middle" x="${px(x)}" y="${bottom + 17}">${text}</text>`}`
+    return [
+      path('grid', `M${px(x)} ${NAME_ROW}V${bottom}${fits ? 'v4' : ''}`),
+      fits && svgText('faint', { anchor: 'middle', x: px(x), y: bottom + 17 }, text),
+    ]
   })
   return html`${labels}<path class="axis" d="M${LANES_START} ${bottom}H${LANES_END}"/>`
 }
@@ -119,7 +126,11 @@ function faultBands(
     const width = px(Math.max(2, x(endNs) - left))
     const number = colour(summary.type)
     const doubted = state === 'in force' ? '' : ' doubted'
-    return html`<g><title>${clipped(label, 120)}, ${state}: ${seconds(startNs)} to ${seconds(endNs)}</title><rect class="band-${number}${doubted}" x="${px(left)}" y="${top + 2}" width="${width}" height="${height - 4}"/><rect class="strip-${number}${doubted}" x="${px(left)}" y="${top + 2}" width="${width}" height="3"/></g>`
+    return withTooltip(
+      `${clipped(label, 120)}, ${state}: ${seconds(startNs)} to ${seconds(endNs)}`,
+      rect(`band-${number}${doubted}`, { x: px(left), y: top + 2, width, height: height - 4 }),
+      rect(`strip-${number}${doubted}`, { x: px(left), y: top + 2, width, height: 3 }),
+    )
   })
 }
 
@@ -128,18 +139,21 @@ function laneMarkup({ node, top, height, operations }: Lane, scale: StretchedSca
   const barTop = top + SIGN_ROW
   const lane = { process: 0, witness: operations, context: [] }
   const bars = roleBars(node.spans, { x, fromNs, toNs, top: barTop, height: BAR, words: 'all' })
-  return html`<path class="grid" d="M0 ${top + height}H${LANES_END}"/><text class="strong-lane" x="2" y="${barTop + 15}">${clipped(node.node, 14)}</text>
-${bars}
-${operations.map(({ operation }) => operationBar(operation, barTop + BAR + 22, x))}
-${operations.length > 0 && witnessLabels(lane, scale, barTop + BAR - 2)}`
+  const name = svgText('strong-lane', { x: 2, y: barTop + 15 }, clipped(node.node, 14))
+  return lines(
+    [path('grid', `M0 ${top + height}H${LANES_END}`), name],
+    bars,
+    operations.map(({ operation }) => operationBar(operation, barTop + BAR + 22, x)),
+    operations.length > 0 && witnessLabels(lane, scale, barTop + BAR - 2),
+  )
 }
 
 function operationBar(operation: OperationView, top: number, x: (timeNs: number) => number): Markup {
   const left = x(operation.startNs)
-  const title = html`<title>${operationTitle(operation)}</title>`
-  if (!isKnown(operation))
-    return html`<g>${title}<path class="strong-open" d="M${LANES_END} ${top}H${px(left)}V${top + 13}H${LANES_END}"/></g>`
-  return html`<g>${title}<rect class="strong" x="${px(left)}" y="${top}" width="${px(Math.max(3, x(operation.endNs) - left))}" height="13" rx="2.5"/></g>`
+  const shape = isKnown(operation)
+    ? rect('strong', { x: px(left), y: top, width: px(Math.max(3, x(operation.endNs) - left)), height: 13, rx: 2.5 })
+    : path('strong-open', `M${LANES_END} ${top}H${px(left)}V${top + 13}H${LANES_END}`)
+  return withTooltip(operationTitle(operation), shape)
 }
 
 function violation({ violationNs }: InsideRecord, { x }: StretchedScale, bottom: number, name: string): Markup {
@@ -167,7 +181,12 @@ function signs(lanes: readonly Lane[], marked: readonly MarkedEvent[], { x }: St
       const at = x(event.timeNs)
       const left = Math.max(free, Math.min(at - SIGN / 2, LANES_END - SIGN))
       free = left + SIGN + 2
-      return html`<g><title>${mark}: ${seconds(event.timeNs)}, ${clipped(event.sentence, 300)}</title><path class="stem" d="M${px(at)} ${top + SIGN}v${foot}"/><rect class="sign${event.wrong && ' wrong'}" x="${px(left)}" y="${top}" width="${SIGN}" height="${SIGN}" rx="3"/><text class="sign-text" x="${px(left + SIGN / 2)}" y="${top + 12}">${mark}</text></g>`
+      return withTooltip(
+        `${mark}: ${seconds(event.timeNs)}, ${clipped(event.sentence, 300)}`,
+        path('stem', `M${px(at)} ${top + SIGN}v${foot}`),
+        rect(event.wrong ? 'sign wrong' : 'sign', { x: px(left), y: top, width: SIGN, height: SIGN, rx: 3 }),
+        svgText('sign-text', { x: px(left + SIGN / 2), y: top + 12 }, mark),
+      )
     })
   })
 }

@@ -2,11 +2,13 @@
  * A node's life as bars: the height says the role, the shade the term, as in the logs. Never by these alone: where there
  * is room the bar says both, and everywhere its title does.
  */
+
 import type { InsideSpan } from '../../../harness/core/results/inside-record.ts'
 import { seconds } from '../../format.ts'
 import { px } from '../axis.ts'
-import { type Content, html, type Markup } from '../markup.ts'
+import type { Content, Markup } from '../markup.ts'
 import { TERM_COLOURS } from '../raft/raft-style.ts'
+import { path, rect, svgText, withTooltip } from '../svg.ts'
 
 /** Share of the lane's height. */
 const HEIGHT: Readonly<Record<InsideSpan['role'], number>> = {
@@ -36,19 +38,20 @@ export function roleBars(spans: readonly InsideSpan[], frame: BarFrame): Content
 function bar(span: InsideSpan, { x, fromNs, toNs, top, height, words }: BarFrame): Markup {
   const left = x(Math.max(span.fromNs, fromNs))
   const width = Math.max(1, x(Math.min(span.toNs, toNs)) - left)
-  const title = html`<title>${roleWords(span)}: ${seconds(span.fromNs)} to ${seconds(span.toNs)}</title>`
+  const title = `${roleWords(span)}: ${seconds(span.fromNs)} to ${seconds(span.toNs)}`
   const label = words === 'all' || span.role === 'leader' ? fitting(span, width) : undefined
   const middle = top + height / 2
-  if (span.role === 'down') {
-    const text =
-      label !== undefined && html`<text class="faint halo" x="${px(left + 4)}" y="${px(middle + 4)}">${label}</text>`
-    return html`<g>${title}<path class="down-line" d="M${px(left)} ${px(middle)}h${px(width)}"/>${text}</g>`
-  }
+  const text = (classes: string, indent: number) =>
+    label !== undefined && svgText(classes, { x: px(left + indent), y: px(middle + 4) }, label)
+  if (span.role === 'down')
+    return withTooltip(title, path('down-line', `M${px(left)} ${px(middle)}h${px(width)}`), text('faint halo', 4))
   const thick = Math.max(2, HEIGHT[span.role] * height)
-  const text =
-    label !== undefined &&
-    html`<text class="in-bar${span.role === 'follower' && ' halo'}" x="${px(left + 5)}" y="${px(middle + 4)}">${label}</text>`
-  return html`<g>${title}<rect class="${span.role} t-${span.term % TERM_COLOURS}${span.paused && ' paused'}" x="${px(left)}" y="${px(middle - thick / 2)}" width="${px(width)}" height="${px(thick)}"/>${text}</g>`
+  const classes = `${span.role} t-${span.term % TERM_COLOURS}${span.paused ? ' paused' : ''}`
+  return withTooltip(
+    title,
+    rect(classes, { x: px(left), y: px(middle - thick / 2), width: px(width), height: px(thick) }),
+    text(span.role === 'follower' ? 'in-bar halo' : 'in-bar', 5),
+  )
 }
 
 /** 'leader of term 3', 'follower in term 3, paused', 'down'. */

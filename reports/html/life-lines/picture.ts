@@ -4,13 +4,15 @@
  * A mark's shape says what it is and its words say the rest; colour is never alone. The list below the picture
  * says the same in text.
  */
+
 import { seconds } from '../../format.ts'
 import type { LifeLine, LifeStep, StepKind } from '../../life-lines/life-line.ts'
 import { clipped } from '../../visible.ts'
 import { px } from '../axis.ts'
 import { CHARACTER, LANES_END, LANES_START } from '../lane-labels.ts'
 import { AXIS_HEIGHT, type BandColour, band, STRIP_HEIGHT, timeAxis, WIDTH } from '../lanes.ts'
-import { type Content, html, type Markup } from '../markup.ts'
+import { type Content, html, lines, type Markup } from '../markup.ts'
+import { drawing, path, rect, svgText, type TextPlace, withTooltip } from '../svg.ts'
 import { type LifeFrame, MARKS_HEIGHT, WORDS_HEIGHT } from './frame.ts'
 
 /** Of the words, which are not of one width. */
@@ -20,12 +22,12 @@ const HOOK = 7
 
 export function lifePicture(frame: LifeFrame, colour: BandColour, label: string): Markup {
   const { faults, leaders, blocks, bottom } = frame
-  return html`<svg class="lanes life" viewBox="0 0 ${WIDTH} ${bottom + AXIS_HEIGHT}" role="img" aria-label="${label}">
-${timeAxis(frame, bottom)}
-${faults.map((fault, i) => band(fault, i * STRIP_HEIGHT, bottom, frame, colour))}
-${leaders.length > 0 && leaderRow(frame, faults.length * STRIP_HEIGHT)}
-${blocks.map(({ line, top, height }, i) => block(line, top, i === 0 ? undefined : height, frame))}
-</svg>`
+  return drawing('lanes life', WIDTH, bottom + AXIS_HEIGHT, label, [
+    timeAxis(frame, bottom),
+    faults.map((fault, i) => band(fault, i * STRIP_HEIGHT, bottom, frame, colour)),
+    leaders.length > 0 && leaderRow(frame, faults.length * STRIP_HEIGHT),
+    blocks.map(({ line, top, height }, i) => block(line, top, i === 0 ? undefined : height, frame)),
+  ])
 }
 
 /** Who led, as asked twice a second: a name where there is room, a line at each change. */
@@ -50,12 +52,20 @@ function block(line: LifeLine, top: number, height: number | undefined, frame: L
     frame.scale.x,
   )
   const room = Math.floor((LANES_START - 10) / CHARACTER)
-  return html`${height !== undefined && html`<path class="grid" d="M0 ${top}H${LANES_END}"/>`}<text class="strong-lane" x="2" y="${y + 4}">${clipped(subject, room)}</text>${place !== undefined && html`<text class="faint" x="2" y="${y + 21}">${clipped(place, room)}</text>`}
-<path class="life-line" d="M${px(ends[0] as number)} ${y}H${px(ends[1] as number)}"/>
-${steps.map((step, i) => hook(step, y, top + MARKS_HEIGHT + i * WORDS_HEIGHT + 12, frame))}
-${steps.map((step) => html`<g><title>${seconds(step.fromNs, 6)} ${step.words}</title>${mark(step, y, frame)}</g>`)}
-${steps.map((step, i) => words(step, top + MARKS_HEIGHT + i * WORDS_HEIGHT + 16, frame))}
-${left !== undefined && html`<text class="faint halo" x="${LANES_START + 4}" y="${top + MARKS_HEIGHT + steps.length * WORDS_HEIGHT + 16}">${left}</text>`}`
+  const textTop = (row: number) => top + MARKS_HEIGHT + row * WORDS_HEIGHT
+  const head = [
+    height !== undefined && path('grid', `M0 ${top}H${LANES_END}`),
+    svgText('strong-lane', { x: 2, y: y + 4 }, clipped(subject, room)),
+    place !== undefined && svgText('faint', { x: 2, y: y + 21 }, clipped(place, room)),
+  ]
+  return lines(
+    head,
+    path('life-line', `M${px(ends[0] as number)} ${y}H${px(ends[1] as number)}`),
+    steps.map((step, i) => hook(step, y, textTop(i) + 12, frame)),
+    steps.map((step) => withTooltip(`${seconds(step.fromNs, 6)} ${step.words}`, mark(step, y, frame))),
+    steps.map((step, i) => stepLabel(step, textTop(i) + 16, frame)),
+    left !== undefined && svgText('faint halo', { x: LANES_START + 4, y: textTop(steps.length) + 16 }, left),
+  )
 }
 
 type Side = 'right' | 'left' | 'below'
@@ -76,11 +86,12 @@ function hook(step: LifeStep, y: number, to: number, frame: LifeFrame): Markup {
   return html`<path class="hook" d="M${px(x)} ${y + 7}V${to - 6}${HOOKS[side]}"/>`
 }
 
-function words(step: LifeStep, y: number, frame: LifeFrame): Markup {
+function stepLabel(step: LifeStep, y: number, frame: LifeFrame): Markup {
   const { side, at } = placeOf(step, frame)
-  const anchor = side === 'left' && html` text-anchor="end"`
+  const place: TextPlace = side === 'left' ? { anchor: 'end', x: px(at), y } : { x: px(at), y }
   const most = (WIDTH - LANES_START) / (step.tone === 'bad' ? BOLD_CHARACTER : WORD_CHARACTER) - 12
-  return html`<text class="halo${step.tone === 'bad' && ' life-bad'}"${anchor} x="${px(at)}" y="${y}"><tspan class="faint">${seconds(step.fromNs)}</tspan>  ${clipped(step.words, Math.floor(most))}</text>`
+  const text = html`<tspan class="faint">${seconds(step.fromNs)}</tspan>  ${clipped(step.words, Math.floor(most))}`
+  return svgText(step.tone === 'bad' ? 'halo life-bad' : 'halo', place, text)
 }
 
 const CROSS = 'M-5 -5L5 5M5 -5L-5 5'
@@ -99,7 +110,7 @@ function mark(step: LifeStep, y: number, { scale }: LifeFrame): Content {
   const { kind, tone, fromNs, toNs } = step
   const x = scale.x(fromNs)
   if (kind === 'sent')
-    return html`<rect class="life-${tone}" x="${px(x)}" y="${y - 7}" width="${px(Math.max(4, scale.x(toNs) - x))}" height="14" rx="2"/>`
+    return rect(`life-${tone}`, { x: px(x), y: y - 7, width: px(Math.max(4, scale.x(toNs) - x)), height: 14, rx: 2 })
   const middle = kind === 'poll' ? x + Math.min(12, scale.x(toNs) - x) / 2 : x
   const shape = kind === 'poll' ? SHAPES.delivery(tone) : SHAPES[kind](tone)
   return html`<g transform="translate(${px(middle)} ${y})">${shape}</g>`

@@ -1,4 +1,5 @@
 /** The life lines of an anomaly on the page: the picture with its legend, and the same as a list for who cannot see it. */
+
 import type { History } from '../../../harness/core/history/history.ts'
 import type { RunRecord } from '../../../harness/core/results/record.ts'
 import type { Anomaly } from '../../../harness/core/verdict.ts'
@@ -6,9 +7,11 @@ import type { FaultView } from '../../fault-view.ts'
 import { counted, listed, seconds } from '../../format.ts'
 import type { LifeLine, LifeLines, LifeStep, StepKind } from '../../life-lines/life-line.ts'
 import { lifeLines } from '../../life-lines/life-lines.ts'
+import { details, note, scrollable } from '../blocks.ts'
 import type { BandColour } from '../lanes.ts'
-import { type Content, html, type Markup, NOTHING } from '../markup.ts'
+import { type Content, html, lines, type Markup, NOTHING } from '../markup.ts'
 import { stepList } from '../step-list.ts'
+import { legend } from '../svg.ts'
 import { lifeFrame } from './frame.ts'
 import { lifePicture, SHAPES } from './picture.ts'
 
@@ -30,14 +33,20 @@ export function lifeSection(
   )
   const name = `Life of ${subjects}`
   const label = `${name}, from ${seconds(frame.fromNs)} to ${seconds(frame.toNs)}. The list below says the same.`
-  return html`<figure class="life-figure"><div class="scroll" tabindex="0" role="region" aria-label="${name}, ${place}">${lifePicture(frame, colour, label)}</div>
-${legend(found)}</figure>
-${stepList(steps, frame.faults)}
-<details class="life-steps"><summary>the same in words</summary>${found.lines.map(list)}</details>`
+  const picture = scrollable(`${name}, ${place}`, lifePicture(frame, colour, label))
+  return lines(
+    html`<figure class="life-figure">${lines(picture, key(found))}</figure>`,
+    stepList(steps, frame.faults),
+    details('the same in words', found.lines.map(list), 'life-steps'),
+  )
 }
 
 function list({ subject, place, steps, left }: LifeLine): Markup {
-  return html`<h4>${subject}${place !== undefined && html` <span class="soft">${place}</span>`}</h4><ol>${steps.map(({ fromNs, words }) => html`<li><span class="plain soft">${seconds(fromNs)}</span> ${words}</li>`)}</ol>${left !== undefined && html`<p class="soft small">${left}</p>`}`
+  const heading = html`<h4>${subject}${place !== undefined && html` <span class="soft">${place}</span>`}</h4>`
+  const items = steps.map(
+    ({ fromNs, words }) => html`<li><span class="plain soft">${seconds(fromNs)}</span> ${words}</li>`,
+  )
+  return html`${heading}<ol>${items}</ol>${left !== undefined && note(left)}`
 }
 
 const KEY_WORDS: Readonly<Record<StepKind, string>> = {
@@ -50,12 +59,16 @@ const KEY_WORDS: Readonly<Record<StepKind, string>> = {
   empty: 'queue empty, without it',
 }
 
-function legend({ lines, more }: LifeLines): Markup {
-  const steps = lines.flatMap((line) => line.steps)
+function key({ lines: drawn, more }: LifeLines): Markup {
+  const steps = drawn.flatMap((line) => line.steps)
   const kinds = (Object.keys(KEY_WORDS) as StepKind[]).flatMap(
     (kind) => steps.filter((step) => step.kind === kind).sort(wellFirst)[0] ?? [],
   )
-  return html`<figcaption class="key">${kinds.map((step) => html`<span>${sample(step)}${KEY_WORDS[step.kind]}</span>`)}${steps.some(({ tone }) => tone === 'bad') && html`<span class="life-bad-words">red: breaks the guarantee</span>`}${more > 0 && html`<span>${counted(more, 'more message')} of this anomaly not drawn</span>`}</figcaption>`
+  return legend([
+    kinds.map((step) => html`<span>${sample(step)}${KEY_WORDS[step.kind]}</span>`),
+    steps.some(({ tone }) => tone === 'bad') && html`<span class="life-bad-words">red: breaks the guarantee</span>`,
+    more > 0 && html`<span>${counted(more, 'more message')} of this anomaly not drawn</span>`,
+  ])
 }
 
 function wellFirst(a: LifeStep, b: LifeStep): number {

@@ -2,9 +2,11 @@
  * The nodes' logs side by side at the moments that matter, as Figure 8 of the Raft paper draws them: a row a node, a cell an
  * entry with its term. Shades stand for terms and never alone; every mark is also a word for those who do not see it.
  */
+
 import type { InsideEntry } from '../../../harness/core/results/inside-record.ts'
 import { clipped } from '../../visible.ts'
-import { type Content, html, type Markup } from '../markup.ts'
+import { card, note, scrollable } from '../blocks.ts'
+import { type Content, html, type Markup, ownLines } from '../markup.ts'
 import { TERM_COLOURS } from './raft-style.ts'
 
 const MOST_MOMENTS = 8
@@ -37,29 +39,53 @@ export type ShownLog = {
 export function logSection(moments: readonly ShownLogs[], about?: string): Content {
   if (moments.length === 0) return undefined
   const isEarly = moments.some(({ logs }) => logs.some(({ commit, applied }) => applied > commit))
-  return html`<section class="card" id="logs" aria-labelledby="logs-title"><h2 id="logs-title">The nodes’ logs</h2>
-${about !== undefined && html`<p class="soft small">${about}</p>`}
-<p class="soft small log-key"><span><span class="entry term-2 subject"><b>2</b></span> an entry in question, here of term 2</span><span><span class="entry term-2 committed"><b>2</b></span> committed, according to its node</span>${isEarly && html`<span><span class="entry term-2 early"><b>2</b></span> applied without being committed</span>`}<span><span class="entry term-2"><b>2<i class="differs">≠</i></b></span> another node has a different entry at this index</span><span><span class="entry term-2 contradicts"><b>2<i class="differs">✗</i></b></span> both nodes committed or applied theirs, which Raft forbids</span></p>
-<div class="moments">${moments.slice(0, MOST_MOMENTS).map(momentTable)}</div>
-</section>`
+  const body = ownLines(
+    about !== undefined && note(about),
+    key(isEarly),
+    html`<div class="moments">${moments.slice(0, MOST_MOMENTS).map(momentTable)}</div>`,
+  )
+  return card('logs', 'The nodes’ logs', body)
 }
 
+function key(hasEarlyEntry: boolean): Markup {
+  const sample = (classes: string, meaning: string, sign?: string) => {
+    const term = html`<b>2${sign !== undefined && html`<i class="differs">${sign}</i>`}</b>`
+    return html`<span><span class="entry ${classes}">${term}</span> ${meaning}</span>`
+  }
+  const samples = [
+    sample('term-2 subject', 'an entry in question, here of term 2'),
+    sample('term-2 committed', 'committed, according to its node'),
+    hasEarlyEntry && sample('term-2 early', 'applied without being committed'),
+    sample('term-2', 'another node has a different entry at this index', '≠'),
+    sample('term-2 contradicts', 'both nodes committed or applied theirs, which Raft forbids', '✗'),
+  ]
+  return html`<p class="soft small log-key">${samples}</p>`
+}
+
+/** This grid does not use `table`, because its gap columns have no header cell and some rows span all columns. */
 function momentTable({ title, indexes, logs }: ShownLogs, i: number): Markup {
   const shown = indexes.slice(0, MOST_INDEXES)
   const isGap = (at: number) => at > 0 && (shown[at] as number) > (shown[at - 1] as number) + 1
   const heads = shown.map(
     (index, at) => html`${isGap(at) && html`<td class="gap-cell">…</td>`}<th scope="col" class="cell">${index}</th>`,
   )
-  return html`<div class="scroll" tabindex="0" role="region" aria-label="Logs, moment ${i + 1}"><table class="log"><caption>${clipped(title, 130)}</caption><thead><tr><th scope="col">Node</th>${heads}</tr></thead><tbody>${logs.map((log) => row(log, shown, isGap))}</tbody></table></div>`
+  const parts = [
+    html`<caption>${clipped(title, 130)}</caption>`,
+    html`<thead><tr><th scope="col">Node</th>${heads}</tr></thead>`,
+    html`<tbody>${logs.map((log) => row(log, shown, isGap))}</tbody>`,
+  ]
+  return scrollable(`Logs, moment ${i + 1}`, html`<table class="log">${parts}</table>`)
 }
 
 function row(log: ShownLog, indexes: readonly number[], isGap: (at: number) => boolean): Markup {
   const { name, notes, isActor, entries } = log
+  const columnCount = indexes.length + indexes.filter((_, at) => isGap(at)).length
   const cells =
     entries === undefined
-      ? html`<td colspan="${indexes.length + indexes.filter((_, at) => isGap(at)).length}" class="soft">did not reach this point</td>`
+      ? html`<td colspan="${columnCount}" class="soft">did not reach this point</td>`
       : indexes.map((index, at) => html`${isGap(at) && html`<td class="gap-cell"></td>`}${cell(log, entries, index)}`)
-  return html`<tr${isActor && html` class="actor"`}><th scope="row" class="plain">${clipped(name, 24)}${notes.map((note) => html`<small class="role">${note}</small>`)}</th>${cells}</tr>`
+  const head = [clipped(name, 24), notes.map((text) => html`<small class="role">${text}</small>`)]
+  return html`<tr${isActor && html` class="actor"`}><th scope="row" class="plain">${head}</th>${cells}</tr>`
 }
 
 function cell({ commit, applied, snapshotIndex }: ShownLog, entries: readonly InsideEntry[], index: number): Markup {
@@ -88,5 +114,10 @@ function cell({ commit, applied, snapshotIndex }: ShownLog, entries: readonly In
         ? ['another node has another entry here']
         : []),
   ]
-  return html`<td class="cell"><span class="${classes.join(' ')}"><b>${term}${(differs || contradicts) && html`<i class="differs" aria-hidden="true">${contradicts ? '✗' : '≠'}</i>`}</b><small>${clipped(what, MOST_CHARACTERS)}</small><span class="unseen">${words.join(', ')}</span></span></td>`
+  const sign = (differs || contradicts) && html`<i class="differs" aria-hidden="true">${contradicts ? '✗' : '≠'}</i>`
+  const content = [
+    html`<b>${term}${sign}</b><small>${clipped(what, MOST_CHARACTERS)}</small>`,
+    html`<span class="unseen">${words.join(', ')}</span>`,
+  ]
+  return html`<td class="cell"><span class="${classes.join(' ')}">${content}</span></td>`
 }

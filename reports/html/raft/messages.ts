@@ -9,7 +9,9 @@ import type { InsideNode, InsideSpan } from '../../../harness/core/results/insid
 import { count, counted } from '../../format.ts'
 import { clipped } from '../../visible.ts'
 import { px } from '../axis.ts'
-import { type Content, html, type Markup } from '../markup.ts'
+import { card, note, scrollable } from '../blocks.ts'
+import { attribute, type Content, html, joined, type Markup, ownLines } from '../markup.ts'
+import { path, rect, svgText } from '../svg.ts'
 import { type DiagramRow, diagramOf, type MarkedEvent, type PlacedMessage, type ShownMessage } from './diagram-rows.ts'
 import { TERM_COLOURS } from './raft-style.ts'
 
@@ -58,16 +60,22 @@ export function messageSection({ nodes, messages, events, leftOut }: MessageDiag
   const height = TOP + ROW * (rows.length + 1)
   const at = new Map(nodes.map(({ node }, i) => [node, LEFT + step * i]))
   const place: Place = { x: (node) => at.get(node), y: (row) => TOP + ROW * (row + 1), width }
-  return html`<section class="card" id="messages" aria-labelledby="messages-title"><h2 id="messages-title">Messages</h2>
-<p class="soft small">An arrow leads from where a message was sent to where it arrived. A dashed one arrived without the entries that a rule cut off; one that ends in a cross was lost. Of copies on one link the first is shown; ${count(leftOut)} other messages are left out.</p>
-<div class="scroll" tabindex="0" role="region" aria-label="Messages between the nodes"><svg class="wide-${Math.round(width / 100)}" viewBox="0 0 ${width} ${height}" role="img" aria-labelledby="sequence-title"><title id="sequence-title">${counted(messages.length, 'message')} between ${counted(nodes.length, 'node')}</title>
-${rows.map((row, i) => timeLabel(row, rows[i - 1], place.y(i)))}
-${nodes.map((node) => lane(node, rows, place, height))}
-${placed.map((message) => arrow(message, place))}
-${placed.map((message) => saying(message, place, rows[message.to]?.events.length ?? 0))}
-${rows.map(({ events }, i) => eventSigns(events, place, place.y(i)))}
-</svg></div>
-</section>`
+  const layers = ownLines(
+    rows.map((row, i) => timeLabel(row, rows[i - 1], place.y(i))),
+    nodes.map((node) => lane(node, rows, place, height)),
+    placed.map((message) => arrow(message, place)),
+    placed.map((message) => arrowLabel(message, place, rows[message.to]?.events.length ?? 0)),
+    rows.map(({ events }, i) => eventSigns(events, place, place.y(i))),
+  )
+  const size = html`class="wide-${Math.round(width / 100)}" viewBox="0 0 ${width} ${height}"`
+  const name = `${counted(messages.length, 'message')} between ${counted(nodes.length, 'node')}`
+  const title = html`<title id="sequence-title">${name}</title>`
+  const diagram = html`<svg ${size} role="img" aria-labelledby="sequence-title">${title}${layers}</svg>`
+  const explanation =
+    'An arrow leads from where a message was sent to where it arrived. ' +
+    'A dashed one arrived without the entries that a rule cut off; one that ends in a cross was lost. ' +
+    `Of copies on one link the first is shown; ${count(leftOut)} other messages are left out.`
+  return card('messages', 'Messages', ownLines(note(explanation), scrollable('Messages between the nodes', diagram)))
 }
 
 /** Only where the time has moved on; the event's own row has it in any case. */
@@ -96,13 +104,17 @@ function lane(
     const kind = isStill ? 'is-down' : `leads s-${state.term % TERM_COLOURS}`
     return [{ kind, from: y(i) - ROW / 2, to: y(i) + ROW / 2 }]
   })
-  const joined: { kind: string; from: number; to: number }[] = []
+  const merged: { kind: string; from: number; to: number }[] = []
   for (const segment of segments) {
-    const last = joined.at(-1)
+    const last = merged.at(-1)
     if (last !== undefined && last.kind === segment.kind && last.to === segment.from) last.to = segment.to
-    else joined.push({ ...segment })
+    else merged.push({ ...segment })
   }
-  return html`<text x="${px(at)}" y="16" text-anchor="middle" class="strong-lane">${clipped(name, 24)}</text><path class="lifeline" d="M${px(at)} ${TOP - 12}V${height}"/>${joined.map(({ kind, from, to }) => html`<path class="${kind}" d="M${px(at)} ${from}V${to}"/>`)}`
+  return joined(
+    html`<text x="${px(at)}" y="16" text-anchor="middle" class="strong-lane">${clipped(name, 24)}</text>`,
+    path('lifeline', `M${px(at)} ${TOP - 12}V${height}`),
+    merged.map(({ kind, from, to }) => path(kind, `M${px(at)} ${from}V${to}`)),
+  )
 }
 
 /** After everything that happened at this time. */
@@ -140,16 +152,19 @@ function arrow(placed: PlacedMessage, place: Place): Content {
   const { id, message, delivered, lost, sentNs, arrivedNs } = placed.message
   const tone = lost !== undefined ? 'lost' : delivered === undefined ? messageTone(message) : 'cut'
   const angle = (Math.atan2(end.y - start.y, end.x - start.x) * 180) / Math.PI
+  const transform = `translate(${px(end.x)} ${px(end.y)}) rotate(${angle.toFixed(1)})`
   const head =
     lost !== undefined
-      ? html`<path class="message lost" d="M${px(end.x - 4)} ${px(end.y - 4)}l8 8m0 -8l-8 8"/>`
-      : html`<path class="head ${tone}" transform="translate(${px(end.x)} ${px(end.y)}) rotate(${angle.toFixed(1)})" d="M0 0l-8 -4v8z"/>`
+      ? path('message lost', `M${px(end.x - 4)} ${px(end.y - 4)}l8 8m0 -8l-8 8`)
+      : html`<path class="head ${tone}" transform="${transform}" d="M0 0l-8 -4v8z"/>`
   const when = `sent at ${timeText(sentNs)}${arrivedNs === undefined ? '' : `, arrived at ${timeText(arrivedNs)}`}`
-  return html`<g${id !== undefined && html` id="${id}"`}><title>${clipped(message.from, 40)} to ${clipped(message.to, 40)}: ${words}, ${when}</title><path class="message ${tone}" d="M${px(start.x)} ${px(start.y)}L${px(end.x)} ${px(end.y)}"/>${head}</g>`
+  const tooltip = `${clipped(message.from, 40)} to ${clipped(message.to, 40)}: ${words}, ${when}`
+  const shaft = path(`message ${tone}`, `M${px(start.x)} ${px(start.y)}L${px(end.x)} ${px(end.y)}`)
+  return html`<g${attribute('id', id)}><title>${tooltip}</title>${shaft}${head}</g>`
 }
 
 /** The words, above all lines: before the arrow's end and below it. */
-function saying(placed: PlacedMessage, place: Place, signs: number): Content {
+function arrowLabel(placed: PlacedMessage, place: Place, signs: number): Content {
   const course = courseOf(placed, place)
   if (course === undefined) return undefined
   const { end, direction, words } = course
@@ -175,13 +190,17 @@ function eventSigns(events: readonly MarkedEvent[], { x, width }: Place, y: numb
 
 function eventName(name: string, y: number, width: number): Markup {
   const text = clipped(name, 60)
-  return html`<text x="${LEFT + 8}" y="${y + 4}" class="halo">${text}</text><path class="mark" d="M${px(LEFT + 16 + text.length * NAME_CHARACTER)} ${y}H${width}"/>`
+  const line = path('mark', `M${px(LEFT + 16 + text.length * NAME_CHARACTER)} ${y}H${width}`)
+  return html`<text x="${LEFT + 8}" y="${y + 4}" class="halo">${text}</text>${line}`
 }
 
 function sign({ event, mark, operation }: MarkedEvent, x: number, y: number): Markup {
-  return operation === undefined
-    ? html`<rect class="sign${event.wrong && ' wrong'}" x="${px(x - 7.5)}" y="${y - 7.5}" width="15" height="15" rx="3"/><text class="sign-text" x="${px(x)}" y="${y + 4.5}">${mark}</text>`
-    : html`<circle class="dot" cx="${px(x)}" cy="${y}" r="8"/><text class="dot-text" x="${px(x)}" y="${y + 4}">${mark}</text>`
+  if (operation !== undefined) {
+    const dot = html`<circle class="dot" cx="${px(x)}" cy="${y}" r="8"/>`
+    return joined(dot, svgText('dot-text', { x: px(x), y: y + 4 }, mark))
+  }
+  const box = rect(event.wrong ? 'sign wrong' : 'sign', { x: px(x - 7.5), y: y - 7.5, width: 15, height: 15, rx: 3 })
+  return joined(box, svgText('sign-text', { x: px(x), y: y + 4.5 }, mark))
 }
 
 /** 'append 2:14 commit 13', 'pre-vote term 3', 'refused'. `delivered`: the entries that arrived, where some were cut off. */

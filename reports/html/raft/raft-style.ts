@@ -20,7 +20,8 @@ const WIDTHS = Array.from(
 
 export const RAFT_STYLE = constantMarkup(`
 ${TERMS}
-.moments { display: flex; flex-wrap: wrap; gap: 24px 32px; margin-top: 16px; } .moments > * { min-width: 47%; max-width: 100%; }
+.moments { display: flex; flex-wrap: wrap; gap: 24px 32px; margin-top: 16px; }\
+ .moments > * { min-width: 47%; max-width: 100%; }
 table.log { width: auto; }
 table.log caption { color: var(--text); font-weight: 600; font-size: 14px; }
 table.log th, table.log td { border-bottom: 0; padding: 3px 8px 3px 0; vertical-align: middle; }
@@ -28,7 +29,8 @@ table.log .cell { text-align: center; padding: 3px 4px; min-width: 58px; positio
 table.log .gap-cell { padding: 3px 0; text-align: center; color: var(--soft); width: 16px; }
 table.log tr.actor th { box-shadow: inset 3px 0 0 0 var(--text); padding-left: 8px; }
 .role { display: block; font-weight: 400; font-size: 11.5px; color: var(--soft); }
-.entry { display: inline-block; min-width: 44px; padding: 2px 5px 3px; border-radius: 5px; border: 2px solid transparent; }
+.entry { display: inline-block; min-width: 44px; padding: 2px 5px 3px; border-radius: 5px;\
+ border: 2px solid transparent; }
 .entry b { display: block; font-size: 15px; line-height: 1.2; }
 .entry small { display: block; font-size: 10.5px; white-space: nowrap; }
 .entry.subject { border-color: var(--text); }
@@ -36,12 +38,15 @@ table.log tr.actor th { box-shadow: inset 3px 0 0 0 var(--text); padding-left: 8
 .entry.early { box-shadow: 0 3px 0 0 var(--witness); border-bottom: 2px dashed var(--witness); }
 .entry.contradicts { border-color: var(--witness); background: var(--witness-wash); }
 .entry .differs { font-style: normal; font-size: 11px; margin-left: 2px; color: var(--invalid); }
-.log-key { margin-top: 6px; display: flex; flex-wrap: wrap; gap: 6px 20px; align-items: center; } .log-key .entry { min-width: 26px; text-align: center; margin-right: 4px; } .log-key .entry b { font-size: 12px; }
+.log-key { margin-top: 6px; display: flex; flex-wrap: wrap; gap: 6px 20px; align-items: center; }\
+ .log-key .entry { min-width: 26px; text-align: center; margin-right: 4px; } .log-key .entry b { font-size: 12px; }
 .unseen { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%); }
 svg .message { stroke-width: 1.5; fill: none; }
-svg .message.entry { stroke: var(--ok); } svg .message.election { stroke: var(--text); } svg .message.cut { stroke: var(--info); stroke-dasharray: 5 3; } svg .message.lost { stroke: var(--witness); }
+svg .message.entry { stroke: var(--ok); } svg .message.election { stroke: var(--text); }\
+ svg .message.cut { stroke: var(--info); stroke-dasharray: 5 3; } svg .message.lost { stroke: var(--witness); }
 svg .head.entry { fill: var(--ok); } svg .head.election { fill: var(--text); } svg .head.cut { fill: var(--info); }
-svg .said { font-size: 11px; } svg .halo { paint-order: stroke; stroke: var(--card); stroke-width: 3px; stroke-linejoin: round; }
+svg .said { font-size: 11px; }\
+ svg .halo { paint-order: stroke; stroke: var(--card); stroke-width: 3px; stroke-linejoin: round; }
 svg g:target .message { stroke-width: 3; }
 svg .lifeline { stroke: var(--line); stroke-width: 1.5; fill: none; }
 svg .leads { stroke-width: 5; fill: none; stroke-opacity: 0.75; }

@@ -11,7 +11,8 @@ export function scriptLogs(record: ScriptRecord): Content {
   const { T = 0, i = 0 } = record.story.numbers
   return logSection(
     record.logs.map((moment) => logsAt(record, moment)),
-    `The entry in question has term ${T} and index ${i}. Logs have no clock: each picture shows every log at the point where that log itself entered the term, before it wrote anything more.`,
+    `The entry in question has term ${T} and index ${i}. Logs have no clock: each picture shows every log ` +
+      'at the point where that log itself entered the term, before it wrote anything more.',
   )
 }
 

@@ -11,10 +11,12 @@ import type { CheckResult } from '../../../harness/core/verdict.ts'
 import { value } from '../../format.ts'
 import { VERDICT_SYMBOL } from '../../run-sentences.ts'
 import { clipped } from '../../visible.ts'
+import { bulletList, card, details, factList, note, scrollable, tag } from '../blocks.ts'
 import { htmlDocument } from '../document.ts'
-import { type Content, constantMarkup, html, type Markup } from '../markup.ts'
+import { type Content, constantMarkup, html, type Markup, ownLines } from '../markup.ts'
 import { RAFT_STYLE } from '../raft/raft-style.ts'
 import { STYLE } from '../style.ts'
+import { type Column, table } from '../table.ts'
 import { scriptLogs, scriptMessages } from './diagrams.ts'
 import { membersOf } from './roles.ts'
 import { scriptBanner, scriptTitle } from './script-banner.ts'
@@ -55,19 +57,29 @@ ${operationSection(record, history)}
 ${checks(record)}
 ${files(record)}`,
     footer:
-      'Times are seconds since the script\u2019s start. The page is made from the play\u2019s record and history alone; making it again never changes a verdict.',
+      'Times are seconds since the script\u2019s start. ' +
+      'The page is made from the play\u2019s record and history alone; making it again never changes a verdict.',
   })
 }
 
+const CHECK_COLUMNS: readonly Column<CheckResult>[] = [
+  { head: 'Checker', isRowHeader: true, cell: ({ checker }) => checker },
+  { head: 'Verdict', cell: ({ verdict }) => tag(verdict, `${VERDICT_SYMBOL[verdict]} ${verdict}`) },
+  { head: 'Found', cell: foundCell },
+]
+
 function checks({ results, versions }: ScriptRecord): Markup {
-  return html`<section class="card" id="checks" aria-labelledby="checks-title"><h2 id="checks-title">Checks of what clients saw</h2>
-<div class="scroll" tabindex="0" role="region" aria-label="Checks"><table><thead><tr><th scope="col">Checker</th><th scope="col">Verdict</th><th scope="col">Found</th></tr></thead><tbody>${results.map(checkRow)}</tbody></table></div>
-<h3 class="lead">Versions</h3><dl class="facts">${Object.entries(versions).map(([name, version]) => html`<dt>${name}</dt><dd>${clipped(version, 200)}</dd>`)}</dl>
-</section>`
+  const versionList = factList(Object.entries(versions).map(([name, version]) => [name, clipped(version, 200)]))
+  const body = ownLines(
+    scrollable('Checks', table(CHECK_COLUMNS, results)),
+    html`<h3 class="lead">Versions</h3>${versionList}`,
+  )
+  return card('checks', 'Checks of what clients saw', body)
 }
 
-function checkRow({ checker, verdict, reason, anomalies }: CheckResult): Markup {
-  return html`<tr><th scope="row">${checker}</th><td><span class="tag ${verdict}">${VERDICT_SYMBOL[verdict]} ${verdict}</span></td><td>${anomalies.map(({ name, sentence }) => html`<p><b>${name}</b>: ${clipped(sentence, 600)}</p>`)}${anomalies.length === 0 && (reason === undefined ? 'nothing' : clipped(reason, 600))}</td></tr>`
+function foundCell({ reason, anomalies }: CheckResult): Content {
+  if (anomalies.length === 0) return reason === undefined ? 'nothing' : clipped(reason, 600)
+  return anomalies.map(({ name, sentence }) => html`<p><b>${name}</b>: ${clipped(sentence, 600)}</p>`)
 }
 
 function files(record: ScriptRecord): Markup {
@@ -75,29 +87,38 @@ function files(record: ScriptRecord): Markup {
   const isSimulated = record.plan.seed !== undefined
   const linked = (folder: string) =>
     nodes.map((node, i) => [i > 0 && ', ', html`<a href="${folder}/${node}/">${node}</a>`])
-  return html`<section class="card" id="files" aria-labelledby="files-title"><h2 id="files-title">Files of this play</h2>
-<dl class="facts">${FILES.map(([name, what]) => html`<dt><a href="${name}">${name}</a></dt><dd>${what}</dd>`)}<dt>${isSimulated ? "The members' logs" : "Copies of the members' logs"}</dt><dd>${linked('evidence')}</dd>${!isSimulated && html`<dt>What their servers wrote</dt><dd>${linked('nodes')}</dd>`}</dl>
-</section>`
+  const facts = FILES.map(([name, what]): [Content, Content] => [html`<a href="${name}">${name}</a>`, what])
+  facts.push([isSimulated ? "The members' logs" : "Copies of the members' logs", linked('evidence')])
+  if (!isSimulated) facts.push(['What their servers wrote', linked('nodes')])
+  return card('files', 'Files of this play', ownLines(factList(facts)))
 }
 
 /** The facts with what proves them. */
 function factSection({ facts, messages }: ScriptRecord): Markup {
   const shown = new Set(messages.map(({ n }) => n))
   const of = (kind: FactKind) => facts.filter((fact) => fact.kind === kind)
-  return html`<section class="card" id="facts" aria-labelledby="facts-title"><h2 id="facts-title">What was proved</h2>
-${facts.length === 0 && html`<p class="soft">The script did not come to its end, so nothing was judged.</p>`}
-${group('The situation', of('reached'), shown)}${group('The guarantee', of('held'), shown)}
-</section>`
+  const body = ownLines(
+    facts.length === 0 && html`<p class="soft">The script did not come to its end, so nothing was judged.</p>`,
+    [group('The situation', of('reached'), shown), group('The guarantee', of('held'), shown)],
+  )
+  return card('facts', 'What was proved', body)
 }
 
 function group(title: string, facts: readonly Fact[], shown: ReadonlySet<number>): Content {
   if (facts.length === 0) return undefined
-  return html`<div class="scroll stacked fact-group" tabindex="0" role="region" aria-label="${title}"><table><caption>${title}</caption><thead><tr><th scope="col">Fact</th><th scope="col">Status</th><th scope="col">Found</th></tr></thead><tbody>${facts.map((fact) => factRow(fact, shown))}</tbody></table></div>`
+  const columns: readonly Column<Fact>[] = [
+    { head: 'Fact', isRowHeader: true, cell: ({ name }) => name },
+    { head: 'Status', cell: ({ status }) => tag(FACT_TONE[status], FACT_WORD[status]) },
+    { head: 'Found', cell: ({ sentence, proofs }) => [clipped(sentence, 600), proofList(proofs, shown)] },
+  ]
+  return scrollable(title, table(columns, facts, { caption: title }), 'stacked fact-group')
 }
 
-function factRow({ name, status, sentence, proofs }: Fact, shown: ReadonlySet<number>): Markup {
-  const rest = proofs.length - PROOFS_SHOWN
-  return html`<tr><th scope="row">${name}</th><td><span class="tag ${FACT_TONE[status]}">${FACT_WORD[status]}</span></td><td>${clipped(sentence, 600)}${proofs.length > 0 && html`<details><summary>${proofs.length === 1 ? 'where' : `${proofs.length} places`}</summary><ul class="proofs">${proofs.slice(0, PROOFS_SHOWN).map((proof) => html`<li>${place(proof, shown)} ${clipped(proof.shows, 300)}</li>`)}${rest > 0 && html`<li>and ${rest} more in record.json</li>`}</ul></details>`}</td></tr>`
+function proofList(proofs: readonly Proof[], shown: ReadonlySet<number>): Content {
+  if (proofs.length === 0) return undefined
+  const items = proofs.slice(0, PROOFS_SHOWN).map((proof) => html`${place(proof, shown)} ${clipped(proof.shows, 300)}`)
+  if (proofs.length > PROOFS_SHOWN) items.push(html`and ${proofs.length - PROOFS_SHOWN} more in record.json`)
+  return details(proofs.length === 1 ? 'where' : `${proofs.length} places`, bulletList(items, 'proofs'))
 }
 
 /** A message or an operation leads to where the page shows it, if it does. */
@@ -112,30 +133,61 @@ function place(proof: Proof, shown: ReadonlySet<number>): Content {
   return html`<span class="mono">${proof.node} ${proof.file}:${proof.offset}</span>:`
 }
 
-/** What clients did and saw, and what they must not conclude. */
+/** `name` is the name that the script gave to the operation. */
+type OperationRow = {
+  readonly begun: ClientOp
+  readonly ended: ClientOp | undefined
+  readonly name: string | undefined
+}
+
+const OPERATION_COLUMNS: readonly Column<OperationRow>[] = [
+  { head: 'Op', isRowHeader: true, cell: ({ begun, ended }) => [anchor(begun), anchor(ended), begun.index] },
+  { head: 'Called', cell: ({ name }) => name },
+  { head: 'Node', cell: ({ begun }) => begun.node },
+  { head: 'Function', cell: ({ begun }) => [begun.f, begun.key !== undefined && ` ${begun.key}`] },
+  { head: 'Value', cell: ({ begun }) => value(begun.value, 60) },
+  { head: 'Outcome', cell: outcomeCell },
+  { head: 'From', isNumber: true, cell: ({ begun }) => timeOf(begun) },
+  { head: 'To', isNumber: true, cell: ({ ended }) => ended && timeOf(ended) },
+]
+
+const UNACKNOWLEDGED_WRITE = html`<p class="lead">The write was not acknowledged, and that is no definite failure: \
+a later leader may commit it, or overwrite it. A client that records it as failed, or that writes it again as if it \
+were, is wrong. It is recorded as <b>unknown</b> here.</p>`
+
 function operationSection(record: ScriptRecord, history: History): Markup {
   const names = new Map(Object.entries(record.story.operations).map(([name, index]) => [index, name]))
   const all = [...history.operations()]
-  const rows = all.slice(0, OPERATIONS_SHOWN).flatMap(({ invocation, completion }) => {
+  const rows = all.slice(0, OPERATIONS_SHOWN).flatMap(({ invocation, completion }): OperationRow[] => {
     const begun = history.op(invocation)
     const ended = completion === undefined ? undefined : history.op(completion)
-    return isClientOp(begun)
-      ? [operationRow(begun, ended !== undefined && isClientOp(ended) ? ended : undefined, names.get(invocation))]
-      : []
+    if (!isClientOp(begun)) return []
+    return [{ begun, ended: ended !== undefined && isClientOp(ended) ? ended : undefined, name: names.get(invocation) }]
   })
-  return html`<section class="card" id="operations" aria-labelledby="operations-title"><h2 id="operations-title">What clients saw</h2>
-${isUnacknowledged(record, history) && html`<p class="lead">The write was not acknowledged, and that is no definite failure: a later leader may commit it, or overwrite it. A client that records it as failed, or that writes it again as if it were, is wrong. It is recorded as <b>unknown</b> here.</p>`}
-<div class="scroll" tabindex="0" role="region" aria-label="Operations"><table><thead><tr><th scope="col">Op</th><th scope="col">Called</th><th scope="col">Node</th><th scope="col">Function</th><th scope="col">Value</th><th scope="col">Outcome</th><th scope="col" class="number">From</th><th scope="col" class="number">To</th></tr></thead><tbody>${rows}</tbody></table></div>
-${all.length > OPERATIONS_SHOWN && html`<p class="soft small">And ${all.length - OPERATIONS_SHOWN} more in history.jsonl.</p>`}
-</section>`
+  const body = ownLines(
+    isUnacknowledged(record, history) && UNACKNOWLEDGED_WRITE,
+    scrollable('Operations', table(OPERATION_COLUMNS, rows)),
+    all.length > OPERATIONS_SHOWN && note(`And ${all.length - OPERATIONS_SHOWN} more in history.jsonl.`),
+  )
+  return card('operations', 'What clients saw', body)
 }
 
-function operationRow(begun: ClientOp, ended: ClientOp | undefined, name: string | undefined): Markup {
+function anchor(op: ClientOp | undefined): Content {
+  return op && html`<span id="op-${op.index}"></span>`
+}
+
+function timeOf(op: ClientOp): string {
+  return `${(op.time / 1e9).toFixed(3)} s`
+}
+
+function outcomeCell({ ended }: OperationRow): Content {
   const type = ended?.type === 'ok' || ended?.type === 'fail' ? ended.type : 'info'
-  const seen: Content = type === 'ok' ? value(ended?.value ?? null, 80) : undefined
-  const time = (op: ClientOp | undefined) => (op === undefined ? '' : `${(op.time / 1e9).toFixed(3)} s`)
-  const anchors = [begun.index, ...(ended === undefined ? [] : [ended.index])]
-  return html`<tr><th scope="row">${anchors.map((index) => html`<span id="op-${index}"></span>`)}${begun.index}</th><td>${name ?? ''}</td><td>${begun.node ?? ''}</td><td>${begun.f}${begun.key !== undefined && ` ${begun.key}`}</td><td>${value(begun.value, 60)}</td><td>${OUTCOME_WORD[type]}${seen !== undefined && html` <span class="mono">${seen}</span>`}${ended?.error !== undefined && html`<div class="soft small">${clipped(`${ended.error.code}: ${ended.error.message}`, 200)}</div>`}</td><td class="number">${time(begun)}</td><td class="number">${time(ended)}</td></tr>`
+  const error = ended?.error
+  return [
+    OUTCOME_WORD[type],
+    type === 'ok' && html` <span class="mono">${value(ended?.value ?? null, 80)}</span>`,
+    error && html`<div class="soft small">${clipped(`${error.code}: ${error.message}`, 200)}</div>`,
+  ]
 }
 
 function isUnacknowledged({ story }: ScriptRecord, history: History): boolean {

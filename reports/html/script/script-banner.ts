@@ -5,9 +5,9 @@ import type { ScriptRecord } from '../../../harness/core/results/script-record.t
 import { chosenSettings } from '../../chosen-settings.ts'
 import { settingSentences } from '../../diagnosis/setting-sentences.ts'
 import { counted } from '../../format.ts'
-import { VERDICT_SYMBOL } from '../../run-sentences.ts'
 import { clipped } from '../../visible.ts'
-import { html, type Markup } from '../markup.ts'
+import { definition, keyFigure, tag, verdictCard } from '../blocks.ts'
+import { html, type Markup, NEWLINE, ownLines } from '../markup.ts'
 import { watchTable } from '../watch-table.ts'
 
 const WORD: Readonly<Record<ScenarioOutcome, string>> = {
@@ -28,36 +28,56 @@ const MEANING: Readonly<Record<ScenarioOutcome, string>> = {
 const REFUTED_SHOWN = 4
 
 export function scriptBanner(record: ScriptRecord): Markup {
-  const { plan, outcome, verdict, summary, upstream, stopped, timings, facts } = record
+  const { plan, outcome, verdict, upstream, stopped } = record
+  const settings = chosenSettings(plan).map((setting) => [' ', tag('setting', clipped(setting, 60))])
+  const subtitle = [scriptTitle(record), settings]
+  const isOtherViolation = verdict === 'invalid' && outcome !== 'violated'
+  const meaning = [MEANING[outcome], isOtherViolation && ' What clients saw breaks a guarantee all the same.']
+  const command = html`<code aria-labelledby="replay-label" role="group">${shortReplay(record)}</code>`
+  return verdictCard(verdict, WORD[outcome], subtitle, [
+    explanation(record),
+    html`<p class="lead">${meaning}</p>`,
+    stopped !== undefined && html`<p class="lead">The script stopped early: ${clipped(stopped, 800)}</p>`,
+    upstream !== undefined && html`<p class="lead">About ${upstream}.</p>`,
+    [watchTable(record.results.flatMap(({ anomalies }) => anomalies)[0]), figures(record)],
+    html`<div class="replay"><span class="soft small" id="replay-label">Run it again</span>${command}</div>`,
+  ])
+}
+
+function explanation(record: ScriptRecord): Markup {
+  const { plan, outcome, verdict, summary, facts } = record
   const { T, i } = record.story.numbers
   const steps = record.story.moments.flatMap(({ sentence }) => sentence ?? [])
-  // A sequence needs its end, also where the guarantee held.
+  // A sequence of steps needs a conclusion. If the guarantee held, the proved facts are that conclusion.
   const shown = steps.length > 0 && outcome === 'held' ? 'proved' : 'refuted'
-  const found = facts.filter(({ kind, status }) => kind === 'held' && status === shown).slice(0, REFUTED_SHOWN)
+  const found = facts
+    .filter(({ kind, status }) => kind === 'held' && status === shown)
+    .slice(0, REFUTED_SHOWN)
+    .map(({ sentence }) => html`<p>${clipped(sentence, 300)}</p>`)
   const why = settingSentences(plan).join(' ')
-  const proved = facts.filter(({ status }) => status === 'proved').length
-  const seconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`
-  return html`<section class="card banner ${verdict}" aria-labelledby="verdict">
-<div class="verdict"><div class="symbol" aria-hidden="true">${VERDICT_SYMBOL[verdict]}</div><div><h1 id="verdict">${WORD[outcome]}</h1><p>${scriptTitle(record)}${chosenSettings(plan).map((setting) => html` <span class="tag setting">${clipped(setting, 60)}</span>`)}</p></div></div>
-<dl class="cause"><dt>Promised</dt><dd>${clipped(summary.charAt(0).toUpperCase() + summary.slice(1), 300)}.</dd>
-${steps.length > 0 && html`<dt>Sequence</dt><dd><ol class="sequence">${steps.map((step) => html`<li>${clipped(step, 300)}</li>`)}</ol></dd>`}${found.length > 0 && html`<dt>Found</dt><dd>${found.map(({ sentence }) => html`<p>${clipped(sentence, 300)}</p>`)}</dd>`}${verdict === 'invalid' && why !== '' && html`<dt>Why</dt><dd>${why}</dd>`}${steps.length === 0 && T !== undefined && i !== undefined && html`<dt>The entry</dt><dd>(${T}, ${i}): the entry of term ${T} at index ${i}</dd>`}</dl>
-<p class="lead">${MEANING[outcome]}${verdict === 'invalid' && outcome !== 'violated' && ' What clients saw breaks a guarantee all the same.'}</p>
-${stopped !== undefined && html`<p class="lead">The script stopped early: ${clipped(stopped, 800)}</p>`}
-${upstream !== undefined && html`<p class="lead">About ${upstream}.</p>`}
-${watchTable(record.results.flatMap(({ anomalies }) => anomalies)[0])}<dl class="figures">
-<div><dt>Facts proved</dt><dd>${proved} of ${facts.length}</dd></div>
-<div><dt>Attempt</dt><dd>${plan.attempt}</dd></div>
-${
-  plan.seed === undefined
-    ? html`<div><dt>Start of the cluster</dt><dd>${seconds(timings.startMs)}</dd></div>
-<div><dt>Script</dt><dd>${seconds(timings.scriptMs)}</dd></div>
-<div><dt>Evidence</dt><dd>${seconds(timings.evidenceMs)}</dd></div>`
-    : html`<div><dt>Seed</dt><dd>${plan.seed}</dd></div>
-<div><dt>Simulated time</dt><dd>${seconds(timings.scriptMs)}</dd></div>`
+  const sequence = html`<ol class="sequence">${steps.map((step) => html`<li>${clipped(step, 300)}</li>`)}</ol>`
+  const namesEntry = steps.length === 0 && T !== undefined && i !== undefined
+  const entries = [
+    definition('Promised', `${clipped(summary.charAt(0).toUpperCase() + summary.slice(1), 300)}.`),
+    NEWLINE,
+    steps.length > 0 && definition('Sequence', sequence),
+    found.length > 0 && definition('Found', found),
+    verdict === 'invalid' && why !== '' && definition('Why', why),
+    namesEntry && definition('The entry', `(${T}, ${i}): the entry of term ${T} at index ${i}`),
+  ]
+  return html`<dl class="cause">${entries}</dl>`
 }
-</dl>
-<div class="replay"><span class="soft small" id="replay-label">Run it again</span><code aria-labelledby="replay-label" role="group">${shortReplay(record)}</code></div>
-</section>`
+
+function figures({ plan, timings, facts }: ScriptRecord): Markup {
+  const proved = facts.filter(({ status }) => status === 'proved').length
+  const time = (name: string, ms: number) => keyFigure(name, `${(ms / 1000).toFixed(1)} s`)
+  const all = [keyFigure('Facts proved', `${proved} of ${facts.length}`), keyFigure('Attempt', plan.attempt)]
+  if (plan.seed !== undefined) all.push(keyFigure('Seed', plan.seed), time('Simulated time', timings.scriptMs))
+  else {
+    const { startMs, scriptMs, evidenceMs } = timings
+    all.push(time('Start of the cluster', startMs), time('Script', scriptMs), time('Evidence', evidenceMs))
+  }
+  return html`<dl class="figures">${ownLines(...all)}</dl>`
 }
 
 /** The replay command without the settings that have their default. */
