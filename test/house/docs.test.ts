@@ -9,7 +9,7 @@ import { ROOT, sourceFiles } from '../support/source-files.ts'
 const PAGES = pages()
 const GENERATED = 'docs/generated/'
 
-/** Relative links of the page that lead nowhere. */
+/** Returns the page's relative links whose file or heading does not exist. */
 function brokenLinks(page: Page, all: readonly Page[]): readonly string[] {
   return links(page).flatMap((target) => {
     if (/^[a-z]+:/.test(target)) return []
@@ -23,7 +23,7 @@ function brokenLinks(page: Page, all: readonly Page[]): readonly string[] {
   })
 }
 
-/** Paths of the project in backticks that are not there. One with NAME or X in it stands for many. */
+/** Returns the project paths in backticks that do not exist. A path with a capital letter, such as NAME, is a placeholder and is skipped. */
 function missingPaths(page: Page): readonly string[] {
   const folder = /^(harness|systems|nemesis|checkers|reports|test|scripts|docs|\.ci)\/[\w./-]+$/
   return inlineCode(page)
@@ -31,7 +31,7 @@ function missingPaths(page: Page): readonly string[] {
     .map((path) => `${page.path}: ${path}`)
 }
 
-/** Blocks are commands to be typed; in running text one may be named without what it needs. */
+/** Returns the commands that ordeal would refuse. A command in running text may omit its required arguments, but one in a code block may not. */
 async function wrongCommands(page: Page): Promise<readonly string[]> {
   const typed = codeBlocks(page).flatMap(({ code }) => commandLines(code))
   const named = page.path.startsWith(GENERATED) ? [] : inlineCode(page).flatMap(commandLines)
@@ -47,12 +47,12 @@ async function wrongCommands(page: Page): Promise<readonly string[]> {
   )
 }
 
-/** Folders of a machine, and who was at work, are no business of a reader. */
+/** Matches folders of a particular machine, and remarks on who or what wrote the project. Neither belongs in the docs. */
 const PRIVATE =
   /(^|[\s`'"(=])\/(home|root|work|tmp|Users|opt|mnt)\/|\b(AI|LLM|chatbot|(coding |sub)?agents?|(this|last|next|earlier|previous|working) sessions?)\b/
 
 describe('the docs', () => {
-  it.each(PAGES)('$path: every relative link leads somewhere', (page) => {
+  it.each(PAGES)('$path: every relative link points to an existing file and heading', (page) => {
     expect(brokenLinks(page, PAGES)).toEqual([])
   })
 
@@ -60,16 +60,16 @@ describe('the docs', () => {
     expect(missingPaths(page)).toEqual([])
   })
 
-  it.each(PAGES)('$path: every command line is one that the program takes', async (page) => {
+  it.each(PAGES)('$path: ordeal accepts every command line shown', async (page) => {
     expect(await wrongCommands(page)).toEqual([])
   })
 
-  it.each(PAGES)('$path: names no folder of some machine, and not who was at work', ({ path, text }) => {
+  it.each(PAGES)('$path: mentions no machine-specific folder and no authoring tool', ({ path, text }) => {
     const lines = text.split('\n').filter((line) => PRIVATE.test(line))
     expect(lines.map((line) => `${path}: ${line}`)).toEqual([])
   })
 
-  it('are all within reach of README.md', () => {
+  it('can all be reached by links from README.md', () => {
     const reached = new Set(['README.md'])
     for (const from of reached) {
       const page = PAGES.find(({ path }) => path === from)
@@ -78,6 +78,14 @@ describe('the docs', () => {
       for (const to of targets) if (to.endsWith('.md')) reached.add(to)
     }
     expect(PAGES.map(({ path }) => path).filter((path) => !reached.has(path))).toEqual([])
+  })
+
+  it('are all listed in docs/README.md, except for single findings and tables of measurements', () => {
+    const index = PAGES.find(({ path }) => path === 'docs/README.md') as Page
+    const listed = links(index).map((to) => join('docs', to))
+    const paths = PAGES.map(({ path }) => path).filter((path) => /^docs\/(?!findings|measured)\w+\//.test(path))
+    expect(paths.length).toBeGreaterThan(20)
+    expect(paths.filter((path) => !listed.includes(path))).toEqual([])
   })
 
   it('name only npm scripts that exist', () => {
@@ -92,7 +100,7 @@ describe('the docs', () => {
     expect(named.map(([, script = '']) => script).filter((script) => !Object.hasOwn(scripts, script))).toEqual([])
   })
 
-  it('explain no anomaly that no checker reports', () => {
+  it('explain only anomalies that some checker reports', () => {
     const source = sourceFiles(['checkers'])
       .filter(({ path }) => !path.endsWith('/declared.ts'))
       .map(({ text }) => text)
@@ -103,10 +111,10 @@ describe('the docs', () => {
   })
 })
 
-describe('the reader of docs', () => {
+describe('the checks of the docs', () => {
   const page = (text: string): Page => ({ path: 'docs/x.md', text })
 
-  it('sees a dead link, a dead anchor and a missing path', () => {
+  it('detect a dead link, a dead anchor and a missing path', () => {
     const dead = page(
       '# A b: c\n\n[x](y.md) [a](#a-b-c) [b](#b) [t](internals/tour.md) `test/none.ts` `test/house/docs.test.ts`\n',
     )
@@ -114,7 +122,7 @@ describe('the reader of docs', () => {
     expect(missingPaths(dead)).toEqual(['docs/x.md: test/none.ts'])
   })
 
-  it('sees a command that the program would refuse', async () => {
+  it('detect a command that the program would refuse', async () => {
     const lines = [
       'npx ordeal run --system raft-kw',
       'ordeal run --nodez 3',
@@ -131,7 +139,7 @@ describe('the reader of docs', () => {
     )
   })
 
-  it('sees who was at work, and where', () => {
+  it('detect a machine-specific folder and a mention of an authoring tool', () => {
     expect(PRIVATE.test('see /home/me/x')).toBe(true)
     expect(PRIVATE.test('an agent wrote it')).toBe(true)
     expect(PRIVATE.test('the history agrees with systems/etcd/, a helper container')).toBe(false)

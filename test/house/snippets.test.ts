@@ -5,48 +5,50 @@ import * as isolation from '../../checkers/isolation-ts/src/index.ts'
 import * as porcupine from '../../checkers/porcupine-ts/src/index.ts'
 import * as ordeal from '../../harness/index.ts'
 import { codeBlocks, type Page, pages } from '../support/markdown.ts'
-import { ordealHere, temporaryFolder } from '../support/ordeal-command.ts'
+import { ordealHere, ordeal as runOrdeal, temporaryFolder } from '../support/ordeal-command.ts'
 import { runSnippet, snippetsOf, typeErrors } from '../support/snippets.ts'
 
 const PAGES = pages()
 const SNIPPETS = PAGES.flatMap(snippetsOf)
-/** Those that do something with the package; what imports types alone does nothing when it is run. */
-/** Plugins are run by the tests of their pages. */
-const DOING = SNIPPETS.filter(({ code }) => !code.includes('export default'))
-const from = (name: string) => DOING.filter(({ code }) => new RegExp(`^import \\{.* from '${name}'`, 'm').test(code))
+/** These snippets can run by themselves. A plugin, which has a default export, runs through the commands on its page instead. */
+const RUNNABLE = SNIPPETS.filter(({ code }) => !code.includes('export default'))
+const from = (name: string) => RUNNABLE.filter(({ code }) => new RegExp(`^import \\{.* from '${name}'`, 'm').test(code))
 
 describe('TypeScript in the docs', () => {
-  it('is sound by the project’s own settings', () => {
+  it('passes the type checker with the project’s own settings', () => {
     expect(SNIPPETS.length).toBeGreaterThan(3)
     expect(typeErrors(SNIPPETS)).toBe('')
   })
 
-  it('would be seen to be unsound', () => {
+  it('fails the type checker when a field is misspelt', () => {
     const [bug] = SNIPPETS.filter(({ file }) => file.startsWith('systems/raft-kv/bugs/'))
     const broken = { page: '', file: 'systems/raft-kv/bugs/x.ts', code: bug?.code.replace("name: '", "nome: '") ?? '' }
     expect(typeErrors([broken])).toMatch(/systems\/raft-kv\/bugs\/x\.ts.*'nome' does not exist in type 'Bug'/)
   })
 
-  it.each(from('isolation-ts'))('does what it says: $page, $file', ({ code }) => {
+  it.each(from('isolation-ts'))('runs without throwing: $page, $file', ({ code }) => {
     runSnippet(code, 'isolation-ts', isolation)
   })
 
-  it.each(from('porcupine-ts'))('does what it says: $page, $file', ({ code }) => {
+  it.each(from('porcupine-ts'))('runs without throwing: $page, $file', ({ code }) => {
     runSnippet(code, 'porcupine-ts', porcupine)
   })
 
-  it.each(from('ordeal'))('does what it says: $page, $file', ({ code }) => {
+  it.each(from('ordeal'))('runs without throwing: $page, $file', ({ code }) => {
     runSnippet(code, 'ordeal', ordeal)
   })
 
-  it.each([...from('porcupine-ts'), ...from('ordeal')])('would be seen to fail: $page, $file', ({ code }) => {
-    const [name, exported] = code.includes("'ordeal'") ? ['ordeal', ordeal] : ['porcupine-ts', porcupine]
-    expect(() => runSnippet(code.replace(/ !== ('[a-z-]+')/, ' === $1'), name, exported)).toThrow()
-  })
+  it.each([...from('porcupine-ts'), ...from('ordeal')])(
+    'throws when its own assertion is inverted: $page, $file',
+    ({ code }) => {
+      const [name, exported] = code.includes("'ordeal'") ? ['ordeal', ordeal] : ['porcupine-ts', porcupine]
+      expect(() => runSnippet(code.replace(/ !== ('[a-z-]+')/, ' === $1'), name, exported)).toThrow()
+    },
+  )
 })
 
 describe('the README of porcupine-ts', () => {
-  it('names everything that the package exports, but for types', () => {
+  it('names every export of the package except types', () => {
     const text = PAGES.find(({ path }) => path === 'checkers/porcupine-ts/README.md')?.text
     for (const name of Object.keys(porcupine)) expect(text).toContain(name)
   })
@@ -56,7 +58,7 @@ describe('the history in docs/guide/checking-a-history.md', () => {
   const page = PAGES.find(({ path }) => path === 'docs/guide/checking-a-history.md') as Page
   const [history] = codeBlocks(page).filter(({ language }) => language === 'jsonl')
 
-  it('is judged as the page says', async () => {
+  it('is invalid with a model and unknown without one, as the page says', async () => {
     const file = join(temporaryFolder(), 'history.jsonl')
     writeFileSync(file, history?.code ?? '')
     const { exitCode, stdout } = await ordealHere(['check', file, '--model', 'cas-register'])
@@ -64,5 +66,24 @@ describe('the history in docs/guide/checking-a-history.md', () => {
     expect(stdout).toContain('stale-read')
     expect(exitCode).toBe(1)
     expect((await ordealHere(['check', file])).exitCode).toBe(5)
+  })
+})
+
+describe('the simulator commands of a tutorial', () => {
+  it.each([
+    'docs/guide/first-run.md',
+    'docs/extend/adding-a-scenario.md',
+    'docs/extend/adding-a-workload.md',
+    'docs/extend/adding-a-checker.md',
+  ])('end with the exit codes that the page gives: %s', async (path) => {
+    const page = PAGES.find((each) => each.path === path) as Page
+    const cwd = temporaryFolder()
+    for (const { file, code } of snippetsOf(page)) writeFileSync(join(cwd, file), code)
+    const commands = [...page.text.matchAll(/^npx ordeal (.*) # exit (\d+)$/gm)]
+    expect(commands.length).toBeGreaterThan(0)
+    for (const [line, args = '', exit] of commands) {
+      const { exitCode, stdout, stderr } = await runOrdeal(args.split(' '), { cwd })
+      expect(exitCode, `${line}\n${stdout}${stderr}`).toBe(Number(exit))
+    }
   })
 })

@@ -1,13 +1,14 @@
-/** Keeps the worst words out of what a user reads: texts in the code, and the docs. */
+/** Keeps unusual or inconsistent words out of what users read: the messages in the code, and the docs. */
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { ROOT, sourceFiles } from '../support/source-files.ts'
 
-/** What to avoid, and what to write instead. */
+/** Maps each pattern to avoid to the word to write instead. */
 const WORDS: Readonly<Record<string, string>> = {
   impugned: 'not confirmed',
-  '(its|the|a) twin': 'cross-check',
+  '(its|the|a) twin|cross-check(s|ed)?|second opinion': 'recheck',
+  'in code:': 'one name for both code and docs',
   surely: 'definitely',
   'for ever': 'permanently',
   'put off': 'skewed',
@@ -23,12 +24,12 @@ const WORDS: Readonly<Record<string, string>> = {
 
 function badWords(text: string): readonly string[] {
   return Object.entries(WORDS).flatMap(([pattern, better]) => {
-    const [found] = new RegExp(`\\b(${pattern})\\b`, 'i').exec(text) ?? []
+    const [found] = new RegExp(`\\b(${pattern})(?!\\w)`, 'i').exec(text) ?? []
     return found === undefined ? [] : [`'${found}': write '${better}'`]
   })
 }
 
-/** Strings of several words. A single word is a name or a stored value. */
+/** Returns the string literals that have several words. A literal of one word is a name or a stored value, not a message. */
 function textsOf(code: string): string {
   const bare = code.replaceAll(/^\s*(\/\*\*|\*|\/\/).*$|\s\/\/ .*$/gm, '')
   const quoted = bare.match(/'[^'\n]*'/g) ?? []
@@ -40,22 +41,30 @@ function textsOf(code: string): string {
   return [...quoted, ...templates].filter((text) => /\w \w/.test(text)).join('\n')
 }
 
-describe('plain words', () => {
-  it('are in help, errors, progress and reports', () => {
+describe('the list of words to avoid', () => {
+  it('matches nothing in help texts, errors, progress lines and reports', () => {
     const files = sourceFiles(['harness', 'systems', 'nemesis', 'checkers', 'reports'])
     expect(files.flatMap(({ path, text }) => badWords(textsOf(text)).map((word) => `${path}: ${word}`))).toEqual([])
   })
 
-  it('are in the docs', () => {
+  it('matches nothing in the docs', () => {
     const prose = (path: string) =>
       readFileSync(join(ROOT, path), 'utf8')
         .replaceAll(/```[\s\S]*?```|`[^`]*`/g, '')
         .replaceAll(/\s+/g, ' ')
-    const pages = globSync(['README.md', 'CHANGELOG.md', 'docs/**/*.md'], { cwd: ROOT })
+    // The generated result tables quote porcupine-ts, where a twin is an identical operation.
+    const exclude = ['docs/measured/results/**']
+    const pages = globSync(['*.md', 'docs/**/*.md', 'checkers/*/README.md'], { cwd: ROOT, exclude })
     expect(pages.flatMap((path) => badWords(prose(path)).map((word) => `${path}: ${word}`))).toEqual([])
   })
 
-  it('are asked of messages, not of comments and stored values', () => {
+  it('asks for "recheck" in place of its older names', () => {
+    expect(badWords('the cross-check agrees')).toEqual(["'cross-check': write 'recheck'"])
+    expect(badWords('attempt (in code: play)')).toHaveLength(1)
+    expect(badWords('the recheck agrees')).toEqual([])
+  })
+
+  it('applies to messages, but not to comments and stored values', () => {
     expect(badWords(textsOf("say('it surely failed')\nsay(`the clock is put off`)"))).toHaveLength(2)
     expect(badWords(textsOf("// it surely failed\nconst phase = 'impugned'"))).toEqual([])
   })
