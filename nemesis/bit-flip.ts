@@ -1,7 +1,7 @@
 /**
- * Bit flip: the last durable records of some nodes are damaged where they lie, so that their checksums no longer fit. It
- * shows at the next start, and stays: healing repairs nothing.
- * After Jepsen's bitflip; what a system may do about it: "Protocol-Aware Recovery", FAST 2018.
+ * The fault `bit-flip` damages the last durable records on some nodes' disks, so that their checksums fail. A node
+ * notices this at its next start, and healing repairs nothing. It follows Jepsen's bitflip. For how a system can
+ * respond, see "Protocol-Aware Recovery", FAST 2018.
  */
 
 import { TARGETS } from '../harness/core/faults/fault.ts'

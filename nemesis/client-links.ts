@@ -1,7 +1,6 @@
 /**
- * Faults between clients and nodes, while peers hear one another as before: a node that nobody can ask continues to vote and
- * to lead.
- * Know no engine: they speak to the ports `clients` and `connections` alone.
+ * Faults between clients and nodes. The nodes still reach each other, so a node that no client can reach keeps voting
+ * and leading.
  */
 
 import type { ClientMishap } from '../harness/core/faults/client-links.ts'

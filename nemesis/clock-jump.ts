@@ -1,6 +1,6 @@
 /**
- * Clock jump: the monotonic clocks of some nodes jump forward, as after a suspended machine continues. No lease bears that.
- * Healing ends the fault, not the offset.
+ * The fault `clock-jump` moves the monotonic clocks of some nodes forward, as when a suspended machine resumes. No
+ * lease tolerates that. Healing ends the fault, but the offset stays.
  */
 
 import { TARGETS } from '../harness/core/faults/fault.ts'
@@ -8,7 +8,7 @@ import type { BuiltInFamily } from './built-in-family.ts'
 import { integerParameter } from './parameters.ts'
 
 const JUMPS_US = [10_000, 150_000, 1_000_000, 10_000_000] as const
-/** An hour. */
+/** The largest jump is one hour. */
 const JUMP_US_MAX = 3_600_000_000
 
 export const clockJump: BuiltInFamily = {

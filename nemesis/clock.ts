@@ -1,7 +1,8 @@
 /**
- * Clock: the monotonic clocks of some nodes run fast or slow, by a factor of two at most each way. Raft's safety depends on
- * no clock (section 2 of the extended paper); leases bear such a drift if they are made for it (dissertation 6.4.1).
- * After Jepsen's clock nemesis, whose clocks are the wall's: ours are those that timers and leases use.
+ * The fault `clock` makes the monotonic clocks of some nodes run fast or slow, by at most a factor of two. Raft's
+ * safety depends on no clock (section 2 of the extended paper), and leases tolerate such drift if they are designed for
+ * it (dissertation, 6.4.1). Jepsen's clock nemesis changes wall clocks, whereas this one changes the clocks that timers
+ * and leases use.
  */
 
 import type { AppliedFault } from '../harness/contracts/nemesis.ts'

@@ -1,7 +1,6 @@
 /**
- * CPU: some nodes get little of their processors, as on a machine that others overload: heartbeats go out late, and what the
- * node decides may be old by then.
- * Knows no engine: it speaks to the cpu port alone.
+ * The fault `cpu` leaves some nodes little CPU time, as on an overloaded machine. Their heartbeats go out late, and
+ * their decisions may be outdated when they act on them.
  */
 
 import type { AppliedFault } from '../harness/contracts/nemesis.ts'
@@ -10,7 +9,7 @@ import { TARGETS } from '../harness/core/faults/fault.ts'
 import type { BuiltInFamily } from './built-in-family.ts'
 import { integerParameter } from './parameters.ts'
 
-/** Enough for elections to end, too little to keep up with clients. */
+/** These shares of one CPU are enough to finish an election, but too small to keep up with the clients. */
 const PERCENTS = [5, 10, 25] as const
 
 export const cpu: BuiltInFamily = {

@@ -1,7 +1,7 @@
 /**
- * Disk: syncs of some nodes take long, or the next one fails with EIO, once; what it was to cover is then in doubt forever
- * ("Can Applications Recover from fsync Failures?", USENIX ATC 2020).
- * Knows no disk: it speaks to the disk port alone.
+ * The fault `disk` makes fsync slow on some nodes, or makes their next fsync fail with EIO. The data that a failed
+ * fsync should have covered stays in doubt permanently ("Can Applications Recover from fsync Failures?", USENIX ATC
+ * 2020).
  */
 
 import type { AppliedFault } from '../harness/contracts/nemesis.ts'
@@ -11,9 +11,9 @@ import type { BuiltInFamily } from './built-in-family.ts'
 import { choiceParameter, integerParameter } from './parameters.ts'
 
 const DELAYS_US = [5_000, 50_000, 200_000, 1_000_000] as const
-/** Elections still come to an end. */
-const BEARABLE_DELAYS_US = [5_000, 50_000, 200_000] as const
-/** A minute. */
+/** With these fsync delays, elections still finish. */
+const TOLERABLE_DELAYS_US = [5_000, 50_000, 200_000] as const
+/** The longest fsync delay is one minute. */
 const DELAY_US_MAX = 60_000_000
 
 export const disk: BuiltInFamily = {
@@ -32,7 +32,7 @@ export const disk: BuiltInFamily = {
   planLasting: (random, target) => ({
     type: 'disk',
     target,
-    parameters: { mishap: 'slow', delayUs: random.pick(BEARABLE_DELAYS_US) },
+    parameters: { mishap: 'slow', delayUs: random.pick(TOLERABLE_DELAYS_US) },
   }),
   apply: (applied) => [stepOf(applied)],
   verify: ({ id, hit }) => [{ port: 'disk', fault: id, nodes: hit }],

@@ -1,26 +1,26 @@
 /**
- * Shapes of cut networks beyond one group that is cut off. Pure functions from an order of all nodes to a grudge: who comes
- * first in the order gets the place that the shape has for it.
- * After jepsen.nemesis (bisect, random halves, bridge) and jepsen.nemesis.combined (minority-third).
+ * Shapes of network partitions. Each function turns an ordered list of all nodes into a grudge, and the order decides
+ * which node gets which place in the shape. They follow jepsen.nemesis (bisect, random halves, bridge) and
+ * jepsen.nemesis.combined (minority-third).
  *
- *     halves            A B | C D E        the first ⌊n/2⌋ against the others
- *     bridge            B C - A - D E      the others in halves, which only the first node joins
- *     minority third    A | B C D E        the first ⌊(n-1)/3⌋, always fewer than a third, against the others
+ *     halves            A B | C D E        the first ⌊n/2⌋ nodes are cut off from the others
+ *     bridge            B C - A - D E      the other nodes form two halves, which only the first node reaches
+ *     minority third    A | B C D E        the first ⌊(n-1)/3⌋ nodes, fewer than a third, are cut off
  */
 import type { Grudge } from '../harness/core/faults/fault.ts'
 import { separate } from './grudge.ts'
 
-/** The smaller half first, if they differ. At least two nodes. */
+/** Cuts two or more nodes into two halves. If their number is odd, the first half is the smaller one. */
 export function halves(order: readonly string[]): Grudge {
   return separate(splitAt(order, Math.floor(order.length / 2)))
 }
 
-/** The first node hears all and is heard by all. At least three nodes. */
+/** Cuts three or more nodes into two halves and a bridge: the first node stays connected to all others. */
 export function bridge([, ...others]: readonly string[]): Grudge {
   return halves(others)
 }
 
-/** {} of fewer than four nodes: none of them is less than a third. */
+/** Cuts off the largest group that is smaller than a third of the nodes. With fewer than four nodes it cuts nothing. */
 export function minorityThird(order: readonly string[]): Grudge {
   return separate(splitAt(order, Math.floor((order.length - 1) / 3)))
 }

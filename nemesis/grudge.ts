@@ -1,10 +1,10 @@
 /**
- * Grudges: who drops whose packets. Pure functions from nodes to a grudge; a runtime applies any of them.
- * After jepsen.nemesis (complete-grudge, split-one); every cut is directed, a two-way one is two.
+ * Builds grudges, which map each node to the nodes whose packets it drops. They follow jepsen.nemesis (complete-grudge,
+ * split-one). Every cut is directed, so a two-way cut consists of two. If A is the node that is hit:
  *
  *     both       A x--x B     A drops B's packets, and B drops A's
- *     inbound    A x--- B     A, which is hit, drops B's: it speaks and does not hear
- *     outbound   A ---x B     B drops A's: A hears and is not heard
+ *     inbound    A x--- B     A drops B's packets, so A can send but not receive
+ *     outbound   A ---x B     B drops A's packets, so A can receive but not send
  */
 import type { Grudge } from '../harness/core/faults/fault.ts'
 
@@ -15,8 +15,8 @@ export type Direction = (typeof DIRECTIONS)[number]
 export type CutPair = { readonly from: string; readonly at: string }
 
 /**
- * Cuts the nodes hit, as a group, from all others. The group stays connected within. Nodes without a cut have no entry;
- * empty if nobody or everybody is hit.
+ * Cuts the hit nodes, as a group, off from all others. The group stays connected internally. Nodes that drop nothing
+ * have no entry, so the grudge is empty if no node or every node is hit.
  */
 export function isolate(hit: readonly string[], nodes: readonly string[], direction: Direction): Grudge {
   const outside = nodes.filter((node) => !hit.includes(node))
@@ -27,13 +27,13 @@ export function isolate(hit: readonly string[], nodes: readonly string[], direct
   return union(inbound(), outbound())
 }
 
-/** Cuts every component from every other, both ways. Components must have no node in common. */
+/** Cuts every component off from every other, in both directions. The components must be disjoint. */
 export function separate(components: readonly (readonly string[])[]): Grudge {
   const nodes = components.flat()
   return union(...components.map((component) => isolate(component, nodes, 'inbound')))
 }
 
-/** All cuts of all the grudges: several faults in force at once. */
+/** Merges grudges into one that has all their cuts, as when several faults are in force at once. */
 export function union(...grudges: readonly Grudge[]): Grudge {
   const dropped = new Map<string, Set<string>>()
   for (const { from, at } of grudges.flatMap(cutPairs)) {
@@ -43,7 +43,7 @@ export function union(...grudges: readonly Grudge[]): Grudge {
   return Object.fromEntries([...dropped].map(([at, froms]) => [at, [...froms]]))
 }
 
-/** Every directed cut of a grudge. */
+/** Lists every directed cut of a grudge. */
 export function cutPairs(grudge: Grudge): CutPair[] {
   return Object.entries(grudge).flatMap(([at, froms]) => froms.map((from) => ({ from, at })))
 }

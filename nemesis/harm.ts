@@ -1,11 +1,9 @@
 /**
- * What faults leave of a cluster: how many nodes are up and hear one another, read from the steps a family takes and not from
- * the nodes its target names. Halves name one node and cut off two of five; of a bridge every half works with the node that
- * joins them, and without that node no majority does.
- * Pure.
+ * Computes how many nodes are still up and fully connected under some faults. It reads the steps that a family takes,
+ * because the target does not show the damage: `halves` targets one node, but cuts off two of five.
  *
- *     five nodes, n1 joins n2 n3 and n4 n5:    n1 n2 n3 hear one another, a majority
- *     the same with n1 dead:                   n2 n3, or n4 n5: none
+ *     five nodes, n1 bridges n2 n3 and n4 n5:    n1 n2 n3 are connected, which is a majority
+ *     the same with n1 dead:                     only n2 n3, or n4 n5, are connected, so there is no majority
  */
 
 import type { AppliedFault, FaultFamily } from '../harness/contracts/nemesis.ts'
@@ -13,13 +11,16 @@ import { portFacts } from '../harness/contracts/ports.ts'
 import type { Grudge } from '../harness/core/faults/fault.ts'
 
 export type Harm = {
-  /** Dead, paused, or with a bad disk. */
+  /** The nodes that are dead or paused, or have a faulty disk. */
   readonly down: readonly string[]
-  /** Links that carry nothing, or badly. */
+  /** The links that are cut or degraded. */
   readonly cut: Grudge
 }
 
-/** Whatever the steps put in force on the way counts, as if it stayed so. */
+/**
+ * Returns the damage that a fault's steps do. Damage from an intermediate step counts as if it lasted for the whole
+ * fault.
+ */
 export function harmOf(family: Pick<FaultFamily, 'apply'>, applied: AppliedFault): readonly Harm[] {
   return family.apply(applied).flatMap((step): Harm[] => {
     if (!('port' in step) || portFacts(step.port).takesNodesOut !== true) return []
@@ -30,18 +31,21 @@ export function harmOf(family: Pick<FaultFamily, 'apply'>, applied: AppliedFault
   })
 }
 
-/** The most nodes of which each is up and hears every other. Time: exponential in the nodes, at once for a few dozen. */
+/**
+ * Returns the size of the largest set of nodes that are all up and connected to each other. The search is exponential
+ * in the number of nodes, but instant for a few dozen.
+ */
 export function mostTogether(nodes: readonly string[], harms: readonly Harm[]): number {
   const up = nodes.filter((node) => !harms.some(({ down }) => down.includes(node)))
-  const hears = (at: string, from: string) => !harms.some(({ cut }) => cut[at]?.includes(from))
-  return largest(up, (one, other) => hears(one, other) && hears(other, one))
+  const receives = (at: string, from: string) => !harms.some(({ cut }) => cut[at]?.includes(from))
+  return largest(up, (one, other) => receives(one, other) && receives(other, one))
 }
 
 function largest(among: readonly string[], areTogether: (one: string, other: string) => boolean): number {
   const [first, ...others] = among
   if (first === undefined) return 0
-  const friends = others.filter((other) => areTogether(first, other))
-  const withFirst = 1 + largest(friends, areTogether)
-  // With all others its friends, no set without it is larger.
-  return friends.length === others.length ? withFirst : Math.max(withFirst, largest(others, areTogether))
+  const connected = others.filter((other) => areTogether(first, other))
+  const withFirst = 1 + largest(connected, areTogether)
+  // If the first node is connected to all the others, no set without it can be larger.
+  return connected.length === others.length ? withFirst : Math.max(withFirst, largest(others, areTogether))
 }

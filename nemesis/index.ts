@@ -1,4 +1,4 @@
-/** The registry of fault families, one line each, and what `--nemesis` may say. */
+/** The registry of fault families, and the parser for the names that `--nemesis` accepts. */
 
 import type { FaultFamily } from '../harness/contracts/nemesis.ts'
 import { unknownName } from '../harness/core/nearest.ts'
@@ -78,18 +78,21 @@ export function familyOfRun(type: string, requests: readonly NemesisRequest[]): 
   return [...own, ...FAULT_FAMILIES].find((family) => family.type === type)
 }
 
-/** Of ours, and of `own`, a user's. Throws UsageError UNKNOWN_NEMESIS with the legal names. */
+/**
+ * Finds a family among the registered ones and the user's `own`. Throws UsageError UNKNOWN_NEMESIS, which lists the
+ * valid names.
+ */
 export function faultFamily(type: string, own: readonly FaultFamily[] = []): FaultFamily {
   const families = [...FAULT_FAMILIES, ...own]
   const family = families.find((candidate) => candidate.type === type)
   if (family !== undefined) return family
-  const legal = families.map((candidate) => candidate.type)
-  throw unknownName('UNKNOWN_NEMESIS', 'nemesis', type, legal)
+  const valid = families.map((candidate) => candidate.type)
+  throw unknownName('UNKNOWN_NEMESIS', 'nemesis', type, valid)
 }
 
 /**
- * Reads `kill`, `partition:leader` or, where `roles` has it, `kill:worker`; blanks around the names are allowed. Throws UsageError
- * UNKNOWN_NEMESIS or UNKNOWN_TARGET (also for a target that this family cannot hit).
+ * Parses `kill`, `partition:leader` or, if `roles` has that role, `kill:worker`. Spaces around the names are allowed.
+ * Throws UsageError UNKNOWN_NEMESIS, or UNKNOWN_TARGET if the target does not exist or the family cannot hit it.
  */
 export function parseNemesis(text: string, roles: readonly string[] = []): NemesisRequest {
   const colon = text.indexOf(':')
@@ -99,8 +102,8 @@ export function parseNemesis(text: string, roles: readonly string[] = []): Nemes
 }
 
 /**
- * The target of this name, which may be that of a role: then one of its nodes. Throws UsageError UNKNOWN_TARGET for one that the
- * family cannot hit.
+ * Resolves the name of a target. The name of a role means one node of that role. Throws UsageError UNKNOWN_TARGET if
+ * the family cannot hit the target.
  */
 export function targetOf(
   family: FaultFamily,

@@ -1,13 +1,12 @@
 /**
- * How hard a rotation of fault families is on a system: its pace, how many faults at once, how great each, and how often a
- * majority is out.
+ * Defines how aggressive a rotation of fault families is: its pace, the number of simultaneous faults, their magnitude,
+ * and how often a majority is taken out.
  *
- *
- * | intensity | faults at once | a window lasts | quiet after it | a majority or all hit           | magnitude             |
- * |-----------|----------------|----------------|----------------|---------------------------------|-----------------------|
- * | calm      | 1              | 4 to 8 s       | 6 to 10 s      | never, where it can be helped   | what lasting ones are |
- * | normal    | 1 to 3         | 3 to 6 s       | 2 to 4 s       | 1 of 4 windows in which it can  | any                   |
- * | harsh     | 2 to 4         | 3 to 6 s       | 1 to 2 s       | 1 of 2 windows in which it can  | any                   |
+ * | intensity | faults at once | a window lasts | quiet after it | a majority or all are hit       | magnitude      |
+ * |-----------|----------------|----------------|----------------|---------------------------------|----------------|
+ * | calm      | 1              | 4 to 8 s       | 6 to 10 s      | only if there is no other way   | tolerable only |
+ * | normal    | 1 to 3         | 3 to 6 s       | 2 to 4 s       | in 1 of 4 windows that allow it | any            |
+ * | harsh     | 2 to 4         | 3 to 6 s       | 1 to 2 s       | in 1 of 2 windows that allow it | any            |
  */
 import type { Intensity } from '../harness/core/scenario.ts'
 import type { SchedulePace } from './schedule.ts'
@@ -17,12 +16,12 @@ const FIRST_QUIET = { minNs: 2 * SECOND_NS, maxNs: 4 * SECOND_NS }
 
 export type RotationStyle = {
   readonly pace: SchedulePace
-  /** Drawn anew for each window. */
+  /** The number of simultaneous faults is drawn from this list for each window. */
   readonly atOnce: readonly number[]
-  /** Chance, in percent, that a window that may hit a majority does. */
+  /** The chance, in percent, that a window that is allowed to hit a majority does so. */
   readonly outagePercent: number
-  /** Faults with which the cluster can continue, where a family offers such (planLasting). */
-  readonly isBearable: boolean
+  /** If true, families that have `planLasting` draw only faults under which the cluster can keep working. */
+  readonly isTolerable: boolean
 }
 
 export const STYLES: { readonly [intensity in Intensity]: RotationStyle } = {
@@ -34,7 +33,7 @@ export const STYLES: { readonly [intensity in Intensity]: RotationStyle } = {
     },
     atOnce: [1],
     outagePercent: 0,
-    isBearable: true,
+    isTolerable: true,
   },
   normal: {
     pace: {
@@ -44,7 +43,7 @@ export const STYLES: { readonly [intensity in Intensity]: RotationStyle } = {
     },
     atOnce: [1, 2, 2, 3],
     outagePercent: 25,
-    isBearable: false,
+    isTolerable: false,
   },
   harsh: {
     pace: {
@@ -54,6 +53,6 @@ export const STYLES: { readonly [intensity in Intensity]: RotationStyle } = {
     },
     atOnce: [2, 3, 3, 4],
     outagePercent: 50,
-    isBearable: false,
+    isTolerable: false,
   },
 }

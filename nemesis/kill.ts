@@ -1,7 +1,6 @@
 /**
- * Kill: the server's process ends at once on some nodes, as by SIGKILL, and is started again on its data. What it had
- * handed to the kernel survives.
- * Knows no engine: it speaks to the process port alone.
+ * The fault `kill` ends the server's process on some nodes as SIGKILL does, and later restarts it on its data. Data
+ * that the server had handed to the kernel survives.
  */
 
 import { TARGETS } from '../harness/core/faults/fault.ts'

@@ -1,9 +1,8 @@
 /**
- * What may be wrong at once while families rotate. Not for safety, which systems promise however many nodes are dead or cut
- * off, but for use: where no majority works together nothing is acknowledged, and there is nothing to lose or to be read
- * stale. So however many faults are in force, a majority of all nodes is up and hears one another (harm.ts); a fault that
- * leaves none by itself (a total outage, and the recovery from it) has its window to itself among those that take nodes out.
- * Pure. `--beyond-promises` lifts both limits: availability of a majority is then not given.
+ * Limits the simultaneous faults of a rotation, so that a majority of the nodes stays up and connected (see harm.ts).
+ * Safety does not need this limit, but a useful test does: without a majority nothing is acknowledged, so nothing can
+ * be lost or read stale. A fault that leaves no majority by itself shares its window with no other fault that takes
+ * nodes out. `--beyond-promises` lifts both limits.
  */
 
 import type { FaultFamily } from '../harness/contracts/nemesis.ts'
@@ -14,7 +13,7 @@ import { Random } from '../harness/core/random.ts'
 import { type Harm, harmOf, mostTogether } from './harm.ts'
 import { largestMinority, resolveTarget } from './targets.ts'
 
-/** Those that name one node. */
+/** The targets that resolve to exactly one node. */
 const SINGLE: readonly Target[] = ['one', 'leader', 'follower']
 const WITHIN_MINORITY: readonly Target[] = [...SINGLE, 'minority']
 
@@ -22,17 +21,22 @@ export function takesOut({ needs }: Pick<FaultFamily, 'needs'>): boolean {
   return needs.some((port) => portFacts(port).takesNodesOut === true)
 }
 
-/** What a family may do in a cluster of so many nodes, by the targets it may hit there. */
+/** Describes which of a family's targets leave a working majority in a cluster of a given size. */
 export type Reach = {
-  /** Those with which it leaves a majority together. */
+  /** The targets with which the family leaves a connected majority. */
   readonly within: readonly Target[]
-  /** Of these the ones that name one node: in such company a majority is left, too. */
+  /** The single-node targets among `within`. Only they are used together with other faults that take nodes out. */
   readonly single: readonly Target[]
-  /** Whether by naming one node it parts several from a majority: few other faults go well with that. */
+  /**
+   * True if a fault that targets one node separates several nodes from the majority. Few other faults can accompany it.
+   */
   readonly isWide: boolean
 }
 
-/** How many it takes out does not depend on which nodes are hit, nor on what is drawn: one fault for each target is tried. */
+/**
+ * Computes the reach from one sample fault per target. That is enough, because the number of nodes taken out depends
+ * neither on which nodes are hit nor on the drawn parameters.
+ */
 export function reachOf(family: FaultFamily, targets: readonly Target[], nodeCount: number): Reach {
   if (!takesOut(family)) return { within: targets, single: targets, isWide: false }
   const nodes = nodeNames(nodeCount)
@@ -47,9 +51,9 @@ export function reachOf(family: FaultFamily, targets: readonly Target[], nodeCou
 }
 
 /**
- * As resolveTarget, for a fault that takes no nodes out: where others have, it hits those that are left, since of a dead
- * server there is no clock to set and nothing to measure. The leader is the leader. Where those that are left are too few for
- * a minority, it hits one of them; where no follower is left, one that is out.
+ * Resolves the target of a fault that takes no nodes out. It avoids the nodes that other faults have taken `out`,
+ * because a dead server has no clock to set and nothing to measure. The leader can always be hit. If too few nodes are
+ * left for a minority, it hits one of them. If no follower is left, it hits a follower that is out.
  */
 export function resolveAmongUsable(
   target: Target,
@@ -65,54 +69,57 @@ export function resolveAmongUsable(
   return resolveTarget(target === 'minority' ? 'one' : target, target === 'minority' ? among : nodes, leader, random)
 }
 
-/** What other faults do that are in force, and what this one would do if it hit these nodes. */
-export type Company = {
-  /** Nodes of one role each: every role needs a majority of its own. Absent: all nodes have the same. */
+/**
+ * The damage that the faults in force have done, and a function for the damage that a new fault would do to given
+ * nodes.
+ */
+export type OtherFaults = {
+  /** The nodes, grouped by role, since each role needs its own majority. By default all nodes form one group. */
   readonly groups?: readonly (readonly string[])[]
   readonly inForce: readonly Harm[]
   readonly harmOf: (hit: readonly string[]) => readonly Harm[]
 }
 
 /**
- * As resolveTarget, but together with the faults in force a majority is left; undefined where the target leaves no such
- * choice. What is alone, or is to hit a majority, is not limited: it was planned so. Of one or two nodes, where no minority
- * is, one may be hit.
+ * Resolves a target so that a majority is left despite the faults in force, or returns undefined if no choice of nodes
+ * allows that. A fault that is alone, or that was planned to hit a majority, is not limited. In a cluster of one or two
+ * nodes, which has no minority, one node may be hit.
  */
 export function resolveWithinMinority(
   target: Target,
   nodes: readonly string[],
   leader: string | undefined,
   random: Random,
-  company: Company,
+  others: OtherFaults,
 ): readonly string[] | undefined {
-  if (company.inForce.length === 0 || !WITHIN_MINORITY.includes(target))
+  if (others.inForce.length === 0 || !WITHIN_MINORITY.includes(target))
     return resolveTarget(target, nodes, leader, random)
-  const { groups = [nodes], inForce } = company
+  const { groups = [nodes], inForce } = others
   const needed = groups.map((group) => Math.min(neededOf(group.length), mostTogether(group, inForce)))
-  const isBorne = (hit: readonly string[]) => {
-    const harms = [...inForce, ...company.harmOf(hit)]
+  const isTolerated = (hit: readonly string[]) => {
+    const harms = [...inForce, ...others.harmOf(hit)]
     return groups.every((group, i) => mostTogether(group, harms) >= (needed[i] ?? 0))
   }
-  if (target === 'minority') return tolerableMinority(nodes, random, isBorne)
-  const allowed = nodes.filter((node) => isBorne([node]))
+  if (target === 'minority') return tolerableMinority(nodes, random, isTolerated)
+  const allowed = nodes.filter((node) => isTolerated([node]))
   const named = target === 'one' ? allowed : allowed.filter((node) => (node === leader) === (target === 'leader'))
   if (named.length === 0 || (target !== 'one' && leader === undefined)) return undefined
   return [random.pick(named)]
 }
 
-/** A majority of all nodes; of one or two nodes what is left without one. */
+/** Returns how many nodes must stay connected: a majority, or all but one in a cluster of one or two nodes. */
 function neededOf(nodeCount: number): number {
   return nodeCount - Math.max(1, largestMinority(nodeCount))
 }
 
-/** As many nodes as are drawn, or fewer where the cluster would not bear more. */
+/** Draws the size of a minority and picks that many nodes, or fewer if the cluster would not tolerate more. */
 function tolerableMinority(
   nodes: readonly string[],
   random: Random,
-  isBorne: (hit: readonly string[]) => boolean,
+  isTolerated: (hit: readonly string[]) => boolean,
 ): readonly string[] | undefined {
   const count = random.integer(1, Math.max(1, largestMinority(nodes.length)))
   const hit: string[] = []
-  for (const node of random.shuffle(nodes)) if (hit.length < count && isBorne([...hit, node])) hit.push(node)
+  for (const node of random.shuffle(nodes)) if (hit.length < count && isTolerated([...hit, node])) hit.push(node)
   return hit.length === 0 ? undefined : nodes.filter((node) => hit.includes(node))
 }

@@ -1,4 +1,7 @@
-/** Plans faults of a given length, one at a time. A lease of 20 s would outlast every fault of the usual schedules. */
+/**
+ * Plans long faults, one at a time, for systems with long leases. A lease of 20 s would outlast every fault of the
+ * usual schedules.
+ */
 import { UsageError } from '../harness/core/errors.ts'
 import type { PlannedFault } from '../harness/core/faults/fault.ts'
 import type { Schedule } from '../harness/core/results/record.ts'

@@ -1,7 +1,7 @@
 /**
- * Lying disk: syncs of some nodes are answered at once and make nothing durable, as by a drive that keeps its cache to
- * itself. Shows only when power is lost, and no system can bear it on a majority.
- * After LazyFS, as Jepsen uses it.
+ * The fault `lying-disk` makes some nodes' disks acknowledge fsync without persisting anything, like a drive that does
+ * not flush its cache. The damage appears only after a power loss, and no system tolerates it on a majority. It follows
+ * Jepsen's use of LazyFS.
  */
 
 import { TARGETS } from '../harness/core/faults/fault.ts'

@@ -1,7 +1,7 @@
 /**
- * Members: some nodes are taken out of the cluster while it works, and are taken in again (dissertation, chapter 4; Jepsen's
- * membership nemesis). A simulated node keeps running and keeps its data. A real one joins as a new member without data.
- * Knows no system: it speaks to the admin port alone.
+ * The fault `members` removes some nodes from the running cluster and later adds them back (Raft dissertation, chapter
+ * 4, and Jepsen's membership nemesis). A simulated node keeps running and keeps its data. A real node rejoins as a new
+ * member without data.
  */
 import type { BuiltInFamily } from './built-in-family.ts'
 

@@ -1,7 +1,6 @@
 /**
- * Turns a schedule into operations of the nemesis worker: { f: 'apply', value: fault id } when a fault begins, and
- * { f: 'heal', value: fault id } when it ends.
- * Knows no fault family: the conductor looks the id up in the schedule.
+ * Turns a schedule into operations of the nemesis worker: { f: 'apply', value: fault id } when a fault begins, and { f:
+ * 'heal', value: fault id } when it ends. The conductor looks up the id in the schedule.
  */
 
 import { type Context, DONE, type Generator, type Step } from '../harness/contracts/generator.ts'
@@ -10,9 +9,9 @@ import type { Schedule } from '../harness/core/results/record.ts'
 type Moment = { readonly atNs: number; readonly f: 'apply' | 'heal'; readonly fault: number }
 
 /**
- * In order of time; at equal times the lower id goes first, and so a fault that ends before one that begins. What comes late, since the nemesis was still busy,
- * is done at once and in the same order. Under timeLimit() a heal due at the very end is not asked for: what is in force
- * then, the run's recovery phase heals.
+ * Yields the operations in order of time. At equal times the lower id goes first, so an ending fault is healed before a
+ * later one begins. Operations that are overdue because the nemesis was busy follow at once, in the same order. Under
+ * timeLimit() a heal that is due at the very end is never requested, and the run's recovery phase heals that fault.
  */
 export function nemesisGenerator(schedule: Schedule): Generator {
   const moments = schedule.flatMap(({ id, atNs, durationNs }): Moment[] => [

@@ -1,8 +1,8 @@
 /**
- * Netem: links carry packets as badly as Jepsen has Linux' netem make them: any mixture of a delay of 50 ms with a jitter of
- * 10 ms, a fifth of the packets lost, a fifth doubled, a fifth held back. Both ways.
- * After jepsen.net (all-packet-behaviors). Its losses and reorderings come in rows (correlation 75 %), and
- * netem reorders by letting packets go ahead of a delay; here each packet draws for itself, and is held back by up to 50 ms.
+ * The fault `netem` degrades links in both directions with Jepsen's netem settings (jepsen.net, all-packet-behaviors).
+ * It mixes any of these: a delay of 50 ms with 10 ms of jitter, and 20% of the packets dropped, duplicated or
+ * reordered. Jepsen's losses and reorderings come in bursts (75% correlation), and netem reorders by letting packets
+ * skip a delay. Here each packet is drawn independently, and a reordered packet is held back for up to 50 ms.
  */
 
 import { TARGETS } from '../harness/core/faults/fault.ts'

@@ -1,7 +1,7 @@
 /**
- * Packet: the links between the nodes hit and the others carry messages badly, both ways or one way: they lose, double,
- * reorder or delay them, or let nothing move for a while.
- * After the packet faults of jepsen.nemesis.combined; clogging is FoundationDB's.
+ * The fault `packet` degrades the links between the hit nodes and the others, in one or both directions. The links
+ * drop, duplicate, reorder or delay packets, or stall for a while. It follows the packet faults of
+ * jepsen.nemesis.combined, and FoundationDB's clogging.
  */
 
 import { type Fault, TARGETS, type Target } from '../harness/core/faults/fault.ts'
@@ -19,10 +19,10 @@ export const packet: BuiltInFamily = {
   sentence: 'The links of {nodes} were unreliable',
   targets: TARGETS,
   plan: (random, target) => planned(random, target, MISHAPS, [1, 1, 2, 3]),
-  planLasting: (random, target) => planned(random, target, BEARABLE_MISHAPS, [1, 2, 2]),
+  planLasting: (random, target) => planned(random, target, TOLERABLE_MISHAPS, [1, 2, 2]),
 }
 
-/** One mishap, or several mixed. */
+/** Plans a fault with one kind of link degradation, or a mix of several. */
 function planned(random: Random, target: Target, mishaps: readonly Mishap[], counts: readonly number[]): Fault {
   const direction = random.pick(['both', 'both', 'inbound', 'outbound'] as const)
   const quality = { ...GOOD }
@@ -32,7 +32,7 @@ function planned(random: Random, target: Target, mishaps: readonly Mishap[], cou
 
 type Mishap = (random: Random) => Partial<LinkQuality>
 
-const BEARABLE_MISHAPS: readonly Mishap[] = [
+const TOLERABLE_MISHAPS: readonly Mishap[] = [
   (random) => ({ lossPpm: random.pick([10_000, 100_000, 300_000]) }),
   (random) => ({ duplicatePpm: random.pick([10_000, 100_000, 500_000]) }),
   (random) => ({
@@ -41,4 +41,4 @@ const BEARABLE_MISHAPS: readonly Mishap[] = [
   }),
   (random) => ({ delayUs: random.pick([2_000, 20_000, 100_000, 400_000]) }),
 ]
-const MISHAPS: readonly Mishap[] = [...BEARABLE_MISHAPS, () => ({ clogged: true })]
+const MISHAPS: readonly Mishap[] = [...TOLERABLE_MISHAPS, () => ({ clogged: true })]

@@ -1,15 +1,17 @@
-/** Reads the parameters of a fault, which may come from a file that a person has edited. */
+/** Reads and validates the parameters of a fault, which may come from a file that a person has edited. */
 import { PluginError } from '../harness/core/errors.ts'
 import type { Fault } from '../harness/core/faults/fault.ts'
 
-/** Throws PluginError FAULT_PARAMETERS unless it is a whole number within these bounds, both included. */
+/**
+ * Returns an integer parameter. Throws PluginError FAULT_PARAMETERS unless it lies between `min` and `max`, inclusive.
+ */
 export function integerParameter(fault: Fault, name: string, min: number, max: number): number {
   const value = fault.parameters[name]
   if (typeof value === 'number' && Number.isInteger(value) && value >= min && value <= max) return value
   throw wrongParameter(fault, `a whole number '${name}' from ${min} to ${max}`)
 }
 
-/** Throws PluginError FAULT_PARAMETERS unless it is one of these. */
+/** Returns a parameter. Throws PluginError FAULT_PARAMETERS unless it is one of the choices. */
 export function choiceParameter<Choice extends string | boolean>(
   fault: Fault,
   name: string,

@@ -1,9 +1,7 @@
 /**
- * Partition: the network drops packets between the nodes hit and the others, both ways or one way.
- * Knows no engine: it speaks to the links port alone.
- *
- * The nodes hit stay connected among each other, so 'majority' cuts a random majority off from the rest. Where nobody
- * is left outside ('all', or a majority that is all) every node is alone.
+ * The fault `partition` drops the packets between the hit nodes and the others, in one or both directions. The hit
+ * nodes stay connected to each other, so the target 'majority' cuts a random majority off from the rest. If every node
+ * is hit, each node is isolated from all others.
  */
 
 import type { AppliedFault } from '../harness/contracts/nemesis.ts'
@@ -21,7 +19,8 @@ export const partition: BuiltInFamily = {
   targets: TARGETS,
   minNodes: 2,
   plan(random, target) {
-    // One third is one-way: rarer in the field than a clean cut, and harder to get right. Of 'all' no way is left open.
+    // A third of the partitions are one-way, which is rarer in practice but harder for a system to handle. The target
+    // 'all' always cuts both directions.
     const direction = random.pick(['both', 'both', 'both', 'both', 'inbound', 'outbound'] as const)
     return { type: 'partition', target, parameters: { direction: target === 'all' ? 'both' : direction } }
   },

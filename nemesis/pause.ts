@@ -1,7 +1,6 @@
 /**
- * Pause: the server's process stands still on some nodes, as by SIGSTOP, and continues later without knowing that time has
- * passed: what it held true then, it acts on now.
- * After Jepsen's pause. Knows no engine: it speaks to the process port alone.
+ * The fault `pause` freezes the server's process on some nodes as SIGSTOP does. The server later resumes without
+ * knowing that time has passed, and acts on outdated beliefs. It follows Jepsen's pause nemesis.
  */
 
 import { TARGETS } from '../harness/core/faults/fault.ts'

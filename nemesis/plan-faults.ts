@@ -1,7 +1,6 @@
 /**
- * The schedule of a scenario: each family at a pace of its own (schedule.ts) or, with an intensity, random subsets of them
- * in turn (rotation.ts).
- * Pure.
+ * Plans the fault schedule of a scenario. Each family runs at its own pace (schedule.ts), unless the scenario has an
+ * intensity, which makes random subsets of the families take turns (rotation.ts).
  */
 import { Random } from '../harness/core/random.ts'
 import type { Schedule } from '../harness/core/results/record.ts'
@@ -10,7 +9,10 @@ import { planLongFaults } from './long-faults.ts'
 import { planRotation } from './rotation.ts'
 import { type FaultRequest, planSchedule } from './schedule.ts'
 
-/** `hasLeader`: the system can be asked for its leader. `faultMs`: see long-faults.ts. Throws UsageError IMPOSSIBLE_FAULT. */
+/**
+ * `hasLeader` says whether the system can report its leader. `faultMs` fixes the length of each fault (see
+ * long-faults.ts). Throws UsageError IMPOSSIBLE_FAULT if a family has nothing to hit.
+ */
 export function planFaults(
   { nodes, timeMs, seed, intensity, beyondPromises }: Scenario,
   requests: readonly FaultRequest[],
@@ -27,7 +29,10 @@ export function planFaults(
   return withRoles(schedule, requests)
 }
 
-/** A role changes neither times nor draws: of the faults of a family at one target, the requests for that take turns. */
+/**
+ * Assigns the requested roles to the planned faults, without changing times or random draws. If several requests match
+ * a fault's family and target, they take turns.
+ */
 function withRoles(schedule: Schedule, requests: readonly FaultRequest[]): Schedule {
   const turns = new Map<string, number>()
   return schedule.map((planned) => {

@@ -1,7 +1,7 @@
 /**
- * Power: some nodes lose power. Their processes end, and of what was not synced any part is lost; later they are started
- * again on what is left.
- * Needs disks that know what was synced: on a container the kernel outlives the node and keeps all.
+ * The fault `power` cuts the power of some nodes. Their processes end, an arbitrary part of their unsynced data is
+ * lost, and they later restart on the rest. It needs simulated disks, because a container's kernel outlives the node
+ * and keeps unsynced data.
  */
 
 import { TARGETS } from '../harness/core/faults/fault.ts'

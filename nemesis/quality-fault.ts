@@ -1,6 +1,6 @@
 /**
- * What families that make links bad have in common: the parameters that say how bad, and which links they mean.
- * They speak to the quality port alone; a link is named as a partition would cut it.
+ * The code that the families that degrade links share. Their parameters give the quality of the links, and they affect
+ * the same links that a partition of the hit nodes would cut.
  */
 
 import type { AppliedFault, FaultFamily } from '../harness/contracts/nemesis.ts'
@@ -10,7 +10,7 @@ import { DIRECTIONS, isolate, separate } from './grudge.ts'
 import { choiceParameter, integerParameter } from './parameters.ts'
 
 const MILLION = 1_000_000
-/** A minute. */
+/** The longest packet delay is one minute. */
 const DELAY_US_MAX = 60_000_000
 
 export const GOOD: LinkQuality = {
@@ -22,7 +22,7 @@ export const GOOD: LinkQuality = {
   clogged: false,
 }
 
-/** What all of them do with a fault whose parameters are a direction and a quality. */
+/** The shared part of the families whose parameters are a direction and a link quality. */
 export const QUALITY_FAULT = {
   needs: ['quality'],
   minNodes: 2,
@@ -47,7 +47,10 @@ function qualityOf({ fault }: AppliedFault): LinkQuality {
   }
 }
 
-/** Between the nodes hit and the others, in the fault's direction; of all nodes every link. */
+/**
+ * Returns the links between the hit nodes and the others, in the fault's direction. If all nodes are hit, it returns
+ * every link.
+ */
 export function linksOf({ fault, hit, nodes }: AppliedFault): Grudge {
   const direction = choiceParameter(fault, 'direction', DIRECTIONS)
   return hit.length === nodes.length ? separate(nodes.map((node) => [node])) : isolate(hit, nodes, direction)

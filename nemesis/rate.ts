@@ -1,7 +1,7 @@
 /**
- * Rate: links between the nodes hit and the others carry few bits a second, one way or both. What does not pass waits, and what
- * finds no room to wait is lost.
- * After jepsen.net (rate 1mbit), which limits all that a node sends; here clients are spared.
+ * The fault `rate` limits the bandwidth between the hit nodes and the others, in one or both directions. Excess packets
+ * wait in a queue, and are dropped when it is full. It follows jepsen.net (rate 1mbit), but does not limit client
+ * traffic.
  */
 
 import type { AppliedFault } from '../harness/contracts/nemesis.ts'
@@ -11,7 +11,7 @@ import { integerParameter } from './parameters.ts'
 import { linksOf } from './quality-fault.ts'
 
 const MBIT = 1_000_000
-/** Below it not even heartbeats pass in time; above it no probe measures it. */
+/** The range of bits per second. Below it even heartbeats are late, and above it no probe can measure the limit. */
 const SLOWEST = 8_000
 const FASTEST = 100 * MBIT
 

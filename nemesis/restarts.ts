@@ -1,14 +1,14 @@
 /**
- * Restarts: servers that go down and come back several times in a row, or one after another.
- * Knows no engine: both speak to the process port alone.
+ * Faults that kill and restart servers several times in a row, or one node after another.
  *
- *     restart-storm      n1  up [dead] up [dead] up [dead ...until healed]     short gaps, drawn
+ *     restart-storm      n1  up [dead] up [dead] up [dead ...until healed]     the gaps are short and random
  *     rolling-restart    n1  up [dead] up ........................up
- *                        n2  up ......... [dead] up ..............up          the next waits until all answer
+ *                        n2  up ......... [dead] up ..............up          each waits until all nodes answer
  *                        n3  up .................... [dead ...until healed]
  *
- * Every death and every start is measured on the way; the last death is what is in force until the fault is healed. A storm is
- * what a supervisor makes of a server that crashes at its start; a rolling restart is how operators upgrade, though by SIGTERM.
+ * Every kill and restart is measured, and the last kill stays in force until the fault is healed. A storm imitates a
+ * supervisor that restarts a crashing server. A rolling restart imitates an operator's upgrade, although operators
+ * would use SIGTERM.
  */
 
 import type { FaultStep } from '../harness/contracts/nemesis.ts'
@@ -20,12 +20,12 @@ import { integerParameter } from './parameters.ts'
 const ROUNDS = [2, 3, 4] as const
 const DOWN_MS = [0, 50, 200] as const
 const UP_MS = [20, 100, 500] as const
-/** A minute. */
+/** The longest gap between a kill and a start, or the reverse, is one minute. */
 const GAP_MS_MAX = 60_000
 const ROUNDS_MAX = 100
 
 const ORDERS = 2 ** 32
-/** For a node to answer again before the next goes down. etcd takes about one second. */
+/** The time that a restarted node gets to answer before the next node is killed. etcd takes about one second. */
 const READY_MS = 5_000
 
 export const restartStorm: BuiltInFamily = {

@@ -1,16 +1,16 @@
 /**
- * Plans a run in which random subsets of many families take turns, with quiet times in between for the system to recover:
- * `--nemesis all`. The same stream gives the same schedule; who the leader will be is left open.
- * Pure. After jepsen.nemesis.combined, which mixes its packages at random; here families are dealt as
- * cards are, so that each has its turn before one comes again.
+ * Plans a schedule in which random subsets of the families take turns, as for `--nemesis all`. Quiet periods between
+ * the windows let the system recover. The same random stream gives the same schedule, and targets are resolved later.
+ * jepsen.nemesis.combined mixes its faults at random. Here families are dealt like cards, so each has a turn before any
+ * has a second.
  *
  *     kill        ..[=====]........................[====]..
  *     partition   ...[===].........................
- *     packet      .............[=====].............         a window, a quiet time, a window with others, ...
+ *     packet      .............[=====].............         a window, a quiet period, the next window, ...
  *     clock       ..............[===]..............
  *
- * No two families of a window use one port: they would spoil each other's measurement (a paused node that is killed is not
- * paused). Which nodes may be out at once is limits.ts's.
+ * Two families that use the same port never share a window, because they would spoil each other's measurements: a
+ * paused node that is killed is no longer paused. limits.ts decides how many nodes may be out at once.
  */
 
 import type { FaultFamily } from '../harness/contracts/nemesis.ts'
@@ -25,21 +25,27 @@ import { targetsOf } from './targets.ts'
 
 export type RotationPlan = Omit<SchedulePlan, 'pace'> & {
   readonly intensity: Intensity
-  /** Without them any target is drawn in any company. */
+  /** If true, the limits of limits.ts apply. Otherwise any target may be combined with any other fault. */
   readonly isLimited: boolean
 }
 
-/** Two rounds are worth going this much faster; for one round the pace is as fast as it must be. */
+/**
+ * Durations are shortened to at most this fraction to fit two turns of every family. If that is not enough, they are
+ * shortened as far as one turn requires.
+ */
 const SHORTEST_FOR_TWO_ROUNDS = 0.5
 
-/** A family with the targets that are possible here, or asked for. */
+/** A family with its targets that were requested or are possible in this cluster. */
 type Card = { readonly family: FaultFamily; readonly targets: readonly Target[]; readonly reach: Reach }
-/** Of those that take nodes out, where one of them parts several from the others: more would find nobody they may hit. */
+/**
+ * The most faults that take nodes out in one window, if one of them splits off several nodes. A further fault would
+ * find no node to hit.
+ */
 const MOST_WITH_WIDE = 2
 
 /**
- * Sorted by time, ids counted from 0. Every family comes at least once, and at least twice where the time allows that at
- * half the pace. Throws UsageError IMPOSSIBLE_FAULT where the cluster has nothing to hit.
+ * Returns the faults sorted by time, with ids from 0. Every family occurs at least once, and at least twice if that
+ * fits at half the usual durations. Throws UsageError IMPOSSIBLE_FAULT if a family has nothing to hit.
  */
 export function planRotation(plan: RotationPlan): Schedule {
   const { random, requests, cluster, timeNs, intensity } = plan
@@ -65,7 +71,9 @@ export function planRotation(plan: RotationPlan): Schedule {
   return faults.sort((a, b) => a.atNs - b.atNs).map((planned, id) => ({ id, ...planned }))
 }
 
-/** Windows after window, without an end: each round a shuffled deck, of which each window takes what goes together. */
+/**
+ * Yields windows endlessly. Each round shuffles the families, and each window takes compatible families from that deck.
+ */
 function* deal(cards: readonly Card[], { random, intensity, isLimited }: RotationPlan): Generator<[number, Card[]]> {
   const stream = random.stream('windows')
   for (let i = 0, deck: Card[] = []; ; i++) {
@@ -86,7 +94,7 @@ function goesWith(card: Card, window: readonly Card[], isLimited: boolean): bool
   return out.every(({ reach }) => reach.single.length > 0)
 }
 
-/** After how many windows every family has had one turn, and two. */
+/** Returns the number of windows after which every family has had one turn, and two turns. */
 function windowsOfRounds(cards: readonly Card[], plan: RotationPlan): { readonly one: number; readonly two: number } {
   let turns = 0
   let one = 0
@@ -98,7 +106,10 @@ function windowsOfRounds(cards: readonly Card[], plan: RotationPlan): { readonly
   return { one, two: one }
 }
 
-/** By which every span is shortened, so that the rounds fit even if each is drawn at its longest. */
+/**
+ * Returns the factor that shortens all durations, so that the rounds fit into the run even if every duration is drawn
+ * at its maximum.
+ */
 function factorFor({ one, two }: { one: number; two: number }, { pace }: RotationStyle, timeNs: number): number {
   const factor = (windows: number) =>
     Math.min(1, timeNs / (pace.firstQuiet.maxNs + windows * (pace.fault.maxNs + pace.quiet.maxNs)))
@@ -116,13 +127,14 @@ function scaled({ firstQuiet, fault, quiet }: RotationStyle['pace'], factor: num
 type Place = {
   readonly atNs: number
   readonly lengthNs: number
-  /** Families that had a turn before. */
+  /** The families that have already had a turn. */
   readonly seen: ReadonlySet<FaultFamily>
 }
 
 /**
- * Each begins within the first quarter of its window and ends within the last. On its first turn a family hits nodes by
- * number where it can, since it may not be known just then who leads; a short run has no other turn.
+ * Plans the faults of one window. Each begins in the window's first quarter and ends in its last. On its first turn a
+ * family avoids the targets 'leader' and 'follower' if it can, because the leader may be unknown just then and a short
+ * run has no second turn.
  */
 function faultsOf(
   window: readonly Card[],
@@ -130,7 +142,7 @@ function faultsOf(
   { atNs, lengthNs, seen }: Place,
   { intensity, isLimited }: RotationPlan,
 ): Omit<PlannedFault, 'id'>[] {
-  const { outagePercent, isBearable } = STYLES[intensity]
+  const { outagePercent, isTolerable } = STYLES[intensity]
   const quarterNs = Math.floor(lengthNs / 4)
   const out = window.filter(({ family }) => takesOut(family)).length
   return window.map((card) => {
@@ -139,16 +151,19 @@ function faultsOf(
     const lateNs = stream.integer(0, quarterNs)
     const earlyNs = stream.integer(0, quarterNs)
     const isOutage = stream.integer(1, 100) <= outagePercent
-    const legal = isLimited && takesOut(family) ? allowed(card, out, isOutage) : targets
-    const sure = legal.filter((target) => !isRole(target))
-    const target = stream.pick(seen.has(family) || sure.length === 0 ? legal : sure)
-    const plan = (isBearable ? family.planLasting : undefined) ?? family.plan
+    const valid = isLimited && takesOut(family) ? allowed(card, out, isOutage) : targets
+    const leaderless = valid.filter((target) => !isRole(target))
+    const target = stream.pick(seen.has(family) || leaderless.length === 0 ? valid : leaderless)
+    const plan = (isTolerable ? family.planLasting : undefined) ?? family.plan
     const fault = plan.call(family, stream.stream('fault'), target)
     return { atNs: atNs + lateNs, durationNs: lengthNs - lateNs - earlyNs, fault }
   })
 }
 
-/** `out`: how many faults of the window take nodes out. A family that can only hit many has no such company. */
+/**
+ * Returns the targets that a family may draw in a window with `out` faults that take nodes out. A family that can only
+ * hit many nodes never shares its window with such faults.
+ */
 function allowed({ targets, reach }: Card, out: number, isOutage: boolean): readonly Target[] {
   const beyond = targets.filter((target) => !reach.within.includes(target))
   const kinds = out > 1 ? [reach.single] : isOutage ? [beyond] : []

@@ -1,10 +1,10 @@
 /**
- * Plans the faults of a run before it starts: when, for how long, which kind, at what target. The same stream gives the
- * same schedule; who the leader will be is left open.
- * Pure. Subsets of many families in turn are rotation.ts's.
+ * Plans the time, duration, parameters and target of each fault before a run starts. The same random stream gives the
+ * same schedule, and targets are resolved to nodes later. Each family alternates between quiet and fault, independently
+ * of the other families. For families that take turns, see rotation.ts.
  *
- *     kill       ......[=====]....[===]......[====]...     a family alternates quiet and fault, never overlaps itself,
- *     partition  ....[====].......[======]...[==].....     and minds no other family
+ *     kill       ......[=====]....[===]......[====]...
+ *     partition  ....[====].......[======]...[==].....
  */
 
 import type { FaultFamily } from '../harness/contracts/nemesis.ts'
@@ -14,10 +14,12 @@ import type { Random } from '../harness/core/random.ts'
 import type { Schedule } from '../harness/core/results/record.ts'
 import { isPossibleTarget, targetsOf } from './targets.ts'
 
-/** Bounds in ns, both included. */
+/** An inclusive range of durations, in ns. */
 export type Span = { readonly minNs: number; readonly maxNs: number }
 
-/** How a family spends its time. */
+/**
+ * The durations of the quiet period before a family's first fault, of each fault, and of the quiet period after each.
+ */
 export type SchedulePace = { readonly firstQuiet: Span; readonly fault: Span; readonly quiet: Span }
 
 const SECOND_NS = 1_000_000_000
@@ -32,25 +34,28 @@ export const DEFAULT_PACE: SchedulePace = {
 export type FaultRequest = {
   readonly family: FaultFamily
   readonly target?: Target | undefined
-  /** Only nodes of this role are to be hit (plan-faults.ts). */
+  /** If a role is given, the fault hits only nodes of that role (see plan-faults.ts). */
   readonly role?: string | undefined
 }
 
 export type SchedulePlan = {
-  /** The schedule's own stream; nothing is drawn from it, only from streams named after the families. */
+  /** The schedule's random stream. Values are drawn only from its child streams, which are named after the families. */
   readonly random: Random
-  /** Several requests for a family share its time; without a target it takes every one that is possible in turn. */
+  /**
+   * The requested families. Several requests for one family share its time. A request without a target uses each
+   * possible target in turn.
+   */
   readonly requests: readonly FaultRequest[]
-  /** `hasLeader`: the system can be asked for its leader. */
+  /** The size of the cluster, and whether the system can report its leader. */
   readonly cluster: { readonly nodes: number; readonly hasLeader: boolean }
-  /** Every fault ends by then. */
+  /** The time by which every fault must have ended. */
   readonly timeNs: number
   readonly pace?: SchedulePace
 }
 
 /**
- * Sorted by time, ids counted from 0. The pace is shortened for a run too short for two of the slowest rounds, so every
- * family has at least two faults in any run. Throws UsageError IMPOSSIBLE_FAULT where the cluster has nothing to hit.
+ * Returns the faults sorted by time, with ids from 0. In a short run the durations are shortened, so that every family
+ * has at least two faults. Throws UsageError IMPOSSIBLE_FAULT if a family has nothing to hit.
  */
 export function planSchedule(plan: SchedulePlan): Schedule {
   const families = [...new Set(plan.requests.map(({ family }) => family))]
@@ -62,7 +67,10 @@ export function planSchedule(plan: SchedulePlan): Schedule {
 
 type Times = { readonly atNs: number; readonly durationNs: number }
 
-/** All faults of one family. Each draws its parameters from a stream of its own, so they never shift the times. */
+/**
+ * Plans all faults of one family. Each fault draws its parameters from its own stream, so the parameters never shift
+ * the times.
+ */
 function faultsOf(
   family: FaultFamily,
   { random, requests, cluster, timeNs, pace }: SchedulePlan,
@@ -74,7 +82,10 @@ function faultsOf(
   return times.map((time, i) => ({ ...time, fault: family.plan(stream.stream(`fault ${i}`), turns[i] as Target) }))
 }
 
-/** The last fault may be shorter than drawn, but not shorter than the pace's shortest. */
+/**
+ * Plans the times of a family's faults. The last fault may be cut short by the run's end, but never below the minimum
+ * duration.
+ */
 function planTimes(random: Random, pace: SchedulePace, timeNs: number): Times[] {
   const times: Times[] = []
   let atNs = draw(random, pace.firstQuiet)
@@ -86,7 +97,7 @@ function planTimes(random: Random, pace: SchedulePace, timeNs: number): Times[] 
   return times
 }
 
-/** So much faster that two rounds fit even if every span is drawn at its longest. */
+/** Shortens the durations so that two faults fit into the run, even if every duration is drawn at its maximum. */
 function shortened({ firstQuiet, fault, quiet }: SchedulePace, timeNs: number): SchedulePace {
   const factor = Math.min(1, timeNs / (firstQuiet.maxNs + fault.maxNs + quiet.maxNs + fault.maxNs))
   const shorten = ({ minNs, maxNs }: Span): Span => ({
@@ -100,7 +111,7 @@ export function draw(random: Random, { minNs, maxNs }: Span): number {
   return random.integer(minNs, maxNs)
 }
 
-/** Drawn without replacement, again and again, so that every target has its turn before one comes back. */
+/** Draws targets without replacement, round after round, so that every target has its turn before any is repeated. */
 function takeTurns(random: Random, targets: readonly Target[], count: number): Target[] {
   const turns: Target[] = []
   while (turns.length < count) turns.push(...random.shuffle(targets))
@@ -108,8 +119,9 @@ function takeTurns(random: Random, targets: readonly Target[], count: number): T
 }
 
 /**
- * What the requests for this family ask for, or everything that it draws if one of them leaves it open. Throws UsageError
- * IMPOSSIBLE_FAULT.
+ * Returns the targets that were requested for the family, or all targets in `drawn` if a request names none. Targets
+ * that are impossible in this cluster are left out. Throws UsageError IMPOSSIBLE_FAULT if a requested target is
+ * impossible, or none is left.
  */
 export function possibleTargets(
   family: FaultFamily,
@@ -120,10 +132,10 @@ export function possibleTargets(
   const wanted = requests.filter((request) => request.family === family).map(({ target }) => target)
   const asked = targetsOf(family).filter((target) => wanted.includes(target))
   const open = wanted.includes(undefined)
-  const legal = (open ? drawn : asked).filter((target) => isPossibleTarget(target, cluster))
+  const valid = (open ? drawn : asked).filter((target) => isPossibleTarget(target, cluster))
   const impossible = asked.filter((target) => !isPossibleTarget(target, cluster))
   const tooSmall = cluster.nodes < (family.minNodes ?? 1)
-  if (!tooSmall && impossible.length === 0 && legal.length > 0) return legal
+  if (!tooSmall && impossible.length === 0 && valid.length > 0) return valid
   const what =
     impossible.length > 0 && !tooSmall ? `${family.type}:${impossible.join(`, ${family.type}:`)}` : family.type
   throw new UsageError('IMPOSSIBLE_FAULT', `${what} cannot hit anything in a cluster of ${cluster.nodes}`, {

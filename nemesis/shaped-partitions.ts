@@ -1,6 +1,6 @@
 /**
- * Partitions of a shape: each a family of its own, so that `partition` keeps its draws and a shape can be asked for.
- * Knows no engine: each speaks to the links port alone, and is measured for every directed pair of nodes.
+ * Partitions with a particular shape. Each shape is a separate family, so that it can be requested by name and the random draws of
+ * `partition` stay unchanged. The cut is verified for every directed pair of nodes.
  *
  * | Jepsen's grudge | asked for as                                                            |
  * |-----------------|-------------------------------------------------------------------------|
@@ -68,7 +68,10 @@ export const oneWay: BuiltInFamily = {
   ),
 }
 
-/** The nodes hit come first, in their order; the others follow in an order that the fault's parameter fixes. */
+/**
+ * Returns a family that cuts the network into a shape. The hit nodes take the shape's first places, and the fault's
+ * parameter `order` seeds the order of the others.
+ */
 function shaped(
   type: string,
   summary: string,
@@ -102,7 +105,7 @@ function orderOf({ fault, hit, nodes }: AppliedFault): readonly string[] {
   return [...hit, ...Random.stream(order, 'order').shuffle(others)]
 }
 
-/** The same cuts, listed as the nodes are: equal grudges are equal values. */
+/** Lists the grudge's cuts in the order of the nodes, so that equivalent grudges are equal values. */
 function inOrder(grudge: Grudge, nodes: readonly string[]): Grudge {
   const dropped = (at: string) => nodes.filter((from) => grudge[at]?.includes(from))
   return Object.fromEntries(nodes.map((at) => [at, dropped(at)] as const).filter(([, froms]) => froms.length > 0))

@@ -1,7 +1,6 @@
 /**
- * What a target means: the nodes to hit, chosen when the fault is applied, since the leader of that moment is not known
- * when the schedule is planned.
- * After the node specs of jepsen.nemesis.combined.
+ * Resolves a target to the nodes to hit. This happens when a fault is applied, because the leader is not known when the schedule is
+ * planned. The targets follow the node specs of jepsen.nemesis.combined.
  *
  * | target   | nodes hit                                                   | not possible        |
  * |----------|-------------------------------------------------------------|---------------------|
@@ -16,7 +15,10 @@ import { PluginError } from '../harness/core/errors.ts'
 import { EVERY_TARGET, isRole, type Target } from '../harness/core/faults/fault.ts'
 import type { Random } from '../harness/core/random.ts'
 
-/** The nodes hit, in the order of `nodes`; undefined where the target is not possible now, so the fault is skipped. */
+/**
+ * Returns the nodes to hit, in the order of `nodes`. Returns undefined if the target is impossible now, and the fault
+ * is then skipped.
+ */
 export function resolveTarget(
   target: Target,
   nodes: readonly string[],
@@ -43,14 +45,19 @@ export function resolveTarget(
   }
 }
 
-/** Whether the target can ever be hit in such a cluster. `hasLeader`: it can be asked for its leader. */
+/**
+ * Returns whether the target can ever be hit in such a cluster. `hasLeader` says whether the system can report its
+ * leader.
+ */
 export function isPossibleTarget(target: Target, cluster: { nodes: number; hasLeader: boolean }): boolean {
   if (target === 'minority') return largestMinority(cluster.nodes) > 0
   if (target === 'follower' && cluster.nodes === 1) return false
   return !isRole(target) || cluster.hasLeader
 }
 
-/** What a family may be asked to hit: the targets it names and, if the leader is among them, every role. */
+/**
+ * Returns the targets that may be requested for a family: those that it lists, plus 'follower' if it lists 'leader'.
+ */
 export function targetsOf({ targets }: { readonly targets: readonly Target[] }): readonly Target[] {
   return EVERY_TARGET.filter((target) => targets.includes(target) || (isRole(target) && targets.includes('leader')))
 }

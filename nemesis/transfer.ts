@@ -1,7 +1,6 @@
 /**
- * Transfer: the leader is asked to hand over to another node. Not a fault of anything, and what operators do all the time;
- * what happens meanwhile is what goes wrong (dissertation, section 3.10).
- * Knows no system: it speaks to the admin port alone.
+ * The fault `transfer` asks the leader to hand over to another node. This is a routine operation, not a failure, but
+ * bugs hide in the handover (Raft dissertation, section 3.10).
  */
 import type { BuiltInFamily } from './built-in-family.ts'
 
@@ -11,7 +10,8 @@ export const transfer: BuiltInFamily = {
   group: 'none',
   needs: ['admin'],
   targets: ['one'],
-  // A leader refuses to hand over to itself, so that a family which is dealt twice could be in force never.
+  // A leader refuses to hand over to itself. A rotation may give the family only two turns, so it must not waste them
+  // on the leader.
   inTurns: ['follower'],
   minNodes: 2,
   plan: (_random, target) => ({ type: 'transfer', target, parameters: {} }),

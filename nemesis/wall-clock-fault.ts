@@ -1,10 +1,13 @@
-/** What the faults of wall clocks have in common: all but what they ask for. */
+/** The code that the wall-clock faults share. They differ only in the skew that they request. */
 
 import type { Fault } from '../harness/core/faults/fault.ts'
 import type { WallSkew } from '../harness/core/faults/wall-skew.ts'
 import type { BuiltInFamily } from './built-in-family.ts'
 
-/** `skewOf` reads a fault's parameters, and throws PluginError FAULT_PARAMETERS for those out of bounds. */
+/**
+ * Returns the shared part of a wall-clock family. `skewOf` reads a fault's parameters, and throws PluginError
+ * FAULT_PARAMETERS if they are out of range.
+ */
 export function wallClockFault(
   skewOf: (fault: Fault) => WallSkew,
 ): Pick<BuiltInFamily, 'group' | 'effects' | 'needs' | 'apply' | 'verify' | 'heal'> {

@@ -1,7 +1,6 @@
 /**
- * Wall drift: the wall clocks of some nodes run fast or slow; what they gained or lost they jump back when healed.
- * Jepsen's clocks have no rate of their own; the rates are those of our `clock`, whose clocks are the
- * monotonic ones of timers and leases.
+ * The fault `wall-drift` makes the wall clocks of some nodes run fast or slow. When it is healed, they jump back to the
+ * true time. Jepsen has no such fault. The rates are those of the fault `clock`, which changes monotonic clocks.
  */
 
 import { type Fault, TARGETS } from '../harness/core/faults/fault.ts'

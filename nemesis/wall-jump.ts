@@ -1,7 +1,7 @@
 /**
- * Wall jump: the wall clocks of some nodes are off by an offset, ahead or behind, at once and until healed, when they jump
- * back. Whoever orders by timestamps, or lets leases end by the wall clock, is hit.
- * Jepsen's clock bump, ±1.5^(6..31) ms, in eight steps; beyond its five minutes an hour and a day.
+ * The fault `wall-jump` sets the wall clocks of some nodes ahead or back by an offset, until it is healed. It affects
+ * systems that order events by timestamp or expire leases by the wall clock. The offsets follow Jepsen's clock bump,
+ * which reaches about five minutes, and add an hour and a day.
  */
 
 import { type Fault, TARGETS } from '../harness/core/faults/fault.ts'
@@ -11,9 +11,9 @@ import { integerParameter } from './parameters.ts'
 import { wallClockFault } from './wall-clock-fault.ts'
 
 const HOUR_MS = 3_600_000
-/** 1.5^6, ^11, ^16, ^21, ^26, ^31 ms, an hour, a day. */
+/** The offsets, in both directions, are 1.5^n ms for n = 6, 11, 16, 21, 26 and 31, an hour, and a day. */
 const OFFSETS_MS = [11, 87, 657, 4_988, 37_877, 287_627, HOUR_MS, 24 * HOUR_MS].flatMap((ms) => [ms, -ms])
-/** A year. */
+/** The largest offset is one year. */
 const OFFSET_MS_MAX = 365 * 24 * HOUR_MS
 
 export const wallJump: BuiltInFamily = {

@@ -1,8 +1,8 @@
 /**
- * Wall strobe: the wall clocks of some nodes jump to and fro between the true time and an offset from it, as long as the
- * fault lasts.
- * Jepsen's clock strobe: delta 4 ms to 262 s, period 1 ms to 1 s. On containers each jump is a write by
- * the harness, whose timers keep no period of a few milliseconds beside its clients: ours begin at 20 ms.
+ * The fault `wall-strobe` makes the wall clocks of some nodes jump back and forth between the true time and an offset.
+ * It follows Jepsen's clock strobe, with offsets from 4 ms to 262 s. Jepsen's periods start at 1 ms and these at 20 ms,
+ * because on containers the harness performs each jump, and its timers are not precise enough while it also runs the
+ * clients.
  */
 
 import { type Fault, TARGETS } from '../harness/core/faults/fault.ts'
@@ -15,7 +15,7 @@ const OFFSETS_MS = [4, 64, 1_024, 16_384, 262_144].flatMap((ms) => [ms, -ms])
 const OFFSET_MS_MAX = 24 * 3_600_000
 const PERIODS_MS = [20, 50, 200, 1_000] as const
 const PERIOD_MS_MIN = 20
-/** A minute. */
+/** The longest period is one minute. */
 const PERIOD_MS_MAX = 60_000
 
 export const wallStrobe: BuiltInFamily = {

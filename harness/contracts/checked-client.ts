@@ -1,6 +1,7 @@
 /**
- * The contract of the client check with systems: what a system says so that its client can be held to it, and how the server
- * itself is asked, past the client, what it really did. A row of checked-clients.ts for each system in containers.
+ * The contract between a system and the client check, which tests whether a client reports its outcomes correctly. The
+ * system describes its client's functions, and provides a direct connection to the server that shows what the server
+ * really did.
  */
 import type { Json } from '../core/json.ts'
 import type { AsyncClient } from './client.ts'
@@ -8,38 +9,45 @@ import type { AsyncClient } from './client.ts'
 export type CheckedFunction = {
   readonly f: string
   /**
-   * - counted: it changes its key, and `effects` says how often.
-   * - uncounted: it changes something that a second time leaves as it is.
-   * - none: a read; whatever becomes of it, nothing happened.
+   * The effect of the function on the server:
+   * - counted: it changes its key, and `ServerView.effects` counts how often.
+   * - uncounted: it changes something, but a repetition changes nothing more.
+   * - none: it only reads.
    */
   readonly effect: 'counted' | 'uncounted' | 'none'
-  /** Requests that one operation sends when nothing goes wrong; absent: 1. Of several, faults begin with the last. */
+  /**
+   * The number of requests that one operation sends when nothing goes wrong. The default is 1. The check injects its
+   * faults from the last of these requests on.
+   */
   readonly requests?: number
 }
 
-/** An operation of which is known beforehand that a correct server carries it out. */
+/** An operation that a correct server is known to carry out. */
 export type PreparedOperation = {
   readonly value: Json
-  /** Whether the value of its ok completion is the true one. */
+  /** Returns whether this value of an ok completion is the correct result. */
   isRight(value: Json): boolean
 }
 
-/** A connection to the server that nothing disturbs. What fails on it throws EnvironmentError SERVER_LOST. */
+/**
+ * A connection to the server that bypasses the faults of the check. Its methods reject with EnvironmentError
+ * SERVER_LOST.
+ */
 export interface ServerView {
-  /** Brings the key, which was never used, to where the function must succeed. */
+  /** Puts an unused key into a state in which the function `f` must succeed. */
   prepare(f: string, key: string): Promise<PreparedOperation>
-  /** How many operations of clients have changed the key since it was prepared. */
+  /** Returns how many client operations have changed the key since it was prepared. */
   effects(key: string): Promise<number>
   close(): void
 }
 
-/** `target` is always an address with port. */
+/** A system's client as the client check uses it. Each `target` is a server address with a port. */
 export type CheckedClient = {
-  /** Every function of the system, in the order in which they are tried. */
+  /** Every function of the client, in the order in which the check tries them. */
   readonly functions: readonly CheckedFunction[]
   open(target: string): AsyncClient
-  /** Of keys and values as this system's own client keeps them. */
+  /** Opens a view that stores keys and values in the format of this system's own client. */
   view(target: string): ServerView
-  /** Of keys and values as any client of a user keeps them: the key as it was given, integers as decimal text. */
+  /** Opens a view for checking a user's client: it uses each key unchanged, and stores integers as decimal text. */
   plainView(target: string): ServerView
 }

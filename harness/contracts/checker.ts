@@ -1,7 +1,7 @@
 /**
- * The contract of checkers: one guarantee each, judged from a recorded history.
- * Pure and synchronous; no clock, no files. A checker is bounded by its budget, not by time, so its
- * verdict is the same on every machine.
+ * The contract of checkers. A checker decides from a recorded history whether one guarantee held. It is pure and
+ * synchronous, and uses no clock and no files. A budget of steps bounds it instead of a time limit, so its verdict is
+ * the same on every machine.
  */
 import type { ElectionFacts } from '../core/election.ts'
 import type { History } from '../core/history/history.ts'
@@ -14,83 +14,109 @@ import type { Sighting } from '../core/results/record.ts'
 import type { Anomaly, CheckResult } from '../core/verdict.ts'
 import type { ClientRequest } from './client.ts'
 
-/** What checkers may know of the run besides its history. For a foreign history most of it is empty. */
+/**
+ * The facts that a checker may know about a run besides its history. Most are empty for a history that another tool
+ * recorded.
+ */
 export type RunFacts = {
-  /** Functions of the workload, with the shapes of their values. Empty for foreign histories. */
+  /**
+   * The workload's functions and the shapes of their values. The schema is empty for a history that another tool
+   * recorded.
+   */
   readonly schema: OpSchema
-  /** The model to hold the history against, by its name in `ordeal list models`; absent if there is none. */
+  /**
+   * The name of the model to check the history against, as in `ordeal list models`. It is absent if there is no model.
+   */
   readonly model?: string
-  /** Fault families asked for; each must have been in force at least once. */
+  /** The fault families that the run requested. Each must have been in force at least once. */
   readonly requestedFaults: readonly string[]
-  /** Whether the run was to end with a final phase of reads after everything was healed. */
+  /** True if the run was meant to end with a phase of final reads, after all faults were healed. */
   readonly expectsFinalPhase: boolean
-  /** The settings let a node answer reads from its own state, which may be old. Absent: reads are to be current. */
+  /** The settings let a node answer reads from its own state, which may be stale. By default reads must be current. */
   readonly readsMayBeOld?: true
-  /** A binding is confirmed before every node routes by it. Absent: once it is confirmed, all do. */
+  /**
+   * The broker may confirm a queue binding before every node routes by it. By default all nodes use a confirmed
+   * binding.
+   */
   readonly bindingsMayLag?: true
-  /** The level that transactions must keep (core/isolation.ts). Absent: serializable. */
+  /** The isolation level that transactions must satisfy (see core/isolation.ts). The default is serializable. */
   readonly isolation?: string
-  /** What the system's election promises. Absent: USUAL_ELECTION of core/election.ts. */
+  /** The guarantees of the system's leader election. The default is USUAL_ELECTION of core/election.ts. */
   readonly election?: ElectionFacts
-  /** The outside resource of the workload `leadership` ignores tokens. */
+  /** Fencing is off: the external resource of the workload `leadership` accepts writes whatever their token. */
   readonly isUnfenced?: true
-  /** What is known from inside; absent where nothing was collected. */
+  /** White-box evidence from the nodes, such as their Raft logs. It is absent if none was collected. */
   readonly inside?: InsideEvidence
 }
 
 export type InsideEvidence = {
   readonly raft: RaftEvidence
-  /** How the system logs a client's request; undefined for what it does not log. */
+  /** Returns the write that the system logs for a client's request, or undefined if it logs none. */
   readonly logged: (request: ClientRequest) => LoggedWrite | undefined
 }
 
-/** Checkers of what is known from inside; asked of every run that has evidence, beside those of its workload. */
+/**
+ * The names of the white-box checkers. They check every run that has such evidence, in addition to the workload's
+ * checkers.
+ */
 export const WHITE_BOX_CHECKERS: readonly string[] = ['settled-linearizability', 'raft-log', 'state-hash']
 
 /**
- * How much a checker may spend before it says unknown: steps of its search, and bytes it holds at once. `signal`: for a limit
- * in time on top, asked during the search; without it the verdict is the same on every machine.
+ * Limits a checker's search steps and the bytes that it holds at once. Beyond either limit the verdict is unknown. The
+ * optional `signal` is polled during the search and adds a time limit, which makes the verdict depend on the machine.
  */
 export type Budget = { readonly steps: number; readonly bytes: number; readonly signal?: { readonly aborted: boolean } }
 
 export const DEFAULT_BUDGET: Budget = { steps: 50_000_000, bytes: 1 << 30 }
 
-/** What a watch is given: it holds up clients, so it gives up long before a check would. */
+/**
+ * The budget for checking during a run. That work delays the clients, so it gives up much sooner than the final check.
+ */
 export const WATCH_BUDGET: Budget = { steps: 5_000_000, bytes: 1 << 26 }
 
-/** Checks the guarantee during the run: it gets every op in order, and returns the first violation. */
+/** Checks a guarantee during the run. `note` receives every op in order, and returns the first violation. */
 export type Watch = { note(op: Op): Sighting | undefined }
 
 export type Checker = {
   readonly name: string
-  /** One line for `ordeal list checkers`: the guarantee. */
+  /** The guarantee in one line, for `ordeal list checkers`. */
   readonly summary: string
-  /** All that `check` may report. Reports, `ordeal list checkers`, the docs and `checkerLaws` read this. */
+  /** Every anomaly that `check` may report. Reports, `ordeal list checkers`, the docs and `checkerLaws` read this. */
   readonly anomalies?: DeclaredAnomalies
-  /** True, or the reason why this checker has nothing to say about such a run. */
+  /** Returns true if the checker can check such a run, and otherwise the reason why it cannot. */
   applies(run: RunFacts): true | string
-  /** Never called unless `applies` is true. May throw only for its own mistakes; that makes the verdict unknown. */
+  /**
+   * Checks the history. It is called only if `applies` returned true. If it throws, that counts as a bug in the checker
+   * and the verdict is unknown.
+   */
   check(history: History, run: RunFacts, budget: Budget): CheckResult
   /**
-   * A second decider of all that `check` may call wrong, of another kind: reads the ops themselves, and shares no code with it.
-   * Asked only where `check` says invalid (asked-twin.ts), and so of no history that it could not read. Linear, as far as `check` is.
+   * The recheck: an independent second implementation that looks for the same anomalies as `check`. It reads the ops
+   * itself and shares no code with `check`. It runs only after `check` has found the history invalid, so the history is
+   * well-formed. It should take linear time if `check` does.
    */
   twin?(history: History, run: RunFacts): readonly RecheckFinding[]
-  /** For `--stop-on-violation`; absent where the guarantee is judged only at the end. As `check`, only if `applies`. */
+  /**
+   * Starts checking during the run, for `--stop-on-violation`. It is called only if `applies` returned true. A checker
+   * without it checks only after the run.
+   */
   watch?(run: RunFacts, budget: Budget): Watch
 }
 
-/** Of an anomaly, the name that `check` has for it, and the key that it is of. In no order; each once. */
+/**
+ * An anomaly that a recheck found: the name that `check` uses for it, and its key. A recheck lists each one once, in
+ * any order.
+ */
 export type RecheckFinding = Pick<Anomaly, 'name' | 'key'>
 
 export type DeclaredAnomalies = { readonly [name: string]: DeclaredAnomaly }
 
 export type DeclaredAnomaly = {
-  /** What was seen, as a phrase: 'a read returned a value that no operation wrote'. */
+  /** A phrase that describes the anomaly, such as 'a read returned a value that no operation wrote'. */
   readonly meaning: string
-  /** Heads the report. Absent: the headline that core/anomaly-kinds.ts has for the name. */
+  /** The headline of the report. The default is the headline that anomaly-kinds.ts has for the anomaly's name. */
   readonly headline?: string
-  /** At least one. */
+  /** Example histories for the anomaly. At least one is required. */
   readonly samples: readonly AnomalySample[]
 }
 
@@ -98,26 +124,30 @@ export type DeclaredAnomaly = {
 export type AnomalySample = {
   readonly invalid: SampleHistory
   readonly valid: SampleHistory
-  /** What the checker needs to know of both. Default: no faults, and a schema with the functions that its samples call. */
+  /**
+   * The run facts for both histories. The default has no faults, and a schema with the functions that the samples call.
+   */
   readonly facts?: Partial<RunFacts>
-  /** For a white-box checker: the evidence of each history. */
+  /** The evidence from inside the nodes for each of the two histories. Only a white-box checker needs it. */
   readonly inside?: { readonly invalid: InsideEvidence; readonly valid: InsideEvidence }
 }
 
-/** Each operation ends before the next begins. 'final' marks where the final reads begin. */
+/**
+ * A sequential history, in which each operation ends before the next begins. 'final' marks where the final reads begin.
+ */
 export type SampleHistory = readonly (SampleOperation | 'final')[]
 
 export type SampleOperation = {
   readonly f: string
-  /** Of the invocation; default null. */
+  /** The value of the invocation. The default is null. */
   readonly value?: Json
-  /** Of the completion; default `value`. */
+  /** The value of the completion. The default is `value`. */
   readonly returns?: Json
-  /** Default 'ok'. */
+  /** The type of the completion. The default is 'ok'. */
   readonly type?: CompletionType
-  /** Default 0. */
+  /** The client process that runs the operation. The default is 0. */
   readonly process?: number
-  /** Default 'k'; null for an operation on the whole system. */
+  /** The key of the operation, or null for an operation on the whole system. The default is 'k'. */
   readonly key?: string | null
   readonly error?: OpError
 }

@@ -1,7 +1,7 @@
 /**
- * The contract of clients: they carry one operation to one node and say honestly what became of it.
- * A client never retries, never reconnects to another node, and never throws for what the system did:
- * outcomes.ts of its system decides, and what is not proved to have failed is `info`.
+ * The contract of clients. A client sends one operation to one node and reports the outcome accurately. It never
+ * retries, never connects to another node, and never throws because of what the system did. The system's outcomes.ts
+ * maps errors to outcomes, and an operation that is not proven to have failed is `info`.
  */
 
 import type { CompletionType, OpError } from '../core/history/op.ts'
@@ -13,23 +13,26 @@ export type ClientRequest = {
   readonly key?: string
 }
 
-/** `value` of an ok completion has the workload's shape; of others it is the request's value. */
+/**
+ * The outcome of an operation. If it is ok, `value` is the result as the workload defines it. Otherwise it is the
+ * request's value.
+ */
 export type Completion = {
   readonly type: CompletionType
   readonly value: Json
   readonly error?: OpError
 }
 
-/** A client of a system in containers: one for each process, pinned to one node. */
+/** A client of a real system. Each process of the history has its own client, which is pinned to one node. */
 export interface AsyncClient {
   /**
-   * Sends the request and resolves with its outcome within `deadlineMs`; the runner stops waiting shortly after and calls
-   * the outcome unknown. A rejection is a breach of this contract.
+   * Sends the request and resolves with its outcome within `deadlineMs`. Shortly after the deadline the runner stops
+   * waiting and records the outcome as unknown. It must never reject.
    */
   invoke(request: ClientRequest, deadlineMs: number): Promise<Completion>
-  /** Frees its connection; operations still under way stay unknown. Never rejects. */
+  /** Closes the connection. The outcomes of pending operations stay unknown. It must never reject. */
   close(): Promise<void>
 }
 
-/** The error code of operations of a client that is a process of its own, and has ended. */
+/** The error code of an operation whose client runs as a separate process and has exited. */
 export const CLIENT_DIED = 'CLIENT_DIED'

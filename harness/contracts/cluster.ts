@@ -1,6 +1,6 @@
 /**
- * The contract between a run and a running cluster, in its two forms. A run drives clients and faults through it and
- * knows neither engine nor event heap.
+ * The contract between a run and a running cluster, either real or simulated. A run drives its clients and faults
+ * through this contract, and knows nothing about the container engine or the simulator's event queue.
  */
 
 import type { NodeStatus, RaftEvidence, StateHash } from '../core/raft/evidence.ts'
@@ -10,106 +10,140 @@ import type { SystemFailure } from '../core/results/system-failure.ts'
 import type { AsyncClient, ClientRequest, Completion } from './client.ts'
 import type { AsyncPorts, SimPorts } from './ports.ts'
 
-/** A cluster in containers, started and answering. */
+/** A real cluster that has started and answers clients. */
 export interface AsyncCluster {
-  /** Node names in order: n1, n2, ... */
+  /** The names of the nodes, in order: n1, n2, ... */
   readonly nodes: readonly string[]
   readonly ports: AsyncPorts
-  /** Versions of what runs: the system, its image, the engine, the kernel. */
+  /** The versions of the system, its image, the container engine and the kernel. */
   readonly versions: { readonly [name: string]: string }
-  /** Aborted with the reason when somebody else removed the cluster; the run must then end with that error. */
+  /**
+   * Aborts if something other than this run removes the cluster. The run must then end with the signal's reason as its
+   * error.
+   */
   readonly lost?: AbortSignal
-  /** A fresh client pinned to the node. */
+  /** Opens a new client that is pinned to the node. */
   open(node: string): AsyncClient
-  /** Resolves when every node answers a real client call; rejects with EnvironmentError NOT_READY after the deadline. */
+  /**
+   * Resolves when every node answers a real client call. Rejects with EnvironmentError NOT_READY after the deadline.
+   */
   ready(deadlineMs: number): Promise<void>
-  /** How it comes back after the last heal; absent where nobody can tell which node hangs. */
+  /**
+   * Describes how the cluster recovers after the last fault is healed. It is absent if stuck nodes cannot be
+   * identified.
+   */
   readonly recovery?: Recovery
-  /** The leader of the moment; undefined if there is none or the nodes cannot be asked. Absent where there are no leaders. */
+  /**
+   * Returns the current leader, or undefined if there is none or the nodes do not answer. Systems without leaders omit
+   * it.
+   */
   leader?(): Promise<string | undefined>
-  /** What each node says of itself; nodes that do not answer are absent. Absent where nodes say no such thing. */
+  /**
+   * Returns the leader, term and indexes that each node reports, leaving out nodes that do not answer. Not every system
+   * has it.
+   */
   status?(): Promise<readonly NodeStatus[]>
-  /** What nodes say to one another; absent without a proxy between them. */
+  /** Gives access to the messages between the nodes. It is absent unless a proxy runs between them. */
   readonly messages?: MessageWindow
-  /** Digests of the nodes' states; absent where nodes have none. */
+  /** Returns a hash of each node's state. It is absent if the system computes no such hashes. */
   stateHashes?(): Promise<readonly StateHash[]>
   /**
-   * Kills every server and copies each node's Raft log to `directory`/NODE/; the nodes are not started again. Resolves with
-   * what could not be copied, by node, and why. Absent where the system's log cannot be read.
+   * Kills every server for good, and copies each node's Raft log to `directory`/NODE/. Resolves with the reason for
+   * each node whose log could not be copied. It is absent if ordeal cannot read the system's log.
    */
   saveRaftLogs?(directory: string): Promise<{ readonly [node: string]: string }>
-  /** Names and versions of the packages in its images, one a line, each image's below a line `# IMAGE`. */
+  /**
+   * Returns the names and versions of the packages in the cluster's images, one per line, under a line `# IMAGE` for
+   * each image.
+   */
   packages?(): Promise<string>
   /**
-   * Sentences on what the limits of the nodes did to them until now, such as a process killed for want of memory. That is not the
-   * tested system's doing, so the record has them.
+   * Returns a sentence for each resource limit that a node has hit so far, such as a process killed for lack of memory.
+   * The record keeps them, because the system under test is not to blame for these events.
    */
   limitsReached?(): readonly string[]
-  /** Writes each node's whole server log, over all its restarts, to `directory`/NODE/server.log. */
+  /** Writes each node's whole server log, across all restarts, to `directory`/NODE/server.log. */
   saveLogs(directory: string): Promise<void>
-  /** Removes everything that was made for it. Never rejects; harmless when repeated. */
+  /** Removes everything that was created for the cluster. It never rejects, and may be called repeatedly. */
   stop(): Promise<void>
 }
 
 export interface Recovery {
-  /** How long it may take by itself, and again after a node was restarted. */
+  /** The time that the cluster gets to recover by itself. It gets the same time again after each restart of a node. */
   readonly withinMs: number
-  /** The nodes that keep the system from being available, the first to be restarted first; none: it is available. */
+  /**
+   * Returns the nodes that keep the system unavailable, in the order in which to restart them. An empty list means it
+   * is available.
+   */
   stuck(deadlineMs: number): Promise<readonly StuckNode[]>
 }
 
 export interface MessageWindow {
-  /** The first record for each pattern, from record `sinceN` on; undefined after the deadline. */
+  /**
+   * Waits until each pattern matches a trace record numbered `sinceN` or later, and returns the first match of each.
+   * Returns undefined after the deadline.
+   */
   awaitMessages(
     patterns: readonly MessagePattern[],
     sinceN: number,
     deadlineMs: number,
   ): Promise<readonly TraceRecord[] | undefined>
-  /** All records so far, their times by the machine's monotonic clock. */
+  /** Returns all trace records so far, timed by the machine's monotonic clock. */
   trace(): Promise<Trace>
 }
 
-/** A simulated cluster and its world: nothing happens but in `advance`, and the clock is the world's. */
+/** A simulated cluster. Simulated time passes, and events happen, only inside `advance`. */
 export interface SimCluster {
   readonly nodes: readonly string[]
   readonly ports: SimPorts
   readonly versions: { readonly [name: string]: string }
-  /** Simulated time since the run's start in ns: a whole number of microseconds. */
+  /** Returns the simulated time since the run's start in ns. It is always a whole number of microseconds. */
   nowNs: () => number
-  /** Calls `done` once, within the deadline, from inside a later `advance`. */
+  /** Sends a request to the node. A later `advance` calls `done` exactly once, within the deadline. */
   invoke(node: string, request: ClientRequest, deadlineMs: number, done: (completion: Completion) => void): void
-  /** Calls `wake` from inside the `advance` that reaches this time; at once in the next one if it has passed. */
+  /**
+   * Has `wake` called by the `advance` that reaches this time, or by the next `advance` if the time has already passed.
+   */
   wakeAt(timeNs: number, wake: () => void): void
-  /** Whether all nodes run and a leader is known that could commit now. */
+  /** Returns whether all nodes are running and there is a leader that could commit now. */
   ready(): boolean
   leader?(): string | undefined
-  /** Calls `elected` once, from inside the `advance` in which a node next comes to lead. Absent where nobody looks for it. */
+  /**
+   * Has `elected` called once, by the `advance` in which a node next becomes leader. It is absent if elections are not
+   * observed.
+   */
   onElection?(elected: () => void): void
-  /** What each running node says of itself. Absent where nodes say no such thing. */
+  /** Returns the leader, term and indexes that each running node reports. Not every system has it. */
   status?(): readonly NodeStatus[]
-  /** What nodes say to one another; absent where nobody understands it. */
+  /** Gives access to the messages between the nodes. It is absent if the simulator cannot decode them. */
   readonly messages?: SimMessages
   /**
-   * All that is known from inside: every node's log as it lies on its disk, the trace, digests of states. `atRest`: the
-   * caller's word that no client is at work; logs are those of nodes as if all were killed now. Absent where the system's
-   * log cannot be read.
+   * Returns the white-box evidence: each node's log as stored on its disk, the message trace, and the state hashes. The
+   * logs are read as if all nodes were killed now. With `atRest` the caller asserts that no client operation is
+   * pending. The method is absent if ordeal cannot read the system's log.
    */
   raftEvidence?(atRest: boolean): RaftEvidence
-  /** How often each mark was made. */
+  /** Returns how often each coverage mark was hit. */
   marks(): ReadonlyMap<string, number>
-  /** A 64-bit hash over every event so far, as 16 hexadecimal digits: equal runs have equal ones. */
+  /** Returns a 64-bit hash of all events so far, as 16 hexadecimal digits. Identical runs have the same hash. */
   eventHash(): string
-  /** Moves the clock to the next event and lets it happen. False if there is none. */
+  /** Moves the clock to the next event and processes it. Returns false if no event is left. */
   advance: () => boolean
-  /** What went wrong in the system's own code so far, the first of it first. Absent: nobody looks. */
+  /**
+   * Returns the failures in the simulated system's own code so far, oldest first. It is absent if they are not
+   * recorded.
+   */
   failures?(): readonly SystemFailure[]
 }
 
-/** The trace of a simulated cluster; times in ns since the run's start. */
+/** The message trace of a simulated cluster. Its times are in ns since the run's start. */
 export interface SimMessages {
-  /** Records so far. */
+  /** Returns the number of trace records so far. */
   count(): number
-  /** The first record for each pattern, from record `sinceN` on; undefined if one has none yet. */
+  /**
+   * Returns the first match of each pattern among the records from number `sinceN` on, or undefined if a pattern has no
+   * match yet.
+   */
   find(patterns: readonly MessagePattern[], sinceN: number): readonly TraceRecord[] | undefined
   trace(): Trace
 }

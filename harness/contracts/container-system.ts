@@ -1,6 +1,6 @@
 /**
- * The contract of systems in containers: how a cluster of servers is built, started, asked and spoken to.
- * What a system cannot do is absent, not a method that throws.
+ * The contract of real systems: how their servers are built, started and queried, and how clients connect to them. A
+ * system omits the methods that it does not support, instead of throwing from them.
  */
 
 import type { NodeStatus, StateHash } from '../core/raft/evidence.ts'
@@ -15,146 +15,206 @@ import type { PortName } from './ports.ts'
 import type { RaftLogReader } from './raft-log-reader.ts'
 import type { SystemFacts } from './system-facts.ts'
 
-/** With its role, where nodes have roles, and its port, where each node has another. */
+/**
+ * The name and address of a node. It includes a role if the nodes have roles, and a port if each node has a different
+ * one.
+ */
 export type NodeAddress = { readonly name: string; readonly address: string; readonly port?: number } & Readonly<
   Partial<NodeRole>
 >
 
-/** A cluster as planned, before anything is started. */
+/** The plan of a cluster, made before anything is started. */
 export type ClusterPlan<Node = NodeAddress> = {
-  /** Unique to the run; fit for container names and cluster tokens. */
+  /** An id that is unique to the run, and safe to use in container names and cluster tokens. */
   readonly run: string
-  /** Of the servers, or the name of an image of the user's; absent: not known. */
+  /** The version of the servers, or the name of the user's image. It is absent if it is unknown. */
   readonly version?: string
   readonly nodes: readonly Node[]
   readonly settings: Settings
-  /** For each node the `host:port` to tell its peers, where a proxy stands between them; absent: their own addresses. */
+  /**
+   * The `host:port` that each node must advertise to its peers, if a proxy runs between them. By default nodes use
+   * their own addresses.
+   */
   readonly peerAddresses?: { readonly [node: string]: string }
-  /** For a node that joins a running cluster: its members, that node included. */
+  /**
+   * The members of the running cluster that a node is about to join, including that node. It is absent for a new
+   * cluster.
+   */
   readonly joins?: readonly string[]
 }
 
-/** How to start one node's server. Its network is made by the runtime; its name and address are the plan's. */
+/**
+ * Describes how to start one node's server. The runtime sets up the network, with the name and address from the plan.
+ */
 export type ContainerSpec = {
   readonly command: readonly string[]
   readonly environment: { readonly [name: string]: string }
-  /** Paths in the container that survive kill and start; each becomes a volume of the run. */
+  /**
+   * The paths in the container whose data survives a kill and restart. Each becomes a volume that lasts for the run.
+   */
   readonly dataPaths: readonly string[]
-  /** What the server may do; absent: what the engine allows every container. */
+  /** The privileges of the server. The default is what the engine grants every container. */
   readonly rights?: ContainerRights
   /**
-   * Memory that a node never needs, in bytes: its limit unless the user sets one. Only for a server that is told all its sizes: a
-   * JVM, say, makes its heap a quarter of the limit otherwise. Absent: no limit.
+   * The node's memory limit in bytes, unless the user sets one. Choose more than the node ever needs. Set it only if
+   * the server's own sizes are configured: otherwise a JVM, for example, takes a quarter of the limit as its heap. By
+   * default there is no limit.
    */
   readonly memoryLimit?: number
 }
 
-/** A node that is a process of this machine. Its address is 127.0.0.1. */
+/** A node that runs as a process on this machine. Its address is 127.0.0.1. */
 export type LocalNode = NodeAddress & {
-  /** For clients. The next eight ports belong to this node, too. */
+  /** The port for clients. The next eight ports also belong to this node. */
   readonly port: number
-  /** For its data: empty at first, kept over a kill, removed after the run. */
+  /** The node's data folder. It starts empty, survives a kill, and is removed after the run. */
   readonly folder: string
 }
 
 export type ProcessSpec = {
-  /** The server must stay in the foreground. */
+  /** The command that starts the server, which must stay in the foreground. */
   readonly command: readonly string[]
-  /** In addition to that of ordeal. */
+  /** Environment variables for the server, in addition to those of ordeal's process. */
   readonly environment?: { readonly [name: string]: string }
-  /** Where ordeal runs as root, this user runs the server and owns its folder. Some servers refuse root. */
+  /** If ordeal runs as root, this user runs the server and owns its folder. Some servers refuse to run as root. */
   readonly user?: string
   readonly workingFolder?: string
 }
 
-/** What the processes of a container may do. Nothing in it can gain more, by a setuid program for example. */
+/** The privileges of the processes in a container. They cannot gain more, for example through a setuid program. */
 export type ContainerRights = {
-  /** Linux capabilities (capabilities(7), without CAP_) with the reason for each. All others are dropped. */
+  /**
+   * The Linux capabilities to keep (see capabilities(7), without the prefix CAP_), with the reason for each. All others
+   * are dropped.
+   */
   readonly capabilities: { readonly [name: string]: string }
-  /** Folders that it writes to beside its data, empty at each start: the image is read-only then. Absent: it may write anywhere. */
+  /**
+   * The folders that the server writes to besides its data paths. They are empty at each start, and the rest of the
+   * image is read-only. By default the server may write anywhere.
+   */
   readonly writableFolders?: readonly string[]
 }
 
-/** An image that the engine holds, or the path of a Dockerfile, whose folder is the context. */
+/** The name of an image that the engine already has, or the path of a Dockerfile whose folder is the build context. */
 export type ImageSource = string | { readonly dockerfile: string }
 
-/** An image built from packages. The tag is made from the content of all that goes in. */
+/** Describes an image that ordeal builds from packages. The image's tag contains a hash of all its inputs. */
 export type ImageRecipe = {
   readonly name: string
   readonly version: string
-  /** Folder with the Dockerfile, relative to the package root. */
+  /** The folder with the Dockerfile, relative to the package root. */
   readonly directory: string
-  /** The image its Dockerfile begins with (build argument BASE); absent: from scratch. */
+  /**
+   * The base image, which the Dockerfile receives as the build argument BASE. It is absent for an image built from
+   * scratch.
+   */
   readonly base?: ImageRecipe
-  /** Script in `directory` run on the host first as `sh SCRIPT VERSION OUTPUT_DIRECTORY`; its output joins the context. */
+  /**
+   * A script in `directory` that first runs on the host as `sh SCRIPT VERSION OUTPUT_DIRECTORY`, and the tools that it
+   * needs. Its output is added to the build context.
+   */
   readonly prepare?: { readonly script: string; readonly tools: readonly string[] }
 }
 
-/** A node that hangs after a fault was healed is restarted, one at a time, as a recovery step that the record names. */
+/**
+ * Describes how to recover a cluster that stays unavailable after its faults are healed. Stuck nodes are restarted one
+ * at a time, and the record lists each restart.
+ */
 export type Recover = {
-  /** How long the system may take by itself, and again after each restart. */
+  /** The time that the system gets to recover by itself. It gets the same time again after each restart. */
   readonly withinMs: number
   /**
-   * The nodes that keep it from being available; none: it is. The first is restarted first: one that is silent comes before those
-   * that may only wait for it. Asked again and again, of nodes in any state. What it leaves behind must be none of a
-   * workload's. Must not reject for what the system does; each question ends within the deadline.
+   * Returns the nodes that keep the system unavailable, or an empty list if it is available. The first node is
+   * restarted first, so a silent node must come before nodes that may only be waiting for it. This is called
+   * repeatedly, with nodes in any state. It must not touch a workload's data, must not reject because of what the
+   * system does, and must end each request within the deadline.
    */
   stuck(nodes: readonly NodeAddress[], deadlineMs: number, settings: Settings): Promise<readonly StuckNode[]>
 }
 
 export type ContainerSystem = SystemFacts & {
   readonly runtime: 'containers'
-  /** Where the server listens for clients. */
+  /** The port on which the server listens for clients. */
   readonly clientPort: number
-  /** Versions with a recipe, the default first. */
+  /** The versions for which ordeal can build an image. The first is the default. */
   readonly versions: readonly string[]
   image(version: string): ImageRecipe
-  /** Of a system without versions. */
+  /** The image of a system that has no `versions`. */
   readonly ownImage?: ImageSource
-  /** By the names of roles whose nodes have another image than `ownImage`. */
+  /** The images of the roles that do not use `ownImage`, by role name. */
   readonly roleImages?: { readonly [role: string]: ImageSource }
   container(plan: ClusterPlan, node: NodeAddress): ContainerSpec
-  /** If present, the nodes are local processes, and no image or container is used. Set `ports` to ['process']. */
+  /**
+   * If this is present, the nodes run as local processes, and no image or container is used. Set `ports` to
+   * ['process'].
+   */
   readonly localProcess?: (plan: ClusterPlan<LocalNode>, node: LocalNode) => ProcessSpec
   /**
-   * Resolves when the node answers a real client call that needs the cluster; rejects or hangs else. Asked repeatedly. Of a node
-   * without clients: when it is ready, if that takes more than that its container runs.
+   * Resolves when the node answers a real client call that needs the cluster. Otherwise it may reject or hang, and is
+   * called again. For a node without clients it resolves when the node is ready, which may be as soon as its container
+   * runs.
    */
   ready(node: NodeAddress, deadlineMs: number): Promise<void>
-  /** How long a new cluster in containers may take until all nodes are ready. Absent: 60 s. */
+  /** The time that a new cluster in containers may take until all nodes are ready. The default is 60 s. */
   readonly startsWithinMs?: number
-  /** Rejects with UsageError if what the cluster has is not as its plan asks. Asked once, when all nodes are ready at the start. */
+  /**
+   * Rejects with UsageError if the cluster's existing data does not match the plan. It is called once, when all nodes
+   * are first ready.
+   */
   examine?(plan: ClusterPlan, deadlineMs: number): Promise<void>
-  /** The node that is leader now by the cluster's own word, if there is exactly one by the highest term seen. */
+  /**
+   * Returns the current leader as the nodes report it, or undefined unless exactly one node leads the highest term
+   * seen.
+   */
   leader?(nodes: readonly NodeAddress[], deadlineMs: number, settings: Settings): Promise<string | undefined>
-  /** Features that the running cluster has switched on, with their levels; kept among the record's versions. */
+  /**
+   * Returns the features that the running cluster has enabled, with their levels. The record stores them with the
+   * versions.
+   */
   features?(node: NodeAddress, deadlineMs: number): Promise<{ readonly [feature: string]: string }>
-  /** What each node says of itself, in order; nodes that do not answer are absent. */
+  /**
+   * Returns the leader, term and indexes that each node reports, in node order. Nodes that do not answer are left out.
+   */
   status?(nodes: readonly NodeAddress[], deadlineMs: number): Promise<readonly NodeStatus[]>
-  /** Digests of the nodes' states, in order; nodes that do not answer are absent. Asked when nothing is under way. */
+  /**
+   * Returns a hash of each node's state, in node order, leaving out nodes that do not answer. It is called while the
+   * cluster is idle.
+   */
   stateHashes?(nodes: readonly NodeAddress[], deadlineMs: number): Promise<readonly StateHash[]>
-  /** For the faults `members` and `transfer`. `container` must then heed `ClusterPlan.joins`. */
+  /** Enables the faults `members` and `transfer`. `container` must then take `ClusterPlan.joins` into account. */
   membership?(plan: ClusterPlan): Promise<Membership>
-  /** For the fault `upgrade`. */
+  /** Enables the fault `upgrade`. */
   versioning?(plan: ClusterPlan): Promise<Versioning>
-  /** Starts a proxy between the nodes, which then must be told to use it (`ClusterPlan.peerAddresses`). */
+  /**
+   * Starts a proxy between the nodes. `container` must configure the nodes to use it (see `ClusterPlan.peerAddresses`).
+   */
   startPeerProxy?(plan: PeerProxyPlan): Promise<PeerProxy>
-  /** Whether these settings ask for the proxy. */
+  /** Returns whether these settings ask for a proxy between the nodes. */
   usesPeerProxy?(settings: Settings): boolean
-  /** Bears a monotonic clock that runs fast or slow and jumps forward, as Go does. The JVM's waits and BEAM do not: absent. */
+  /**
+   * The server tolerates a monotonic clock that runs fast or slow and jumps forward, as Go programs do. This enables
+   * the faults `clock` and `clock-jump`. Do not set it for the JVM or the Erlang VM.
+   */
   readonly toleratesMonotonicSkew?: true
   /** Another name for `toleratesMonotonicSkew`. */
   readonly bearsMonotonicSkew?: true
-  /** How it comes back after the last heal; absent: it is waited for until every node is ready, and nobody is restarted. */
+  /**
+   * Describes how to recover after the last fault is healed. Without it, the run waits until every node is ready and
+   * restarts none.
+   */
   readonly recover?: Recover
-  /** Reads the log that each node keeps on its disk. */
+  /** Reads the Raft log that each node keeps on its disk. */
   readonly raftLog?: RaftLogReader
-  /** npm packages that its client needs and that an installation may lack. A run that needs one says so before it starts anything. */
+  /**
+   * The optional npm packages that the client needs. If one is not installed, a run fails before it starts anything.
+   */
   readonly libraries?: readonly string[]
-  /** What faults can be done to its nodes; absent: what can be done to containers. */
+  /** The fault ports that work on these nodes. The default is the ports of containers. */
   readonly ports?: readonly PortName[]
   /** Loads what the client check needs to test this system's client, and a user's client against this system's server. */
   checkedClient?(): Promise<CheckedClient>
-  /** A client of this node. Must not wait for a connection: an unreachable node shows at the first operation. */
+  /**
+   * Opens a client of this node. It must not wait for a connection: the first operation reveals an unreachable node.
+   */
   open(node: NodeAddress, settings: Settings): AsyncClient
 }

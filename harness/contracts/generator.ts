@@ -1,18 +1,22 @@
 /**
- * The contract of generators: immutable values that say which operation comes next. The conductor asks with the time and
- * the free workers, and tells of every invocation and completion; combinators wrap one generator in another.
- * Knows neither clients nor time sources; random streams live inside the values.
- * After Jepsen's generator (op/update/context), with one change: an operation is always for *now*; a generator whose next
- * operation lies in the future is pending until then. So no answer needs to be remembered or thrown away.
+ * The contract of generators, which are immutable values that decide which operation comes next. The conductor asks a
+ * generator with the current time and the free workers, and notifies it of every invocation and completion. A generator
+ * knows no clients and no clock, and carries its own random stream.
+ *
+ * This follows Jepsen's generators (op, update, context) with one change: a returned operation always starts *now*. A
+ * generator whose next operation lies in the future is pending until then, so the conductor never has to store or
+ * discard an operation.
  */
 
 import type { CompletionType } from '../core/history/op.ts'
 import type { Json } from '../core/json.ts'
 
-/** A worker runs one operation at a time. Clients are numbered from 0; faults are the nemesis worker's operations. */
+/**
+ * A worker runs one operation at a time. Client workers are numbered from 0, and the nemesis worker runs the faults.
+ */
 export type Worker = number | 'nemesis'
 
-/** An operation that `worker` is to begin now. */
+/** An operation that `worker` must begin now. */
 export type OpRequest = {
   readonly worker: Worker
   readonly f: string
@@ -21,15 +25,18 @@ export type OpRequest = {
 }
 
 export type Context = {
-  /** Now, in ns since the run's start. */
+  /** The current time, in ns since the run's start. */
   readonly timeNs: number
-  /** Workers with nothing to do, in ascending order, the nemesis last. */
+  /** The idle workers in ascending order, with the nemesis last. */
   readonly free: readonly Worker[]
-  /** All workers, in the same order. */
+  /** All workers in ascending order, with the nemesis last. */
   readonly workers: readonly Worker[]
 }
 
-/** What a generator hears of: every operation of the run, its own and others'. The value is that of the event. */
+/**
+ * An invocation or completion. A generator is notified of every operation of the run, including those of other
+ * generators.
+ */
 export type GeneratorEvent = {
   readonly type: 'invoke' | CompletionType
   readonly timeNs: number
@@ -40,9 +47,10 @@ export type GeneratorEvent = {
 }
 
 /**
- * - `op`: begin this now. Its worker must be free.
- * - `pending`: nothing now. Ask again after the next event, or at `wakeAtNs` if that comes first.
- * - `done`: nothing ever again.
+ * The answer of a generator:
+ * - `op`: begin this operation now. Its worker must be free.
+ * - `pending`: there is no operation now. Ask again after the next event, or at `wakeAtNs` if that comes first.
+ * - `done`: there will never be another operation.
  */
 export type Step =
   | { readonly type: 'op'; readonly op: OpRequest; readonly next: Generator }
@@ -50,8 +58,8 @@ export type Step =
   | { readonly type: 'done' }
 
 /**
- * Both methods are pure: same value and arguments, same answer. `next` is asked once for each operation, and again
- * after every event while it is pending; both must take time that does not grow with the history.
+ * Both methods must be pure, and their cost must not grow with the length of the history. `next` is called once for
+ * each operation, and again after every event while the generator is pending.
  */
 export interface Generator {
   next(context: Context): Step

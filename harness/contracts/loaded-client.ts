@@ -1,9 +1,14 @@
-/** A client whose module is still being loaded when it is opened: client libraries are large, and most commands need none. */
+/** Loads clients lazily, because client libraries are large and most commands need none. */
 import type { AsyncClient } from './client.ts'
 
+/**
+ * Returns a client at once, whose operations wait until `load` has produced the real client.
+ * @example
+ * const client = loadedClient(async () => (await import('./client.ts')).openClient('127.0.0.1:2379', 'linearizable'))
+ */
 export function loadedClient(load: () => Promise<AsyncClient>): AsyncClient {
   const client = load()
-  // An error of loading rejects the first operation; without one there is nobody to report it to.
+  // A load error rejects the first operation. If no operation comes, it must not become an unhandled rejection.
   client.catch(() => {})
   return {
     invoke: async (request, deadlineMs) => (await client).invoke(request, deadlineMs),

@@ -1,6 +1,6 @@
 /**
- * What a lock holder asks of the client of a lock service. Each holder has a client of its own, which keeps the session, lease or
- * queue entry. The holder opens a new client after it has lost the lock. `close` must not release the lock: it stands for a kill.
+ * The contract between a lock holder and its client of a lock service. Each holder has its own client, which keeps the session, lease
+ * or queue entry. After losing the lock, the holder opens a new client. `close` simulates a kill, so it must not release the lock.
  *
  * | f        | invoke         | ok                                                                                       |
  * |----------|----------------|------------------------------------------------------------------------------------------|
@@ -13,16 +13,30 @@
 import type { Json } from '../core/json.ts'
 
 export type LockAnswer = {
-  /** Null: another holder has the lock, or this one has lost it. */
+  /** The fencing token of the lock. It is null if another holder has the lock, or if this holder has lost it. */
   readonly token: number | null
-  /** With a token: the service keeps the lock for so long, counted from the start of this call. */
+  /**
+   * The time for which the service keeps the lock, counted from the start of this call. It is required with a token.
+   */
   readonly ttlMs?: number
-  /** With a token: what `commit` needs besides it, such as a key. The holder adds it to the Proposal, also on a later client. */
+  /**
+   * Data that `commit` needs besides the token, such as a key. The holder adds it to the Proposal, even on a later
+   * client.
+   */
   readonly handle?: Json
-  /** The requests of this call that served to get the lock. Renewals, and polls that found it taken, do not count. */
+  /**
+   * The number of requests that this call made to get the lock. Renewals, and polls that found the lock taken, do not
+   * count.
+   */
   readonly messages?: number
 }
 
+/**
+ * Returns whether the value is a well-formed answer to `campaign` or `renew`.
+ * @example
+ * isLockAnswer({ token: 7, ttlMs: 2_000 }) // true
+ * isLockAnswer({ token: 7 }) // false
+ */
 export function isLockAnswer(value: Json): value is LockAnswer {
   if (typeof value !== 'object' || value === null) return false
   const { token, ttlMs, messages = 0 } = value as LockAnswer

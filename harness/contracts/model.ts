@@ -4,7 +4,10 @@
  */
 import type { Json } from '../core/json.ts'
 
-/** `answered`: the value of the `ok` completion; absent where the outcome is unknown, and then the operation did happen. */
+/**
+ * One operation on the object. `asked` is the invocation's value and `answered` the value of the ok completion.
+ * `answered` is absent if the outcome is unknown, and the model must then assume that the operation took effect.
+ */
 export type ObjectCall = {
   readonly f: string
   readonly asked: Json
@@ -14,12 +17,13 @@ export type ObjectCall = {
 
 export type ObjectModel = {
   readonly name: string
-  /** One line: what it is, and its functions. */
+  /** One line that describes the object and its functions. */
   readonly summary: string
   readonly initial: Json
   /**
-   * The state after the call, or undefined where the object never answers so. Without an answer it must accept every call that it accepts
-   * with some answer. Pure: it must not change `state`.
+   * Returns the state after the call, or undefined if the object could not have given this answer. For a call without
+   * an answer, it must accept the call if it would accept it with some answer. It must be pure, and must not change
+   * `state`.
    */
   apply(state: Json, call: ObjectCall): Json | undefined
 }

@@ -1,24 +1,25 @@
 /**
- * The contract of fault families. A family is data and pure functions: it plans a fault, and translates it into steps and
- * checks for the ports of a runtime. It knows neither engine nor simulator, so it runs on both unchanged.
+ * The contract of fault families. A family consists of data and pure functions: it plans a fault, and translates it
+ * into steps and checks for the ports of a runtime. It knows neither the container engine nor the simulator, so it runs
+ * unchanged on both.
  */
 import type { Fault, Target } from '../core/faults/fault.ts'
 import type { Random } from '../core/random.ts'
 import type { PortCheck, PortName, PortStep } from './ports.ts'
 
 export type AppliedFault = {
-  /** Number of the fault in its run; a port keeps what it did under this number. */
+  /** The number of the fault within its run. A port tracks its changes under this number. */
   readonly id: number
   readonly fault: Fault
-  /** What the target meant when the fault was applied: the nodes hit, at least one. */
+  /** The nodes that the target resolved to when the fault was applied. There is at least one. */
   readonly hit: readonly string[]
   /** All nodes of the cluster, in order. */
   readonly nodes: readonly string[]
 }
 
 /**
- * What is done to bring a fault about: a step for a port; or, where a fault takes time, to wait so long, to wait until all
- * nodes answer or the time is over, and to measure on the way what will no longer hold at the end.
+ * One step in applying a fault. Most steps go to a port. A fault that takes time can also wait, wait until all nodes
+ * answer or a time limit passes, and measure an intermediate state that will no longer hold after the last step.
  */
 export type FaultStep =
   | PortStep
@@ -38,17 +39,25 @@ export const FAULT_EFFECTS = ['stops-node', 'pauses-node', 'slows', 'skews-clock
 
 export type FaultFamily = {
   readonly type: string
-  /** One line for `ordeal list nemeses`. */
+  /** A one-line description of the family, for `ordeal list nemeses`. */
   readonly summary: string
-  /** Ports that its steps and checks use. Where a runtime lacks one, the family is left out of a run, and that is said. */
+  /**
+   * The ports that its steps and checks use. If the runtime lacks one, the run leaves the family out and reports that.
+   */
   readonly needs: readonly PortName[]
-  /** Targets it can hit; a fault without a requested target draws one of them. */
+  /** The targets that the family can hit. A fault without a requested target draws one of them. */
   readonly targets: readonly Target[]
-  /** What it draws from where families take turns; absent: `targets`, and every role if the leader is among them. */
+  /**
+   * The targets to draw from when several families rotate. The default is `targets`, plus 'follower' if they include
+   * 'leader'.
+   */
   readonly inTurns?: readonly Target[]
-  /** Fewest nodes with which it can do anything; absent: one. */
+  /** The smallest cluster in which the family can do anything. The default is one node. */
   readonly minNodes?: number
-  /** No system promises anything under it: only on request, never by draw. Absent: within what a system may promise. */
+  /**
+   * No system promises to tolerate this family, so it runs only on request, and `--nemesis all` leaves it out by
+   * default.
+   */
   readonly beyondPromises?: true
   /** The effects of its faults on a node. The default is none of the listed effects, as for a partition. */
   readonly effects?: readonly FaultEffect[]
@@ -60,14 +69,22 @@ export type FaultFamily = {
   readonly sentence?: string
   /** Only the start of a fault matters, as with a kill. Its sentence then ends with "at TIME" instead of "from TIME to TIME". */
   readonly isInstant?: true
-  /** Draws the parameters of one fault. Pure but for the stream. */
+  /** Draws the parameters of one fault. It must use no source of randomness other than `random`. */
   plan(random: Random, target: Target): Fault
-  /** One with which a cluster can continue to work, though badly, however long it lasts; absent where every one is so. */
+  /**
+   * Draws a fault under which a cluster can keep working, however long the fault lasts. Omit it if `plan` draws only
+   * such faults.
+   */
   planLasting?(random: Random, target: Target): Fault
-  /** Steps that put it in force, done in order; other faults wait meanwhile. Doing them twice must be the same as once. */
+  /**
+   * Returns the steps that put the fault in force. They run in order while other faults wait, and must be idempotent.
+   */
   apply(applied: AppliedFault): readonly FaultStep[]
-  /** What must be measured to hold while it is in force. Not empty: a fault nobody measured is not in force. */
+  /**
+   * Returns the checks that must hold while the fault is in force. At least one is required: an unmeasured fault does
+   * not count.
+   */
   verify(applied: AppliedFault): readonly PortCheck[]
-  /** Steps that undo it. Must be harmless when it is not in force. */
+  /** Returns the steps that undo the fault. They must be harmless if the fault is not in force. */
   heal(applied: AppliedFault): readonly PortStep[]
 }

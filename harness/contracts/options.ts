@@ -1,28 +1,32 @@
 /**
- * Settings of a system as a typed table: what `--set name=value` may say. Values are strings, as typed and as stored in
- * the scenario; a system reads them through its own table.
+ * Describes the settings that `--set name=value` accepts for a system or workload. Values are strings, both on the
+ * command line and in the stored scenario.
  */
 import { UsageError } from '../core/errors.ts'
 import { unknownName } from '../core/nearest.ts'
 
 export type SettingOption = {
-  /** One line for `ordeal list systems NAME`. */
+  /** A one-line description of the setting, for `ordeal list systems NAME`. */
   readonly summary: string
   readonly values: readonly string[]
   readonly default: string
-  /** The default of a long run, where the usual one would make it hold more and more. */
+  /** The default for long runs, if the usual default would make their state grow without bound. */
   readonly defaultOfLongRuns?: string
 }
 
-/** More operations than these make a run a long one. */
+/** A run with more operations than this counts as a long run, and uses `defaultOfLongRuns`. */
 export const LONG_RUN_OPERATIONS = 500_000
 
 export type OptionTable = { readonly [setting: string]: SettingOption }
 export type Settings = { readonly [setting: string]: string }
 
 /**
- * The whole of the settings, defaults filled in. Throws UsageError UNKNOWN_SETTING or SETTING_VALUE, with the legal names
- * and the nearest spelling.
+ * Returns all settings of the table, with the defaults filled in. Throws UsageError UNKNOWN_SETTING or SETTING_VALUE,
+ * which lists the valid names and the nearest spelling.
+ * @example
+ * const table = { reads: { summary: 'how to read', values: ['quorum', 'local'], default: 'quorum' } }
+ * resolveSettings(table, {}) // { reads: 'quorum' }
+ * resolveSettings(table, { reads: 'local' }) // { reads: 'local' }
  */
 export function resolveSettings(table: OptionTable, given: Settings): Settings {
   for (const [name, value] of Object.entries(given)) {
@@ -34,7 +38,13 @@ export function resolveSettings(table: OptionTable, given: Settings): Settings {
   return Object.fromEntries(Object.entries(table).map(([name, option]) => [name, given[name] ?? option.default]))
 }
 
-/** The defaults of a run of so many operations that differ from the usual ones. */
+/**
+ * Returns the defaults that replace the usual ones in a run with this many operations.
+ * @example
+ * const table = { keys: { summary: 'keys', values: ['few', 'many'], default: 'few', defaultOfLongRuns: 'many' } }
+ * defaultsOfLength(table, 1_000) // {}
+ * defaultsOfLength(table, 1_000_000) // { keys: 'many' }
+ */
 export function defaultsOfLength(table: OptionTable, operations: number): Settings {
   if (operations <= LONG_RUN_OPERATIONS) return {}
   return Object.fromEntries(
@@ -44,7 +54,11 @@ export function defaultsOfLength(table: OptionTable, operations: number): Settin
   )
 }
 
-/** The value of a setting that the table is known to have. */
+/**
+ * Returns the value of a setting. Throws UsageError UNKNOWN_SETTING if the settings lack it.
+ * @example
+ * setting({ reads: 'local' }, 'reads') // 'local'
+ */
 export function setting(settings: Settings, name: string): string {
   const value = settings[name]
   if (value === undefined) throw new UsageError('UNKNOWN_SETTING', `the scenario lacks the setting '${name}'`)

@@ -1,8 +1,8 @@
 /**
- * The contract of peer proxies: a process between the nodes that understands what they say to one another, applies message
- * rules and cuts, and keeps a trace. An unmodified system needs only to advertise the proxy's addresses to its peers.
- * Requests are answered in the order in which they were made; each rejects with EnvironmentError
- * PEER_PROXY if the process is gone.
+ * The contract of peer proxies. A peer proxy is a process between the nodes that decodes their messages, applies
+ * message rules and cuts, and keeps a trace. The system stays unmodified, and only advertises the proxy's addresses to
+ * its peers. The proxy answers requests in order. Each request rejects with EnvironmentError PEER_PROXY if the process
+ * has exited.
  */
 import type { Grudge } from '../core/faults/fault.ts'
 import type { MessageRule } from '../core/faults/message-rule.ts'
@@ -11,11 +11,11 @@ import type { NodeAddress } from './container-system.ts'
 
 export type PeerProxyPlan = {
   readonly nodes: readonly NodeAddress[]
-  /** The address that nodes reach the proxy at: the gateway of their network. */
+  /** The address at which the nodes reach the proxy, which is the gateway of their network. */
   readonly listenAddress: string
 }
 
-/** Messages of one directed pair since the proxy started, by what became of them. Probes are counted apart. */
+/** Counts the messages from one node to another that the proxy has delivered or cut. Probes are counted separately. */
 export type LinkCount = {
   readonly from: string
   readonly to: string
@@ -26,25 +26,33 @@ export type LinkCount = {
 }
 
 export interface PeerProxy {
-  /** For each node the `host:port` that its peers must use. */
+  /** The `host:port` at which the peers of each node must reach it. */
   readonly addresses: { readonly [node: string]: string }
-  /** In place of the rules before, at once for all links; messages held and no longer to be held are released. */
+  /** Replaces the message rules for all links at once. Held messages that no new rule holds are released. */
   setRules(rules: readonly MessageRule[]): Promise<void>
-  /** In place of the grudge before. What a node sends to one that holds a grudge against it is dropped. */
+  /** Replaces the grudge. The proxy drops a message if its receiver holds a grudge against its sender. */
   setGrudge(grudge: Grudge): Promise<void>
-  /** What is in force now, by the proxy's own word. */
+  /** Returns the rules and the grudge that the proxy reports to be in force. */
   state(): Promise<{ readonly rules: readonly MessageRule[]; readonly grudge: Grudge }>
   linkCounts(): Promise<readonly LinkCount[]>
-  /** The shell command that a node runs to send one probe to each of its peers, over the way its messages take. */
+  /**
+   * Returns the shell command with which a node sends one probe to each of its peers, along the path that its messages
+   * take.
+   */
   probeCommand(from: string): readonly string[]
-  /** The first record for each pattern, once every pattern has one; undefined after the deadline. Looks at all records from `sinceN` on. */
+  /**
+   * Waits until each pattern matches a trace record numbered `sinceN` or later, and returns the first match of each.
+   * Returns undefined after the deadline.
+   */
   awaitMessages(
     patterns: readonly MessagePattern[],
     sinceN: number,
     deadlineMs: number,
   ): Promise<readonly TraceRecord[] | undefined>
-  /** All records so far; times by the machine's monotonic clock (CLOCK_MONOTONIC, as process.hrtime). */
+  /**
+   * Returns all trace records so far, timed by the machine's monotonic clock (CLOCK_MONOTONIC, like process.hrtime).
+   */
   trace(): Promise<Trace>
-  /** Ends the process. Harmless when repeated; never rejects. */
+  /** Ends the proxy's process. It never rejects, and may be called repeatedly. */
   stop(): Promise<void>
 }

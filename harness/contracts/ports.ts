@@ -1,6 +1,7 @@
 /**
- * The contract between fault families and runtimes: what can be done to nodes and links, as data. Each runtime performs
- * the same steps and measures the same checks, the container runtime by promises, the simulator at once.
+ * The contract between fault families and runtimes. It describes, as data, what can be done to nodes and links. Each
+ * runtime performs the same steps and measures the same checks: containers asynchronously, and the simulator
+ * synchronously.
  */
 
 import { invariant, UsageError } from '../core/errors.ts'
@@ -89,32 +90,33 @@ export function portsWhere(test: (facts: PortFacts) => boolean): readonly PortNa
 }
 
 /**
- * - process kill: the server's process ends at once, as by SIGKILL; what it had handed to the kernel survives.
- * - process power: the node loses power: its process ends, and of what was not synced any part is lost.
- * - process start: it is started again on its data. Starting a running one does nothing.
- * - process pause: it stands still as by SIGSTOP, until resumed; what arrives meanwhile waits. Both may be repeated.
- * - links drop: packets are dropped on arrival, as the grudge says, until the same fault restores them; a further drop of
- *   the same fault replaces its grudge. Grudges of several faults add up.
- * - links restore: drops of this fault end.
- * - messages rules: these rules and no others hold from now on, for all links at once.
- * - quality set: links named by `links` as by a grudge (receiver: senders) carry messages so; of several faults the worst
- *   of each field counts. reset: ends this fault's.
- * - rate set: each of these links carries at most so many bits a second; of several faults the lowest counts. reset: ends
- *   this fault's.
- * - clock set: the nodes' clocks run `ratePpm` faster (or slower) than true time from now on. reset: true rate again.
- *   jump: they jump forward, once for a fault; end-jump: the fault is over, its offset stays (monotonic clocks never go back).
- * - wall-clock: see core/wall-skew.ts. clients, connections: see core/client-links.ts. cpu: see core/cpu-squeeze.ts.
- * - disk slow: each sync of the nodes takes `delayUs` longer. fail-sync: the next sync of each fails with EIO.
- *   lie: syncs are answered at once and do nothing. flip: the last `records` durable records are damaged. The last two
- *   are beyond every promise. reset: ends this fault's slow and lie, and a failure that has not come; damage stays.
- * - admin transfer: the leader of the moment is asked to hand over to this node; done or not, it is asked once.
- *   members: these nodes are to be the members; whoever leads is asked again and again until they are, or the fault ends.
- *   end: this fault's. Asked directly, by no network that faults could cut.
- * - version next: of these nodes, the first that the rolling upgrade or downgrade has not reached restarts on the other version.
- *   end: the fault is over; the version stays.
- * - exec run: the command is run beside the server of each node, on containers alone: by root, in a throw-away container
- *   that shares the server's process and network namespaces, so that the server is process 1. What it does, and undoes, is
- *   the family's business. Where the server does not run nothing is done. Ends the run where the command fails.
+ * A step that changes the cluster. By port:
+ * - process: `kill` ends the server as SIGKILL does, so data that it handed to the kernel survives. `power` also loses
+ *   an arbitrary part of the unsynced data. `start` restarts the server on its data, and does nothing if it runs.
+ *   `pause` freezes it as SIGSTOP does until `resume`, while incoming data waits. Both may be repeated.
+ * - links: `drop` drops packets on arrival as the grudge says, until the same fault sends `restore`. A second `drop` of
+ *   a fault replaces its grudge. The grudges of several faults add up.
+ * - messages: `rules` replaces the message rules for all links at once.
+ * - quality: `set` degrades the `links`, which map each receiver to its senders. Among several faults the worst value
+ *   of each field applies. `reset` ends this fault's share.
+ * - rate: `set` limits the bits per second of each link. Among several faults the lowest limit applies. `reset` ends
+ *   this fault's limit.
+ * - clock: `set` makes the nodes' monotonic clocks run `ratePpm` faster than true time, or slower if negative, until
+ *   `reset`. `jump` moves them forward, once per fault. After `end-jump` the offset stays, because monotonic clocks
+ *   never go back.
+ * - wall-clock, clients, connections and cpu: see wall-skew.ts, client-links.ts and cpu-squeeze.ts in core/faults/.
+ * - disk: `slow` makes each fsync take `delayUs` longer. `fail-sync` fails each node's next fsync with EIO. `lie`
+ *   acknowledges fsyncs without persisting anything. `flip` damages the last `records` durable records. No system
+ *   promises to tolerate the last two. `reset` ends this fault's `slow`, `lie` and pending failure, but repairs no
+ *   damage.
+ * - admin: `transfer` asks the current leader once to hand over to this node. `members` asks the leader repeatedly to
+ *   make these nodes the members, until it succeeds or the fault sends `end`. These requests bypass the network that
+ *   faults cut.
+ * - version: `next` restarts, on the other version, the first of these nodes that the rolling upgrade or downgrade has
+ *   not reached. After `end` the version stays.
+ * - exec: `run` runs the command as root for each node whose server is running, in a temporary container that shares
+ *   the server's process and network namespaces. The server is process 1 there. The family must undo the command's
+ *   effects. A failing command ends the run.
  */
 export type PortStep =
   | {
@@ -174,16 +176,18 @@ export type PortStep =
   | { readonly port: 'version'; readonly do: 'end'; readonly fault: number }
 
 /**
+ * A check that measures whether a fault is in force. By port, it holds if:
  * - process: each of the nodes is in this state.
- * - links: every directed pair of the grudge is cut, and every pair that no fault in force cuts is open.
- * - messages: these rules and no others are in force.
- * - quality: messages on these links are treated so, or worse by another fault.
- * - rate: these links carry no more than that.
- * - clock: these nodes' clocks run at this rate; or jumped as this fault asked.
- * - admin: the leader took what this fault asked for.
- * - version: the node that this fault restarted reported the other version.
- * - disk: what this fault asked for is in force on these nodes, or was.
- * - exec: the command, run as the step's, exits with 0 beside the server of each node. The detail is what it printed.
+ * - links: every directed link of the grudge is cut, and every link that no active fault cuts is open.
+ * - messages: exactly these rules are in force.
+ * - quality: these links have this quality, or a worse one because of another fault.
+ * - rate: these links carry no more than this rate.
+ * - clock: the nodes' clocks run at this rate, or have jumped as this fault requested.
+ * - admin: the leader accepted this fault's request.
+ * - version: the node that this fault restarted reports the other version.
+ * - disk: the disk fault with this number is or was in force on these nodes.
+ * - exec: the command, run like an `exec` step, exits with 0 for each node. Its output becomes the measurement's
+ *   detail.
  */
 export type PortCheck =
   | { readonly port: 'exec'; readonly nodes: readonly string[]; readonly command: readonly string[] }
@@ -201,36 +205,48 @@ export type PortCheck =
   | { readonly port: 'admin'; readonly fault: number }
   | { readonly port: 'version'; readonly fault: number }
 
-/** `holds` false: the detail says what was measured instead. */
+/** The result of a check. If `holds` is false, `detail` shows what was measured instead. */
 export type Measurement = { readonly holds: boolean; readonly detail: Json }
 
-/** Performs steps and measures checks at once; the simulator's form. */
+/** The ports of a simulated cluster, which perform steps and measure checks synchronously. */
 export interface SimPorts {
   readonly names: readonly PortName[]
   perform(step: PortStep): void
   measure(check: PortCheck): Measurement
 }
 
-/** The same by promises. Rejects with EnvironmentError where the engine cannot do it. */
+/** The ports of a real cluster. The methods reject with EnvironmentError if the engine cannot do what they ask. */
 export interface AsyncPorts {
   readonly names: readonly PortName[]
   perform(step: PortStep): Promise<void>
   measure(check: PortCheck): Promise<Measurement>
 }
 
-/** The error of a port that is not among the `names`. */
+/**
+ * Returns the error for a step or check whose port the runtime lacks.
+ * @example
+ * noSuchPort('disk').message // "this runtime has no port 'disk'"
+ */
 export function noSuchPort(port: PortName): UsageError {
   return new UsageError('NO_SUCH_PORT', `this runtime has no port '${port}'`, { facts: { port } })
 }
 
-/** The same for message rules. */
+/**
+ * Returns the error for message rules in a cluster whose messages nothing decodes.
+ * @example
+ * noMessageRules().code // 'NO_MESSAGE_RULES'
+ */
 export function noMessageRules(): UsageError {
   return new UsageError('NO_MESSAGE_RULES', 'nothing between these nodes understands what they say', {
     hint: 'Message rules need a system with a peer proxy, and the setting that puts it between the nodes.',
   })
 }
 
-/** The same for a system that cannot be asked for other members or another leader. */
+/**
+ * Returns the error for a system that supports no membership change and no leadership transfer.
+ * @example
+ * noAdministration().code // 'NO_ADMINISTRATION'
+ */
 export function noAdministration(): UsageError {
   return new UsageError('NO_ADMINISTRATION', 'this system cannot be asked for other members or another leader')
 }

@@ -1,37 +1,51 @@
 /**
- * How every script on Raft begins: a leader, a first value that is committed and known to all, and the index that the
- * next entry will get.
+ * The opening that all Raft scripts share: it waits for a leader, commits a first value on all nodes, and finds the
+ * index that the next log entry will get.
  */
 import type { ClientRequest } from './client.ts'
 import { NotReached, type ScriptContext } from './script.ts'
 import { caughtUp, leaderAmong, ready, SCRIPT_KEY, type Step, sleep, statusOf, succeed } from './script-steps.ts'
 
-/** Values of the script's register: before, and the one whose fate the script is about. */
+/** The script's register first holds OLD. NEW is the write whose fate the script examines. */
 const OLD = 1
 export const NEW = 2
-/** A third, written by a rival leader. */
+/** The value that a rival leader writes. */
 export const RIVAL = 3
 
 export const READ: ClientRequest = { f: 'read', key: SCRIPT_KEY, value: null }
 const READ_LOCAL: ClientRequest = { f: 'read-local', key: SCRIPT_KEY, value: null }
 
+/**
+ * Returns a request that writes the value to the script's register.
+ * @example
+ * yield* succeed('n1', write(NEW), 5_000)
+ */
 export function write(value: number): ClientRequest {
   return { f: 'write', key: SCRIPT_KEY, value }
 }
 
 export type Opening = {
   readonly leader: string
-  /** All others, in order. */
+  /** All nodes except the leader, in order. */
   readonly others: readonly string[]
   readonly term: number
-  /** Of the entry that the next proposal becomes, unless the system makes one of its own meanwhile. */
+  /** The index that the next proposal will get, unless the system appends an entry of its own first. */
   readonly index: number
 }
 
-/** A new cluster appends entries of its own (its version, its members); they must have come before the index is taken. */
+/**
+ * A new cluster appends entries of its own, such as its version and members. The log must stop growing for this long
+ * before its index is read.
+ */
 const QUIET_MS = 300
 const QUIET_TRIES = 20
 
+/**
+ * Waits for a leader, writes OLD, and waits until all nodes have applied it. It notes the leader under `leaderRole`,
+ * the term as T and the next index as i.
+ * @example
+ * const { leader, others, index } = yield* opening(context)
+ */
 export function* opening({ nodes, tell }: ScriptContext, leaderRole = 'L'): Step<Opening> {
   yield* ready(nodes, 30_000)
   const { node: leader } = yield* leaderAmong(nodes, 0, 15_000)
@@ -44,7 +58,7 @@ export function* opening({ nodes, tell }: ScriptContext, leaderRole = 'L'): Step
   return { leader, others: nodes.filter((node) => node !== leader), term, index: lastIndex + 1 }
 }
 
-/** Waits until every node has applied all of the leader's log and that has not grown for a while. */
+/** Waits until the leader's log has stopped growing and every node has applied all of it. */
 function* quiet(nodes: readonly string[], leader: string) {
   for (let tries = 0; tries < QUIET_TRIES; tries++) {
     const earlier = yield* statusOf(leader)
@@ -58,7 +72,11 @@ function* quiet(nodes: readonly string[], leader: string) {
   throw new NotReached('the log did not come to rest')
 }
 
-/** Reads each node's own state, one after the other, and tells the operations as local-ROLE. */
+/**
+ * Reads each node's local state in turn, and notes each operation under the name LABEL-ROLE.
+ * @example
+ * yield* localReads(context, { L: 'n1', F: 'n2' }) // This notes local-L and local-F.
+ */
 export function* localReads(
   { tell }: ScriptContext,
   roles: { readonly [role: string]: string },

@@ -1,7 +1,7 @@
 /**
- * What scripts need from the runtime, in one form for containers and the simulator. A call on containers returns a promise,
- * in the simulator its result. Everything above is written once, as generators that pause only for promises: on containers
- * an async function resumes them, in the simulator they run to their end without a pause.
+ * The runtime as scripts need it, with one interface for containers and the simulator. A call returns a promise on
+ * containers, and its result in the simulator. The code on top is written once, as generators that yield only promises.
+ * On containers an async function resumes them, and in the simulator they run to the end without yielding.
  */
 
 import type { MessagePattern, TraceRecord } from '../core/raft/message.ts'
@@ -13,10 +13,21 @@ export type Awaitable<Result> = Result | Promise<Result>
 
 export type Steps<Result> = Generator<Promise<unknown>, Result, unknown>
 
+/**
+ * Returns the result, and yields first if it is a promise. This is the `await` of code that also runs in the simulator.
+ * @example
+ * yield* settled(runtime.sleep(100))
+ */
 export function* settled<Result>(result: Awaitable<Result>): Steps<Result> {
   return result instanceof Promise ? ((yield result) as Result) : result
 }
 
+/**
+ * Applies `then` to a value at once, or to a promise when it resolves.
+ * @example
+ * after(1, (n) => n + 1) // 2
+ * after(Promise.resolve(1), (n) => n + 1) // a promise of 2
+ */
 export function after<First, Result>(
   first: Awaitable<First>,
   then: (first: First) => Awaitable<Result>,
@@ -26,16 +37,19 @@ export function after<First, Result>(
 
 export interface ScriptRuntime {
   readonly cluster: Pick<AsyncCluster | SimCluster, 'nodes' | 'ports' | 'status' | 'messages'>
-  /** Now, in ns since the run's start: an integer that never decreases. */
+  /** Returns the time in ns since the run's start, as an integer that never decreases. */
   nowNs(): number
   sleep(ms: number): Awaitable<void>
-  /** Waits until the nodes' status or messages may have changed, or until this time. */
+  /** Waits until the nodes' status or messages may have changed, but at most until the time `endNs`. */
   change(endNs: number): Awaitable<void>
-  /** Sends an operation and calls `done` once. The returned function waits for that. */
+  /** Sends an operation, and calls `done` once when it completes. The returned function waits for that completion. */
   invoke(call: Call, done: (completion: Completion) => void): () => Awaitable<void>
-  /** Sends the request to all of these nodes at once: which of them answer with ok, in their order. */
+  /** Sends the request to all these nodes at once, and returns for each node whether it answered with ok. */
   answers(nodes: readonly string[], request: ClientRequest, deadlineMs: number): Awaitable<readonly boolean[]>
-  /** Looks for the first record of each pattern, for at most `leftMs`. Undefined where no message can be seen. */
+  /**
+   * Returns a function that looks for the first trace record of each pattern for at most `leftMs`. Returns undefined if
+   * the messages between the nodes cannot be observed.
+   */
   search(patterns: readonly MessagePattern[]): MessageLook | undefined
 }
 

@@ -1,7 +1,8 @@
 /**
- * The contract of directed scenarios: a script that brings one situation about, and the facts that say whether it did and
- * whether the guarantee held. A script is a generator function that yields plain commands and is resumed with answers; it
- * knows neither engine nor simulator, so it runs on both unchanged. Scripts are written with the steps of script-steps.ts.
+ * The contract of directed scenarios. A scenario has a script that forces one situation, and facts that show whether
+ * the situation occurred and whether the guarantee held. A script is a generator function that yields commands and is
+ * resumed with answers. It runs unchanged on containers and on the simulator. Write scripts with the steps of
+ * script-steps.ts.
  */
 import type { Fact } from '../core/fact.ts'
 import type { Grudge } from '../core/faults/fault.ts'
@@ -14,73 +15,88 @@ import type { MessagePattern, TraceRecord } from '../core/raft/message.ts'
 import type { ScriptNotes } from '../core/script-notes.ts'
 import type { ClientRequest, Completion } from './client.ts'
 
-/** What a script waits for; asked again and again until it holds or the deadline has passed. */
+/** A condition that a script waits for. It is polled until it holds or the deadline passes. */
 export type Condition =
-  /** One of these nodes leads, by its own word, in a term above this one. Answer: `leader`. */
+  /**
+   * One of these nodes reports that it is the leader in a term above `termAbove`. The answer has its status as
+   * `leader`.
+   */
   | { readonly is: 'leader'; readonly among: readonly string[]; readonly termAbove: number }
-  /** Each pattern has a record in the trace. Answer: `records`, the first for each. Needs message rules. */
+  /**
+   * Each pattern matches a trace record. The answer's `records` has the first match of each. This needs the port
+   * `messages`.
+   */
   | { readonly is: 'messages'; readonly all: readonly MessagePattern[] }
   /** Each of these nodes answers a client call that needs the cluster. */
   | { readonly is: 'ready'; readonly nodes: readonly string[] }
-  /** These nodes run and have applied the same index, at least this one. */
+  /** These nodes are running and have all applied the same index, which is at least `indexAtLeast`. */
   | { readonly is: 'caught-up'; readonly nodes: readonly string[]; readonly indexAtLeast: number }
 
 export type ScriptCommand =
-  /** Sends an operation under a process of its own, without waiting. The answer has its `operation`. */
+  /** Sends an operation as a new process, without waiting for it. The answer's `operation` identifies it. */
   | {
       readonly do: 'begin'
       readonly node: string
       readonly request: ClientRequest
       readonly deadlineMs: number
     }
-  /** Waits for its completion. */
+  /** Waits for the completion of an operation that `begin` sent. */
   | { readonly do: 'await'; readonly operation: number }
-  /** Kills servers, as by SIGKILL, and measures that they are dead. The answer has the time. */
+  /** Kills the servers as SIGKILL does, and verifies that they are dead. The answer has the time. */
   | { readonly do: 'kill'; readonly nodes: readonly string[] }
-  /** The nodes lose power: of what was not synced any part is lost. Needs a runtime that can. */
+  /** Cuts the nodes' power, which loses an arbitrary part of their unsynced data. Only the simulator can do this. */
   | { readonly do: 'power'; readonly nodes: readonly string[] }
-  /** Stands still as by SIGSTOP, until resumed. */
+  /** Freezes the servers as SIGSTOP does, or resumes them. */
   | { readonly do: 'pause' | 'resume'; readonly nodes: readonly string[] }
-  /** The nodes' clocks run this much faster from now on. Needs a runtime that can. */
+  /** Makes the nodes' clocks run faster by `ratePpm` parts per million from now on. This needs the port `clock`. */
   | { readonly do: 'clock'; readonly nodes: readonly string[]; readonly ratePpm: number }
   /** Removes members from the cluster permanently. Their servers run until they stop by themselves. */
   | { readonly do: 'remove'; readonly nodes: readonly string[] }
-  /** Starts them again on their data. */
+  /** Restarts dead servers on their data. */
   | { readonly do: 'start'; readonly nodes: readonly string[] }
-  /** Drops packets as the grudge says and nothing else, in place of the grudge before, and measures it. {} heals. */
+  /**
+   * Replaces the previous cut with this grudge, and verifies that its packets are dropped. An empty grudge heals the
+   * network.
+   */
   | { readonly do: 'cut'; readonly grudge: Grudge }
-  /** The rules for messages between nodes, in place of those before, at once. [] lets all pass. */
+  /** Replaces the rules for messages between nodes, for all links at once. An empty list lets every message pass. */
   | { readonly do: 'rules'; readonly rules: readonly MessageRule[] }
   | { readonly do: 'wait-for'; readonly condition: Condition; readonly deadlineMs: number }
-  /** What the nodes say of themselves; those that do not answer are absent. */
+  /** Asks the nodes for their leader, term and indexes. Nodes that do not answer are left out. */
   | { readonly do: 'status' }
   | { readonly do: 'sleep'; readonly ms: number }
 
 export type ScriptAnswer = {
-  /** Now, in ns since the run's start. */
+  /** The current time, in ns since the run's start. */
   readonly timeNs: number
-  /** begin: the index of its invocation in the history. */
+  /** After `begin`, this is the index of the operation's invocation in the history. */
   readonly operation?: number
-  /** await. */
+  /** After `await`, this is the outcome of the operation. */
   readonly completion?: Completion
-  /** wait-for: absent if the condition did not come to hold. */
+  /** After `wait-for`, this is what met the condition. It is absent if the deadline passed first. */
   readonly met?: { readonly leader?: NodeStatus; readonly records?: readonly TraceRecord[] }
-  /** wait-for: what was seen last, if it did not come to hold. */
+  /** After a `wait-for` that timed out, this describes the last state that was seen. */
   readonly seen?: string
-  /** status. */
+  /** After `status`, this has the status of each node that answered. */
   readonly statuses?: readonly NodeStatus[]
-  /** kill, power, pause, clock, cut, rules: what the measurement says against it, if anything. */
+  /**
+   * After a command that injects a fault, this is the measurement that failed to confirm the fault. It is absent if the
+   * fault is in force.
+   */
   readonly impugned?: string
 }
 
 export type Script = Generator<ScriptCommand, void, ScriptAnswer>
 
 export type ScriptContext = {
-  /** In order: n1, n2, ... */
+  /** The names of the nodes, in order: n1, n2, ... */
   readonly nodes: readonly string[]
-  /** The variant to play; one of the scenario's `forms`. */
+  /** The name of the variant to run, which is one of the scenario's `forms`. */
   readonly form: string
-  /** Told as it goes, so that a script that stops short leaves what it had. */
+  /**
+   * Records the notes that the facts are later checked with. A script records them as it goes, so they survive if it
+   * stops early.
+   */
   readonly tell: NoteRecorder
 }
 
@@ -88,36 +104,41 @@ export interface NoteRecorder {
   role(name: string, node: string): void
   number(name: string, value: number): void
   operation(name: string, index: number): void
-  /** Moments with a sentence are the numbered sequence at the top of the report. */
+  /** Records a named point in time. Moments with a sentence form the numbered sequence at the top of the report. */
   moment(name: string, timeNs: number, sentence?: string): void
 }
 
-/** All that facts may be judged from. */
+/** The evidence that a scenario's facts may use. */
 export type ScriptEvidence = {
   readonly history: History
   readonly raft: RaftEvidence
-  /** How the system logs a client's write; undefined for what is not logged. */
+  /** Returns the write that the system logs for a client's request, or undefined if it logs none. */
   readonly logged: (request: ClientRequest) => LoggedWrite | undefined
 }
 
-/** What the clients of a scenario work on, where that is not the register: the parts of a play that differ. */
+/**
+ * The parts of an attempt that differ if a scenario's clients work on something other than a register, such as a queue.
+ */
 export type ScriptObject = {
-  /** Names of the checkers that judge what clients saw. */
+  /** The names of the checkers that check the clients' history. */
   readonly checkers: readonly string[]
-  /** A node is ready that answers this with ok. */
+  /** A node counts as ready when it answers this request with ok. */
   readonly ready: ClientRequest
-  /** The end of a play, when everything is healed: shows what every node has. */
+  /** The script that ends an attempt, after all faults are healed. It reads what every node holds. */
   closing(context: Pick<ScriptContext, 'nodes' | 'tell'>): Script
 }
 
 export type ScenarioForm = {
   readonly name: string
   readonly nodes: number
-  /** 'messages': message rules of the system's own protocol; 'packets': cuts and kills alone. */
+  /**
+   * The means by which the script forces the situation: 'messages' uses rules for the system's own protocol, 'packets'
+   * uses only cuts and kills, and 'clients' uses client operations.
+   */
   readonly by: 'messages' | 'packets' | 'clients'
-  /** One line for people. */
+  /** A one-line description of the form. */
   readonly summary: string
-  /** Settings it needs beside the given ones. */
+  /** The settings that this form needs in addition to the user's. */
   readonly settings?: { readonly [name: string]: string }
 }
 
@@ -126,25 +147,36 @@ export type DirectedScenario = {
   /** The guarantee in one sentence, with its source. */
   readonly summary: string
   readonly forms: readonly ScenarioForm[]
-  /** Systems it is for, where it is about one of them; absent: every system that can do what the form needs. */
+  /**
+   * The systems that the scenario is specific to. By default it runs on every system that supports what the form needs.
+   */
   readonly systems?: readonly string[]
-  /** An issue of the system's own tracker that it is about. */
+  /** The issue in the system's own bug tracker that the scenario reproduces. */
   readonly upstream?: string
   /**
-   * A workload whose object clients work on, such as 'plain-register' for a client that answers with plain values. Facts are judged
-   * from what clients saw alone, so it runs on systems whose logs cannot be read.
+   * The workload whose object the clients work on, such as 'plain-register' for a client that returns plain values. The
+   * facts then use only the clients' history, so the scenario runs on systems whose logs cannot be read.
    */
   readonly workload?: string
-  /** Absent: a register. With one, facts are judged from what clients saw alone, and no log need be readable. */
+  /**
+   * The object that the clients work on, if it is not a register. The facts then use only the clients' history, and
+   * need no log.
+   */
   readonly object?: ScriptObject
-  /** Functions of the client that it uses. */
+  /** The client functions that the script uses. */
   readonly functions: readonly string[]
-  /** Shapes of those among them that the register workload does not have. */
+  /** The shapes of the script's functions that the register workload does not define. */
   readonly schema?: OpSchema
   script(context: ScriptContext): Script
-  /** Called only with a story that was told to its end, by the form that was played. */
-  facts(story: ScriptNotes, evidence: ScriptEvidence, form: string): readonly Fact[]
+  /**
+   * Checks the facts of an attempt. It is called only if the script ran to its end, with the script's notes and the
+   * form that ran.
+   */
+  facts(notes: ScriptNotes, evidence: ScriptEvidence, form: string): readonly Fact[]
 }
 
-/** Thrown by a script, or by a step in it, that did not get where it wanted to: the scenario is not reached. */
+/**
+ * A script or one of its steps throws this if it could not force the situation. The attempt is then reported as not
+ * reached.
+ */
 export class NotReached extends Error {}

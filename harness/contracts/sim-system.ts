@@ -1,6 +1,6 @@
 /**
- * The contract of simulated systems: a deterministic state machine for each node, fed with events, answering with effects.
- * What a system cannot do is absent, not a method that throws.
+ * The contract of simulated systems. Each node is a deterministic state machine that receives events and returns
+ * effects. A system omits the methods that it does not support, instead of throwing from them.
  */
 import type { Json } from '../core/json.ts'
 import type { NodeStatus, StateHash } from '../core/raft/evidence.ts'
@@ -12,109 +12,149 @@ import type { ClientRequest, Completion } from './client.ts'
 import type { Settings } from './options.ts'
 import type { SystemFacts } from './system-facts.ts'
 
-/** A record as a node writes it; `bytes` is what it takes up in its file, which decides the sectors it lies in. */
+/**
+ * A record that a node writes to disk. `bytes` is its size in the file, which determines the sectors that it occupies.
+ */
 export type DiskRecord = { readonly value: unknown; readonly bytes: number }
 
-/** A record as it is read back. Not `whole`: its checksum does not fit, since part of it was lost or changed. */
+/**
+ * A record as it is read back from disk. `whole` is false if part of it was lost or changed, so that its checksum
+ * fails.
+ */
 export type StoredRecord = { readonly value: unknown; readonly whole: boolean }
 
-/** What a node finds on its disk: records by file, in the order of writing. Files whose name was lost are absent. */
+/**
+ * The records on a node's disk, by file and in the order of writing. A file whose directory entry was lost is missing.
+ */
 export type DiskImage = ReadonlyMap<string, readonly StoredRecord[]>
 
-/** What a node is told. The disk is empty at the very first start. */
+/** An event that a node receives. At the node's very first start, the disk is empty. */
 export type SimEvent =
   | { readonly type: 'start'; readonly disk: DiskImage }
   | { readonly type: 'message'; readonly from: string; readonly message: unknown }
   | { readonly type: 'timer'; readonly timer: string }
   | { readonly type: 'request'; readonly request: number; readonly body: ClientRequest }
-  /** What the sync of this ticket covers is durable. Syncs of a node end in the order in which they were asked for. */
+  /**
+   * The data that the sync with this ticket covers is now durable. A node's syncs end in the order in which it
+   * requested them.
+   */
   | { readonly type: 'synced'; readonly ticket: number }
-  /** The sync failed; what it was to cover may be lost, and no later sync will bring it back ("fsyncgate"). */
+  /**
+   * The sync failed. The data that it should have covered may be lost, and no later sync brings it back ("fsyncgate").
+   */
   | { readonly type: 'sync-failed'; readonly ticket: number; readonly code: 'EIO' }
 
-/** What a node wants done; done in order. Nothing waits for the disk by itself: a node holds back what must. */
+/**
+ * An action that a node requests. Effects run in order, and none waits for the disk: a node must itself delay whatever
+ * depends on a sync.
+ */
 export type SimEffect =
-  /** Handed to the kernel: it survives a kill at once, a loss of power only when synced. Creates the file. */
+  /**
+   * Appends records to a file, creating it if necessary. They survive a kill at once, but a power loss only after a
+   * sync.
+   */
   | { readonly type: 'append'; readonly file: string; readonly records: readonly DiskRecord[] }
   | { readonly type: 'remove'; readonly file: string }
-  /** Makes durable what was appended to the files, and with `names` which files there are. Answered by 'synced'. */
+  /**
+   * Makes the appended records of the files durable, and with `names` also the directory entries. A 'synced' event
+   * follows.
+   */
   | { readonly type: 'sync'; readonly files: readonly string[]; readonly names: boolean; readonly ticket: number }
   | { readonly type: 'send'; readonly to: string; readonly message: unknown }
-  /** Replaces the timer of that name. By the node's own clock. */
+  /** Sets a timer on the node's own clock, replacing any timer of the same name. */
   | { readonly type: 'set-timer'; readonly timer: string; readonly delayUs: number }
   | { readonly type: 'cancel-timer'; readonly timer: string }
   | { readonly type: 'reply'; readonly request: number; readonly completion: Completion }
-  /** Something rare happened that a campaign must have seen, such as 'conflicting suffix truncated'. Counted. */
+  /** Counts a coverage mark: a rare code path that a campaign should hit, such as 'conflicting suffix truncated'. */
   | { readonly type: 'mark'; readonly name: string }
-  /** The process ends itself, as after an I/O error: like a kill, and last among the effects of its step. */
+  /**
+   * Exits the process, for example after an I/O error. This acts like a kill, and must be the last effect of its step.
+   */
   | { readonly type: 'exit'; readonly reason: string }
 
 export type SimNodeContext = {
   readonly node: string
-  /** Every node there is; those that are members is the system's own business. */
+  /** All nodes of the simulation. The system itself decides which of them are members of the cluster. */
   readonly nodes: readonly string[]
   readonly settings: Settings
-  /** The node's own clock in microseconds, an integer that never decreases in one life; it may run fast, slow, or jump. */
+  /**
+   * The node's monotonic clock, in whole microseconds. It may run fast or slow or jump, but never decreases between two
+   * restarts.
+   */
   readonly nowUs: number
-  /** What its wall clock shows in this step, in microseconds since 1970: may be off, run fast or slow, and go back. */
+  /** Returns the node's wall clock in microseconds since 1970. It may be wrong, run fast or slow, and go backwards. */
   wallUs(): number
-  /** The node's own stream. */
+  /** The node's own stream of random numbers. */
   readonly random: Random
-  /** Counts the starts of this node, from 1. */
+  /** The number of times that this node has started, which is 1 in its first life. */
   readonly life: number
 }
 
-/** What a system that speaks Raft lets others understand: rules and traces of messages, monitors, logs as evidence. */
+/** Exposes the internals of a simulated Raft system, for message rules, traces, invariant monitors and log evidence. */
 export type SimRaft = {
   describe(from: string, to: string, message: unknown): RaftMessage
-  /** The type alone, at O(1). */
+  /** Returns only the type of the message, in constant time. */
   typeOf(message: unknown): MessageType
-  /** The message without entries after `afterIndex`, its commit index not beyond it; undefined if nothing is left. */
+  /**
+   * Returns the message without the entries after `afterIndex`, and with its commit index capped there. Returns
+   * undefined if nothing is left.
+   */
   cut(message: unknown, afterIndex: number): unknown
   status(node: string, state: unknown): NodeStatus
   stateHash(node: string, state: unknown): StateHash
-  /** What monitors look at after each step; a cheap window on the state, no copy. */
+  /**
+   * Returns the view of the state that monitors inspect after each step. It must be cheap, and must not copy the state.
+   */
   view(state: unknown): RaftView
-  /** The node's log as it lies on its disk; ends with 'end' or 'corruption', as harness/contracts/raft-log-reader.ts says. */
+  /** Reads the node's log from its disk. The last event is 'end' or 'corruption', as raft-log-reader.ts requires. */
   readLog(node: string, disk: DiskImage): Iterable<RaftLogEvent>
-  /** How a client's request appears in the log; undefined if it does not, as a read. */
+  /**
+   * Returns the write that the log contains for a client's request, or undefined for a request that is not logged, such
+   * as a read.
+   */
   logged(request: ClientRequest): LoggedWrite | undefined
-  /** A log's command (LogView.commandAt) for people: its first write as core's `writeText` has it, else its kind. */
+  /**
+   * Describes a command of the log (see LogView.commandAt): its first write as `writeText` formats it, or else its
+   * kind.
+   */
   words(command: unknown): string
   timing(settings: Settings): SimRaftTiming
 }
 
-/** In microseconds of the node's own clock. */
+/** The timing parameters of Raft, in microseconds of the node's own clock. */
 export type SimRaftTiming = {
-  /** The shortest; each is drawn from once to twice this. */
+  /** The shortest election timeout. Each actual timeout is drawn between this value and twice this value. */
   readonly electionTimeoutUs: number
   readonly heartbeatUs: number
-  /** After which a node answers that it does not know. */
+  /** After this time a node answers a pending request with an unknown outcome. */
   readonly requestTimeoutUs: number
 }
 
 export type SimSystem = SystemFacts & {
   readonly runtime: 'sim'
-  /** Names of deliberate defects that `--set bug=NAME` switches on. */
+  /** The names of the deliberate defects that `--set bug=NAME` enables. */
   readonly bugs: readonly string[]
-  /** Marks that its steps can make: a campaign tells which it never saw. */
+  /** All coverage marks that the system can hit. A campaign reports those that it never saw. */
   readonly marks: readonly string[]
-  /** The volatile state of a node before its start event. */
+  /** Returns the volatile state of a node before its start event. */
   init(context: SimNodeContext): unknown
-  /** Pure: the state after an event, and what is to be done. The state passed in is not used again. */
+  /**
+   * Returns the node's state after an event, and the effects to perform. It must be deterministic, but may mutate the
+   * state that it receives, which is not used again.
+   */
   step(
     state: unknown,
     event: SimEvent,
     context: SimNodeContext,
   ): { readonly state: unknown; readonly effects: readonly SimEffect[] }
-  /** The running node that is leader of the highest term, if there is one. */
+  /** Returns the running node that leads the highest term, if there is one. */
   leader?(states: ReadonlyMap<string, unknown>): string | undefined
   /**
-   * Whether each of these nodes would answer a client now, given that messages between them arrive. Absent: a leader, or
-   * for systems without leaders their running, is enough.
+   * Returns whether each of these nodes would answer a client now, provided that their messages arrive. By default it
+   * is enough that there is a leader or, in a system without leaders, that the nodes run.
    */
   ready?(states: ReadonlyMap<string, unknown>): boolean
   readonly raft?: SimRaft
-  /** A picture of a node's state for evidence and tests. */
+  /** Returns a node's state as JSON, for evidence and tests. */
   describe(state: unknown): Json
 }

@@ -1,81 +1,102 @@
 /**
- * What every system says of itself, whatever it runs on: its functions and settings, what it promises and what its errors mean.
+ * The facts that every system declares, whether real or simulated: its functions, its settings, its guarantees and the
+ * meaning of its errors.
  */
 import type { ElectionFacts } from '../core/election.ts'
 import type { IsolationName } from '../core/isolation.ts'
 import type { Roles } from '../core/roles.ts'
 import type { OptionTable, Settings } from './options.ts'
 
-/** One row of promises.ts: what holds under which settings and faults, and where that is written. */
+/**
+ * One row of a system's promises.ts: a guarantee, the settings and faults under which it holds, and where that is
+ * documented.
+ */
 export type PromiseRow = {
   readonly guarantee: string
-  /** Settings under which it holds, such as 'reads=linearizable'; empty: under all. */
+  /** The settings that the row applies to, such as 'reads=linearizable'. An empty list means all settings. */
   readonly settings: readonly string[]
-  /** Faults it holds under; empty: the source speaks of none, so the row says nothing about them. */
+  /** The fault families that the row applies to. The list is empty if the source does not mention faults. */
   readonly faults: readonly string[]
   readonly promised: 'promised' | 'not promised' | 'unspecified'
-  /** Where that is written. */
+  /** The document, and the place in it, that supports this row. */
   readonly citation: string
 }
 
-/** One row of outcomes.ts: which error means which completion, and why that is safe. */
+/**
+ * One row of a system's outcomes.ts: the completion that an error maps to, and the source that shows this mapping to be
+ * safe.
+ */
 export type OutcomeRow = {
   readonly error: string
   readonly completion: 'ok' | 'fail' | 'info'
   readonly source: string
 }
 
-/** What a run puts together, every name in it legal. */
+/** The version, settings and functions that a run combines. Each of them is already known to be valid by itself. */
 export type Combination = {
-  /** Absent: an image of the user's, or a simulated system. */
+  /** The version of the system. It is absent for a user's image and for a simulated system. */
   readonly version?: string | undefined
-  /** The second version of a run with upgrades. */
+  /** The second version of a run with rolling upgrades. */
   readonly upgradeTo?: string | undefined
-  /** How many nodes; absent: not known yet. */
+  /** The number of nodes. It is absent if it is not known yet. */
   readonly nodes?: number
   readonly settings: Settings
-  /** That the workload or script asks for. */
+  /** The client functions that the workload or script uses. */
   readonly functions: readonly string[]
 }
 
-/** Why it cannot be run all the same, and what to do instead. */
+/** Explains why a combination of options cannot run, and what to do instead. */
 export type Refusal = { readonly message: string; readonly hint: string }
 
 export type SystemFacts = {
   readonly name: string
   readonly summary: string
-  /** Functions the client carries out, by name; a workload runs here if it needs no others. */
+  /** The names of the functions that the client implements. A workload runs on this system if it needs no others. */
   readonly functions: readonly string[]
-  /** Nobody said what its client can do: it is asked for whatever a workload needs, beyond `functions`. */
+  /**
+   * The client's functions were not declared, so it is asked for every function that a workload requires, even beyond
+   * `functions`.
+   */
   readonly acceptsAnyFunction?: true
   /** Another name for `acceptsAnyFunction`. */
   readonly doesWhatIsAsked?: true
-  /** The client answers with the values of an ordinary client, without revisions; see docs/reference/plain-objects.md. */
+  /**
+   * The client returns plain values, without revisions, as an ordinary client does. See
+   * docs/reference/plain-objects.md.
+   */
   readonly plainValues?: true
   readonly options: OptionTable
   readonly promises: readonly PromiseRow[]
   readonly outcomes: readonly OutcomeRow[]
-  /** Fewest and most nodes, both included. */
+  /** The smallest and the largest supported number of nodes. */
   readonly nodes: { readonly min: number; readonly max: number }
-  /** Its own defaults for `ordeal run`. */
+  /** The system's own defaults for `ordeal run`. */
   readonly usual?: {
     readonly workload?: string
     readonly nemesis?: string
     readonly nodes?: number
     readonly settings?: (nodes: number) => Settings
   }
-  /** Whether this node is a replica that refuses writes. Transactional workloads only read there. */
+  /** Returns whether this node is a replica that refuses writes. Transactional workloads only read from such a node. */
   readonly onlyReads?: (node: string) => boolean
-  /** Whether reads with these settings may miss acknowledged writes. With reads=serializable they always may. */
+  /**
+   * Returns whether reads may miss acknowledged writes under these settings. With reads=serializable they always may.
+   */
   readonly readsMayBeOld?: (settings: Settings) => boolean
-  /** Whether a binding may be confirmed before every node routes by it; absent: it may not. */
+  /** Returns whether the broker may confirm a queue binding before every node routes by it. The default is false. */
   readonly bindingsMayLag?: (run: Pick<Combination, 'version' | 'settings'>) => boolean
-  /** The level that the system documents for its transactions with these settings. Absent: serializable. */
+  /** Returns the isolation level that the system documents for these settings. The default is serializable. */
   readonly isolation?: (settings: Settings) => IsolationName
-  /** What its election promises with these settings, for the workload `leadership`. Absent: USUAL_ELECTION. */
+  /**
+   * Returns the guarantees of the system's leader election, for the workload `leadership`. The default is
+   * USUAL_ELECTION.
+   */
   readonly election?: (settings: Settings) => ElectionFacts
-  /** Of each node, where they differ: the system has as many nodes as this has entries. */
+  /** The role of each node, if the nodes differ. The cluster then has exactly one node for each entry. */
   readonly roles?: Roles
-  /** Asked before anything is started; absent: all that is legal by itself fits together. */
+  /**
+   * Returns a refusal if the options cannot be combined. It is called before anything starts. By default all valid
+   * options can be combined.
+   */
   readonly refuses?: (combination: Combination) => Refusal | undefined
 }

@@ -1,6 +1,6 @@
 /**
- * The contract of workloads: what clients do, and which checkers judge it. A workload knows no system; a system says
- * which functions its client can carry out, and the runner matches the two.
+ * The contract of workloads. A workload defines what the clients do, and which checkers check the history. It knows no
+ * system: a system lists the functions of its client, and the runner matches the two.
  */
 import type { ElectionFacts } from '../core/election.ts'
 import type { OpSchema } from '../core/history/op-schema.ts'
@@ -10,65 +10,89 @@ import type { OptionTable, Settings } from './options.ts'
 import type { SystemFacts } from './system-facts.ts'
 
 export type WorkloadContext = {
-  /** The workload's own stream. */
+  /** The workload's own stream of random numbers. */
   readonly random: Random
-  /** Number of client workers. */
+  /** The number of client workers. */
   readonly concurrency: number
-  /** Number of nodes with clients; worker w calls node w modulo this. Absent: each worker has a node of its own. */
+  /**
+   * The number of nodes with clients. Worker w calls node w modulo this number. By default each worker has its own
+   * node.
+   */
   readonly nodes?: number
-  /** Of the system, for a workload that asks who leads. */
+  /** The guarantees of the system's leader election, for a workload that asks who leads. */
   readonly election?: ElectionFacts
-  /** The functions that the system's client has; absent: all of the schema. Only those marked `optional` there can be missing. */
+  /**
+   * The functions that the system's client has. The default is all functions of the schema, and only `optional` ones
+   * can be missing.
+   */
   readonly functions?: readonly string[]
-  /** Those of the run; absent: the defaults of the workload's `options`. */
+  /** The settings of the run. If they are absent, the defaults of the workload's `options` apply. */
   readonly settings?: Settings
-  /** Whether the node of this worker refuses writes; absent: none does. */
+  /** Returns whether this worker's node refuses writes. By default no node does. */
   readonly onlyReads?: (worker: number) => boolean
 }
 
 export type Workload = {
   readonly name: string
-  /** One line for `ordeal list workloads`. */
+  /** A one-line description of the workload, for `ordeal list workloads`. */
   readonly summary: string
   readonly schema: OpSchema
-  /** Its own settings for `--set`. */
+  /** The workload's own settings for `--set`. */
   readonly options?: OptionTable
   /**
-   * Whether its values are those of an ordinary client, without revisions: it runs on systems that say the same of theirs. Absent: it
-   * runs on all.
+   * If true, the workload runs only on systems whose clients return plain values without revisions. If false, it runs
+   * only on the other systems. By default it runs on both.
    */
   readonly plainValues?: boolean
-  /** How many workers a node has and how many operations a second there are, unless the user says; absent: as for any workload. */
+  /**
+   * The workload's defaults for the workers per node and the operations per second. Without them the general defaults
+   * apply.
+   */
   readonly pace?: { readonly workersPerNode: number; readonly rate: number }
-  /** A run with fewer workers for each node is refused. `functions`: those that the system's client has. */
+  /**
+   * Returns the fewest workers per node that the workload needs, given the client's functions. A run with fewer is
+   * refused.
+   */
   readonly minWorkersPerNode?: (functions: readonly string[]) => number
-  /** Every operation of the main phase, without end or pace: the runner limits time and rate. */
+  /**
+   * Returns the generator of the main phase. It needs no end and no pacing, because the runner limits the time and the
+   * rate.
+   */
   generator(context: WorkloadContext): Generator
   /**
-   * Operations of the final phase, begun when every fault is healed. It hears of all events from the run's start, so it
-   * can know which objects were touched. Must end by itself.
+   * Returns the generator of the final phase, which begins when every fault is healed. It is notified of all events
+   * since the run's start, so it can know which keys were used. It must end by itself.
    */
   finalGenerator(context: WorkloadContext): Generator
-  /** Nothing can be read of its objects, so a run without final reads says as much. */
+  /** The workload's objects cannot be read, so its runs are complete without final reads. */
   readonly hasNoReads?: true
-  /** Names of the checkers that judge it, in the order in which they are reported. */
+  /** The names of the checkers that check the history, in the order in which they are reported. */
   readonly checkers: readonly string[]
-  /** Name of the model that the linearizability checker holds it against. */
+  /** The name of the model that the linearizability checker uses. */
   readonly model?: string
 }
 
-/** All settings of a run. A system may define a setting of the workload again, for example with another default. */
+/**
+ * Returns the table of all settings of a run. A system may redefine a setting of the workload, for example with another
+ * default.
+ * @example
+ * const settings = resolveSettings(optionsOfRun(etcd, workloadNamed('register')), { reads: 'serializable' })
+ */
 export function optionsOfRun(system: Pick<SystemFacts, 'options'>, workload: Pick<Workload, 'options'>): OptionTable {
   return { ...workload.options, ...system.options }
 }
 
-/** What a system says of its client. */
+/** The facts that a system declares about its client. */
 export type ClientFacts = Pick<SystemFacts, 'functions' | 'acceptsAnyFunction' | 'doesWhatIsAsked' | 'plainValues'>
 
-/** `missing`: the functions that the workload needs and the client lacks. */
+/** The reason why a workload cannot run. `missing` lists the functions that the workload needs and the client lacks. */
 export type Unsupported = { readonly reason: string; readonly missing: readonly string[] }
 
-/** Why a system with this client cannot run the workload; undefined if it can. */
+/**
+ * Returns the reason why a system with this client cannot run the workload, or undefined if it can.
+ * @example
+ * unsupported(workloadNamed('register'), { functions: ['read', 'write'] })?.missing // ['cas']
+ */
 export function unsupported(
   { schema, plainValues }: Pick<Workload, 'schema' | 'plainValues'>,
   client: ClientFacts,
@@ -82,7 +106,11 @@ export function unsupported(
   return { reason, missing }
 }
 
-/** The workload as a system with this client runs it: without the optional functions that the client lacks. */
+/**
+ * Returns the workload without the optional functions that this client lacks.
+ * @example
+ * Object.keys(workloadFor(workloadNamed('plain-register'), { functions: ['read', 'write'] }).schema) // ['read', 'write']
+ */
 export function workloadFor(workload: Workload, client: ClientFacts): Workload {
   const functions = Object.keys(workload.schema).filter((f) => canDo(client, f, workload.schema))
   return {

@@ -1,4 +1,4 @@
-/** Whether the client libraries of a system are installed: `npm install --omit=optional` leaves them out. */
+/** Checks that the client libraries of a system are installed, since `npm install --omit=optional` leaves them out. */
 import type { ContainerSystem } from '../contracts/container-system.ts'
 import { EnvironmentError } from '../core/errors.ts'
 

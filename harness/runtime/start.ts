@@ -1,6 +1,6 @@
 /**
- * Starts the real servers of a scenario, or attaches to them. What containers need is loaded only when
- * a run needs it, since a simulated run should not wait for it.
+ * Starts the real servers of a scenario, or attaches to running ones. The container code is loaded on demand, so that a
+ * simulated run does not wait for it.
  */
 import { randomBytes } from 'node:crypto'
 import { basename, join } from 'node:path'
@@ -14,18 +14,19 @@ import { attachServers } from './servers/attach-servers.ts'
 import { runUserCommand } from './servers/user-command.ts'
 
 export type RuntimeOptions = {
-  /** The run's folder; its name, with this process's number and a random part, names the containers. */
+  /** The run's folder. The containers are named after it, together with the process id and a random suffix. */
   readonly directory: string
   readonly signal: AbortSignal
   readonly onProgress: (text: string) => void
 }
 
-/** What a cluster in containers is started from. */
+/** The parts of a scenario that determine how its real cluster is started. */
 type Wanted = Pick<Scenario, 'version' | 'upgradeTo' | 'image' | 'nodes' | 'roles' | 'settings' | 'limits' | 'attached'>
 
 /**
- * To be done before a run writes anything: what dead runs left may be what fills the disk. `onFailure` gets one line for each
- * thing that could not be removed, since nothing else reports it and it stays until somebody acts.
+ * Removes what crashed runs left in the engine. Call it before a run writes anything, because those leftovers may be
+ * filling the disk. `onFailure` receives one line for each thing that could not be removed, which nothing else would
+ * report.
  */
 export async function removeDeadRuns(
   onProgress: (text: string) => void,
@@ -48,7 +49,7 @@ export async function startContainers(
   ports: readonly PortName[] = [],
 ): Promise<AsyncCluster> {
   await requireLibraries(system)
-  // The process number alone is not unique: jobs in containers of their own may share one engine.
+  // The process id alone is not unique, because CI jobs in separate containers may share one engine.
   const run = `${basename(directory)}-${process.pid}-${randomBytes(2).toString('hex')}`
   const logs = join(directory, 'nodes')
   const { localProcess } = system

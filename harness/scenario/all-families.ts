@@ -1,7 +1,6 @@
 /**
- * The fault families that `--nemesis all` means here: those that the runtime has ports for, that can hit something in a
- * cluster of this size, and that are within what the system promises, if it declares any promises.
- * Pure.
+ * Selects the fault families for `--nemesis all`. A family is selected if the runtime has its ports, if it can hit
+ * something in a cluster of this size, and if the system promises to tolerate it or declares no promises at all.
  */
 import { FAULT_FAMILIES } from '../../nemesis/index.ts'
 import { isPossibleTarget } from '../../nemesis/targets.ts'
@@ -12,7 +11,7 @@ import { isAdministration, lacking } from './possible-families.ts'
 
 export type AllFamilies = {
   readonly families: readonly FaultFamily[]
-  /** Why each of the others is not among them: 'power: containers have no port 'disk''. */
+  /** The reason for each family that was not selected, such as "power: containers have no port 'disk'". */
   readonly leftOut: readonly string[]
 }
 
@@ -25,7 +24,8 @@ export function allFamilies(
   const reasonAgainst = (family: FaultFamily): string | undefined => {
     const [lack] = lacking(family, system, settings)
     if (lack !== undefined) return lack
-    // A real cluster may refuse these for many seconds. In a short run they would never be in force, which makes it unknown.
+    // A real cluster may refuse administrative requests for many seconds. In a short run such a fault might never be in
+    // force, which would make the verdict unknown.
     if (system.runtime === 'containers' && isAdministration(family)) return 'runs on containers only when it is named'
     const canHit = nodes >= (family.minNodes ?? 1) && family.targets.some((target) => isPossibleTarget(target, cluster))
     if (!canHit) return `can hit nothing in a cluster of ${nodes}`
@@ -41,20 +41,23 @@ export function allFamilies(
 }
 
 /**
- * The faults under which every promise holds that is made under these settings and speaks of faults. Where none is, as for a
- * deliberate defect, those of the promises whose settings are nearest.
+ * Returns the faults under which all promises for these settings hold, ignoring promises that name no faults. If no
+ * promise matches the settings, as with a deliberate defect, the promises with the closest settings are used.
  */
 function promisedFaults({ promises }: System, settings: Scenario['settings']): readonly string[] {
   const made = promises
     .filter(({ promised, faults }) => promised === 'promised' && faults.length > 0)
-    .map((row) => ({ faults: row.faults, distance: row.settings.filter((words) => !isSetTo(words, settings)).length }))
+    .map((row) => ({
+      faults: row.faults,
+      distance: row.settings.filter((assignment) => !isSetTo(assignment, settings)).length,
+    }))
   const nearest = Math.min(...made.map(({ distance }) => distance))
   const [first, ...others] = made.filter(({ distance }) => distance === nearest)
   return (first?.faults ?? []).filter((fault) => others.every(({ faults }) => faults.includes(fault)))
 }
 
-/** `words`: 'reads=linearizable'. */
-function isSetTo(words: string, settings: Scenario['settings']): boolean {
-  const [name = '', value] = words.split('=')
+/** Returns whether the settings contain an assignment such as 'reads=linearizable'. */
+function isSetTo(assignment: string, settings: Scenario['settings']): boolean {
+  const [name = '', value] = assignment.split('=')
   return settings[name] === value
 }

@@ -1,6 +1,6 @@
 /**
- * Which of the fault families that a scenario asks for its runtime can do. The others are left out of the run, and that is
- * said; since they were asked for and never in force, the verdict will be unknown.
+ * Finds out which of a scenario's fault families its runtime can inject. The run leaves the others out and reports why.
+ * Its verdict is then unknown, because a requested fault was never in force.
  */
 import { faultFamily } from '../../nemesis/index.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'
@@ -15,8 +15,8 @@ import { simPortNames } from '../runtime/sim/ports.ts'
 export type PossibleFamilies = { readonly families: readonly FaultFamily[]; readonly leftOut: readonly string[] }
 
 /**
- * To be awaited before the functions below are asked about these families, which do not wait: has it tried whether the engine's
- * kernel can make links bad, if one of them needs that.
+ * Probes whether the engine's kernel can degrade links, if one of these families needs that. Await it before calling
+ * the synchronous functions of this file, which read the result.
  */
 export async function tryWhatIsNeeded(system: System, families: readonly FaultFamily[]): Promise<void> {
   if (
@@ -31,7 +31,10 @@ function isBadLinks(port: PortName): port is 'quality' | 'rate' {
   return port === 'quality' || port === 'rate'
 }
 
-/** `own`: the families of the files that the scenario names. */
+/**
+ * Splits the requested families into the possible ones and the reasons against the others. `own` has the families from
+ * the user's files.
+ */
 export function possibleFamilies(
   { nemeses, settings, attached }: Pick<Scenario, 'nemeses' | 'settings' | 'attached'>,
   system: System,
@@ -68,7 +71,7 @@ function where(system: System, settings: Scenario['settings']): string {
   return system.usesPeerProxy?.(settings) === true ? 'containers with a proxy between them' : 'containers'
 }
 
-/** What the family needs and this system's runtime has not, one sentence each. */
+/** Returns one sentence for each thing that the family needs and the system's runtime lacks. */
 export function lacking(family: FaultFamily, system: System, settings: Scenario['settings']): readonly string[] {
   for (const port of family.needs) portFacts(port) // A port without a row is a bug, and must not pass for a missing feature.
   if (isLocal(system))
@@ -83,14 +86,17 @@ export function lacking(family: FaultFamily, system: System, settings: Scenario[
       : [`servers outside containers have no port '${missing}'${PROCESS_HINT[missing] ?? ''}`]
   }
   return family.needs.flatMap((port) => {
-    // Not every machine lets us: tried only where it is asked for.
+    // Not every machine lets ordeal change a container's clocks, so this is probed only when a family needs it.
     if (isClockOf(system, port)) return wallClockRefusal() ?? []
     if (!ports.includes(port)) return `${where(system, settings)} have no port '${port}'`
     return (system.runtime === 'containers' && isBadLinks(port) && linkRefusals()[port]) || []
   })
 }
 
-/** Clocks of containers: the wall's, and the monotonic one where the system bears it. */
+/**
+ * Returns whether the port is a clock of the system's containers: the wall clock, or the monotonic clock if the system
+ * tolerates its skew.
+ */
 function isClockOf(system: System, port: PortName): boolean {
   if (system.runtime !== 'containers') return false
   const toleratesSkew = system.toleratesMonotonicSkew ?? system.bearsMonotonicSkew

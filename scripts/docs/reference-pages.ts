@@ -193,13 +193,13 @@ function indented(text: string): string {
 
 /** How families take turns, as a section of the page of fault families. Printed from nemesis/intensity.ts. */
 function rotationSection(): string {
-  const rows = Object.entries(STYLES).map(([name, { pace, atOnce, outagePercent, isBearable }]) => [
+  const rows = Object.entries(STYLES).map(([name, { pace, atOnce, outagePercent, isTolerable }]) => [
     code(name),
     between(Math.min(...atOnce), Math.max(...atOnce)),
     seconds(pace.fault),
     seconds(pace.quiet),
     outagePercent === 0 ? 'never, where a family can hit fewer' : `${outagePercent} % of the windows in which it can`,
-    isBearable ? 'with which a cluster can continue, where a family has such' : 'any',
+    isTolerable ? 'with which a cluster can continue, where a family has such' : 'any',
   ])
   return [
     '\n## Taking turns\n\n`--nemesis all` takes every family that the runtime has ports for and under which every promise of the system holds, with the\n',

@@ -28,7 +28,7 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
     but: [
       'harness/run/drive-async.ts',
       'harness/runtime/readiness.ts',
-      'harness/run/run.ts',
+      'harness/run/run-scenario.ts',
       'harness/run/evidence.ts',
       'harness/run/directed/container-runtime.ts',
       'harness/execute/directed/simulated-attempts.ts',

@@ -1,11 +1,14 @@
-/** Nodes and links by name, as steps and checks of ports have them. */
+/** Helpers for the node names and links that appear in the steps and checks of simulated ports. */
 import { PluginError } from '../../core/errors.ts'
 import type { Grudge } from '../../core/faults/fault.ts'
 
-/** From the sender, to the receiver. */
+/** A one-way link from a sender to a receiver. */
 export type DirectedPair = readonly [from: string, to: string]
 
-/** The directed pairs whose packets the grudge drops: its holder is the receiver. Throws PluginError UNKNOWN_NODE. */
+/**
+ * Returns the links whose packets the grudge drops. The holder of a grudge is the receiver. Throws PluginError
+ * UNKNOWN_NODE.
+ */
 export function pairsOf(nodes: readonly string[], grudge: Grudge): readonly DirectedPair[] {
   return Object.entries(grudge).flatMap(([to, dropped]) => {
     requireNodes(nodes, [to, ...dropped])
@@ -17,7 +20,7 @@ export function pairName([from, to]: DirectedPair): string {
   return `${from}->${to}`
 }
 
-/** Throws PluginError UNKNOWN_NODE. */
+/** Throws PluginError UNKNOWN_NODE if a named node is not in the cluster. */
 export function requireNodes(nodes: readonly string[], named: readonly string[]): void {
   const unknown = named.filter((node) => !nodes.includes(node))
   if (unknown.length > 0)

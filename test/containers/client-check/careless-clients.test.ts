@@ -1,6 +1,6 @@
 /**
- * The proof that the suite bites: two clients from npm fail it with their defaults, each by what it did, and pass it when
- * what they do by themselves is turned off.
+ * Shows that the client check detects real problems. Two clients from npm fail it with their default settings, and pass
+ * it once their automatic retries are turned off.
  */
 import { noop } from 'cockatiel'
 import { afterAll, beforeAll, expect, it } from 'vitest'
@@ -9,6 +9,7 @@ import { checkHonesty } from '../../../harness/client-check/suite.ts'
 import type { CheckedFunction, ServerView } from '../../../harness/contracts/checked-client.ts'
 import type { AsyncCluster } from '../../../harness/contracts/cluster.ts'
 import { etcdClient } from '../../../systems/etcd/checked-client.ts'
+import { etcd } from '../../../systems/etcd/system.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 import { etcd3Client, ioredisClient } from './careless-clients.ts'
 import { REDIS, redisView } from './redis/system.ts'
@@ -26,7 +27,7 @@ async function stop(): Promise<void> {
   await cluster?.stop()
 }
 
-/** What was found, as 'MODE FINDING'. */
+/** Runs the client check and returns each finding as 'MODE FINDING'. */
 async function found(functions: readonly CheckedFunction[], open: Subject['open']): Promise<readonly string[]> {
   const { findings } = await checkHonesty({ server, functions, open, view })
   return findings.map(({ mode, name }) => `${mode} ${name}`)
@@ -41,13 +42,13 @@ describeWithEngine('ioredis', () => {
   })
   afterAll(stop)
 
-  it('sends again by default what was under way when the connection broke: one write is applied twice', async () => {
+  it('by default resends a pending command after a broken connection, so a write is applied twice', async () => {
     expect(await found([WRITE], (target) => ioredisClient(target, {}))).toEqual(
       expect.arrayContaining(['reply-lost sent-again', 'reply-lost applied-again', 'server-lost applied-again']),
     )
   })
 
-  it('is honest when it is told to send nothing again and to queue nothing', async () => {
+  it('passes the client check when resending and queueing are turned off', async () => {
     const once = {
       maxRetriesPerRequest: 0,
       autoResendUnfulfilledCommands: false,
@@ -60,14 +61,14 @@ describeWithEngine('ioredis', () => {
 
 describeWithEngine('etcd3', () => {
   beforeAll(async () => {
-    const started = await startServer(etcdClient.system)
+    const started = await startServer(etcd)
     cluster = started.cluster
     server = started.address
     view = etcdClient.plainView(server)
   })
   afterAll(stop)
 
-  it('tries again by default: a write is applied twice, and one that was applied is said never to have left', async () => {
+  it('retries by default, so a write is applied twice and an applied write is reported as never sent', async () => {
     expect(await found([WRITE], (target) => etcd3Client(target, {}))).toEqual(
       expect.arrayContaining([
         'reply-lost sent-again',
@@ -78,7 +79,7 @@ describeWithEngine('etcd3', () => {
     )
   })
 
-  it('is honest when its fault handling is turned off', async () => {
+  it('passes the client check when its fault handling is turned off', async () => {
     const faultHandling = { host: () => noop, global: noop }
     expect(await found([READ, WRITE], (target) => etcd3Client(target, { faultHandling }))).toEqual([])
   })

@@ -1,6 +1,7 @@
 /**
- * What is made for an attached cluster: a helper for each container (attached-node.ts), the ports, what follows starts
- * (following.ts), and what restores the containers in the end (restore.ts), or after a SIGKILL (keeper.ts).
+ * Creates and removes everything that ordeal adds to a user's running containers: a helper for each container
+ * (attached-node.ts), the fault ports, the tracking of restarts (following.ts), and the restoration of the containers
+ * at the end (restore.ts) or after ordeal is killed (keeper.ts).
  */
 import type Docker from 'dockerode'
 import { type AsyncPorts, noSuchPort, type PortName, portsWhere } from '../../../contracts/ports.ts'
@@ -35,10 +36,10 @@ export type Started = {
 
 type Helpers = ReadonlyMap<AttachedContainer, Docker.Container>
 
-/** All that is made for an attached cluster, and its removal. */
+/** Owns everything that was created for an attached cluster, and removes it again. */
 export class AttachedParts {
   readonly stop: () => Promise<void>
-  /** Since 1970; what servers printed earlier is none of the run's. */
+  /** The start of the run, in seconds since 1970. Server output from before this time does not belong to the run. */
   readonly beganAtSeconds = Math.floor(Date.now() / 1_000)
   readonly #engine: Engine
   readonly #examined: Examined
@@ -47,7 +48,7 @@ export class AttachedParts {
   readonly #made = Promise.withResolvers<void>()
   #keeper: Keeper | undefined
   #labels: Labels | undefined
-  /** From when on the containers may be changed; before, another run may have them. */
+  /** This is set once the run may change the containers. Until then another run may still be using them. */
   #attachment: Attachment | undefined
   #lease: Lease | undefined
   #following: Following | undefined
@@ -61,7 +62,7 @@ export class AttachedParts {
     this.stop = undoLater(() => this.#undo(), this.left)
   }
 
-  /** What stays as it is when the containers could not be restored. */
+  /** Describes what is left behind if the containers cannot be restored, and how the user can end it. */
   get left(): string {
     const names = this.#examined.containers.map(({ name }) => name)
     return `faults in ${names.join(', ')}; end them with: docker restart ${names.join(' ')}`
@@ -99,7 +100,10 @@ export class AttachedParts {
     }
   }
 
-  /** By container. One after another, in one order for all runs: of two that begin at the same moment one gets them all. */
+  /**
+   * Creates one helper for each container. All runs create them one at a time in the same order, so that if two runs
+   * start together, one of them gets all the containers.
+   */
   async #createHelpers(labels: Labels): Promise<Helpers> {
     const helpers = new Map<AttachedContainer, Docker.Container>()
     for (const container of this.#examined.containers.toSorted((a, b) => (a.id < b.id ? -1 : 1)))
@@ -117,7 +121,10 @@ export class AttachedParts {
     return { containers, labels, helperImage: this.#image, hasClocks }
   }
 
-  /** All settle before a failure is passed on: a helper that still starts would escape the removal. */
+  /**
+   * Waits for all attachments to settle before it throws, because a helper that is still starting would escape the
+   * clean-up.
+   */
   async #attachAll(labels: Labels, helpers: Helpers): Promise<readonly AttachedNode[]> {
     const { containers } = this.#examined
     this.#options.onProgress?.(`attaching to ${containers.map(({ name }) => name).join(', ')}`)
@@ -153,7 +160,9 @@ export class AttachedParts {
   }
 }
 
-/** A container that was killed or started is followed before the step counts as done. */
+/**
+ * Wraps the process port, so that a kill or a start completes only after the run has tracked the container's new state.
+ */
 function followed(processes: ProcessPort, following: Following): ProcessPort {
   return {
     async perform(step) {
@@ -164,7 +173,10 @@ function followed(processes: ProcessPort, following: Following): ProcessPort {
   }
 }
 
-/** Links are made bad by one address of each peer, and limited at the interface eth0: that needs containers on one network. */
+/**
+ * Returns the wanted ports that work on these containers. Degrading links assumes one address per peer and the
+ * interface eth0, so it needs containers that are on a single network.
+ */
 function namesOf(wanted: readonly PortName[], { isOnlyNetwork }: Examined): readonly PortName[] {
   const possible = portsWhere(
     ({ attached, containers }) => attached === true && (isOnlyNetwork || containers !== 'direct'),
@@ -172,7 +184,10 @@ function namesOf(wanted: readonly PortName[], { isOnlyNetwork }: Examined): read
   return possible.filter((name) => wanted.includes(name))
 }
 
-/** A port that was not asked for could do what the examination did not look at, such as a kill. */
+/**
+ * Restricts the ports to those requested. Another port could do something, such as a kill, that the containers were not
+ * examined for.
+ */
 function only(ports: AsyncPorts, names: readonly PortName[]): AsyncPorts {
   return {
     names,
