@@ -1,6 +1,6 @@
 /**
  * Two serializable transactions each read the key that the other writes, so one must fail. PostgreSQL commits both if many others
- * commit while one of them is open: docs/systems/postgres.md. Each step waits for the one before it, so the order is fixed.
+ * commit while one of them is open: docs/findings/postgres.md. Each step waits for the one before it, so the order is fixed.
  */
 import type { ClientRequest } from '../contracts/client.ts'
 import {
