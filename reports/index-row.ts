@@ -1,28 +1,30 @@
 /**
- * One run in the index of runs: what its record says, or why it says nothing. A record is read with doubt, since a folder may
- * be half written, of another version, or not a run at all.
- * Pure.
+ * Turns the record of a run into a row of the index, or explains why that is not possible. No field of the record is
+ * trusted, because a folder may be half written, come from another version, or not be a run at all.
  */
 import { headlineOf, severityOf } from '../harness/core/results/anomaly-kinds.ts'
 import { chosenSettings } from './chosen-settings.ts'
 
 export type IndexRow = {
-  /** Of the run's folder below the index: 'NAME/TIME-SEED'. */
+  /** The two segments of the run's folder, relative to the index: 'NAME/TIME-SEED'. */
   readonly path: readonly [name: string, run: string]
   readonly startedAt: string
   readonly system: string
   readonly workload: string
   readonly nemeses: string
   readonly verdict: 'valid' | 'invalid' | 'unknown' | 'broken'
-  /** What broke, or why nothing is known, in a few words; of a directed scenario its outcome, too. */
+  /**
+   * A short statement of what broke, or of why the verdict is unknown. For a directed scenario it begins with the
+   * outcome.
+   */
   readonly found: string
-  /** Names of all anomalies. */
+  /** The names of the first six kinds of anomaly, separated by commas. */
   readonly anomalies: string
-  /** In the order of COMPARED: what two runs are compared by, beside the above. */
+  /** Further values by which two runs are compared, in the order of `COMPARED`. */
   readonly compared: readonly string[]
 }
 
-/** What two runs may differ in. */
+/** The names of the values in `IndexRow.compared`. */
 export const COMPARED = [
   'Settings',
   'Nodes',
@@ -39,7 +41,7 @@ const VERDICTS = ['valid', 'invalid', 'unknown'] as const
 
 type Fields = { readonly [name: string]: unknown }
 
-/** `record`: the parsed record.json. Of a run or of an attempt of a directed scenario. */
+/** `record` is the parsed record.json of a run, or of an attempt of a directed scenario. */
 export function indexRow(path: IndexRow['path'], record: unknown): IndexRow {
   const { scenario, plan, startedAt, outcome, results, ...rest } = fields(record)
   const verdict = VERDICTS.find((each) => each === rest['verdict'])
@@ -121,7 +123,7 @@ function word(json: unknown): string {
   return typeof json === 'string' ? json : ''
 }
 
-/** A number or text; empty for anything else. */
+/** Converts a number or a string to text. Any other value gives the empty string. */
 function number(json: unknown): string {
   return typeof json === 'number' ? String(json) : word(json)
 }

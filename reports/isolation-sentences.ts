@@ -1,4 +1,4 @@
-/** Transactions and their anomalies in words, for pages and terminals. */
+/** Describes transactions and isolation anomalies in words, for pages and terminals. */
 import { guaranteeNamed, ISOLATION_NAMES, type IsolationName, type Statement } from '../harness/core/isolation.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
 import type { Anomaly, IsolationWitness } from '../harness/core/verdict.ts'
@@ -12,7 +12,10 @@ const LEVEL_WORDS: { readonly [name in IsolationName]?: string } = {
   serializable: 'serializability',
 }
 
-/** 'snapshot isolation', 'serializability in real-time order'. */
+/**
+ * Returns the readable name of an isolation level, such as 'snapshot isolation' or 'serializability in real-time
+ * order'.
+ */
 export function levelWords(name: string): string {
   if (!ISOLATION_NAMES.includes(name as IsolationName)) return name
   const { level, sessionOrder, realTime } = guaranteeNamed(name)
@@ -20,25 +23,28 @@ export function levelWords(name: string): string {
   return `${LEVEL_WORDS[level] ?? level.replaceAll('-', ' ')}${order}`
 }
 
-/** 'write skew (G2-item)'. */
+/** Returns the readable name of an anomaly, such as 'write skew (G2-item)'. */
 export function anomalyWords({ name, isolation }: Anomaly): string {
   const phenomenon =
     isolation?.phenomenon.startsWith('G') === true ? ` (${isolation.phenomenon}${orderSuffix(isolation)})` : ''
   return `${name.replace(/(?<!^non|^anti)-/g, ' ')}${phenomenon}`
 }
 
-/** As in Elle, the name of a cycle says which order of the clients it needs. */
+/** As in Elle, the name of a cycle gets a suffix if the cycle needs a real-time edge or a session edge. */
 function orderSuffix({ cycle }: IsolationWitness): string {
   const kinds = cycle.map(({ kind }) => kind)
   return kinds.includes('real-time') ? '-realtime' : kinds.includes('session') ? '-process' : ''
 }
 
-/** The weakest broken level leads. */
+/** The headline names the weakest isolation level that the anomaly breaks. */
 export function isolationHeadline(anomaly: Anomaly, { breaks }: IsolationWitness): string {
   return `${levelWords(breaks).replace(/^./, (letter) => letter.toUpperCase())} is broken: ${anomalyWords(anomaly)}`
 }
 
-/** Which level was checked, and what else the history shows. Empty for a run without transactions. */
+/**
+ * Returns sentences that name the checked isolation level, and the anomalies in the history that this level allows. The
+ * list is empty for a run without transactions.
+ */
 export function levelSentences({ results, scenario }: RunRecord): readonly string[] {
   const result = results.find(({ checker }) => checker === 'isolation')
   if (typeof result?.stats['level'] !== 'string') return []
@@ -54,7 +60,10 @@ export function levelSentences({ results, scenario }: RunRecord): readonly strin
   ]
 }
 
-/** The headline names the weakest broken level, which the checked level implies. */
+/**
+ * Explains that the checked level implies the weaker level that the headline names. The text is empty if both levels
+ * are the same.
+ */
 function relationWords(checked: string, broken = checked): string {
   if (broken === checked) return ''
   if (checked.endsWith('repeatable-read') && broken.endsWith('serializable'))
@@ -62,7 +71,10 @@ function relationWords(checked: string, broken = checked): string {
   return `, which includes the weaker ${levelWords(broken)}, so both are broken`
 }
 
-/** Of a long list it shows the end, where versions differ. */
+/**
+ * Describes one statement of a transaction. A long list is cut to its last elements, because that is where its versions
+ * differ.
+ */
 export function statementWords([f, key, operand]: Statement, isAnswered: boolean): string {
   const shown =
     Array.isArray(operand) && operand.length > ELEMENTS_SHOWN

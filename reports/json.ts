@@ -1,6 +1,6 @@
 /**
- * The record as JSON: the text of record.json and of `--json`. The same record gives the same bytes: the record's own
- * fields come in the order of its type, all others by name.
+ * Serializes a run's record for record.json and `--json`. The same record always gives the same bytes, because the main
+ * fields come in a fixed order and all other fields are sorted by name.
  */
 import type { RunRecord } from '../harness/core/results/record.ts'
 

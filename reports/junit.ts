@@ -1,10 +1,12 @@
 /**
- * The record as JUnit XML: the scenario is a suite, each checker a test case. Invalid is a failure, unknown an error,
- * not applicable a skip. A run that did what `--expect` asked for passes.
+ * Renders a run's record as JUnit XML, with the scenario as the suite and each checker as a test case. An invalid
+ * result is a failure, an unknown result is an error, and a checker that does not apply is skipped. A run that met its
+ * `--expect` passes.
  *
- * GitLab, Jenkins and GitHub's actions tell test cases apart by class and name, and show one of those that are equal. So
- * the class names the run; Jenkins takes what is before its last dot for a package. GitLab shows the text of a skip, not its
- * message. Control characters that XML 1.0 (section 2.2) forbids are written out as \uXXXX.
+ * GitLab, Jenkins and GitHub actions identify a test case by class and name, and show only one of several equal cases.
+ * The class name therefore identifies the run. Jenkins treats the part before its last dot as a package. GitLab shows
+ * the text of a skipped case but not its message. Control characters that XML 1.0 (section 2.2) forbids are written as
+ * \uXXXX.
  */
 import type { RunRecord } from '../harness/core/results/record.ts'
 import type { Scenario } from '../harness/core/scenario.ts'
@@ -17,7 +19,7 @@ import { clipped, visible } from './visible.ts'
 
 export type Case = {
   readonly name: string
-  /** Further ones, such as `file` and `time`. */
+  /** Further XML attributes of the test case, such as `file` and `time`. */
   readonly attributes?: { readonly [name: string]: string | number }
   readonly result: 'passed' | 'failure' | 'error' | 'skipped'
   readonly type?: string
@@ -56,7 +58,10 @@ export function countAttributes(cases: readonly Case[]): string {
   return `tests="${cases.length}" failures="${tally('failure')}" errors="${tally('error')}" skipped="${tally('skipped')}"`
 }
 
-/** Differs between the runs of one job: 'etcd-register-kill 3.7.3 reads=serializable, 3 nodes, 60 s, 5 clients at 100/s, seed 7'. */
+/**
+ * Returns a name that distinguishes the runs of one CI job, such as 'etcd-register-kill 3.7.3 reads=serializable, 3
+ * nodes, 60 s, 5 clients at 100/s, seed 7'.
+ */
 function runName(scenario: Scenario): string {
   const { name, version, image, nodes, timeMs, concurrency, rate, seed } = scenario
   const targets = scenario.nemeses.flatMap(({ family, target, role = target }) =>
@@ -67,7 +72,7 @@ function runName(scenario: Scenario): string {
   return [what.join(' '), counted(nodes, 'node'), `${timeMs / 1000} s`, clients, `seed ${seed}`].join(', ')
 }
 
-/** The schema's dateTime has neither zone nor fractions; it is UTC. */
+/** The JUnit schema allows neither a time zone nor fractions of a second in a timestamp. The time is in UTC. */
 function timestamp({ startedAt }: RunRecord): string {
   return startedAt.replace(/(\.\d+)?Z$/, '')
 }
@@ -110,7 +115,10 @@ function sentences({ anomalies, reason }: CheckResult): readonly string[] {
   return [...shown, ...more, ...(reason === undefined ? [] : [reason])]
 }
 
-/** A case of its own where no checker accounts for the run's verdict, so that such a run is never green, nor empty. */
+/**
+ * Adds a test case for the run itself if no checker accounts for its verdict, so that the report is never empty and a
+ * failed run never looks passed.
+ */
 function runCase(record: RunRecord): readonly Case[] {
   const verdicts = record.results.flatMap(({ verdict }) => (verdict === 'not-applicable' ? [] : [verdict]))
   if (record.results.length > 0 && record.verdict === mergeVerdicts(verdicts) && verdicts.length > 0) return []
@@ -135,12 +143,15 @@ export function caseLines({ name, attributes = {}, result, type, message, text }
   return `${open}>\n      ${body}\n    </testcase>`
 }
 
-/** Text of an element. */
+/** Escapes text for use inside an XML element. */
 function content(text: string): string {
   return visible(text).replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;')
 }
 
-/** Attribute values lose newlines and tabs when read (XML 1.0, 3.3.3) unless written as references. */
+/**
+ * Escapes text for an XML attribute. Newlines and tabs become character references, because parsers would otherwise
+ * turn them into spaces (XML 1.0, 3.3.3).
+ */
 export function attribute(text: string): string {
   return content(text).replaceAll('"', '&quot;').replaceAll('\n', '&#10;').replaceAll('\t', '&#9;')
 }

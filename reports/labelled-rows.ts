@@ -1,11 +1,14 @@
-/** Fits labelled rows of text into a number of lines. */
+/** Fits labelled rows of text into a limited number of lines. */
 import { wrapped } from './format.ts'
 import { clipped, visibleLine } from './visible.ts'
 
-/** An optional row is shown whole or not at all. */
+/** An optional row is either shown in full or dropped. It is never shortened. */
 export type Row = { readonly label: string; readonly text: string; readonly isOptional?: boolean }
 
-/** Drops optional rows, the longest first. Then shortens the longest rows; each keeps one line. */
+/**
+ * While the rows need more than `height` lines, this first drops optional rows, the longest first. It then shortens the
+ * longest rows, but leaves at least one line of each.
+ */
 export function fitRows(
   rows: readonly Row[],
   width: number,

@@ -1,10 +1,10 @@
-/** The figures of a run of the workload `leadership`, for its report. */
+/** Formats the figures of the workload `leadership` for a run's report. */
 import { figuresOf } from '../harness/core/election.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
 import { count, counted } from './format.ts'
 import type { Row } from './labelled-rows.ts'
 
-/** None for other workloads. */
+/** Returns no rows for other workloads. */
 export function leadershipRows({ results }: RunRecord): readonly Row[] {
   const figures = figuresOf(results)
   if (figures === undefined) return []

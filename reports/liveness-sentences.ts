@@ -1,17 +1,17 @@
 /**
- * The liveness row: whether the system came back after the last heal, and what was done for it.
- * Says nothing of safety.
+ * Builds the report's row on liveness, which says whether the system recovered after the last fault was healed and
+ * which nodes had to be restarted. The row says nothing about safety.
  */
 import type { RunRecord } from '../harness/core/results/record.ts'
 import { seconds } from './format.ts'
 
 export type LivenessRow = {
-  /** `never`: the run is unknown for it. */
+  /** How the system recovered. `never` makes the verdict of the run unknown. */
   readonly came: 'by itself' | 'restarted' | 'never'
   readonly words: string
 }
 
-/** Undefined where nobody can tell which node hangs, and where nothing was to be healed and nothing hung. */
+/** Returns undefined if the system cannot report which node is stuck, or if the run had no faults and no stuck node. */
 export function livenessRow({ liveness, faults }: RunRecord): LivenessRow | undefined {
   if (liveness === undefined) return undefined
   const { healedNs, steps, backNs } = liveness

@@ -1,6 +1,6 @@
 /**
- * Operations as a reader sees them: an invocation and its completion as one thing, with one line that says it all.
- * Knows only the history, never what a workload's values mean.
+ * Joins an invocation and its completion into one operation for display, with a one-line description. This file knows
+ * only the history's format, and not what a workload's values mean.
  */
 import type { History } from '../harness/core/history/history.ts'
 import { NEMESIS, NO_NAME, NO_PAIR } from '../harness/core/history/history.ts'
@@ -8,29 +8,32 @@ import type { ClientOp } from '../harness/core/history/op.ts'
 import { value } from './format.ts'
 import { clipped, visibleLine } from './visible.ts'
 
-/** Of functions and error codes, which are words unless something is wrong. */
+/** Function names and error codes are cut to this length. They are normally much shorter. */
 const NAME_LENGTH = 32
 
 export type OperationView = {
-  /** Index of the invocation; names the operation. */
+  /** The history index of the invocation, which identifies the operation. */
   readonly index: number
   readonly process: number
   readonly f: string
   readonly key?: string
   readonly node?: string
   readonly startNs: number
-  /** Absent when the history ends before any completion. */
+  /** The time of completion. It is absent if the history ends before the operation completes. */
   readonly endNs?: number
   readonly outcome: 'ok' | 'fail' | 'info'
-  /** 'write 7'. */
+  /** The invocation as text, such as 'write 7'. */
   readonly asked: string
-  /** '[12, 7]', 'ok', 'fail (timeout)', 'unknown (timeout)', 'never completed'. */
+  /** The completion as text, such as '[12, 7]', 'ok', 'fail (timeout)', 'unknown (timeout)' or 'never completed'. */
   readonly result: string
-  /** The system's own text where it did not end ok. */
+  /** The code and message of the error, if the operation did not end ok. */
   readonly error?: string
 }
 
-/** The index of the invocation that the op at `index` belongs to; undefined for a fault's op or an index not there. */
+/**
+ * Returns the index of the invocation that the op at `index` belongs to. The result is undefined for an op of the
+ * nemesis, and for an index outside the history.
+ */
 export function invocationOf(history: History, index: number): number | undefined {
   const { process, type, pair } = history.columns
   if (!Number.isInteger(index) || index < 0 || index >= history.length || process[index] === NEMESIS) return undefined
@@ -40,8 +43,9 @@ export function invocationOf(history: History, index: number): number | undefine
 }
 
 /**
- * The operations that the ops at `indices` belong to, each once, in order of invocation. Of more than `most` the first
- * three quarters and the last: an anomaly shows in how it begins and how it ends.
+ * Returns the distinct operations that the ops at `indices` belong to, in order of invocation. If there are more than
+ * `most`, three quarters of the result come from the start and one quarter from the end, because an anomaly shows in
+ * how its witness begins and ends.
  */
 export function operationsOf(history: History, indices: readonly number[], most = Number.POSITIVE_INFINITY) {
   const invocations = new Set<number>()
@@ -56,7 +60,7 @@ export function operationsOf(history: History, indices: readonly number[], most 
   return { total: sorted.length, firstCount, operations: shown.map((index) => operationView(history, index)) }
 }
 
-/** The operation invoked at `index`, with values of at most `length` characters each. */
+/** Describes the operation that was invoked at `index`. Each value is cut to `length` characters. */
 export function operationView(history: History, index: number, length = 48): OperationView {
   const invocation = history.op(index) as ClientOp
   const pair = history.columns.pair[index] as number
@@ -87,22 +91,28 @@ function resultOf(invocation: ClientOp, completion: ClientOp | undefined, length
   return invocation.value !== null && shown === value(invocation.value, length) ? 'ok' : shown
 }
 
-/** The operation in one line: 'write 7 → [12, 7]'. */
+/** Formats an operation on one line, such as 'write 7 → [12, 7]'. */
 export function operationLabel(operation: OperationView): string {
   return `${operation.asked} → ${operation.result}`
 }
 
-/** Decimals of a second that tell the ends of each of them apart: milliseconds, or microseconds in a simulator. */
+/**
+ * Returns the number of decimals for times in seconds: 3, or 6 if an operation took less than a millisecond, as happens
+ * in the simulator.
+ */
 export function decimalsFor(operations: readonly OperationView[]): number {
   return operations.some(({ startNs, endNs }) => endNs !== undefined && endNs - startNs < 1e6) ? 6 : 3
 }
 
-/** Columns of the history, for those who must look at millions of ops without building each. */
+/**
+ * Tests whether the op at `index` is a client's invocation. It reads only the history's columns, so callers can scan
+ * millions of ops without building an object for each.
+ */
 export function isInvocation(history: History, index: number): boolean {
   return history.columns.process[index] !== NEMESIS && history.columns.type[index] === 0
 }
 
-/** The number that `key` has in the key column; undefined where no op has it. */
+/** Returns the number that stands for `key` in the history's key column, or undefined if no op has this key. */
 export function keyNumber(history: History, key: string | undefined): number | undefined {
   if (key === undefined) return undefined
   const number = history.columns.keys.indexOf(key)

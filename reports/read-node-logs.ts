@@ -1,7 +1,7 @@
 /**
- * Reads, from the logs that containers left in the folder of a run, what is around the moments of its witnesses. A log may
- * be as long as it likes: a moment is found by halving, and at most a few hundred kilobytes around it are read.
- * Reads files, and gives nothing where there are none: a page without them is still a page.
+ * Reads the log lines around each witness from the container logs in a run's folder. A log may be of any size, because
+ * a binary search finds the moment and only a few hundred kilobytes around it are read. A missing or unreadable file
+ * gives no lines and no error, because the report is useful without them.
  */
 import { closeSync, fstatSync, openSync, readdirSync, readSync } from 'node:fs'
 import { join } from 'node:path'
@@ -13,7 +13,10 @@ const MOST_NODES = 16
 const PROBE_BYTES = 16_384
 const WINDOW_BYTES = 400_000
 
-/** A window for each moment. Empty of a simulated run, of one that found nothing, and of one whose wall clock is not known. */
+/**
+ * Returns the log lines around the end of each witness. The list is empty if the run was simulated, found no anomaly,
+ * or has no recorded wall-clock start.
+ */
 export function readNodeLogs(directory: string, record: RunRecord, history: History): readonly LogWindow[] {
   const zeroMs = Date.parse(record.zeroAt ?? '')
   const moments = logMoments(record, history)
@@ -57,7 +60,10 @@ function linesIn(path: string, zeroMs: number, atNs: number): ReturnType<typeof 
   }
 }
 
-/** About where lines of `atNs` begin: lines are in the order of their time stamps, or nearly so. */
+/**
+ * Finds the approximate byte offset of the lines written at `atNs`. It assumes that the lines are nearly in order of
+ * time.
+ */
 function offsetOf(file: number, zeroMs: number, atNs: number): number {
   let low = 0
   let high = fstatSync(file).size

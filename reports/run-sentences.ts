@@ -1,11 +1,11 @@
-/** The words in which every renderer speaks of a run's result, so that terminal, JUnit and page say the same. */
+/** The phrases about a run's result that all renderers share, so that the terminal, JUnit and the page agree. */
 
 import { quoted } from '../harness/core/replay-command.ts'
 import type { OpCounts, RunRecord } from '../harness/core/results/record.ts'
 import type { Anomaly, CheckResult, Verdict } from '../harness/core/verdict.ts'
 import { count, seconds } from './format.ts'
 
-/** Never colour alone: a verdict is a word with a symbol. */
+/** Each verdict has a symbol, so that it never depends on colour alone. */
 export const VERDICT_SYMBOL: Readonly<Record<CheckResult['verdict'], string>> = {
   valid: '✓',
   invalid: '✗',
@@ -13,7 +13,7 @@ export const VERDICT_SYMBOL: Readonly<Record<CheckResult['verdict'], string>> = 
   'not-applicable': '–',
 }
 
-/** What was tested, shortest form first: 'etcd 3.7.3', 'register', '5 nodes', 'seed 7'. */
+/** Returns short phrases on what was tested, such as 'etcd 3.7.3', 'register', '5 nodes' and 'seed 7'. */
 export function runFacts({ scenario, versions }: RunRecord): readonly string[] {
   const version = scenario.version ?? versions[scenario.system]
   const second = scenario.upgradeTo === undefined ? '' : ` and ${scenario.upgradeTo}`
@@ -25,18 +25,27 @@ export function runFacts({ scenario, versions }: RunRecord): readonly string[] {
   ]
 }
 
-/** The command that repeats the run: short where its folder is known, since that holds every choice. */
+/**
+ * Returns the command that repeats the run. If the run's folder is known, the command only names that folder, which
+ * stores all options.
+ */
 export function againCommand({ replay }: RunRecord, folder: string | undefined): string {
   return folder === undefined || !replay.startsWith('ordeal run ') ? replay : `ordeal run ${quoted(folder)}`
 }
 
-/** 'invalid:stale-read', as written after --expect; undefined where nothing was expected. */
+/**
+ * Returns the expectation as it is written after --expect, such as 'invalid:stale-read', or undefined if there was
+ * none.
+ */
 export function expectationWords({ scenario: { expect } }: RunRecord): string | undefined {
   if (expect === undefined) return undefined
   return expect.anomaly === undefined ? expect.verdict : `${expect.verdict}:${expect.anomaly}`
 }
 
-/** What the run ends with: 'as expected' only where something was asked for. */
+/**
+ * Rates a run as good, bad or doubtful. If the run had an expectation, meeting it is good even when the verdict is
+ * invalid.
+ */
 export function outcomeOf(record: RunRecord): 'good' | 'bad' | 'doubtful' {
   if (record.expectationMet !== undefined) return record.expectationMet ? 'good' : 'bad'
   return ({ valid: 'good', invalid: 'bad', unknown: 'doubtful' } as const satisfies Record<Verdict, string>)[
@@ -44,7 +53,7 @@ export function outcomeOf(record: RunRecord): 'good' | 'bad' | 'doubtful' {
   ]
 }
 
-/** Where the main phase was ended before its time; empty of a run that went to its end. */
+/** Describes where --stop-on-violation ended the main phase early. The list is empty if the run went to its end. */
 export function stoppedWords({ stopped }: RunRecord): readonly string[] {
   if (stopped === undefined) return []
   return [`by --stop-on-violation at ${seconds(stopped.timeNs)}, op ${stopped.op}: ${stopped.sentence}`]
@@ -52,7 +61,10 @@ export function stoppedWords({ stopped }: RunRecord): readonly string[] {
 
 export type FoundAnomaly = { readonly checker: string; readonly anomaly: Anomaly }
 
-/** All anomalies with the checker that found each; first one of every name, then the others, so that kinds come first. */
+/**
+ * Returns all anomalies with the checker that found each. The first anomaly of each kind comes before all repeats, so
+ * that a truncated list still shows the different kinds.
+ */
 export function anomaliesOf(record: RunRecord): readonly FoundAnomaly[] {
   const all = record.results.flatMap(({ checker, anomalies }) => anomalies.map((anomaly) => ({ checker, anomaly })))
   const seen = new Set<string>()
@@ -66,10 +78,13 @@ export function anomaliesOf(record: RunRecord): readonly FoundAnomaly[] {
   return [...first, ...others]
 }
 
-/** One violation, and everyone who found it. */
+/** One anomaly, with all the checkers that found it. */
 export type DistinctAnomaly = { readonly checkers: readonly string[]; readonly anomaly: Anomaly }
 
-/** The same, but what several checkers found in the same words and the same operations only once. */
+/**
+ * Like `anomaliesOf`, but an anomaly that several checkers reported with the same sentence and operations appears only
+ * once.
+ */
 export function distinctAnomalies(record: RunRecord): readonly DistinctAnomaly[] {
   const found = new Map<string, { checkers: string[]; anomaly: Anomaly }>()
   for (const { checker, anomaly } of anomaliesOf(record)) {
@@ -78,13 +93,16 @@ export function distinctAnomalies(record: RunRecord): readonly DistinctAnomaly[]
     const known = found.get(same)
     if (known === undefined) found.set(same, { checkers: [checker], anomaly })
     else if (!known.checkers.includes(checker)) known.checkers.push(checker)
-    // What clients alone show needs no evidence from inside.
+    // Prefer the copy that rests on the clients' history alone over the copy that needs evidence from inside the nodes.
     if (known !== undefined && anomaly.whiteBox !== true) known.anomaly = anomaly
   }
   return [...found.values()]
 }
 
-/** Why the run is not simply valid: the record's reasons, then those of checkers that could not decide. */
+/**
+ * Returns the reasons why the run is not plainly valid: those in the record, followed by those of checkers that could
+ * not decide.
+ */
 export function reasonsOf(record: RunRecord): readonly string[] {
   const undecided = record.results.flatMap(({ checker, verdict, reason }) =>
     verdict === 'unknown' && reason !== undefined && !record.reasons.some((known) => known.includes(reason))
@@ -94,7 +112,7 @@ export function reasonsOf(record: RunRecord): readonly string[] {
   return [...record.reasons, ...undecided]
 }
 
-/** '5 927 ok, 34 fail, 39 unknown'. */
+/** Formats counts of outcomes, such as '5 927 ok, 34 fail, 39 unknown'. */
 export function outcomeWords({ ok, fail, info }: OpCounts): string {
   return `${count(ok)} ok, ${count(fail)} fail, ${count(info)} unknown`
 }

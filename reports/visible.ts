@@ -1,14 +1,17 @@
-/** Text of the system under test in reports: on one line, and no longer than there is room. */
+/** Prepares text from the system under test for reports, by escaping control characters and limiting its length. */
 import { visible } from '../harness/core/visible.ts'
 
 export { visible }
 
-/** `visible` on one line: tabs and newlines too are written out. */
+/** Like `visible`, but also escapes tabs and newlines, so that the text stays on one line. */
 export function visibleLine(text: string): string {
   return visible(text).replaceAll('\t', '\\t').replaceAll('\n', '\\n')
 }
 
-/** At most `length` characters, the last an ellipsis where something was cut; never half a surrogate pair. */
+/**
+ * Cuts text to at most `length` characters, and ends it with an ellipsis if anything was cut. It never splits a
+ * surrogate pair.
+ */
 export function clipped(text: string, length: number): string {
   if (text.length <= length) return text
   const end = Math.max(0, length - 1)

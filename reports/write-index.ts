@@ -1,7 +1,6 @@
 /**
- * Writes index.html into a folder of runs: `ROOT/NAME/RUN/`, as the store makes them. Cheap whatever lies there: names of
- * folders are listed, and the records of the newest runs alone are read.
- * Like all reports it cannot change a verdict: it never throws.
+ * Writes index.html into a folder of runs with the layout `ROOT/NAME/RUN/`. This stays cheap for any number of runs,
+ * because only the records of the newest runs are read. It never throws, so it cannot change a verdict.
  */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
@@ -12,12 +11,12 @@ import { writeWhole } from './write-whole.ts'
 
 export const INDEX_FILE = 'index.html'
 const MOST_ROWS = 300
-/** A record of a run that was looked at inside has a tenth of a megabyte. */
+/** Larger records are not read. Even a record with data from inside the nodes takes only about 100 kB. */
 const MOST_BYTES = 8_000_000
-/** As the store names folders: TIME-SUFFIX. */
+/** Matches the folder names that the store gives to runs: TIME-SUFFIX. */
 const RUN_NAME = /^\d{8}T\d{6}Z-/
 
-/** An empty list means that it was written. */
+/** Returns the failure if the index could not be written, and an empty list otherwise. */
 export function writeIndex(root: string): readonly FailedReport[] {
   const path = join(root, INDEX_FILE)
   try {
@@ -35,7 +34,7 @@ export function writeIndex(root: string): readonly FailedReport[] {
   }
 }
 
-/** Newest first. Links, such as `latest`, are no folders. */
+/** Lists the folders of runs, newest first. Symbolic links, such as `latest`, are skipped. */
 function runsIn(root: string): readonly IndexRow['path'][] {
   const foldersIn = (path: string) =>
     readdirSync(path, { withFileTypes: true }).flatMap((entry) => (entry.isDirectory() ? [entry.name] : []))

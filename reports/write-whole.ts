@@ -1,7 +1,10 @@
-/** Writes a file that is there whole or not at all: whoever finds a report may rely on it, whenever its writer was stopped. */
+/** Writes a file atomically, so that a report is either complete or absent even if the process is killed. */
 import { renameSync, rmSync, writeFileSync } from 'node:fs'
 
-/** Through a file beside it, named after this process: two may write the same report at once. Throws what the disk refuses. */
+/**
+ * Writes to a temporary file and renames it. The temporary name contains the process id, because two processes may
+ * write the same report at once. File system errors are rethrown.
+ */
 export function writeWhole(path: string, text: string): void {
   const unfinished = `${path}.${process.pid}`
   try {

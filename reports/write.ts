@@ -1,7 +1,6 @@
 /**
- * Writes the reports of a run beside its history.
- * A renderer that fails must never change a verdict (Jepsen #431, #469: a missing plotting tool turned
- * runs unknown): what works is written, what failed is returned.
+ * Writes the reports of a run next to its history. A failing renderer must never change a verdict (in Jepsen #431 and
+ * #469, a missing plotting tool made runs unknown). Every report that works is written, and the failures are returned.
  */
 import { join, relative } from 'node:path'
 import type { History } from '../harness/core/history/history.ts'
@@ -15,20 +14,26 @@ import type { LogWindow } from './log-window.ts'
 import { readNodeLogs } from './read-node-logs.ts'
 import { writeWhole } from './write-whole.ts'
 
-/** `logs`: what the nodes wrote around the witnesses; nothing where they keep no logs. `folder`: the run's, as a person would name it. */
+/**
+ * Produces the text of one report. `logs` holds the nodes' log lines around the witnesses, and is empty if the nodes
+ * keep no logs. `folder` is the path of the run as a user would type it.
+ */
 export type Renderer = (record: RunRecord, history: History, logs: readonly LogWindow[], folder?: string) => string
 
-/** `file` was not written, for the reason `message`. */
+/** A report that could not be written, with its file name and the error message. */
 export type FailedReport = { readonly file: string; readonly message: string }
 
-/** By file name; record.json first, since all others can be made again from it. */
+/** The renderer of each report file. record.json comes first, because the other reports can be regenerated from it. */
 export const REPORT_FILES: Readonly<Record<string, Renderer>> = {
   'record.json': jsonReport,
   'junit.xml': junitReport,
   'report.html': htmlReport,
 }
 
-/** Writes every file into `directory`, which must exist. Never throws; an empty list means that all were written. */
+/**
+ * Writes every report into `directory`, which must exist. It never throws, and returns the reports that could not be
+ * written.
+ */
 export function writeReports(
   directory: string,
   record: RunRecord,
@@ -37,13 +42,17 @@ export function writeReports(
 ): readonly FailedReport[] {
   const logs = readNodeLogs(directory, record, history)
   const here = relative(process.cwd(), directory)
-  const folder = here.startsWith('..') ? undefined : here // a page that is sent to others names no folder of this machine
+  // A page may be shared, so it must not reveal paths outside the working directory.
+  const folder = here.startsWith('..') ? undefined : here
   return Object.entries(renderers).flatMap(([file, render]) =>
     written(directory, file, () => render(record, history, logs, folder)),
   )
 }
 
-/** The same for a directed scenario. */
+/**
+ * Writes the record and the page of an attempt of a directed scenario, and returns the reports that could not be
+ * written.
+ */
 export function writeScriptReports(directory: string, record: ScriptRecord, history: History): readonly FailedReport[] {
   return [
     ...written(directory, 'record.json', () => `${JSON.stringify(record, null, 2)}\n`),

@@ -92,7 +92,6 @@ function difference(now: number | undefined, before: number | undefined): number
   return now === undefined || before === undefined ? undefined : now - before
 }
 
-
 /** A trial waits at most this long for the effect of a request that was delivered late. */
 const SETTLE_MS = 200
 /**

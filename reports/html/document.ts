@@ -1,14 +1,14 @@
 /**
- * What every page is wrapped in: one static file that loads nothing. Its content security policy allows this one style sheet
- * and this one script, each by the hash of its text, and nothing else: no request, no image, no style or handler in an
- * attribute, no other script, whatever a value of the system under test may say (W3C CSP Level 3).
+ * Wraps every page in one static file that loads nothing. The content security policy (W3C CSP Level 3) allows exactly
+ * one style sheet and one script, each by its hash. Whatever a value from the system under test contains, it cannot
+ * cause a request, load an image, add an inline style or handler, or run another script.
  */
 import { createHash } from 'node:crypto'
 import { type Content, html, type Markup, NOTHING } from './markup.ts'
 
 export type Page = {
   readonly title: string
-  /** Left and right of the line above all. */
+  /** The texts at the left and at the right of the page's header line. */
   readonly brand: readonly [what: string, which: string]
   readonly styles: readonly Markup[]
   readonly main: Content

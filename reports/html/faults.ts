@@ -1,4 +1,7 @@
-/** The table of faults: when each went through its phases, whom it hit, and what was measured. */
+/**
+ * Builds the table of faults, which shows when each fault went through its phases, which nodes it hit, and what was
+ * measured.
+ */
 
 import type { FaultPhase } from '../../harness/core/faults/fault.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
@@ -58,7 +61,7 @@ function eachFault(faults: readonly FaultView[]): Markup {
   return details(`Each of the ${count(faults.length)} faults`, body, 'long-table', faults.length <= MOST_UNFOLDED)
 }
 
-/** One line for each kind, with the median of each figure that was measured. */
+/** Lists each kind of fault on one line, with the median of each measured figure. */
 function kinds(record: RunRecord): Markup {
   const rows = faultRows(record).slice(0, MOST_KINDS)
   const items = rows.map(({ kind, planned, inForce, measured }) => [
@@ -68,7 +71,7 @@ function kinds(record: RunRecord): Markup {
   return bulletList(items, 'reasons small')
 }
 
-/** What clients had while faults of each kind acted, in the words of the terminal. */
+/** Lists the availability that clients saw under each kind of fault, in the same wording as on the terminal. */
 function available(record: RunRecord): Content {
   const rows = availabilityRows(record)
   if (rows.length === 0) return undefined

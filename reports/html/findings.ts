@@ -1,6 +1,7 @@
 /**
- * What broke: each finding with its sentence, its picture, its operations in a table, and what the nodes wrote at that time. What
- * belongs to it is folded below it. A page holds a limited number; record.json has all.
+ * Builds the section "What broke". Each finding has a sentence, a picture, a table of its operations and the nodes' log
+ * lines from that time. Related anomalies are collapsed below it. The page shows a limited number of findings, and
+ * record.json has all of them.
  */
 
 import { meaningOf } from '../../checkers/meanings.ts'
@@ -25,9 +26,9 @@ import { watchTable } from './watch-table.ts'
 import { witnessPicture } from './witness-picture.ts'
 import { type WitnessWindow, witnessWindow } from './witness-window.ts'
 
-/** Findings with all that belongs to them; the others are named. */
+/** This many findings are shown in full. The remaining ones go into a collapsed list. */
 const MOST_FINDINGS = 5
-/** In one list, so many anomalies have a picture; record.json has the others. */
+/** At most this many anomalies in one list get a picture. The others are only in record.json. */
 const MOST_PICTURES = 10
 const MOST_NAMED = 50
 const SENTENCE_LENGTH = 1000
@@ -38,7 +39,7 @@ const LOG_COLUMNS: readonly Column<{ node: string; timeNs: number; text: string 
   { head: 'Line', class: 'mono', cell: ({ text }) => text },
 ]
 
-/** What all witnesses of a page are drawn with. */
+/** The data that is needed to draw any witness of a page. */
 type Scene = {
   readonly record: RunRecord
   readonly history: History
@@ -82,7 +83,9 @@ export function findings(
   return cardFrame({ id: 'findings', labelledBy: 'findings-title' }, content)
 }
 
-/** Each line with operations of clients opens its own picture. */
+/**
+ * Builds a collapsed list of further anomalies. An entry that involves client operations expands to its own picture.
+ */
 function others(
   found: readonly DistinctAnomaly[],
   title: string,
@@ -133,7 +136,7 @@ function findingHead({ checkers, anomaly }: DistinctAnomaly, window: WitnessWind
   return html`<div class="finding-head">${parts}</div>`
 }
 
-/** The operations of an anomaly, in a picture and a table. */
+/** Shows the operations of an anomaly as a picture and as a table. */
 function witness(
   found: DistinctAnomaly,
   number: number,
@@ -156,7 +159,10 @@ function witness(
   )
 }
 
-/** How results read, where they are more than the value; empty where they say it themselves. */
+/**
+ * Returns the suffix of the heading "Result" that explains a result of the form [revision, value]. For other results
+ * the suffix is empty.
+ */
 function resultForm({ results }: RunRecord, { checkers }: DistinctAnomaly): string {
   const versioned = results.some(
     ({ checker, stats }) => checkers.includes(checker) && stats['model'] === 'versioned-register',
@@ -165,8 +171,9 @@ function resultForm({ results }: RunRecord, { checkers }: DistinctAnomaly): stri
 }
 
 /**
- * What the nodes wrote around the end of a witness: all nodes in one table by time, so that what one said can be held against
- * what the others said. Times come from the engine's stamps; they are true to some milliseconds against those of operations.
+ * Shows what the nodes logged around the end of a witness, in one table ordered by time, so that the nodes can be
+ * compared. The times are the container engine's timestamps, which match the times of operations to within a few
+ * milliseconds.
  */
 function logLines(window: LogWindow | undefined, number: number, isOpen: boolean): Content {
   if (window === undefined) return undefined

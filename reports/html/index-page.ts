@@ -1,7 +1,7 @@
 /**
- * The index of runs, as a list of work: what failed comes first, each with what broke and a link to its page. The counts are filters;
- * a search field and the comparison of two runs need the page's script, all else does not. Links are relative, so the folder can be
- * moved or sent as a whole.
+ * Builds the index page of all runs. Runs that need attention come first, each with what broke and a link to its
+ * report. Filtering by verdict works without the page's script, while the search and the comparison of two runs need
+ * it. Links are relative, so the folder can be moved or sent as a whole.
  */
 
 import { count, counted } from '../format.ts'
@@ -17,7 +17,7 @@ import { STYLE } from './style.ts'
 import { type Column, table } from './table.ts'
 
 const WORD_LENGTH = 80
-/** The order in which runs need a person. */
+/** Runs are listed in this order of verdicts, with the most urgent first. */
 const VERDICTS = ['invalid', 'unknown', 'broken', 'valid'] as const
 const SYMBOL = { ...VERDICT_SYMBOL, broken: '!' }
 const TONE = { invalid: 'invalid', unknown: 'unknown', valid: 'valid', broken: 'not-applicable' }
@@ -64,7 +64,7 @@ onCompared(document)
 })()
 `)
 
-/** `total`: runs in the folder, of which `rows` are the newest, newest first. */
+/** `rows` are the most recent runs, newest first. `total` is the number of all runs in the folder. */
 export function indexPage(rows: readonly IndexRow[], total: number): string {
   const groups = VERDICTS.map((verdict) => ({ verdict, rows: rows.filter((row) => row.verdict === verdict) })).filter(
     (group) => group.rows.length > 0,
@@ -110,7 +110,7 @@ function choices(groups: readonly Group[], shown: number): Markup {
 
 function foundCell({ path, verdict, found, anomalies }: IndexRow): Markup {
   const folder = path.map((segment) => encodeURIComponent(segment.toWellFormed())).join('/')
-  // A folder without a record has no page either.
+  // A broken run has no readable record and no report, so the link leads to its folder.
   const link = verdict === 'broken' ? `${folder}/` : `${folder}/report.html`
   return html`<a href="${link}">${clipped(found, 160) || 'Nothing wrong'}</a>${subline(anomalies, 160)}`
 }

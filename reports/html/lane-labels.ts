@@ -1,6 +1,6 @@
 /**
- * The words at the bars of a witness: a number above each, and beside it what was done, where there is room.
- * Text cannot be measured without a browser; a monospaced font makes counting characters enough.
+ * Labels the bars of a witness with a number and, if there is room, with the operation. Text cannot be measured without
+ * a browser, so the labels use a monospaced font and their characters are counted.
  */
 
 import { seconds } from '../format.ts'
@@ -16,13 +16,13 @@ import type { Lane } from './witness-window.ts'
 
 export const LANES_START = 118
 export const LANES_END = 1088
-/** Width of a character of the lanes' font, in pixels. */
+/** The width of one character of the lanes' font, in pixels. */
 export const CHARACTER = 7
 const BADGE = 18
-/** Fewer characters than this say nothing. */
+/** A label is left out if there is room for fewer characters than this. */
 const LEAST_CHARACTERS = 6
 
-/** Numbers stand at the beginning of their bars, moved right only where two would cover each other. */
+/** Each number stands at the start of its bar, and is shifted right only if it would cover the previous number. */
 export function witnessLabels(
   { witness }: Lane,
   scale: TimeScale,
@@ -52,7 +52,10 @@ export function witnessLabels(
   })
 }
 
-/** Whole on the right, else whole on the left, else as much as there is room for on the roomier side. */
+/**
+ * Places a label right of its number if it fits there, and otherwise on the left. If it fits on neither side, it is
+ * truncated on the side with more room.
+ */
 function placed(words: string, x: number, leftEnd: number, rightEnd: number) {
   const right = Math.floor((rightEnd - x - BADGE - 4) / CHARACTER)
   const left = Math.floor((x - leftEnd - 10) / CHARACTER)
@@ -62,7 +65,7 @@ function placed(words: string, x: number, leftEnd: number, rightEnd: number) {
   return { side: right >= left ? 'right' : 'left', text: clipped(words, Math.max(left, right)) } as const
 }
 
-/** All that is known of an operation, for the pointer. */
+/** Returns the tooltip of an operation, with its process, node, key, times and error. */
 export function operationTitle(operation: OperationView): string {
   const { process, node, key, startNs, endNs, error } = operation
   const where = `process ${process}${node === undefined ? '' : ` at ${node}`}${key === undefined ? '' : `, key ${key}`}`

@@ -1,8 +1,8 @@
 /**
- * The picture of a witness: one lane per process, operations as bars from invocation to completion, numbered where they
- * belong to the witness and pale where they do not, above bands for the faults that acted meanwhile.
- * Bars are closed on both sides when the outcome is known; an unknown one is open to the right, since it
- * may take effect at any later time. The numbers are those of the table below it, which says the same in text.
+ * Draws the timeline of a witness, with one lane for each process and bands for the faults. An operation is a bar from
+ * its invocation to its completion. Witness operations carry the numbers of the table below, and other operations are
+ * pale. The bar of an operation with an unknown outcome is open to the right, because the operation may take effect at
+ * any later time.
  */
 
 import type { Diagnosis } from '../diagnosis/diagnosis.ts'
@@ -27,12 +27,12 @@ const MOST_STRIPS = 8
 
 export type BandColour = (type: string) => number
 
-/** All that a time axis and its bands need to know of a window. */
+/** The part of a witness window that the time axis and the fault bands need. */
 export type Scaled = Pick<WitnessWindow, 'scale'>
 
 type Placed = { readonly lane: Lane; readonly top: number; readonly height: number }
 
-/** `contradiction`: the object's value over time stands above the operations. */
+/** If `contradiction` is given, an extra lane above the operations shows the register's value over time. */
 export function lanes(
   window: WitnessWindow,
   faults: readonly FaultView[],
@@ -58,7 +58,10 @@ export function lanes(
   ])
 }
 
-/** A fault that acted only while time is left out has no place in the picture; the text below names it. */
+/**
+ * Returns false for a fault that acted only outside the picture or during time that is cut out of the axis. The text
+ * below the picture still names such a fault.
+ */
 export function isInView({ startNs = 0, endNs = 0 }: FaultView, { scale }: Scaled): boolean {
   return scale.pieces.some(({ folded, from, to }) => !folded && startNs <= to && endNs >= from)
 }
@@ -78,7 +81,7 @@ export function timeAxis({ scale }: Scaled, bottom: number): Markup {
     return at.map((timeS) => {
       const label = `${timeS.toFixed(decimals)} s`
       const x = positionIn(piece, timeS * 1e9)
-      // A label must not run into that of the time left out.
+      // A tick's label must not overlap the label of a neighbouring cut in the axis.
       const room = label.length * CHARACTER * (anchorAt(x) === 'middle' ? 0.5 : 1) + 6
       const fits = (x - room > piece.start || i === 0) && (x + room < piece.end || i === scale.pieces.length - 1)
       return fits ? tick(x, label, bottom) : html`<path class="axis" d="M${px(x)} ${bottom}v4"/>`
@@ -87,7 +90,7 @@ export function timeAxis({ scale }: Scaled, bottom: number): Markup {
   return html`${parts}<path class="axis" d="M${LANES_START} ${bottom}H${LANES_END}"/>`
 }
 
-/** Never to be taken for a moment on the axis. */
+/** Labels a cut in the axis. The word "cut" keeps readers from mistaking its length for a point in time. */
 function cutWords({ from, to }: TimePiece): string {
   return `${duration(to - from)} cut`
 }
@@ -101,7 +104,7 @@ function tick(x: number, label: string, bottom: number): Markup {
   return joined(path('axis', `M${px(x)} ${bottom}v4`), text)
 }
 
-/** A strip with the fault's name in a row of its own, and its tint behind all lanes. */
+/** Draws a fault as a labelled strip in its own row, with a tint behind all lanes. */
 export function band(fault: FaultView, top: number, bottom: number, { scale }: Scaled, colour: BandColour): Markup {
   const { startNs = 0, endNs = 0, label, state } = fault
   const [x, end] = [scale.x(startNs), scale.x(endNs)]
@@ -121,7 +124,10 @@ export function band(fault: FaultView, top: number, bottom: number, { scale }: S
   )
 }
 
-/** `misfit`: the operation that does not fit, if that is known. Then only this one is red. */
+/**
+ * `misfit` is the index of the operation that contradicts the others, if it is known. In that case only this operation
+ * is drawn in red.
+ */
 function laneMarkup({ lane, top, height }: Placed, window: WitnessWindow, misfit: number | undefined): Markup {
   const fits = ({ index }: OperationView) => misfit !== undefined && index !== misfit
   const strong = lane.witness.length > 0

@@ -1,4 +1,4 @@
-/** The section "Who led" of a run of the workload `leadership`: one lane for each node, below the faults. */
+/** Builds the section "Who led" for the workload `leadership`, with one lane for each node below the faults. */
 
 import type { History } from '../../harness/core/history/history.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
@@ -64,7 +64,7 @@ function picture(
         bar(node, 'ok', { fromNs: first.completedNs, toNs: last.completedNs }, String(token)),
       ),
     overlaps.slice(0, MOST_BARS).map((period) => bar('two leaders', 'found', period)),
-    // The last answers of a run leave a gap that is no time without a leader.
+    // The short gap between the last answers and the end of the run is not a time without a leader, so it is not drawn.
     gaps
       .filter(({ fromNs }) => frame.x(durationNs) - frame.x(fromNs) > 1)
       .slice(0, MOST_BARS)

@@ -1,11 +1,11 @@
 /**
- * HTML by a tagged template: whatever is put into one is escaped, unless it is markup itself. So no view can forget it,
- * and a value of the system under test never becomes an element, an attribute or a link.
- * Attributes must be quoted in templates; escaping is the same for text and quoted attributes.
+ * Builds HTML with a tagged template that escapes every interpolated value unless it is already `Markup`. No view can
+ * forget to escape, and a value from the system under test never becomes an element, an attribute or a link. Templates
+ * must quote their attributes, because text and attributes are escaped in the same way.
  */
 import { visible } from '../visible.ts'
 
-/** Only `html` makes markup, and `constantMarkup` from text that is ours. */
+/** HTML that is safe to insert unescaped. Only the functions of this file may create it. */
 export class Markup {
   readonly text: string
 
@@ -26,7 +26,10 @@ export function html(parts: TemplateStringsArray, ...contents: readonly Content[
   return new Markup(text)
 }
 
-/** Text of this program that is markup already, such as the style sheet; never anything from a run. */
+/**
+ * Marks text as markup without escaping it. Use this only for the program's own text, such as a style sheet, and never
+ * for raw data from a run.
+ */
 export function constantMarkup(text: string): Markup {
   return new Markup(text)
 }

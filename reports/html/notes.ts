@@ -1,6 +1,6 @@
 /**
- * The end of the page: what was left out of the run, and where its files lie beside the page.
- * Links are relative, so a folder of a run can be moved or sent as a whole.
+ * Builds the end of a run's page: the list of what the run left out, and the links to its files. The links are
+ * relative, so the run's folder can be moved or sent as a whole.
  */
 
 import type { History } from '../../harness/core/history/history.ts'
@@ -35,11 +35,14 @@ export function files(record: RunRecord, history: History): Markup {
   return card('files', 'Files of this run', ownLines(factList(facts)))
 }
 
-/** Nodes that keep logs: those of containers. A simulated system has neither version nor image, and no logs. */
+/**
+ * Returns the nodes that have log files, which only containers do. A simulated system is recognized by having neither a
+ * version nor an image.
+ */
 function nodesOf({ scenario, faults }: RunRecord, history: History): readonly string[] {
   if (scenario.version === undefined && scenario.image === undefined) return []
   const names = new Set([...history.columns.nodes, ...faults.flatMap(({ nodes }) => nodes)])
-  // '.' and '..' survive encodeURIComponent and would lead out of the run's folder.
+  // The names '.' and '..' survive encodeURIComponent, so their links would lead to the wrong folder.
   return [...names]
     .filter((name) => !/^\.*$/.test(name))
     .sort()

@@ -1,7 +1,8 @@
 /**
- * What operations on a log say of its offsets, around an anomaly: a row for each offset, a column for each operation that tells of
- * it, the witness's first. Where two say differently, or one value stands at two offsets, the cells are marked.
- * Pure and bounded; knows the shape of the log workload's values (harness/workloads/log-schema.ts) and nothing else of it.
+ * Builds a grid of what the operations on a log reported about the offsets around an anomaly. It has a row for each
+ * offset and a column for each operation, with the witness's operations first. Cells are marked if two operations
+ * disagree or if one value appears at two offsets. The grid's size is bounded. It depends only on the shape of the log
+ * workload's values (harness/workloads/log-schema.ts).
  */
 import { type History, NO_PAIR } from '../../harness/core/history/history.ts'
 import type { ClientOp } from '../../harness/core/history/op.ts'
@@ -11,17 +12,20 @@ import { isInvocation, keyNumber, operationView } from '../operation-view.ts'
 const MOST_COLUMNS = 12
 const MOST_WITNESSES = 8
 const MOST_ROWS = 24
-/** Offsets shown on either side of one that matters. */
+/** This many offsets are shown on each side of an offset of interest. */
 const AROUND = 2
 
-/** A value; `nothing`: the poll passed the offset and showed no record; absent: it does not tell. */
+/**
+ * The value that an operation reported at an offset. The text is `PASSED` if a poll went past the offset without
+ * returning a record.
+ */
 export type Cell = { readonly text: string; readonly mark?: 'differs' | 'twice' }
 
 export type GridColumn = { readonly operation: OperationView; readonly number?: number }
 
 export type OffsetGrid = {
   readonly columns: readonly GridColumn[]
-  /** In order; `folded`: offsets before it are left out. */
+  /** The rows in ascending order of offset. `folded` means that offsets directly before the row are omitted. */
   readonly rows: readonly {
     readonly offset: number
     readonly folded: boolean
@@ -33,7 +37,10 @@ export const PASSED = '–'
 
 type Told = { readonly from: number; readonly next: number; readonly at: ReadonlyMap<number, number> }
 
-/** Undefined where the witness is not about a log, or tells of no offset. `witness`: its operations in the order of their numbers. */
+/**
+ * Returns undefined if no operation of the witness reports a log offset. `witness` must be in the order in which its
+ * operations are numbered.
+ */
 export function offsetGrid(
   history: History,
   key: string | undefined,
@@ -61,7 +68,7 @@ export function offsetGrid(
   }
 }
 
-/** What an operation that ended ok says of offsets; undefined if nothing. */
+/** Returns the offsets and values that an ok send or poll reported, or undefined for any other operation. */
 function toldBy(history: History, invocation: number): Told | undefined {
   const pair = history.columns.pair[invocation] as number
   if (pair === NO_PAIR) return undefined
@@ -84,7 +91,10 @@ function isNumber(value: unknown): value is number {
   return typeof value === 'number'
 }
 
-/** Offsets of which the witness's operations differ, or that hold a value of another; else where each of them ends. */
+/**
+ * Returns the offsets of interest: those at which the witness's operations disagree, and those that hold the same value
+ * as another offset. If there are none, it returns the first and last offset of each operation.
+ */
 function centresOf(told: readonly Told[]): readonly number[] {
   const odd = new Set<number>()
   for (const one of told) {
@@ -107,7 +117,10 @@ function covers({ from, next }: Told, offset: number): boolean {
   return from <= offset && offset < next
 }
 
-/** Other operations on the log that tell of one of the centres, nearest to the witness first, then in their order. */
+/**
+ * Finds other operations on the log that cover one of the offsets in `centres`. It keeps those nearest to the witness,
+ * and returns them in history order.
+ */
 function besideOf(
   history: History,
   key: string | undefined,

@@ -1,6 +1,6 @@
 /**
- * The offsets around an anomaly of a log as a table: what each operation said stands there.
- * Marks are words, too: colour is never alone.
+ * Renders the offsets around an anomaly of a log as a table of what each operation reported there. Marked cells also
+ * carry a symbol, so that nothing depends on colour alone.
  */
 
 import type { History } from '../../harness/core/history/history.ts'
@@ -12,7 +12,7 @@ import { type Cell, type GridColumn, type OffsetGrid, offsetGrid, PASSED } from 
 import { type Column, table } from './table.ts'
 import type { WitnessWindow } from './witness-window.ts'
 
-/** Nothing where the witness is not about a log. `number`: of the witness. */
+/** Returns empty markup if the witness is not about a log. `number` is the number of the witness on the page. */
 export function offsetTable(
   history: History,
   key: string | undefined,
@@ -51,7 +51,7 @@ function cellText({ text, mark }: Cell): string {
   return `${mark === 'differs' ? '≠' : '2×'} ${text}`
 }
 
-/** Only of what is there. */
+/** Explains only the symbols that occur in the table. */
 function legend({ rows }: OffsetGrid): string {
   const cells = rows.flatMap((each) => each.cells)
   const words = [

@@ -1,7 +1,7 @@
 /**
- * The whole run: charts that the page's script draws and zooms; and as still pictures, for paper and where no script runs,
- * operations per second by outcome, and latency, both over the faults.
- * Drawn from bins, so their size does not depend on the history's.
+ * Builds the section on the whole run. It has the zoomable charts that the page's script draws, and static charts of
+ * throughput and latency for printing and for browsers without scripts. The static charts are drawn from bins, so their
+ * size does not depend on the length of the history.
  */
 
 import type { History } from '../../harness/core/history/history.ts'
@@ -104,7 +104,10 @@ function rates({ binNs, ok, fail, info }: Bins, frame: Frame): Markup {
   )
 }
 
-/** The steps between two curves, one closed ring for each run of bins where they differ. */
+/**
+ * Returns the SVG path of the area between two step curves, with one closed outline for each range of bins in which
+ * they differ.
+ */
 function area(low: Float64Array, high: Float64Array, binNs: number, frame: Frame, y: (rate: number) => number): string {
   const edge = (bin: number) => px(frame.x(Math.min(bin * binNs, frame.endNs)))
   let path = ''
@@ -131,7 +134,7 @@ function hovers({ binNs, ok, fail, info }: Bins, frame: Frame): Content {
   })
 }
 
-/** A mark where a witness ends: that is the moment at which the system was caught. */
+/** Draws a mark at the end of each witness, which is when the anomaly became visible. */
 function foundMarks(record: RunRecord, history: History, frame: Frame): Content {
   return distinctAnomalies(record)
     .slice(0, MOST_FOUND_MARKS)

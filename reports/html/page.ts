@@ -1,7 +1,8 @@
 /**
- * The report as one page, one file that loads nothing (document.ts). It reads without its script, which adds zoom and the view by key.
- * Each part is a file beside this one; all are functions of the record, the history, and log lines around the witnesses.
- * Below 4 MB whatever the history's size: windows around witnesses, bins and thinned points over the whole.
+ * Renders the report of a run as one HTML file that loads nothing (document.ts). The page is readable without its
+ * script, which adds zooming and the operations by key. Every section is a pure function of the record, the history and
+ * the nodes' log lines. The page stays below 4 MB for a history of any size, because it shows only windows around the
+ * witnesses, bins and thinned points.
  */
 
 import { figuresOf } from '../../harness/core/election.ts'
@@ -32,8 +33,8 @@ import { allowedAnomalies, TRANSACTION_STYLE } from './transactions.ts'
 const BAND_COLOURS = 6
 
 /**
- * `logs`: what the nodes wrote around the moments of the witnesses, where they keep logs. `folder`: that of the run, as a person would
- * name it.
+ * `logs` holds the nodes' log lines around the witnesses, if the nodes keep logs. `folder` is the path of the run as a
+ * user would type it.
  */
 export function htmlReport(
   record: RunRecord,

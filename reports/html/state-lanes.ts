@@ -1,4 +1,4 @@
-/** The lanes above a witness: the value of the object over time, and how many nodes had its log entry. */
+/** Draws the lanes above a witness that show the register's value over time, and how many nodes held its log entry. */
 
 import type { Contradiction } from '../diagnosis/contradiction.ts'
 import type { EntryCopies } from '../diagnosis/entry-copies.ts'
@@ -12,10 +12,12 @@ import type { TimeScale } from './time-scale.ts'
 
 export const STATE_LANE = 28
 const BAR = 20
-/** The width of a bold character. */
+/** The estimated width of a bold character, in pixels. */
 const CHARACTER = 7.6
 
-/** The new value stays until the end, so the operation that does not fit stands below it. */
+/**
+ * The bar of the new value extends to the end of the picture, so that it lies above the operation that contradicts it.
+ */
 export function valueLane(
   { newer, newerValue, oldValue, isOlder }: Contradiction,
   scale: TimeScale,
@@ -42,7 +44,7 @@ function valueWords(shown: RegisterValue): readonly string[] {
   return shown.revision === undefined ? [short] : [`${short} (revision ${shown.revision})`, short]
 }
 
-/** Shows the first of `words` that fits. */
+/** Draws a bar, labelled with the first of `labels` that fits into it. */
 function span(from: number, to: number, top: number, kind: string, words: readonly string[]): Markup {
   const width = Math.max(2, to - from)
   const text = words.find(({ length }) => length * CHARACTER <= width - 8)

@@ -1,4 +1,4 @@
-/** What a phone shows in place of a timeline: operations and faults below one another, in order of time. */
+/** Builds the list that replaces a timeline on narrow screens. It shows operations and faults in order of time. */
 import type { FaultView } from '../fault-view.ts'
 import { seconds } from '../format.ts'
 import { type OperationView, operationLabel } from '../operation-view.ts'

@@ -1,7 +1,8 @@
 /**
- * The style sheet of the page. Two palettes by prefers-color-scheme, both with contrast of at least 4.5 to 1 for text
- * (WCAG 2.2, 1.4.3); print takes the light one. No font, image or sheet is loaded from anywhere.
- * Colours stand for outcomes everywhere alike, and never alone: words, symbols or shapes go with them.
+ * The main style sheet. It has a light and a dark palette, chosen by prefers-color-scheme, and both give text a
+ * contrast of at least 4.5 to 1 (WCAG 2.2, 1.4.3). Printing uses the light palette. A colour stands for the same
+ * outcome everywhere, and always comes with a word, symbol or shape. The sheet loads no font, image or other sheet. A
+ * backslash at the end of a line continues that line of CSS.
  */
 import { constantMarkup } from './markup.ts'
 

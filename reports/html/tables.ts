@@ -1,4 +1,6 @@
-/** The tables of the page: what each checker found, operations by function, and what was tested. */
+/**
+ * Builds three sections of a run's page: the result of each checker, the operations by function, and what was tested.
+ */
 
 import { nodeNames } from '../../harness/core/node-names.ts'
 import type { OpCounts, RunRecord } from '../../harness/core/results/record.ts'
@@ -17,7 +19,7 @@ import { type Column, table } from './table.ts'
 const MOST_STATS = 24
 const MOST_FUNCTIONS = 100
 const MOST_ERRORS = 20
-/** Figures that have a section of the page to themselves. */
+/** These statistics are left out of the table of checks, because other sections of the page show them. */
 const SHOWN_ELSEWHERE: Readonly<Record<string, readonly string[]>> = { stats: ['functions', 'faults'] }
 
 const RESULT_COLUMNS: readonly Column<CheckResult>[] = [
@@ -59,7 +61,9 @@ const CAME_TONE: Readonly<Record<LivenessRow['came'], string>> = {
   never: 'unknown',
 }
 
-/** Beside the checks: it is no verdict of safety. */
+/**
+ * Builds the row on liveness. It follows the checkers' rows but is not a verdict, because verdicts are about safety.
+ */
 function liveness(record: RunRecord): Markup {
   const row = livenessRow(record)
   if (row === undefined) return NOTHING
@@ -160,7 +164,9 @@ export function tested(record: RunRecord): Markup {
   return card('tested', 'What was tested', ownLines(html`<div class="two">${halves}</div>`))
 }
 
-/** '4: n1 store, n2 store, n3 store, n4 worker' where nodes have roles. */
+/**
+ * Returns the number of nodes, followed by their roles if they have any: '4: n1 store, n2 store, n3 store, n4 worker'.
+ */
 function nodesText({ nodes, roles, attached }: Scenario): string {
   if (roles === undefined) return count(nodes)
   const names = attached?.containers ?? nodeNames(nodes)

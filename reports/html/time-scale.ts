@@ -1,8 +1,7 @@
 /**
- * A time axis that shows what matters in full and folds the rest: a witness may begin with a write at 3 s and end with a
- * read at 55 s, each of a few milliseconds. Stretches in which none of the given instants lies, and which are far longer
- * than the others, are drawn as a break of fixed width.
- * Pure arithmetic.
+ * A time axis that shows the relevant moments in full and folds the rest. A witness may consist of a write at 3 s and a
+ * read at 55 s that each take a few milliseconds. A gap between the given instants that is far longer than the other
+ * gaps is therefore drawn as a break of fixed width.
  */
 import type { Piece } from './axis.ts'
 import { positionIn } from './axis.ts'
@@ -11,15 +10,18 @@ export type TimePiece = Piece & { readonly folded: boolean }
 export type TimeScale = { readonly pieces: readonly TimePiece[]; x(timeNs: number): number }
 
 export const FOLD_WIDTH = 64
-/** A stretch is folded when it is at least so many times as long as the longest that is not. */
+/** A gap is folded only if it is at least this many times as long as the longest gap that stays unfolded. */
 const FOLD_RATIO = 6
-/** Share of a cluster of instants that is added before and after it. */
+/** The margin before and after each cluster of instants, as a fraction of the longest cluster. */
 const MARGIN = 0.12
 const LEAST_MARGIN_NS = 1000
-/** More of them would tear the picture apart. */
+/** The default limit on breaks in the axis. More breaks would make the picture hard to read. */
 const MOST_FOLDS = 6
 
-/** A scale from a little before the first of `instants` (not empty) to a little after the last, `start` to `end` in pixels. */
+/**
+ * Builds a scale over the pixels `start` to `end` that covers all `instants` with a small margin. `instants` must not
+ * be empty.
+ */
 export function timeScale(
   instants: readonly number[],
   start: number,
@@ -51,7 +53,10 @@ export function timeScale(
 
 type Cluster = { readonly from: number; readonly to: number }
 
-/** A share of the longest cluster, yet never so much that two clusters meet. */
+/**
+ * Returns the margin around the clusters. It is a fraction of the longest cluster, but never so large that two clusters
+ * touch.
+ */
 function marginOf(clusters: readonly Cluster[]): number {
   const longest = Math.max(...clusters.map(({ from, to }) => to - from))
   const folds = clusters.slice(1).map(({ from }, i) => from - (clusters[i] as Cluster).to)
@@ -65,7 +70,7 @@ function positionAt(pieces: readonly TimePiece[], timeNs: number): number {
   return positionIn(pieces.find(({ to }) => timeNs <= to) ?? { ...last, to: last.from, start: last.end }, timeNs)
 }
 
-/** Instants that are drawn together. Between them lie the folds. */
+/** Groups the instants into clusters that are drawn without a break. The gaps between the clusters are folded. */
 function clustersOf(sorted: readonly number[], mostFolds: number): readonly Cluster[] {
   const least = foldLength(sorted, mostFolds)
   const clusters: { from: number; to: number }[] = []
@@ -78,8 +83,8 @@ function clustersOf(sorted: readonly number[], mostFolds: number): readonly Clus
 }
 
 /**
- * Stretches of at least this length are folded: down to where, from long to short, they first become much shorter, if
- * that saves at least half of the axis.
+ * Returns the length from which gaps are folded. The gaps are sorted from long to short and split at the first large
+ * drop in length. The result is infinite if folding would save less than half of the axis.
  */
 function foldLength(sorted: readonly number[], mostFolds: number): number {
   const descending = sorted

@@ -1,4 +1,7 @@
-/** The witness of an isolation anomaly: each transaction with its statements and times, and the cycle between them. */
+/**
+ * Draws the witness of an isolation anomaly: each transaction with its statements and times, and the dependency cycle
+ * between them.
+ */
 
 import type { History } from '../../harness/core/history/history.ts'
 import type { Statement } from '../../harness/core/isolation.ts'
@@ -11,13 +14,16 @@ import { clipped } from '../visible.ts'
 import { card, note } from './blocks.ts'
 import { type Content, constantMarkup, html, lines, type Markup } from './markup.ts'
 
-/** A longer cycle gets two rows. One that is too long for those runs down the page. */
+/**
+ * A cycle of more transactions than this is drawn in two rows. If two rows are not enough either, it runs down the
+ * page.
+ */
 const MOST_IN_A_ROW = 4
 const MOST_OUTSIDE_CYCLE = 8
 const MOST_STATEMENTS = 32
 const OUTCOMES = { ok: 'committed', fail: 'aborted', info: 'outcome unknown' } as const
 
-/** Undefined for an anomaly that is not about transactions. */
+/** Returns undefined if the anomaly is not about transactions. */
 export function transactionsPicture(history: History, { ops, isolation }: Anomaly): Markup | undefined {
   if (isolation === undefined) return undefined
   const { cycle, isMinimal } = isolation
@@ -40,7 +46,10 @@ export function transactionsPicture(history: History, { ops, isolation }: Anomal
   return html`<figure class="transactions">${content}${more}</figure>`
 }
 
-/** Two rows run clockwise. The markup keeps the order of the cycle, for narrow screens and screen readers. */
+/**
+ * Draws the cycle, clockwise if it takes two rows. The markup stays in the order of the cycle, for narrow screens and
+ * screen readers.
+ */
 function cyclePicture(cycle: readonly CycleEdge[], boxOf: (txn: number) => Content): Content {
   if (cycle.length === 0) return undefined
   const row = (edges: readonly CycleEdge[], lastArrow: 'turn' | 'back') => {
@@ -55,7 +64,10 @@ function cyclePicture(cycle: readonly CycleEdge[], boxOf: (txn: number) => Conte
   return html`<div class="cycle${half <= MOST_IN_A_ROW && ' in-two-rows'}">${rows}</div>`
 }
 
-/** Anomalies that the checked level allows. They show that the test would have seen them at a level that does not. */
+/**
+ * Shows the anomalies that the checked isolation level allows. They demonstrate that the test could have caught them at
+ * a stricter level.
+ */
 export function allowedAnomalies({ results }: RunRecord, history: History): Content {
   const allowed = results.flatMap((result) => result.allowed ?? []).filter(({ isolation }) => isolation !== undefined)
   if (allowed.length === 0) return undefined

@@ -1,4 +1,7 @@
-/** The witness of a watch: what happened at each revision, beside what the watch received. */
+/**
+ * Shows the witness of a watch anomaly as a table that compares what happened at each revision with what the watch
+ * received.
+ */
 
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import type { WatchWitness } from '../../harness/core/watch.ts'
@@ -7,7 +10,7 @@ import { tag } from './blocks.ts'
 import { html, type Markup, NOTHING } from './markup.ts'
 import { type Column, table } from './table.ts'
 
-/** Nothing for an anomaly of another kind. */
+/** Returns empty markup if the anomaly is not about a watch. */
 export function watchTable(anomaly: Anomaly | undefined): Markup {
   if (anomaly?.watch === undefined) return NOTHING
   const { watch, rows } = anomaly.watch

@@ -1,4 +1,7 @@
-/** The witness of an anomaly: a timeline of its operations with the faults that acted, and the same as a table. */
+/**
+ * Shows the witness of an anomaly as a timeline of its operations and the faults, and as a table of the same
+ * operations.
+ */
 
 import type { FaultView } from '../fault-view.ts'
 import { count, counted, seconds } from '../format.ts'
@@ -14,7 +17,7 @@ import type { WitnessWindow } from './witness-window.ts'
 
 const MOST_FAULTS_NAMED = 8
 
-/** `form`: how results read. */
+/** `form` is appended to the table's heading "Result" to explain the format of the results. */
 export function witnessPicture(
   window: WitnessWindow,
   number: number,
@@ -37,7 +40,9 @@ export function witnessPicture(
   )
 }
 
-/** The same as the bands say, and also of the time that is left out. */
+/**
+ * Names the faults that acted during the witness, including those that acted in time that is cut out of the timeline.
+ */
 function acting({ fromNs, toNs }: WitnessWindow, faults: readonly FaultView[]): Markup {
   const span = `from ${seconds(fromNs)} to ${seconds(toNs)}`
   if (faults.length === 0) return html`No fault acted ${span}.`

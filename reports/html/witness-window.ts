@@ -1,6 +1,6 @@
 /**
- * What a picture of a witness shows: its operations, those that ran beside them, and one lane per process.
- * Bounded whatever the history's size; what does not fit is counted, never silently dropped.
+ * Selects what the timeline of a witness shows: the witness's operations and the concurrent ones, in one lane for each
+ * process. The selection is bounded for a history of any size, and operations that do not fit are counted.
  */
 import type { History } from '../../harness/core/history/history.ts'
 import { NO_PAIR } from '../../harness/core/history/history.ts'
@@ -17,28 +17,30 @@ const MOST_LANES = 16
 export type Lane = {
   readonly process: number
   readonly node?: string
-  /** In order of time. A process does one thing at a time, so they never overlap. */
+  /**
+   * The lane's witness operations in order of time. They never overlap, because a process runs one operation at a time.
+   */
   readonly witness: readonly { readonly operation: OperationView; readonly number: number }[]
   readonly context: readonly OperationView[]
 }
 
 export type WitnessWindow = {
   readonly operations: readonly OperationView[]
-  /** Of the whole witness; more than `operations` where it is very large. */
+  /** The number of operations in the whole witness. For a very large witness it exceeds the length of `operations`. */
   readonly total: number
-  /** How many of `operations` are the witness's first; the others are its last. */
+  /** This many of `operations` come from the start of the witness. The others come from its end. */
   readonly firstCount: number
   readonly scale: TimeScale
   readonly fromNs: number
   readonly toNs: number
   readonly lanes: readonly Lane[]
-  /** Operations beside the witness that had no room. */
+  /** The number of concurrent operations that did not fit into the picture. */
   readonly hidden: number
 }
 
 /**
- * Undefined when no operation of the witness is in the history. `start` and `end` bound the time axis in pixels; `also` are
- * further instants that must be in view, such as those of the fault that explains the violation.
+ * Returns undefined if no operation of the witness is in the history. `start` and `end` are the ends of the time axis
+ * in pixels. `also` lists further times that must be visible, such as those of the fault that explains the violation.
  */
 export function witnessWindow(
   history: History,
@@ -67,15 +69,18 @@ export function witnessWindow(
   } satisfies WitnessWindow
 }
 
-/** The end of an unknown one is when the harness stopped waiting, which says nothing and would stretch the axis. */
+/**
+ * Returns the times of an operation that the axis must cover. The end of an unknown operation is left out, because it
+ * is only the time at which the harness stopped waiting.
+ */
 function instantsOf({ startNs, endNs, outcome }: OperationView): readonly number[] {
   return endNs === undefined || outcome === 'info' ? [startNs] : [startNs, endNs]
 }
 
 /**
- * Operations on the same key (on any, if the anomaly has none) with an end in a stretch that is drawn in full. Those with
- * an unknown outcome stay open forever: only ones begun or given up in view are shown.
- * Nearest first to where the witness ends, since there the system was caught.
+ * Finds the other operations on the anomaly's key (on any key, if it has none) that start or end in a visible part of
+ * the axis. An unknown operation stays open forever, but it too is shown only if it began or was given up there. The
+ * operations nearest to the end of the witness come first, because the anomaly became visible there.
  */
 function contextOf(history: History, { key }: Anomaly, witness: readonly OperationView[], scale: TimeScale) {
   const { time, pair, key: keys } = history.columns
@@ -99,7 +104,10 @@ function contextOf(history: History, { key }: Anomaly, witness: readonly Operati
   return found.sort((a, b) => distance(a) - distance(b) || a - b).map((index) => () => operationView(history, index))
 }
 
-/** Processes of the witness first, in order of appearance; then those beside them, as many as have room. */
+/**
+ * Builds the lanes. The processes of the witness come first, in order of appearance, followed by as many other
+ * processes as fit.
+ */
 function lanesOf(witness: readonly OperationView[], beside: readonly (() => OperationView)[]): readonly Lane[] {
   type Filling = { node?: string; witness: { operation: OperationView; number: number }[]; context: OperationView[] }
   const lanes = new Map<number, Filling>()

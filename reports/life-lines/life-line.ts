@@ -1,45 +1,53 @@
 /**
- * Life lines: what the operations of a run tell of one message or record, in order of time. They explain an anomaly, and
- * decide nothing.
- * Plain values, made by life-lines.ts, shown by the page (html/life-lines/) and on a terminal (../text/witness.ts).
+ * A life line lists what happened to one message or log record, in order of time. Life lines only explain an anomaly,
+ * and never affect a verdict. life-lines.ts builds them, and html/life-lines/ and text/witness.ts show them.
  */
 
-/** `beside`: of another message that helps to see where this one was; `end`: of a consumer; `empty`: of what was left. */
+/**
+ * Among the kinds of step, `beside` is the delivery of a neighbouring message, `end` is the end of a consumer, and
+ * `empty` is the state of the queue after the last drain.
+ */
 export type StepKind = 'sent' | 'bound' | 'delivery' | 'poll' | 'beside' | 'end' | 'empty'
 
-/** `bad`: cannot be, if the system kept its promise; `doubtful`: of unknown outcome, or not what one would like. */
+/**
+ * A `bad` step is impossible if the system keeps its guarantee. A `doubtful` step has an unknown outcome or is
+ * suspicious.
+ */
 export type Tone = 'good' | 'plain' | 'doubtful' | 'bad'
 
 export type LifeStep = {
   readonly kind: StepKind
   readonly tone: Tone
-  /** Of the operation that tells of it, the index of its invocation. */
+  /** The history index of the invocation of the operation that reported this step. */
   readonly operation: number
-  /** In ns since the run's start; the same where it is a moment. */
+  /** The start and end of the step in nanoseconds since the run began. They are equal for an instant. */
   readonly fromNs: number
   readonly toNs: number
-  /** What happened, without the time: 'published by process 3 at n1, confirmed after 4.1 ms'. */
+  /** A description of the step without its time, such as 'published by process 3 at n1, confirmed after 4.1 ms'. */
   readonly words: string
 }
 
 export type LifeLine = {
-  /** 'message 417'. */
+  /** The name of the message or record, such as 'message 417'. */
   readonly subject: string
-  /** Where it belongs: 'queue k0'. */
+  /** The queue or log that the message belongs to, such as 'queue k0'. */
   readonly place?: string
-  /** In order of time, not empty. */
+  /** The steps in order of time. There is always at least one. */
   readonly steps: readonly LifeStep[]
-  /** What had no room, in words. */
+  /** A remark on the steps that were omitted for lack of room. */
   readonly left?: string
 }
 
-/** `more`: messages of the same anomaly that are not told of. */
+/** `more` counts the messages of the same anomaly that have no life line. */
 export type LifeLines = { readonly lines: readonly LifeLine[]; readonly more: number }
 
 export const MOST_LINES = 3
 const MOST_STEPS = 8
 
-/** The steps that matter most, in order of time, and the others. `rank`: less matters more; among equals the earlier one. */
+/**
+ * Splits the steps into the `most` important ones and the rest, both in order of time. A lower `rank` is more
+ * important, and the earlier step wins a tie.
+ */
 export function fewest(
   steps: readonly LifeStep[],
   rank: (step: LifeStep) => number,

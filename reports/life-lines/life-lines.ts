@@ -1,6 +1,6 @@
 /**
- * The life lines of an anomaly: those of the messages or records that its witness is about.
- * Pure and bounded, whatever the history; one pass over it for all its anomalies (of logs, of each key), O(operations +
+ * Builds the life lines of the messages or log records that an anomaly's witness is about. The output is bounded. All
+ * anomalies share one pass over the history (one pass for each key, in the case of logs), which takes O(operations +
  * deliveries + records polled).
  */
 import type { History } from '../../harness/core/history/history.ts'
@@ -14,14 +14,19 @@ import { fieldsOf } from './operation.ts'
 import { type QueueEvents, queueEvents } from './queue-events.ts'
 import { type LogTimeline, logTimeline, recordLine } from './records.ts'
 
-/** Anomalies that are a message that did not come out. */
+/** These anomalies mean that a message was never delivered. */
 const LOSSES = new Set(['lost', 'lost-sent', 'missed'])
 
-/** What was read from a history, which never changes, for as long as it is kept. */
+/**
+ * These caches hold what was extracted from a history. A history never changes, so an entry stays valid as long as its
+ * history exists.
+ */
 const QUEUE_STORIES = new WeakMap<History, QueueEvents>()
 const LOG_STORIES = new WeakMap<History, Map<string | undefined, LogTimeline>>()
 
-/** Undefined where the anomaly is not about messages or records, or its operations are not in the history. */
+/**
+ * Returns undefined if the anomaly is not about messages or log records, or if its operations are not in the history.
+ */
 export function lifeLines({ scenario }: RunRecord, history: History, anomaly: Anomaly): LifeLines | undefined {
   const witness = new Set(anomaly.ops.flatMap((index) => invocationOf(history, index) ?? []))
   const ops = [...witness].sort((a, b) => a - b).map((index) => history.op(index) as ClientOp)
@@ -55,7 +60,10 @@ function first<T>(numbers: readonly number[], line: (number: number) => T | unde
   return lines.length === 0 ? undefined : { lines, more: Math.max(0, numbers.length - MOST_LINES) }
 }
 
-/** Those the witness sent; else those it was handed, though nobody sent them. */
+/**
+ * Returns the messages that the witness sent. If it sent none, this returns the messages that it received although
+ * nobody had sent them.
+ */
 function messagesOf(ops: readonly ClientOp[], { sent, handed }: QueueEvents, witness: ReadonlySet<number>) {
   const own = ops.flatMap(({ f, value }) => (f === 'publish' ? value : f === 'emit' ? fieldsOf(value)['event'] : []))
   const numbers = own.filter((message) => typeof message === 'number')

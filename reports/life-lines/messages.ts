@@ -1,7 +1,7 @@
 /**
- * Life lines of messages in queues, and of events that exchanges hand on to queues: published and confirmed, delivered to whom,
- * acknowledged or not, and of one that never came out, where its neighbours went and that the queue is empty.
- * Pure.
+ * Builds the life line of a message in a queue, or of an event that an exchange routes to queues: its publication, its
+ * deliveries and their acknowledgements. For a lost message it also shows where the neighbouring messages went, and
+ * that the queue ended empty.
  */
 import type { Json } from '../../harness/core/json.ts'
 import { fewest, type LifeLine, type LifeStep, type Tone } from './life-line.ts'
@@ -9,17 +9,17 @@ import { neighbourSteps } from './neighbours.ts'
 import { fieldsOf, named, outcomeWords, type Told, whoOf } from './operation.ts'
 import { endWords, type Handed, nounOf, type QueueEvents } from './queue-events.ts'
 
-/** What a witness is about: its queue, and its operations by their invocations. */
+/** The context of an anomaly: its queue, and the invocation indexes of its witness. */
 export type Question = {
   readonly key: string | undefined
   readonly witness: ReadonlySet<number>
-  /** The anomaly is a message that never came out. */
+  /** True if the anomaly is a message that was never delivered. */
   readonly isLoss: boolean
-  /** The broker takes what it sent for acknowledged. */
+  /** True if the broker treats every delivery as acknowledged (ack=auto). */
   readonly isAutomatic: boolean
 }
 
-/** Undefined where nothing tells of it. */
+/** Returns undefined if the history has no step for this message. */
 export function messageLine(story: QueueEvents, message: number, question: Question): LifeLine | undefined {
   const send = story.sent.get(message)
   const handed = story.handed.get(message) ?? []
@@ -53,12 +53,15 @@ function sentStep(send: Told, isOut: boolean): LifeStep {
   const where = send.f === 'emit' ? ` to ${text(exchange)} ${text(route)}` : ''
   const words = `${send.f === 'emit' ? 'emitted' : 'published'} by ${whoOf(send)}${where}, ${outcomeWords(send, 'confirmed')}`
   const tone = send.outcome === 'ok' ? 'good' : send.outcome === 'fail' && !isOut ? 'plain' : 'doubtful'
-  // When waiting for one of unknown outcome ended says nothing.
+  // The end of an unknown operation is only the time at which the client stopped waiting, so it is not shown.
   const toNs = send.outcome === 'info' ? send.startNs : (send.endNs ?? send.startNs)
   return { ...moment('sent', tone, send, send.startNs, words), toNs }
 }
 
-/** The first time that each binding of the queue to the event's exchange was acknowledged. */
+/**
+ * Returns one step for each binding of the queue to the event's exchange, at the time when that binding was first
+ * acknowledged.
+ */
 function bindingSteps({ bound }: QueueEvents, send: Told | undefined, key: string | undefined): readonly LifeStep[] {
   if (send?.f !== 'emit') return []
   const { exchange } = fieldsOf(send.asked)
@@ -99,7 +102,7 @@ function deliverySteps(
   return [step, moment('end', 'plain', by, by.endNs ?? timeNs, back)]
 }
 
-/** The last word on what is left in the queue. */
+/** Returns the step for the last drain of the queue, which shows how many messages were left in it. */
 function emptySteps({ consumers }: QueueEvents, key: string | undefined): readonly LifeStep[] {
   const last = consumers.findLast(({ f, key: other }) => f === 'drain' && other === key)
   if (last === undefined) return []

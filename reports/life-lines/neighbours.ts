@@ -1,7 +1,7 @@
 /**
- * Of a message that never came out: where the messages sent next before it and after it went, and the consumer that ended badly
- * meanwhile. A queue is in order, so this is about the time at which it was at the head of the queue, and who was there then.
- * Pure.
+ * Adds context to a message that was never delivered: the deliveries of the messages sent just before and after it, and
+ * a consumer that ended abnormally in the meantime. A queue is ordered, so these steps show roughly when the message
+ * was at its head, and which consumer was active then.
  */
 import type { LifeStep } from './life-line.ts'
 import { whoOf } from './operation.ts'
@@ -34,7 +34,10 @@ function wentTo(noun: string, { message, by, timeNs }: Handed, which: string): L
   return { kind: 'beside', tone: 'plain', operation: by.invocation, fromNs: timeNs, toNs: timeNs, words }
 }
 
-/** The first consumer to crash or to lose its channel after the message was sent, of those there before the next one came out. */
+/**
+ * Finds the first consumer that crashed or lost its channel after the message was sent, among those that started before
+ * the next message was delivered.
+ */
 function badEnd(
   { consumers }: QueueEvents,
   sentNs: number,

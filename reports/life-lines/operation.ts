@@ -1,4 +1,4 @@
-/** An operation of a history as life lines need it: who, where, when, how it ended. */
+/** Reads operations from a history in the form that life lines need: process, node, times and outcome. */
 import { type History, NO_NAME, NO_PAIR, OP_TYPES } from '../../harness/core/history/history.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { duration } from '../format.ts'
@@ -14,7 +14,7 @@ export type Told = {
   readonly process: number
   readonly asked: Json
   readonly startNs: number
-  /** Undefined where it never completed. */
+  /** The time of completion. It is absent if the operation never completed. */
   readonly endNs?: number
   readonly outcome: 'ok' | 'fail' | 'info'
   readonly value: Json
@@ -22,7 +22,7 @@ export type Told = {
   readonly node?: string
 }
 
-/** Operations of these functions, in order of invocation. */
+/** Yields the operations of the given functions, in order of invocation. */
 export function* toldBy(history: History, functions: readonly string[]): Generator<Told> {
   const { f, functions: names } = history.columns
   const wanted = new Set(functions.map((name) => names.indexOf(name)))
@@ -52,12 +52,12 @@ function told({ columns }: History, invocation: number): Told {
   }
 }
 
-/** 'process 3 at n1'. */
+/** Names the client of an operation, such as 'process 3 at n1'. */
 export function whoOf({ process, node }: Told): string {
   return `process ${process}${node === undefined ? '' : ` at ${named(node)}`}`
 }
 
-/** How a sending ended, as the end of its sentence; `done`: what the system says where it took it. */
+/** Describes the outcome of a send, as the end of a sentence. `done` is the word for success, such as 'confirmed'. */
 export function outcomeWords({ outcome, code, startNs, endNs = startNs }: Told, done: string): string {
   if (outcome === 'ok') return `${done} after ${duration(endNs - startNs)}`
   if (code === 'UNCONFIRMED') return 'no confirm asked for'
@@ -65,12 +65,12 @@ export function outcomeWords({ outcome, code, startNs, endNs = startNs }: Told, 
   return outcome === 'fail' ? `definitely failed${why}` : `outcome unknown${why}`
 }
 
-/** A name of the run, on one line and short. */
+/** Makes a name that comes from the run safe to print on one line, and shortens it. */
 export function named(name: string): string {
   return clipped(visibleLine(name), NAME_LENGTH)
 }
 
-/** The fields of an object; none of anything else. */
+/** Returns the value itself if it is a JSON object, and an empty object otherwise. */
 export function fieldsOf(value: Json): { readonly [name: string]: Json | undefined } {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
     ? (value as { readonly [name: string]: Json })

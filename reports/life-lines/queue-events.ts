@@ -1,16 +1,16 @@
 /**
- * What a history tells of messages: who sent each, which consumers were handed it, bindings and drains.
- * Pure. Knows the shapes of values of the workloads queue and pubsub (harness/workloads/queue/schema.ts,
- * pubsub/schema.ts) and nothing else of them. O(operations + deliveries).
+ * Extracts the sends, deliveries, bindings and drains of messages from a history, in O(operations + deliveries). It
+ * depends only on the shapes of the values of the queue and pubsub workloads (harness/workloads/queue/schema.ts and
+ * pubsub/schema.ts).
  */
 import type { History } from '../../harness/core/history/history.ts'
 import { fieldsOf, listIn, type Told, toldBy } from './operation.ts'
 
-/** One message handed to one consumer. */
+/** The delivery of one message to one consumer. */
 export type Handed = {
   readonly message: number
   readonly by: Told
-  /** Among the deliveries of that consumer, from 1. */
+  /** The position of this delivery among the consumer's deliveries, counted from 1. */
   readonly place: number
   readonly timeNs: number
   readonly redelivered: boolean
@@ -18,18 +18,18 @@ export type Handed = {
 }
 
 export type QueueEvents = {
-  /** By message, in order. */
+  /** The operation that sent each message, in order of sending. */
   readonly sent: ReadonlyMap<number, Told>
-  /** By message, in order of receipt, of all queues. */
+  /** The deliveries of each message from all queues, ordered by the invocation of their consumers. */
   readonly handed: ReadonlyMap<number, readonly Handed[]>
   readonly bound: readonly Told[]
-  /** Consumes and drains that ended ok. */
+  /** The consume and drain operations that ended ok. */
   readonly consumers: readonly Told[]
 }
 
 const QUEUE_FUNCTIONS = ['publish', 'emit', 'subscribe', 'consume', 'drain']
 
-/** All that a history tells of its messages; values of another shape tell nothing. */
+/** Collects everything that a history records about its messages. Values of an unexpected shape are ignored. */
 export function queueEvents(history: History): QueueEvents {
   const sent = new Map<number, Told>()
   const bound: Told[] = []
@@ -50,12 +50,16 @@ export function queueEvents(history: History): QueueEvents {
   return { sent, handed, bound, consumers }
 }
 
-/** A delivery is [message, redelivered, ms since the invocation, acknowledged]. */
+/**
+ * Reads a consumer's deliveries. The history stores each as [message, redelivered, ms since the invocation,
+ * acknowledged].
+ */
 function handedTo(by: Told, sent: QueueEvents['sent']): readonly Handed[] {
   return listIn(fieldsOf(by.value)['deliveries']).flatMap((delivery, i) => {
     const [message, redelivered, ms, acknowledged] = listIn(delivery)
     if (typeof message !== 'number') return []
-    // Milliseconds are rounded: nothing came before it was sent, nor after its consumer had ended.
+    // The milliseconds are rounded, so the time is clamped: no message arrives before it was sent or after its consumer
+    // ended.
     const earliestNs = sent.get(message)?.startNs ?? 0
     const toldNs = by.startNs + (typeof ms === 'number' ? ms : 0) * 1e6
     const timeNs = Math.min(Math.max(toldNs, earliestNs), by.endNs ?? by.startNs)
@@ -63,14 +67,14 @@ function handedTo(by: Told, sent: QueueEvents['sent']): readonly Handed[] {
   })
 }
 
-/** How a consumer's operation ended. */
+/** Describes how a consumer ended: it crashed, lost its channel, or stopped normally. */
 export function endWords({ value }: Told): string {
   const { ended } = fieldsOf(value)
   if (ended === 'crashed') return 'crashed'
   return ended === 'lost' || ended === 'cancelled' ? 'lost its channel' : 'stopped'
 }
 
-/** What a thing that was sent so is called. */
+/** Returns 'event' for something that was emitted to an exchange, and 'message' otherwise. */
 export function nounOf(send: Told | undefined): string {
   return send?.f === 'emit' ? 'event' : 'message'
 }

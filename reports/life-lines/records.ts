@@ -1,8 +1,7 @@
 /**
- * Life lines of records in logs: sent, acknowledged at an offset, and each poll that passed an offset at which anybody saw the
- * record, with what it was shown there.
- * Pure. Knows the shapes of the log workload's values (harness/workloads/log-schema.ts) and nothing else of it.
- * O(operations + records polled).
+ * Builds the life line of a record in a log: its send, the offset that was acknowledged, and what polls returned at the
+ * offsets where any client saw the record. It takes O(operations + records polled), and depends only on the shapes of
+ * the log workload's values (harness/workloads/log-schema.ts).
  */
 import type { History } from '../../harness/core/history/history.ts'
 import type { Json } from '../../harness/core/json.ts'
@@ -17,16 +16,16 @@ export type Poll = {
   readonly at: ReadonlyMap<number, number>
 }
 
-/** Of one log. */
+/** The sends and polls of one log. */
 export type LogTimeline = {
   readonly key: string | undefined
-  /** By value. */
+  /** The send operation of each record, keyed by the record's value. */
   readonly sent: ReadonlyMap<number, Told>
-  /** Those that ended ok, in order. */
+  /** The polls that ended ok, in order of invocation. */
   readonly polls: readonly Poll[]
 }
 
-/** `key`: the log; undefined: of operations that name none. */
+/** `key` names the log. If it is undefined, the operations without a key are used. */
 export function logTimeline(history: History, key: string | undefined): LogTimeline {
   const sent = new Map<number, Told>()
   const polls: Poll[] = []
@@ -44,7 +43,10 @@ function isRecord(record: Json): record is [number, number] {
   return Array.isArray(record) && record.length === 2 && record.every((each) => typeof each === 'number')
 }
 
-/** `witness`: operations of the anomaly, by their invocations. Undefined where nothing tells of it. */
+/**
+ * `witness` holds the invocation indexes of the anomaly's operations. Returns undefined if no operation mentions the
+ * record.
+ */
 export function recordLine(story: LogTimeline, value: number, witness: ReadonlySet<number>): LifeLine | undefined {
   const send = story.sent.get(value)
   const acknowledged = listIn(send?.outcome === 'ok' ? send.value : null)[0]
@@ -78,8 +80,8 @@ function sentStep(send: Told, offset: Json | undefined, isShown: boolean): LifeS
 }
 
 /**
- * The first poll of each kind of answer, the others only counted; and those of the witness. `places`: offsets at which anybody
- * saw the record, first the one where it should stand.
+ * Returns a step for the first poll with each distinct answer, and for every poll of the witness. The other polls are
+ * only counted. `places` lists the offsets at which the record was seen, starting with the offset where it belongs.
  */
 function pollSteps(
   polls: readonly Poll[],
@@ -117,7 +119,10 @@ function pollSteps(
   )
 }
 
-/** What a poll was shown where the record should stand, and where else it was shown it; undefined where it tells of neither. */
+/**
+ * Describes what a poll returned at the record's proper offset, and at which other offsets it returned the record. The
+ * result is undefined if the poll shows neither.
+ */
 function answerOf(
   { from, next, at }: Poll,
   value: number,

@@ -1,4 +1,4 @@
-/** What did not pass, at its line in the file of the suite. */
+/** Builds CI annotations that point from each failure or problem of a suite to its line in the suite file. */
 import type { SuiteResult } from '../../harness/core/results/suite-result.ts'
 import { counted } from '../format.ts'
 import { failureRows, failureText, failureTitle, firstOf, notRunRows } from './rows.ts'
@@ -12,7 +12,7 @@ export type Annotation = {
 
 const MOST = 20
 
-/** `key` is the same for the same finding in another run of the suite. */
+/** An annotation's `key` stays the same when another run of the suite has the same finding. */
 export function annotationsOf(result: SuiteResult): readonly (Annotation & { readonly key: string })[] {
   const { file, name, problems } = result
   const notRun = notRunRows(result)
@@ -36,7 +36,7 @@ export function annotationsOf(result: SuiteResult): readonly (Annotation & { rea
   ]
 }
 
-/** The same in the format of GitLab's code quality reports. */
+/** Renders the annotations in the format of GitLab's code quality reports. */
 export function codeQualityReport(result: SuiteResult): string {
   const issues = annotationsOf(result).map(({ file, line, title, message, key }) => ({
     description: `${title}\n${message}`,

@@ -1,12 +1,12 @@
 /**
- * The result of a suite as JUnit XML: each cell is a class, each seed a test case. A run that did not happen is an error, not a
- * skip, since CI systems count skips as green.
+ * Renders the result of a suite as JUnit XML, with each cell as a class and each seed as a test case. A run that did
+ * not happen is an error and not a skip, because CI systems count skipped tests as passed.
  */
 import type { CellResult, SuiteResult, TimedRun } from '../../harness/core/results/suite-result.ts'
 import { attribute, type Case, caseLines, countAttributes } from '../junit.ts'
 import { failureText, firstOf, secondsOf, seedWords, suiteTitle } from './rows.ts'
 
-/** Above this many seeds of a cell, those with one result share a test case. */
+/** If a cell has more seeds than this, all seeds with the same result share one test case. */
 const SEEDS_LISTED = 100
 
 export function suiteJunit(result: SuiteResult): string {
@@ -22,7 +22,7 @@ export function suiteJunit(result: SuiteResult): string {
   )
   if (others.length > 0) groups.push({ name: 'shards', line: 1, seconds: 0, cases: others })
   const suites = groups.flatMap(({ name, line, seconds, cases }) => {
-    // Jenkins takes what is before the last dot for a package.
+    // Dots are replaced because Jenkins treats the part of a class name before its last dot as a package.
     const className = [result.name, name].map((part) => part.replaceAll('.', '_')).join('.')
     return [
       `  <testsuite name="${attribute(name)}" ${countAttributes(cases)} time="${seconds.toFixed(3)}">`,
@@ -34,7 +34,9 @@ export function suiteJunit(result: SuiteResult): string {
   return `${['<?xml version="1.0" encoding="UTF-8"?>', '<!-- ordeal suite -->', root, ...suites, '</testsuites>'].join('\n')}\n`
 }
 
-/** The names of drawn seeds leave out the number, so that a CI system can follow a test case from run to run. */
+/**
+ * Test cases of randomly drawn seeds are named without the seed, so that a CI system can track them from run to run.
+ */
 function casesOf({ runs, notRun, drawsSeeds }: CellResult): readonly Case[] {
   const isGrouped = drawsSeeds || runs.length + notRun.flatMap(({ seeds }) => seeds).length > SEEDS_LISTED
   const judged = Map.groupBy(runs, ({ seed, failure }) =>

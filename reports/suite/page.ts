@@ -1,4 +1,7 @@
-/** The page of a suite: what needs attention first, then every cell. Links are relative, so the folder can be moved. */
+/**
+ * Renders the page of a suite. Failures and problems come first, followed by every cell. Links are relative, so the
+ * folder can be moved.
+ */
 
 import type { CellResult, Status, SuiteResult } from '../../harness/core/results/suite-result.ts'
 import { count, counted } from '../format.ts'

@@ -1,4 +1,4 @@
-/** The rows that all reports of a suite show. Runs with one cause share a row. */
+/** Builds the rows that all reports of a suite share. Runs with the same cause share a row. */
 import {
   type CellResult,
   type Change,
@@ -22,7 +22,9 @@ export const STATUS_SYMBOL: Readonly<Record<Status, string>> = {
 
 const SEEDS_LENGTH = 200
 
-/** The runs of one cell that failed in one way. Cause, witness and command are those of one of them. */
+/**
+ * The runs of one cell that failed in the same way. The cause, witness and command are taken from one of these runs.
+ */
 export type FailureRow = Failure & {
   readonly cell: CellResult
   readonly status: Status
@@ -34,12 +36,12 @@ export type FailureRow = Failure & {
 export type NotRunRow = {
   readonly why: string
   readonly count: number
-  /** For each cell: 'etcd kill, seeds 1,2'. */
+  /** One text for each affected cell, such as 'etcd kill, seeds 1,2'. */
   readonly runs: readonly string[]
   readonly line: number
 }
 
-/** New failures come first, then the worse ones. */
+/** Returns the failures of a suite. New failures come first, and the rest are ordered by severity. */
 export function failureRows({ cells, changes = [] }: SuiteResult): readonly FailureRow[] {
   const rows = cells.flatMap((cell) =>
     [...Map.groupBy(cell.runs, ({ failure }) => failure?.kind)].flatMap(([kind, runs]) => {
@@ -97,7 +99,7 @@ export function suiteTitle({ name, shard }: SuiteResult): string {
   return shard === undefined ? name : `${name}, shard ${shardText(shard)}`
 }
 
-/** '2 failed, 6 not run, 10 passed' */
+/** Counts the runs by status, such as '2 failed, 6 not run, 10 passed'. */
 export function countWords(cells: readonly CellResult[]): string {
   const runs = cells.flatMap((cell) => cell.runs)
   const words = STATUSES.flatMap((status) => {
@@ -114,7 +116,10 @@ export function secondsOf(runs: CellResult['runs']): number {
   return runs.reduce((sum, { seconds }) => sum + seconds, 0)
 }
 
-/** The lists of sentences that are not empty, each with at most `most` of them. */
+/**
+ * Returns the suite's problems, its changes since the baseline and its notes as titled lists. Empty lists are omitted,
+ * and each list is cut to `most` lines.
+ */
 export function sentenceLists(
   { problems, changes, notes }: SuiteResult,
   most: number,

@@ -1,4 +1,4 @@
-/** The result of a suite in Markdown, for the step summary of a GitHub job. */
+/** Renders the result of a suite in Markdown, for the step summary of a GitHub job. */
 import type { SuiteResult } from '../../harness/core/results/suite-result.ts'
 import { counted } from '../format.ts'
 import { markdownTableLines } from '../text/table.ts'
@@ -17,7 +17,7 @@ import {
 
 const MOST = 30
 const TEXT_LENGTH = 1_000
-/** GitHub drops a summary of more than 1 MiB, and a character has at most 3 bytes. */
+/** GitHub drops a summary that exceeds 1 MiB. This limit stays below that even if every character takes 3 bytes. */
 const SUMMARY_LENGTH = 340_000
 
 export function suiteSummary(result: SuiteResult): string {
@@ -58,14 +58,14 @@ function table(head: readonly string[], rows: readonly (readonly string[])[]): s
   return firstOf(markdownTableLines(head, rows), MOST * 10).join('\n')
 }
 
-/** Text that stays text in a heading, a list or the cell of a table. */
+/** Escapes text so that Markdown shows it literally in a heading, a list or a table cell. */
 function plain(text: string): string {
   return visible(clipped(text, TEXT_LENGTH))
     .replace(/[\\`*_[\]<>|&~#$@]|:(?=\/\/)|(?<=www)\./g, '\\$&')
     .replace(/\n\s*/g, '<br>')
 }
 
-/** An indented block: unlike a fence, no text can end it. */
+/** Formats text as an indented code block, because the text itself could close a fenced block. */
 function verbatim(text: string): string {
   return text === '' ? '' : visible(text).replace(/^/gm, '    ')
 }

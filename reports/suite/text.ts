@@ -1,4 +1,4 @@
-/** The result of a suite on a terminal. The verdict comes last, where a CI log is read first. */
+/** Renders the result of a suite for a terminal. The verdict comes last, because people read a CI log from its end. */
 import type { SuiteResult } from '../../harness/core/results/suite-result.ts'
 import { counted, wrapped } from '../format.ts'
 import {

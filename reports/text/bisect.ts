@@ -1,17 +1,17 @@
-/** The result of `ordeal bisect` on a terminal. */
+/** Renders the result of `ordeal bisect` for a terminal. */
 
 import type { Failure } from '../../harness/core/results/suite-result.ts'
 import type { Bisection, Boundary, Certainty, Tested } from '../../harness/suite/bisection.ts'
 import { counted, wrapped } from '../format.ts'
 import { table } from './table.ts'
 
-/** Of one run or scenario on one release branch. */
+/** The bisection of one run or scenario over the versions of one release branch. */
 export type Search = Bisection & {
   readonly subject: string
   readonly branch: string
-  /** The last one of each version. */
+  /** The most recent failure of each version. */
   readonly failures: { readonly [version: string]: Failure & { readonly folder: string } }
-  /** Why an attempt at a version did not count. */
+  /** For each version, the reason why an attempt did not count. */
   readonly obstacles: { readonly [version: string]: string }
 }
 

@@ -1,6 +1,6 @@
 /**
- * A campaign on a terminal: what it came to, what it saw and what it never saw, and the seeds that are not valid.
- * Pure; figures of time come from whoever has a clock.
+ * Renders a campaign for a terminal: its verdict, the faults and coverage marks that it hit or missed, and the seeds
+ * that were not valid. The caller supplies the elapsed time.
  */
 
 import { headlineOf, severityOf } from '../../harness/core/results/anomaly-kinds.ts'
@@ -10,13 +10,16 @@ import { VERDICT_SYMBOL } from '../run-sentences.ts'
 import { clipped, visibleLine } from '../visible.ts'
 
 const FAILING_SHOWN = 10
-/** Of the sentence on a failing seed: three lines. */
+/** The sentence about a failing seed is cut to this length, which is three lines. */
 const SENTENCE_LENGTH = 200
 const LABEL_WIDTH = 12
 const WIDTH = 80
 const NS_PER_S = 1e9
 
-/** `seconds`: how long it took. `seedsWanted`: of a campaign that was cut off, how many it was to have. */
+/**
+ * `seconds` is the time that the campaign took. `seedsWanted` is the planned number of seeds, and is given only if the
+ * campaign was cut short.
+ */
 export function campaignText(record: CampaignRecord, seconds: number, seedsWanted?: number): string {
   const { system, seeds, firstSeed, verdicts, failing, verdict } = record
   const last = firstSeed + seeds - 1
@@ -50,12 +53,15 @@ export function campaignText(record: CampaignRecord, seconds: number, seedsWante
     .join('')
 }
 
-/** Marks that no case made: nothing is known of what they stand for. */
+/** Returns the coverage marks that no case hit. The campaign says nothing about those code paths. */
 function neverMade({ marks }: Pick<CampaignRecord, 'marks'>): readonly string[] {
   return Object.entries(marks).flatMap(([mark, times]) => (times === 0 ? [mark] : []))
 }
 
-/** In one line, while the campaign continues: 'seed 151  A client read an old value'. */
+/**
+ * Formats a failing seed on one line while the campaign is still running, such as 'seed 151  A client read an old
+ * value'.
+ */
 export function failingText(failing: FailingSeed): string {
   return clipped(visibleLine(`seed ${failing.seed}  ${headline(failing)}`), WIDTH)
 }
@@ -68,7 +74,7 @@ function severity({ anomaly }: FailingSeed): number {
   return anomaly === undefined ? Number.MAX_SAFE_INTEGER : severityOf(anomaly.name)
 }
 
-/** `total`: also counts the seeds that the record does not list. */
+/** Lists the other failing seeds. `total` also counts those that the record does not list. */
 function otherLines(others: readonly FailingSeed[], total: number): readonly string[] {
   if (others.length === 0) return []
   const seeds = others

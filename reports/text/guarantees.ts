@@ -1,25 +1,27 @@
-/** The results of directed scenarios on a terminal: a line for each form, and its facts. */
+/**
+ * Renders the results of directed scenarios for a terminal, with a summary and the facts for each form of a scenario.
+ */
 
 import type { Fact, FactStatus, Proof } from '../../harness/core/fact.ts'
 import type { ScriptPlan, ScriptRecord } from '../../harness/core/results/script-record.ts'
 import { counted, wrapped } from '../format.ts'
 import { visibleLine } from '../visible.ts'
 
-/** A play that was kept: `folder` is where its files and its page are. */
+/** A try whose files were kept. `folder` holds these files and the report. */
 export type KeptTry = { readonly record: ScriptRecord; readonly folder: string }
 
-/** All tries of one play; the last is the one that counts. */
+/** All tries of one attempt. Only the last try counts. */
 export type Tries = readonly KeptTry[]
 
-/** What one play came to after so many tries. */
+/** The result of one attempt, with the number of tries that it needed. */
 export type AttemptResult = Pick<ScriptRecord, 'outcome' | 'verdict'> & {
   readonly tries: number
   readonly seconds: number
 }
 
-/** Plays of one form, of which one is shown. */
+/** The attempts of one form of a scenario. Only the try in `shown` is printed in detail. */
 export type FormAttempts = {
-  /** Of the first play. */
+  /** The plan of the first attempt. */
   readonly plan: ScriptPlan
   readonly results: readonly AttemptResult[]
   readonly shown: KeptTry | undefined
@@ -28,7 +30,7 @@ export type FormAttempts = {
 const SYMBOL: Readonly<Record<FactStatus, string>> = { proved: '✓', refuted: '✗', unknown: '?' }
 const COLOUR: Readonly<Record<FactStatus, string>> = { proved: '32', refuted: '1;31', unknown: '1;33' }
 const PROOFS_SHOWN = 6
-/** With the heading and the path, these fit on a screen of 40 lines. */
+/** The facts are limited to this many lines, so that they fit on a screen of 40 lines with the heading and the path. */
 const FACT_LINES = 34
 const WIDTH = 80
 
@@ -36,7 +38,7 @@ export function guaranteesText(plan: ScriptPlan, plays: readonly Tries[], colour
   return formText(formOf(plan, plays), colour)
 }
 
-/** Of plays that were all kept. */
+/** Summarizes a form from its attempts, all of whose tries were kept. */
 export function formOf(plan: ScriptPlan, plays: readonly Tries[]): FormAttempts {
   const last = plays.flatMap((attempts) => attempts.at(-1) ?? [])
   return {
@@ -52,7 +54,7 @@ export function formOf(plan: ScriptPlan, plays: readonly Tries[]): FormAttempts 
   }
 }
 
-/** All forms in one table, for the end: what held, how often, and how long it took. */
+/** Renders the closing table, which shows for each form how often the guarantee held and the median time. */
 export function formsTable(forms: readonly FormAttempts[], colour: boolean): string {
   const width = Math.max(...forms.map(({ plan }) => nameOf(plan).length))
   return forms
@@ -106,13 +108,13 @@ export function formText(
 export type AttemptCounts = {
   readonly plays: number
   readonly reached: number
-  /** Of those reached, at their first try. */
+  /** The number of attempts that reached the situation on their first try. */
   readonly firstTry: number
-  /** With all that clients saw explained. */
+  /** The number of attempts in which the guarantee held and the clients' history was valid. */
   readonly held: number
-  /** By a fact, or by what clients saw. */
+  /** The number of attempts that a refuted fact or the clients' history made invalid. */
   readonly violated: number
-  /** From the start of the cluster to the evidence, of the tries that count. */
+  /** The median duration of each attempt's last try, from starting the cluster to collecting the evidence. */
   readonly medianSeconds: number
 }
 
@@ -143,7 +145,7 @@ function attemptLines(
   })
   const linesOf = (facts: readonly Fact[]) =>
     [...stopped, ...facts.flatMap((fact) => factLines(fact, paint)), ...clients].flatMap(folded)
-  // If not all fits, the places go first, then the facts that are proved.
+  // If the output is too long, the proofs of proved facts are dropped first, and then the proved facts themselves.
   const bare = record.facts.map((fact) => (fact.status === 'proved' ? { ...fact, proofs: [] } : fact))
   const open = record.facts.filter(({ status }) => status !== 'proved')
   const shown = [record.facts, bare].map(linesOf).find(({ length }) => length <= mostLines) ?? [
@@ -153,14 +155,14 @@ function attemptLines(
   return [...shown, `  report   ${folder}/report.html`]
 }
 
-/** Breaks a long line, and indents the rest of it. */
+/** Wraps a long line and indents its continuation lines. */
 function folded(line: string): readonly string[] {
   if (line.length <= WIDTH) return [line]
   const indent = ' '.repeat(line.length - line.trimStart().length)
   return wrapped(line.trimStart(), WIDTH - indent.length - 2).map((part, i) => `${indent}${i === 0 ? '' : '  '}${part}`)
 }
 
-/** What is proved takes a line; what is not shows all that speaks for it. */
+/** A proved fact takes one line. Any other fact also lists its evidence, with one line for each proof. */
 function factLines(
   { name, kind, status, sentence, proofs }: Fact,
   paint: (code: string, text: string) => string,

@@ -1,4 +1,7 @@
-/** What to do next, for a run that did not end well. Only what follows from the record; no guesses at causes. */
+/**
+ * Suggests next steps after a run that did not end as desired. The hints follow from the record alone, and never guess
+ * at causes.
+ */
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import { anomaliesOf, outcomeOf } from '../run-sentences.ts'
 
@@ -39,10 +42,10 @@ export function hints(record: RunRecord): readonly string[] {
   return found
 }
 
-/** So many faults of a family that never took hold are no bad luck: more time would not help. */
+/** If this many faults of a family were tried and none was confirmed, a longer run will not help. */
 const TRIES_ENOUGH = 3
 
-/** Of the families that were never in force. */
+/** Returns hints about the requested fault families that were never in force. */
 function faultHints({ faults, scenario, leftOut }: RunRecord): readonly string[] {
   const measured = new Set(faults.filter(({ phases }) => phases.verified !== undefined).map(({ type }) => type))
   const missing = [...new Set(scenario.nemeses.map(({ family }) => family))].filter((family) => !measured.has(family))

@@ -1,4 +1,4 @@
-/** The kill table on a terminal. Pure. */
+/** Renders the kill table for a terminal. The table shows whether a script and a seed catch each planted bug. */
 import {
   isKilledByScript,
   isKilledBySeed,

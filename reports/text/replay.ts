@@ -1,4 +1,7 @@
-/** A replay on a terminal: the same run, or the first event at which the two part. Pure. */
+/**
+ * Renders the result of a replay for a terminal: either the run repeated exactly, or this names the first event at
+ * which it diverged.
+ */
 import type { Verdict } from '../../harness/core/verdict.ts'
 import { count } from '../format.ts'
 import { clipped, visibleLine } from '../visible.ts'
@@ -7,12 +10,12 @@ export type ReplayRecord = {
   readonly sameEvents: boolean
   readonly sameHistory: boolean
   readonly sameVerdict: boolean
-  /** Of the run now. */
+  /** The verdict of the replayed run. */
   readonly verdict: Verdict
   readonly eventHash: string
   readonly storedEventHash: string
   readonly events: number
-  /** `words`: what happened at that event now. */
+  /** The first event at which the replay diverged. `words` describes what happened at that event in the replay. */
   readonly parting?: { readonly event: number; readonly words: readonly string[] }
 }
 

@@ -1,6 +1,6 @@
 /**
- * The report on a terminal, for 80 columns. Of a broken run: what broke, why, and the operations that show it. Of any other: the
- * verdict, what was judged, and under which faults. The page has the rest.
+ * Renders the report of a run for a terminal of 80 columns. For an invalid run it shows what broke, why, and the
+ * witness. For any other run it shows the verdict, the checks and the faults. The HTML page has the remaining details.
  */
 import type { History } from '../../harness/core/history/history.ts'
 import { refuseUnknown } from '../../harness/core/nearest.ts'
@@ -34,11 +34,13 @@ import { witnessLines } from './witness.ts'
 
 export type TextOptions = {
   readonly colour: boolean
-  /** Where the page lies, as a person at this terminal would name it. */
+  /** The path of the HTML report, as the user would type it in this terminal. */
   readonly reportPath?: string
-  /** Where the bundle lies, likewise. */
+  /** The path of the bundle, as the user would type it in this terminal. */
   readonly bundlePath?: string
-  /** Adds the witness, or figures for each function and fault. Without it the text has at most 15 lines. */
+  /**
+   * Adds the witness, or the figures for each function and fault. Without this option the text has at most 15 lines.
+   */
   readonly verbose?: boolean
 }
 
@@ -47,7 +49,7 @@ type Paint = (style: Style, text: string) => string
 
 const ANSI: Readonly<Record<Style, string>> = { bold: '1', dim: '2', good: '1;32', bad: '1;31', doubtful: '1;33' }
 const MOST_REASONS = 4
-/** Of a reason or a hint: three lines. */
+/** A reason or a hint is cut to this length, which is three lines. */
 const ITEM_LENGTH = 220
 const LABEL_WIDTH = 11
 const WIDTH = 80
@@ -92,7 +94,7 @@ function verboseLines(
   ]
 }
 
-/** Paths and commands stay on one line, so that a person can copy them. */
+/** Paths and commands are never wrapped, so that they can be copied. */
 function pathLines(record: RunRecord, { reportPath, bundlePath }: TextOptions, paint: Paint): readonly string[] {
   return [
     ...(reportPath === undefined ? [] : [row('report', line(reportPath, 400), paint)]),
@@ -105,7 +107,7 @@ function folderOf(reportPath = ''): string | undefined {
   return /^(.*)\/report\.html$/.exec(reportPath)?.[1]
 }
 
-/** One line of the run's own text, made safe for a terminal. */
+/** Makes text from the run safe to print on one line of a terminal, and cuts it to `length`. */
 function line(text: string, length = 320): string {
   return clipped(visibleLine(text), length)
 }
@@ -114,12 +116,12 @@ function row(label: string, text: string, paint: Paint): string {
   return `${paint('dim', `  ${label.padEnd(LABEL_WIDTH)}`)}${text}`
 }
 
-/** An item of a list. */
+/** Formats text as a bullet item, wrapped to the width of the terminal. */
 function item(text: string): readonly string[] {
   return wrapped(line(text, ITEM_LENGTH), WIDTH - 4).map((part, i) => `${i === 0 ? '  - ' : '    '}${part}`)
 }
 
-/** The same over several lines. */
+/** Formats a labelled row whose text wraps over several lines. */
 function rows(label: string, text: string, paint: Paint, length = 320): readonly string[] {
   return wrapped(line(text, length), WIDTH - LABEL_WIDTH - 2).map((part, i) => row(i === 0 ? label : '', part, paint))
 }
@@ -189,14 +191,14 @@ function figureLines(record: RunRecord, paint: Paint): string[] {
   ]
 }
 
-/** Told of an invalid run, too, where the harness restarted nodes. */
+/** An invalid run shows its liveness row only if the system did not recover by itself. */
 function livenessLines(record: RunRecord, paint: Paint): readonly string[] {
   const told = livenessRow(record)
   if (told === undefined || (record.verdict === 'invalid' && told.came === 'by itself')) return []
   return rows('liveness', told.words, paint)
 }
 
-/** What clients had under each kind of fault, and the errors they met. */
+/** Lists the availability under each kind of fault, and the errors that clients received. */
 function servedLines(record: RunRecord, paint: Paint): string[] {
   const errors = errorRow(record)
   const example = errorExample(record)
@@ -207,7 +209,7 @@ function servedLines(record: RunRecord, paint: Paint): string[] {
   ]
 }
 
-/** One line a kind, in columns. */
+/** Formats a table with one row for each kind of fault. */
 function faultLines(record: RunRecord, paint: Paint): string[] {
   const rows = faultRows(record).map(({ kind, planned, inForce, skipped, notConfirmed, measured }) => [
     line(kind, 40),

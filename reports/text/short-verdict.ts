@@ -1,4 +1,6 @@
-/** The rows of a short verdict on a terminal. They say what the first screen of the page says. */
+/**
+ * Builds the rows of the short verdict on a terminal. They have the same content as the first screen of the HTML page.
+ */
 import type { History } from '../../harness/core/history/history.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import { errorRow } from '../availability-rows.ts'
@@ -14,14 +16,14 @@ import { operationLabel, operationsOf } from '../operation-view.ts'
 import { outcomeWords, reasonsOf, stoppedWords } from '../run-sentences.ts'
 import { hints } from './hints.ts'
 
-/** More kinds of faults are only counted. */
+/** If a run has more kinds of fault than this, only their totals are shown. */
 const MOST_KINDS = 4
 const MOST_OPERATIONS = 3
 
-/** The rows between the headline and the paths. */
+/** Returns the rows that appear between the headline and the paths. */
 export function shortRows(record: RunRecord, history: History, diagnosis: Diagnosis | undefined): readonly Row[] {
   const liveness = livenessRow(record)
-  // A cross-check that agrees gives way to the cause, unless the user asked for a confirmation.
+  // A recheck that agrees may be dropped to make room for the cause, unless the user asked for re-runs with --confirm.
   const { twin = [], reruns } = record.confirmation ?? {}
   const isRoutine = reruns === undefined && twin.every(({ opinion }) => opinion === 'agrees')
   const reasons = reasonsOf(record).join('; ')

@@ -1,8 +1,8 @@
-/** What shrinking came to, on a terminal. Pure. */
+/** Renders the result of shrinking a case for a terminal. */
 import type { Case } from '../../harness/core/case.ts'
 import { counted } from '../format.ts'
 
-/** '3 nodes, 2 clients, 5 operations, 1 fault, 4.2 s' */
+/** Describes the size of a case, such as '3 nodes, 2 clients, 5 operations, 1 fault, 4.2 s'. */
 export function sizeText({ nodes, clients, operations, faults, timeNs }: Case): string {
   return [
     counted(nodes, 'node'),
@@ -13,7 +13,7 @@ export function sizeText({ nodes, clients, operations, faults, timeNs }: Case): 
   ].join(', ')
 }
 
-/** `seconds`: how long it took. */
+/** `seconds` is the time that shrinking took. */
 export function shrinkText(
   before: Case,
   { smallest, tries, kept }: { readonly smallest: Case; readonly tries: number; readonly kept: number },

@@ -1,6 +1,6 @@
 /**
- * A witness in lines for a terminal: its operations by time of invocation, or what became of the messages that it is about; and
- * the faults that acted meanwhile.
+ * Renders a witness for a terminal. It lists the operations by time of invocation, or what happened to the messages
+ * that the witness is about, followed by the faults that acted meanwhile.
  */
 import type { History } from '../../harness/core/history/history.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
@@ -13,10 +13,10 @@ import { decimalsFor, type OperationView, operationLabel, operationsOf } from '.
 import { clipped, visibleLine } from '../visible.ts'
 import { padded } from './table.ts'
 
-/** With the heading and the faults' line this makes at most 10. */
+/** This limit on operations keeps a witness at about 10 lines, including its heading and its faults. */
 const MOST_OPERATIONS = 7
 const MOST_FAULTS = 3
-/** Of a line, without its indentation. */
+/** The width of a line, not counting its indentation. */
 const WIDTH = 76
 const NODE_LENGTH = 20
 const KEY_LENGTH = 40
@@ -39,7 +39,7 @@ export function witnessLines(record: RunRecord, history: History, anomaly: Anoma
   ]
 }
 
-/** What became of the messages or records that the witness is about says more than its operations. */
+/** Shows what happened to the witness's messages or records, which explains more than its raw operations would. */
 function lifeWitness(record: RunRecord, life: LifeLines): readonly string[] {
   const steps = life.lines.flatMap((line) => line.steps)
   const span = {
@@ -54,7 +54,7 @@ function lifeWitness(record: RunRecord, life: LifeLines): readonly string[] {
   ]
 }
 
-/** Nothing where no change of leader was seen. */
+/** Names the changes of leader during the witness, if there were any. */
 function leaderLine({ leaders = [] }: RunRecord, { fromNs, toNs }: Span): readonly string[] {
   const changes = leaders.slice(1).filter(({ timeNs }) => fromNs <= timeNs && timeNs <= toNs)
   if (changes.length === 0) return []
@@ -99,12 +99,12 @@ function faultLines(record: RunRecord, { fromNs, toNs }: Span): readonly string[
   return wrapped(text, WIDTH).map((part, i) => `${i === 0 ? '  ' : '    '}${part}`)
 }
 
-/** Of all steps; the page has more. */
+/** The terminal shows at most this many steps over all life lines. The HTML page shows more. */
 const MOST_ROWS = 6
 
 /**
- * Life lines on a terminal: of the first message a line for each step, of a second one as far as there is room.
- * Rows without a margin's two spaces: a heading, steps, and what is left out.
+ * Formats life lines as unindented rows: a heading and the most important steps for each message, and then the number
+ * of omitted messages.
  */
 function lifeRows({ lines, more }: LifeLines): readonly string[] {
   const each = Math.max(2, Math.floor(MOST_ROWS / lines.length))
@@ -119,7 +119,7 @@ function lifeRows({ lines, more }: LifeLines): readonly string[] {
   ]
 }
 
-/** What must be said first: that it was sent, and what should not be. */
+/** Selects the most important steps. The send and the steps that break the guarantee come first. */
 function weightiest({ steps }: LifeLine, most: number): readonly LifeStep[] {
   return fewest(steps, ({ kind, tone }) => (kind === 'sent' || tone === 'bad' ? 0 : kind === 'end' ? 1 : 2), most).kept
 }

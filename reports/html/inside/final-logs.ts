@@ -1,4 +1,4 @@
-/** What happened inside real nodes, as far as their Raft logs show it. */
+/** Shows the Raft logs that the nodes of a real cluster held at the end of the run. */
 
 import type { FinalLog, FinalLogs } from '../../../harness/core/results/final-logs.ts'
 import { loggedWriteSentence } from '../../diagnosis/logged-write.ts'

@@ -1,4 +1,4 @@
-/** What the page has beside its sheet where it shows the inside of a run. */
+/** The additional style sheet for the section that shows what happened inside the nodes. */
 import { constantMarkup } from '../markup.ts'
 
 export const INSIDE_STYLE = constantMarkup(`

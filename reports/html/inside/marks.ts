@@ -1,6 +1,7 @@
 /**
- * What the events of a story are called on the page: operations of the witness keep the number that they have there, all
- * others get letters, in order of time. So one sign means one thing in the list, the picture and the diagram.
+ * Assigns a label to each event inside the nodes. An operation of the witness keeps its number from the witness, and
+ * all other events get letters in order of time. The event list, the picture and the message diagram use the same
+ * labels.
  */
 import type { History } from '../../../harness/core/history/history.ts'
 import type { InsideRecord } from '../../../harness/core/results/inside-record.ts'
@@ -29,7 +30,7 @@ export function markedEvents({ events }: InsideRecord, record: RunRecord, histor
   })
 }
 
-/** The sign in running text and tables. */
+/** Renders an event's letter or number for use in text and tables. */
 export function markSign({ mark, event, operation }: MarkedEvent): Markup {
   return operation === undefined
     ? html`<span class="letter${event.wrong && ' wrong'}">${mark}</span>`

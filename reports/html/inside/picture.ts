@@ -1,7 +1,7 @@
 /**
- * What went wrong at a glance: a lane for each node with its roles and terms, the operations of the witness at the node
- * that they were sent to, faults behind the nodes they hit, and the events of the list as letters where they happened.
- * The list beside it says the same in words.
+ * Draws what happened inside the nodes around a violation. Each node has a lane with its roles and terms, the faults
+ * that hit it, and the witness operations that were sent to it. Letters mark the events, which the list below the
+ * picture describes in words.
  */
 
 import type { InsideNode, InsideRecord } from '../../../harness/core/results/inside-record.ts'
@@ -67,7 +67,10 @@ function scaleOf({ violationNs, endNs }: InsideRecord, marked: readonly MarkedEv
   return stretchedScale([...moments, violationNs], LANES_START, LANES_END, endNs)
 }
 
-/** The end of an unknown one is when its client stopped waiting, which says nothing. */
+/**
+ * Returns true if the outcome of the operation is known. The end of an unknown operation is only the time at which its
+ * client stopped waiting, so it is not drawn.
+ */
 function isKnown(operation: OperationView): operation is OperationView & { readonly endNs: number } {
   return operation.endNs !== undefined && operation.outcome !== 'info'
 }
@@ -85,7 +88,7 @@ function lanesOf({ nodes }: InsideRecord, marked: readonly MarkedEvent[]): reado
   })
 }
 
-/** Events that concern no node have a row of their own above all lanes. */
+/** Returns the top of the first lane. Events that concern no node get an extra row above all lanes. */
 function topOf(marked: readonly MarkedEvent[]): number {
   return NAME_ROW + (marked.some(isOfNoNode) ? SIGN_ROW : 0)
 }
@@ -164,7 +167,10 @@ function violation({ violationNs }: InsideRecord, { x }: StretchedScale, bottom:
   return html`<path class="caught" d="M${px(at)} 4V${bottom}"/><text class="caught-name" ${place} y="14">${text}</text>`
 }
 
-/** Each letter above the bar of its nodes, moved right where two would cover each other; of no node: on the top row. */
+/**
+ * Draws each event's letter above the bars of its nodes, shifted right if it would cover another letter. An event
+ * without a node goes on the top row.
+ */
 function signs(lanes: readonly Lane[], marked: readonly MarkedEvent[], { x }: StretchedScale): Content {
   const lettered = marked.filter(({ operation }) => operation === undefined)
   const rows = [

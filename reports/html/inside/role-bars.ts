@@ -1,6 +1,6 @@
 /**
- * A node's life as bars: the height says the role, the shade the term, as in the logs. Never by these alone: where there
- * is room the bar says both, and everywhere its title does.
+ * Draws a node's roles over time as bars. The height of a bar shows the role, and its shade shows the term, as in the
+ * log tables. The tooltip always names both, and so does a label if there is room.
  */
 
 import type { InsideSpan } from '../../../harness/core/results/inside-record.ts'
@@ -10,7 +10,7 @@ import type { Content, Markup } from '../markup.ts'
 import { TERM_COLOURS } from '../raft/raft-style.ts'
 import { path, rect, svgText, withTooltip } from '../svg.ts'
 
-/** Share of the lane's height. */
+/** The height of each role's bar, as a fraction of the lane's height. */
 const HEIGHT: Readonly<Record<InsideSpan['role'], number>> = {
   leader: 1,
   candidate: 0.62,
@@ -26,7 +26,7 @@ export type BarFrame = {
   readonly toNs: number
   readonly top: number
   readonly height: number
-  /** Whose bars have words where they fit. */
+  /** Selects whether all bars or only the bars of leaders get a label when there is room. */
   readonly words: 'all' | 'leaders'
 }
 
@@ -54,13 +54,13 @@ function bar(span: InsideSpan, { x, fromNs, toNs, top, height, words }: BarFrame
   )
 }
 
-/** 'leader of term 3', 'follower in term 3, paused', 'down'. */
+/** Returns a text such as 'leader of term 3', 'follower in term 3, paused' or 'down'. */
 export function roleWords({ role, term, paused }: Pick<InsideSpan, 'role' | 'term' | 'paused'>): string {
   if (role === 'down') return 'down'
   return `${role} ${role === 'leader' ? 'of' : 'in'} term ${term}${paused ? ', paused' : ''}`
 }
 
-/** The longest of the forms that there is room for. */
+/** Returns the most detailed label that fits into a bar of this width. */
 function fitting({ role, term, paused }: InsideSpan, width: number): string | undefined {
   const still = paused ? ', paused' : ''
   const forms =

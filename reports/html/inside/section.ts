@@ -1,6 +1,7 @@
 /**
- * What happened inside the nodes. A simulated violation has a sentence, a picture, a list of events, logs and messages. Other
- * simulated runs have the roles of the nodes, and real runs have their final logs.
+ * Builds the section on what happened inside the nodes. A simulated run with a violation gets a summary, a picture, a
+ * list of events, the logs and the messages. Other simulated runs get the roles of the nodes, and real runs get their
+ * final logs.
  */
 
 import type { History } from '../../../harness/core/history/history.ts'
@@ -35,7 +36,7 @@ const WORD: Readonly<Record<InsideEventKind, string>> = {
   finding: 'found',
 }
 
-/** Nothing if the record has no evidence from inside. */
+/** Returns nothing if the record has no data from inside the nodes. */
 export function insideSections(
   record: RunRecord,
   history: History,
@@ -97,7 +98,7 @@ function messages({ nodes, messages: all, messagesLeftOut }: InsideRecord, marke
   })
 }
 
-/** Where the sections are, for the page's list of contents. */
+/** Returns the entries that these sections add to the page's table of contents. */
 export function insideContents({
   inside: story,
   nodeRoles,
@@ -135,7 +136,7 @@ function key(marked: readonly MarkedEvent[], faults: readonly FaultView[], colou
   )
 }
 
-/** The few events that matter, as a list: what the picture shows, in words. */
+/** Lists the events of the picture in a table, in words. */
 function eventList(marked: readonly MarkedEvent[]): Markup {
   const decimals = decimalsOf(marked.map(({ event }) => event.timeNs))
   const columns: readonly Column<MarkedEvent>[] = [
@@ -148,7 +149,7 @@ function eventList(marked: readonly MarkedEvent[]): Markup {
   return scrollable('Events', table(columns, marked, { class: 'events' }), 'flowing')
 }
 
-/** Milliseconds, or microseconds where they are needed to tell events apart. */
+/** Returns the number of decimals for times in seconds: 3, or 6 if two events are less than a millisecond apart. */
 function decimalsOf(times: readonly number[]): number {
   const distinct = [...new Set(times)].sort((a, b) => a - b)
   return distinct.some((timeNs, i) => i > 0 && timeNs - (distinct[i - 1] as number) < 1e6) ? 6 : 3

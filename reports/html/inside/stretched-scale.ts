@@ -1,26 +1,28 @@
 /**
- * A time axis that gives every moment of a story room: between two moments the axis is the longer the more time passes, but
- * far less than in proportion, so that five elections in four seconds and three steps within four milliseconds can both be
- * seen. Order is kept, lengths are not: the axis names each moment's time.
- * Pure arithmetic.
+ * A time axis that gives every event room. The distance between two events grows only with the logarithm of the time
+ * between them, so five elections in four seconds and three steps in four milliseconds are both visible. The axis keeps
+ * the order but not the proportions, so each event is labelled with its time.
  */
 import { positionIn } from '../axis.ts'
 import type { TimePiece } from '../time-scale.ts'
 
-/** Pixels before the first moment and after the last. */
+/** The margin before the first event and after the last, in pixels. */
 const MARGIN = 40
-/** Of times that differ less nothing is known: the simulator counts whole microseconds. */
+/** The smallest meaningful difference of times, because the simulator counts whole microseconds. */
 const LEAST_NS = 1000
 
 export type StretchedScale = {
   readonly pieces: readonly TimePiece[]
   readonly fromNs: number
   readonly toNs: number
-  /** Held at its ends for times outside. */
+  /** Returns the pixel position of a time. Times outside the scale are clamped to its ends. */
   x(timeNs: number): number
 }
 
-/** `moments`, not empty, ascending or not; `start` to `end` in pixels. `endNs`: nothing is after it. */
+/**
+ * Builds a scale over the pixels `start` to `end`. `moments` must not be empty, and may be in any order. The margin
+ * after the last moment does not extend beyond `endNs`.
+ */
 export function stretchedScale(moments: readonly number[], start: number, end: number, endNs: number): StretchedScale {
   const at = [...new Set(moments)].sort((a, b) => a - b)
   const first = at[0] as number
@@ -44,7 +46,7 @@ export function stretchedScale(moments: readonly number[], start: number, end: n
   return { pieces, fromNs, toNs, x: (timeNs) => positionAt(pieces, timeNs) }
 }
 
-/** 1 for a microsecond, 4 for a millisecond, 7 for a second. */
+/** Returns the relative width of a gap between events: 1 for a microsecond, 4 for a millisecond and 7 for a second. */
 function weightOf(lengthNs: number): number {
   return 1 + Math.max(0, Math.log10(lengthNs / LEAST_NS))
 }

@@ -1,4 +1,4 @@
-/** The roles and terms of all nodes over the whole run, with its faults. */
+/** Draws the roles and terms of all nodes over the whole run, together with the faults. */
 
 import type { History } from '../../../harness/core/history/history.ts'
 import type { InsideNode } from '../../../harness/core/results/inside-record.ts'
@@ -14,7 +14,7 @@ import { roleBars } from './role-bars.ts'
 
 const LANE = 17
 
-/** `enlarged`: the stretch that the picture of the violation shows. */
+/** `enlarged` is the time range that the detailed picture of the violation shows. A frame marks it in this chart. */
 export function wholeRun(
   nodes: readonly InsideNode[],
   history: History,

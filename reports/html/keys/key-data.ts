@@ -1,4 +1,7 @@
-/** The operations of each key, queue or log, compressed for the page. Keys with an anomaly get their room first. */
+/**
+ * Compresses the operations on each key, queue or log for the page. Space is limited, so keys with an anomaly are
+ * packed first.
+ */
 import { gzipSync } from 'node:zlib'
 import type { History } from '../../../harness/core/history/history.ts'
 import type { Anomaly } from '../../../harness/core/verdict.ts'
@@ -7,20 +10,23 @@ import { type KeyRows, keyRows } from './key-rows.ts'
 
 const MOST_OPERATIONS = 100_000
 const MOST_KEYS = 2000
-/** With these a page stays below 4 MB. */
+/** This limit on the packed operations keeps a page below 4 MB. */
 const MOST_BYTES = 2_000_000
 
 export type PackedKey = {
-  /** Undefined for the operations without a key. */
+  /** The name of the key. It is undefined for the group of operations that have no key. */
   readonly key: string | undefined
   readonly total: number
   readonly hasAnomaly: boolean
   readonly held: number
-  /** KeyRows as JSON, by gzip and base64. */
+  /** The key's `KeyRows`, serialized as JSON, gzipped and encoded in base64. */
   readonly packed: string
 }
 
-/** `anomalies`: the most important first. `total`: the number of all keys, also of those without room. */
+/**
+ * `anomalies` must be ordered with the most important first. The returned `total` counts all keys, including those that
+ * did not fit.
+ */
 export function packKeys(
   history: History,
   anomalies: readonly Anomaly[],

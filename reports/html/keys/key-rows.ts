@@ -1,4 +1,4 @@
-/** The operations of one key as the page's script reads them: in columns of small numbers, which compress well. */
+/** Lays out the operations on one key for the page's script, in columns of small numbers that compress well. */
 import type { History } from '../../../harness/core/history/history.ts'
 import type { Anomaly } from '../../../harness/core/verdict.ts'
 import { registerOperation } from '../../diagnosis/register-values.ts'
@@ -10,16 +10,19 @@ const MOST_ANOMALIES = 50
 const VALUE_LENGTH = 120
 
 export type KeyRows = {
-  /** The time since the invocation in the row above. */
+  /** The time from the previous row's invocation to this row's invocation. */
   readonly gapUs: readonly number[]
-  /** Null if the operation never completed. */
+  /** The duration of each operation, or null if the operation never completed. */
   readonly tookUs: readonly (number | null)[]
   readonly process: readonly number[]
   readonly node: readonly string[]
   readonly outcome: readonly string[]
   readonly asked: readonly string[]
   readonly result: readonly string[]
-  /** The answer so many rows above shows the state before this operation; 0 if none does. */
+  /**
+   * For each operation, the distance in rows to the earlier answer that shows the state before it, or 0 if there is no
+   * such answer.
+   */
   readonly before: readonly number[]
   readonly witnesses: readonly { readonly rows: readonly number[]; readonly sentence: string }[]
 }
@@ -45,7 +48,10 @@ export function keyRows(history: History, invocations: readonly number[], anomal
   }
 }
 
-/** Among the answers that came before each operation began: the one with the highest revision, or else the last one. */
+/**
+ * For each operation, finds the answer that shows the state before it. Among the ok answers that arrived before the
+ * operation began, that is the one with the highest revision, or the latest one if there are no revisions.
+ */
 function statesBefore(history: History, operations: readonly OperationView[]): readonly number[] {
   const answers = operations
     .flatMap(({ index, outcome }, row) => {

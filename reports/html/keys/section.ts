@@ -1,4 +1,7 @@
-/** A view of every operation on one key, queue or log. The page's script fills it (browser/key-view.ts). */
+/**
+ * Builds the section that lists every operation on one key, queue or log. The page's script fills in the rows
+ * (browser/key-view.ts).
+ */
 
 import type { History } from '../../../harness/core/history/history.ts'
 import type { RunRecord } from '../../../harness/core/results/record.ts'
@@ -37,7 +40,7 @@ export function keySection(record: RunRecord, history: History): Markup {
   return card('keys', 'Operations by key', body)
 }
 
-/** Opens the view at this key. */
+/** Builds a link that opens the list of all operations on this key. */
 export function keyLink(key: string | undefined): Content {
   return (
     key !== undefined &&

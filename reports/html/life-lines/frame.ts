@@ -1,7 +1,7 @@
 /**
- * Where things lie in a picture of life lines: one time axis for all of them, which shows steps, faults and changes of leader in
- * full and folds the rest, and a block for each line, a row for its marks and one below for the words of each step.
- * Pure and bounded.
+ * Computes the layout of a picture of life lines, each of which shows what happened to one message. All lines share one
+ * time axis, which shows steps, faults and leader changes in full and cuts out long idle stretches. Each line has a row
+ * of marks, and one row of text for each step.
  */
 import type { LeaderSeen } from '../../../harness/core/results/record.ts'
 import { actingBetween, type FaultView } from '../../fault-view.ts'
@@ -12,19 +12,22 @@ import { type TimeScale, timeScale } from '../time-scale.ts'
 
 const MOST_STRIPS = 6
 const MOST_LEADERS = 12
-/** Few: that much time went by is part of the story. */
+/** The axis is cut only this many times, because the reader should see how much time passed. */
 const MOST_FOLDS = 2
 export const WORDS_HEIGHT = 19
-/** Above the words: the row of marks. */
+/** The height of the row of marks, which lies above the text of the steps. */
 export const MARKS_HEIGHT = 34
 
 export type LifeFrame = {
   readonly scale: TimeScale
   readonly fromNs: number
   readonly toNs: number
-  /** That have a band, in the order of their strips. */
+  /** The faults that get a band in the picture, from top to bottom. */
   readonly faults: readonly FaultView[]
-  /** Who led at the beginning, and each change in view; empty where nobody asked. */
+  /**
+   * The leader at the start of the picture and each later change of leader in it. The list is empty if the run did not
+   * track leaders.
+   */
   readonly leaders: readonly LeaderSeen[]
   readonly blocks: readonly { readonly line: LifeLine; readonly top: number; readonly height: number }[]
   readonly bottom: number

@@ -1,4 +1,4 @@
-/** The style sheet of life lines; colours are those of the page (style.ts). */
+/** The style sheet for the pictures of life lines. Its colours are defined in style.ts. */
 import { constantMarkup } from '../markup.ts'
 
 export const LIFE_STYLE = constantMarkup(`

@@ -1,8 +1,7 @@
 /**
- * The picture of life lines: for each message one row of marks on the time axis, and below it the words of each mark, hung from
- * it; faults as bands and changes of leader as lines behind.
- * A mark's shape says what it is and its words say the rest; colour is never alone. The list below the picture
- * says the same in text.
+ * Draws the life lines of messages. Each message has a row of marks on the time axis, and each mark is connected to its
+ * description below. Faults appear as bands, and leader changes as lines. Shapes and text carry all the information, so
+ * none depends on colour alone.
  */
 
 import { seconds } from '../../format.ts'
@@ -15,7 +14,7 @@ import { type Content, html, lines, type Markup } from '../markup.ts'
 import { drawing, path, rect, svgText, type TextPlace, withTooltip } from '../svg.ts'
 import { type LifeFrame, MARKS_HEIGHT, WORDS_HEIGHT } from './frame.ts'
 
-/** Of the words, which are not of one width. */
+/** The estimated width of a character in the descriptions, whose font is proportional. */
 const WORD_CHARACTER = 6.4
 const BOLD_CHARACTER = 6.9
 const HOOK = 7
@@ -30,7 +29,7 @@ export function lifePicture(frame: LifeFrame, colour: BandColour, label: string)
   ])
 }
 
-/** Who led, as asked twice a second: a name where there is room, a line at each change. */
+/** Draws the leaders that the periodic queries found: a line at each change, and the name if there is room. */
 function leaderRow({ leaders, scale, fromNs }: LifeFrame, top: number): Markup {
   let free = LANES_START
   const names = leaders.map(({ timeNs, leader }) => {
@@ -70,7 +69,10 @@ function block(line: LifeLine, top: number, height: number | undefined, frame: L
 
 type Side = 'right' | 'left' | 'below'
 
-/** Where a step's mark is, and where its words stand: right of it, else left of it, else wherever they fit best. */
+/**
+ * Returns the position of a step's mark and of its text. The text goes to the right of the mark if it fits, otherwise
+ * to the left, and otherwise underneath.
+ */
 function placeOf({ fromNs, toNs, words: said, tone }: LifeStep, { scale }: LifeFrame) {
   const x = (scale.x(fromNs) + Math.min(scale.x(toNs), scale.x(fromNs) + 12)) / 2
   const length = (said.length + seconds(fromNs).length + 2) * (tone === 'bad' ? BOLD_CHARACTER : WORD_CHARACTER)
@@ -96,7 +98,7 @@ function stepLabel(step: LifeStep, y: number, frame: LifeFrame): Markup {
 
 const CROSS = 'M-5 -5L5 5M5 -5L-5 5'
 
-/** Shapes around the middle of the mark; `key` in the legend. */
+/** The shape of each kind of mark, centred on the origin. The legend uses the same shapes. */
 export const SHAPES: Readonly<Record<Exclude<StepKind, 'sent' | 'poll'>, (tone: string) => Content>> = {
   bound: () => html`<path class="life-open" d="M0 -6L6 0L0 6L-6 0Z"/>`,
   delivery: (tone) =>

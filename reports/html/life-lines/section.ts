@@ -1,4 +1,7 @@
-/** The life lines of an anomaly on the page: the picture with its legend, and the same as a list for who cannot see it. */
+/**
+ * Shows what happened to the messages of an anomaly, as a picture with a legend and as a list for readers who cannot
+ * see the picture.
+ */
 
 import type { History } from '../../../harness/core/history/history.ts'
 import type { RunRecord } from '../../../harness/core/results/record.ts'
@@ -15,7 +18,10 @@ import { legend } from '../svg.ts'
 import { lifeFrame } from './frame.ts'
 import { lifePicture, SHAPES } from './picture.ts'
 
-/** Nothing where the anomaly is not about messages or records. `place`: where it stands, such as 'witness 1'. */
+/**
+ * Returns empty markup unless the anomaly is about messages or log records. `place` names the position on the page for
+ * screen readers, such as 'witness 1'.
+ */
 export function lifeSection(
   record: RunRecord,
   history: History,

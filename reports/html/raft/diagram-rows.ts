@@ -1,42 +1,48 @@
 /**
- * The rows of the message diagram: time runs downwards, a row a point in time at one node, so that a second of silence takes
- * no more room than a millisecond. What a node receives, does and sends at the same instant shares a row; so do a sending and
- * its arrival if nothing else happens in between. No two messages end in one row at one node.
- * Pure.
+ * Computes the rows of the message diagram. Time runs downwards, and a row is one instant at one node, so an idle
+ * second takes no more room than a millisecond. Everything that a node receives, does and sends at one instant shares a
+ * row. So do the sending and the arrival of a message if nothing happens in between. No two messages end in the same
+ * row at the same node.
  */
 import type { InsideEvent, InsideMessage } from '../../../harness/core/results/inside-record.ts'
 import type { OperationView } from '../../operation-view.ts'
 
 export type MarkedEvent = {
   readonly event: InsideEvent
-  /** 'A', or the number of an operation in its witness. */
+  /** The label of the event: a letter such as 'A', or the number that the operation has in its witness. */
   readonly mark: string
-  /** Its mark is its name instead, and no list explains it. */
+  /** If this is set, `mark` is the event's full name, and no list explains it. */
   readonly isNamed?: true
-  /** Of an operation that is in this history. */
+  /** The client operation that the event stands for, if it belongs to the witness. */
   readonly operation?: OperationView
 }
 
 export type ShownMessage = Omit<InsideMessage, 'lost'> & {
-  /** `dropped`: by a rule, or since the receiver did not run; a trace does not tell them apart. */
+  /**
+   * The reason why the message did not arrive. `dropped` means that a rule dropped it or that the receiver was down,
+   * which a trace cannot distinguish.
+   */
   readonly lost?: NonNullable<InsideMessage['lost']> | 'held' | 'dropped'
-  /** Where links on the page lead to. */
+  /** The element id by which links on the page reach this message. */
   readonly id?: string
 }
 
-/** `events`: several only where they concern the same node at the same time, or no single one. */
+/** A row has several events only if they happen at the same node at the same time. */
 export type DiagramRow = { readonly timeNs: number; readonly events: readonly MarkedEvent[] }
 
 export type PlacedMessage = {
   readonly message: ShownMessage
-  /** Rows of its sending and of its arrival or loss; where neither is known it ends where it began. */
+  /**
+   * The rows in which the message was sent and in which it arrived or was lost. If its fate is unknown, both rows are
+   * the same.
+   */
   readonly from: number
   readonly to: number
 }
 
 export type Diagram = { readonly rows: readonly DiagramRow[]; readonly messages: readonly PlacedMessage[] }
 
-/** A node at an instant. `uses`: ends of messages that meet here. */
+/** One node at one instant. `uses` counts the messages that start or end here. */
 type Point = { readonly timeNs: number; readonly order: number; uses: number; readonly events: MarkedEvent[] }
 
 export function diagramOf(messages: readonly ShownMessage[], marked: readonly MarkedEvent[]): Diagram {
@@ -52,10 +58,10 @@ export function diagramOf(messages: readonly ShownMessage[], marked: readonly Ma
     const { sentNs, message: sent } = message
     const endNs = message.arrivedNs ?? message.lostNs
     const own = `message ${i}`
-    // Of a message with one time for both ends nothing is known but their order.
+    // If a message has the same time at both ends, only its order is known, so it gets a row of its own.
     const begin = pointAt(sentNs, endNs === sentNs ? own : `at ${sent.from}`)
     const meeting = endNs === undefined || endNs === sentNs ? begin : pointAt(endNs, `at ${sent.to}`)
-    // The words are at the end: those of two messages would cover each other.
+    // A message is labelled at its end, so two messages that ended at one point would cover each other's labels.
     const end = ended.has(meeting) ? pointAt(endNs ?? sentNs, own) : meeting
     ended.add(end)
     for (const point of new Set([begin, end])) point.uses++
@@ -66,7 +72,8 @@ export function diagramOf(messages: readonly ShownMessage[], marked: readonly Ma
     const isOfOne = node !== undefined && another === undefined
     pointAt(each.event.timeNs, isOfOne ? `at ${node}` : `event ${each.mark}`).events.push(each)
   }
-  // Only what a message leads straight to shares its row: at most one message, and no event.
+  // An arrival shares the row of its sending only if no other message touches either point and no event happens at the
+  // arrival.
   const shares = new Map(
     placed.flatMap(({ begin, end }) =>
       begin !== end && begin.uses === 1 && end.uses === 1 && end.events.length === 0 ? [[end, begin] as const] : [],

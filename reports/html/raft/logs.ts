@@ -1,6 +1,7 @@
 /**
- * The nodes' logs side by side at the moments that matter, as Figure 8 of the Raft paper draws them: a row a node, a cell an
- * entry with its term. Shades stand for terms and never alone; every mark is also a word for those who do not see it.
+ * Shows the nodes' logs side by side at the key moments, like Figure 8 of the Raft paper. Each row is a node, and each
+ * cell is an entry with its term. The shade of a cell only repeats the term, and the marks have text for screen
+ * readers.
  */
 
 import type { InsideEntry } from '../../../harness/core/results/inside-record.ts'
@@ -11,31 +12,31 @@ import { TERM_COLOURS } from './raft-style.ts'
 
 const MOST_MOMENTS = 8
 const MOST_INDEXES = 12
-/** Of an entry's command; what is cut off is read out to those who do not see the page. */
+/** An entry's command is truncated to this length. Screen readers get a longer version. */
 const MOST_CHARACTERS = 20
 
 export type ShownLogs = {
   readonly title: string
-  /** Ascending. Between two that are not neighbours nothing differs that all is about. */
+  /** The log indexes to show, in ascending order. Indexes that do not matter to the violation are skipped. */
   readonly indexes: readonly number[]
   readonly logs: readonly ShownLog[]
 }
 
 export type ShownLog = {
   readonly name: string
-  /** Below the name, a line each. */
+  /** Short texts that appear below the node's name, each on its own line. */
   readonly notes: readonly string[]
-  /** The title speaks of this node. */
+  /** True if the title of the table refers to this node. */
   readonly isActor?: boolean
   readonly commit: number
   readonly applied: number
-  /** The last index that a snapshot stands for; 0 without one. */
+  /** The last index that the node's snapshot covers, or 0 if it has no snapshot. */
   readonly snapshotIndex: number
-  /** Absent: the log never came to this moment. */
+  /** The entries of the log. They are absent if the node's log never reached this moment. */
   readonly entries?: readonly InsideEntry[]
 }
 
-/** `about`: what a reader has to know of these moments. */
+/** `about` is an optional explanation that appears above the tables. */
 export function logSection(moments: readonly ShownLogs[], about?: string): Content {
   if (moments.length === 0) return undefined
   const isEarly = moments.some(({ logs }) => logs.some(({ commit, applied }) => applied > commit))

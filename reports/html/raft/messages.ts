@@ -1,7 +1,7 @@
 /**
- * What the nodes said to one another: a lane a node, time downwards, an arrow a message from the row
- * in which it was sent to that in which it arrived. A lane is thick in its term's colour while the node leads, and broken
- * while it is down or paused.
+ * Draws a sequence diagram of the Raft messages, with one lane for each node and time running downwards. Each arrow
+ * leads from the row in which a message was sent to the row in which it arrived. A lane is thick and shaded by term
+ * while its node leads, and dashed while the node is down or paused.
  */
 
 import type { EntryId, RaftMessage } from '../../../harness/core/raft/message.ts'
@@ -19,11 +19,11 @@ const ROW = 21
 const TOP = 38
 const LEFT = 130
 const RIGHT = 60
-/** Between two lanes, and of the whole diagram, at most. */
+/** The maximum distance between two lanes, and the maximum width of the diagram. */
 const LANE = 228
 const WIDTH = 1100
 const LOST_AT = 0.62
-/** Room for one character of a message's words, and of an event's name. */
+/** The estimated width of one character in a message's label, and in an event's name. */
 const CHARACTER = 5.6
 const NAME_CHARACTER = 6.6
 
@@ -37,11 +37,11 @@ const LOST_WORDS: Readonly<Record<NonNullable<ShownMessage['lost']>, string>> = 
 }
 
 export type MessageDiagram = {
-  /** `name`: absent where the node's own says enough. */
+  /** A node's `name` is the heading of its lane. It defaults to the node's id. */
   readonly nodes: readonly (InsideNode & { readonly name?: string })[]
   readonly messages: readonly ShownMessage[]
   readonly events: readonly MarkedEvent[]
-  /** Messages that are not shown. */
+  /** The number of messages that the diagram omits. */
   readonly leftOut: number
 }
 
@@ -78,7 +78,7 @@ export function messageSection({ nodes, messages, events, leftOut }: MessageDiag
   return card('messages', 'Messages', ownLines(note(explanation), scrollable('Messages between the nodes', diagram)))
 }
 
-/** Only where the time has moved on; the event's own row has it in any case. */
+/** Labels a row with its time, unless the previous row shows the same time. */
 function timeLabel(row: DiagramRow, before: DiagramRow | undefined, y: number): Content {
   const text = timeText(row.timeNs)
   if (before !== undefined && timeText(before.timeNs) === text) return undefined
@@ -117,7 +117,7 @@ function lane(
   )
 }
 
-/** After everything that happened at this time. */
+/** Returns the node's state after everything that happened at `timeNs`. */
 function stateAt(spans: readonly InsideSpan[], timeNs: number): InsideSpan | undefined {
   return spans.findLast(({ fromNs, toNs }) => fromNs <= timeNs && timeNs <= toNs)
 }
@@ -125,12 +125,15 @@ function stateAt(spans: readonly InsideSpan[], timeNs: number): InsideSpan | und
 type Course = {
   readonly start: { readonly x: number; readonly y: number }
   readonly end: { readonly x: number; readonly y: number }
-  /** 1 to the right, -1 to the left. */
+  /** This is 1 if the arrow points right, and -1 if it points left. */
   readonly direction: number
   readonly words: string
 }
 
-/** Undefined where one of its ends has no lane. */
+/**
+ * Computes the path and label of a message's arrow. Returns undefined if the sender or the receiver has no lane, or if
+ * they are the same node.
+ */
 function courseOf({ message: each, from, to }: PlacedMessage, { x, y }: Place): Course | undefined {
   const { message, delivered, lost, arrivedNs } = each
   const [x1, x2] = [x(message.from), x(message.to)]
@@ -163,7 +166,10 @@ function arrow(placed: PlacedMessage, place: Place): Content {
   return html`<g${attribute('id', id)}><title>${tooltip}</title>${shaft}${head}</g>`
 }
 
-/** The words, above all lines: before the arrow's end and below it. */
+/**
+ * Draws a message's label just before and below the tip of its arrow. Labels are drawn after the arrows, so that no
+ * line covers them.
+ */
 function arrowLabel(placed: PlacedMessage, place: Place, signs: number): Content {
   const course = courseOf(placed, place)
   if (course === undefined) return undefined
@@ -176,7 +182,10 @@ function arrowLabel(placed: PlacedMessage, place: Place, signs: number): Content
   return html`<text x="${px(x)}" y="${px(y)}" text-anchor="${anchor}" class="said halo">${text}</text>`
 }
 
-/** At each node that it concerns, over a line across all lanes if those are several or none. */
+/**
+ * Draws each event's sign on the lanes of its nodes. An event that concerns several nodes, or none, also gets a line
+ * across all lanes.
+ */
 function eventSigns(events: readonly MarkedEvent[], { x, width }: Place, y: number): Content {
   return events.map((marked, i) => {
     const { event, mark, isNamed } = marked
@@ -203,7 +212,10 @@ function sign({ event, mark, operation }: MarkedEvent, x: number, y: number): Ma
   return joined(box, svgText('sign-text', { x: px(x), y: y + 4.5 }, mark))
 }
 
-/** 'append 2:14 commit 13', 'pre-vote term 3', 'refused'. `delivered`: the entries that arrived, where some were cut off. */
+/**
+ * Returns a label such as 'append 2:14 commit 13', 'pre-vote term 3' or 'refused'. `delivered` lists the entries that
+ * arrived, if a rule removed some from the message.
+ */
 function messageWords(message: RaftMessage, delivered?: readonly EntryId[]): string {
   const { type, term, index, commit, reject, readId } = message
   if (readId !== undefined) return `${type} id ${readId.slice(0, 4)}…${readId.slice(-4)}`
@@ -235,7 +247,7 @@ function ids(entries: readonly EntryId[]): readonly string[] {
   return entries.map((entry) => `${entry.term}:${entry.index}`)
 }
 
-/** A class of the diagrams: what moves entries, and what serves elections and all else. */
+/** Returns the CSS class of an arrow: 'entry' for messages that replicate the log, and 'election' for all others. */
 function messageTone({ type }: RaftMessage): 'entry' | 'election' {
   return type === 'append' || type === 'append-reply' || type === 'snapshot' ? 'entry' : 'election'
 }

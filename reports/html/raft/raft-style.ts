@@ -1,7 +1,7 @@
-/** What a page has beside its sheet where it shows the logs and messages of Raft nodes. */
+/** The additional style sheet for the logs and messages of Raft nodes. */
 import { constantMarkup } from '../markup.ts'
 
-/** Terms take turns with these shades of grey: colours stand for outcomes and faults. */
+/** Terms cycle through these shades of grey, because colours are reserved for outcomes and faults. */
 const COLOURS = ['--term-0', '--term-1', '--term-2', '--term-3', '--term-4']
 export const TERM_COLOURS: number = COLOURS.length
 
@@ -12,7 +12,10 @@ svg .t-${i} { fill: color-mix(in srgb, var(${colour}) 26%, var(--card)); stroke:
 svg .leader.t-${i} { fill: color-mix(in srgb, var(${colour}) 45%, var(--card)); }`,
 ).join('\n')
 
-/** A diagram is drawn at its own size of so many hundred pixels, and scrolls where the page is narrower. */
+/**
+ * The class `wide-N` keeps a diagram at about N hundred pixels, so that it scrolls on a narrower page instead of
+ * shrinking.
+ */
 const WIDTHS = Array.from(
   { length: 11 },
   (_, i) => `.scroll > .wide-${i + 1} { min-width: ${(i + 1) * 95}px; max-width: ${(i + 1) * 105}px; }`,

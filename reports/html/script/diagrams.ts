@@ -1,4 +1,4 @@
-/** The nodes' logs and messages of a play, from its record to the diagrams. */
+/** Converts the record of an attempt into the diagrams of the nodes' logs and messages. */
 import { arrived, type MessageFate, type TraceRecord } from '../../../harness/core/raft/message.ts'
 import type { LogMoment, ScriptRecord } from '../../../harness/core/results/script-record.ts'
 import type { Content } from '../markup.ts'
@@ -60,7 +60,10 @@ const LOST: Readonly<Partial<Record<MessageFate, NonNullable<ShownMessage['lost'
   held: 'held',
 }
 
-/** The trace has one time for each message: when the rules decided on it. */
+/**
+ * The trace has only one time for each message, at which the rules decided its fate. That time is used for both ends of
+ * the arrow.
+ */
 function shownMessage(record: TraceRecord): ShownMessage {
   const { n, timeNs, message, fate, delivered } = record
   return {

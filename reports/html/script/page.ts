@@ -1,6 +1,6 @@
 /**
- * The page of one play of a directed scenario: what was proved, the members' logs side by side, what they said to one
- * another, what clients saw. Static, as the page of a run; a function of the record and the history.
+ * Renders the page of one attempt of a directed scenario: what was proved, the members' logs side by side, their
+ * messages, and what clients saw. The page is static, and depends only on the record and the history.
  */
 
 import type { Fact, FactKind, FactStatus, Proof } from '../../../harness/core/fact.ts'
@@ -93,7 +93,7 @@ function files(record: ScriptRecord): Markup {
   return card('files', 'Files of this play', ownLines(factList(facts)))
 }
 
-/** The facts with what proves them. */
+/** Lists the facts of the attempt with their proofs. */
 function factSection({ facts, messages }: ScriptRecord): Markup {
   const shown = new Set(messages.map(({ n }) => n))
   const of = (kind: FactKind) => facts.filter((fact) => fact.kind === kind)
@@ -121,7 +121,10 @@ function proofList(proofs: readonly Proof[], shown: ReadonlySet<number>): Conten
   return details(proofs.length === 1 ? 'where' : `${proofs.length} places`, bulletList(items, 'proofs'))
 }
 
-/** A message or an operation leads to where the page shows it, if it does. */
+/**
+ * Names the source of a proof. An operation, or a message that the diagram shows, becomes a link to its place on the
+ * page.
+ */
 function place(proof: Proof, shown: ReadonlySet<number>): Content {
   if ('op' in proof) return html`<a class="mono" href="#op-${proof.op}">op ${proof.op}</a>:`
   if ('trace' in proof) {

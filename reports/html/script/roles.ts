@@ -1,13 +1,16 @@
-/** Members by the part they play in a script. */
+/** Names and orders the cluster's members by the roles that a directed scenario gave them. */
 import type { ScriptRecord } from '../../../harness/core/results/script-record.ts'
 
-/** 'L n3', or the node alone where it plays none. `W`, who won, is told beside its own part. */
+/**
+ * Returns the node's roles followed by its name, such as 'L n3'. A node can have several roles, for example `W` for the
+ * winner of an election in addition to its own.
+ */
 export function memberLabel({ story }: ScriptRecord, node: string): string {
   const roles = Object.entries(story.roles).flatMap(([role, played]) => (played === node ? [role] : []))
   return [...roles, node].join(' ')
 }
 
-/** All nodes of the plan: those with a part first, in the order in which the script told of them. */
+/** Returns all nodes of the plan. Nodes with a role come first, in the order in which the script assigned the roles. */
 export function membersOf({ plan, story }: ScriptRecord): readonly string[] {
   const all = Array.from({ length: plan.nodes }, (_, i) => `n${i + 1}`)
   const cast = Object.values(story.roles).filter((node) => all.includes(node))

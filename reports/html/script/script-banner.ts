@@ -1,4 +1,4 @@
-/** The top of the page: what was brought about, and what became of it. */
+/** Builds the top of an attempt's page, which shows the situation that the script forced and the outcome. */
 
 import type { ScenarioOutcome } from '../../../harness/core/fact.ts'
 import type { ScriptRecord } from '../../../harness/core/results/script-record.ts'
@@ -24,7 +24,7 @@ const MEANING: Readonly<Record<ScenarioOutcome, string>> = {
   undecided: 'The situation was reached, but the evidence does not show whether the guarantee held.',
 }
 
-/** The first ones are nearest to the cause. */
+/** Only this many facts are shown at the top of the page. The first facts are the closest to the cause. */
 const REFUTED_SHOWN = 4
 
 export function scriptBanner(record: ScriptRecord): Markup {
@@ -80,7 +80,7 @@ function figures({ plan, timings, facts }: ScriptRecord): Markup {
   return html`<dl class="figures">${ownLines(...all)}</dl>`
 }
 
-/** The replay command without the settings that have their default. */
+/** Returns the replay command without the settings that are at their defaults. */
 function shortReplay({ replay, plan }: ScriptRecord): string {
   const chosen = chosenSettings(plan)
   return replay.replaceAll(/ --set ([\w-]+=\S+)/g, (option, setting) => (chosen.includes(setting) ? option : ''))
