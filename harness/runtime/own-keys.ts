@@ -1,20 +1,20 @@
 /**
- * Gives a run keys of its own. An attached cluster has data: without this a second run would read what the first one wrote, and
- * report values that nobody wrote. The user's own keys are left alone, too.
+ * Gives a run its own keys in an attached cluster, which may already have data. Otherwise a second run would read the
+ * first run's values and report them as never written. This also keeps the user's own keys untouched.
  */
 import { createHash } from 'node:crypto'
 import type { AsyncClient } from '../contracts/client.ts'
 import { TRANSACTION } from '../core/isolation.ts'
 import type { Json } from '../core/json.ts'
 
-/** The last six digits of a stored key are those of the key in the history. */
+/** A transaction key is stored as a block offset plus the key in the history, which makes up its last six digits. */
 const KEYS_PER_BLOCK = 1_000_000
-/** The blocks lie above all 32-bit keys and below 2^53. */
+/** The key blocks lie above all 32-bit keys and below 2^53. */
 const FIRST_BLOCK = 1_000_000_000
 
 /**
- * The keys of the history stay short: only the system sees the name of the run. The keys of statements must stay integers, so they
- * move to one of 2^32 blocks, chosen by that name.
+ * Wraps a client so that it prefixes keys with the run's name, while the history keeps the short keys. Transaction keys
+ * must stay integers, so they move to one of 2^32 blocks, chosen by that name.
  */
 export function withOwnKeys(client: AsyncClient, run: string): AsyncClient {
   const offset = (FIRST_BLOCK + createHash('sha256').update(run).digest().readUInt32BE()) * KEYS_PER_BLOCK
@@ -30,7 +30,9 @@ export function withOwnKeys(client: AsyncClient, run: string): AsyncClient {
   }
 }
 
-/** Leaves a malformed statement as it is, so that the conductor reports it. */
+/**
+ * Adds the offset to each statement's key. A malformed statement is left as it is, so that the conductor reports it.
+ */
 function shifted(statements: Json, offset: number): Json {
   if (!Array.isArray(statements)) return statements
   return statements.map((each) =>

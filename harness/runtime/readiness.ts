@@ -1,16 +1,15 @@
 /**
- * Waits until every node answers a real client call. Knows no engine: whether a node is still alive is asked through a
- * function.
+ * Waits until every node answers a real client call. It works for any runtime, because the caller supplies the probes.
  */
 import type { NodeAddress } from '../contracts/container-system.ts'
 import { EnvironmentError, messageOf, PluginError } from '../core/errors.ts'
 
 export type ReadinessQuestions = {
-  /** Resolves if the node answers; rejects or hangs else. */
+  /** Resolves if the node answers, and otherwise rejects or hangs. */
   readonly answers: (node: NodeAddress, deadlineMs: number) => Promise<void>
-  /** Rejects if there is no use in waiting for this node. */
+  /** Rejects if the node has died, so that waiting for it is pointless. */
   readonly checkAlive?: (node: NodeAddress) => Promise<void>
-  /** What to show of a node that did not get ready. */
+  /** Returns the last log lines of a node that did not become ready, for the error message. */
   readonly lastLines: (node: NodeAddress) => Promise<readonly string[]>
 }
 
@@ -19,16 +18,21 @@ export type ReadinessOptions = {
   readonly signal?: AbortSignal | undefined
   readonly intervalMs?: number
   readonly nowMs?: () => number
-  /** Told every few seconds what a node that is not ready answered last. */
+  /** Receives, every few seconds, the last error of each node that is not ready. */
   readonly onProgress?: ((text: string) => void) | undefined
 }
 
 const INTERVAL_MS = 100
-/** For one question: long enough for a slow answer, short enough that a hanging one does not eat the deadline. */
+/**
+ * The timeout of one readiness probe. It allows a slow answer, but keeps a hanging probe from using up the deadline.
+ */
 const QUESTION_MS = 2_000
-const SAY_EVERY_MS = 5_000
+const REPORT_EVERY_MS = 5_000
 
-/** Rejects with EnvironmentError NOT_READY after the deadline, or with what checkAlive says, or as the signal does. */
+/**
+ * Resolves when all nodes are ready. Rejects with EnvironmentError NOT_READY after the deadline, or earlier if
+ * `checkAlive` rejects or the signal is aborted.
+ */
 export async function awaitReady(
   nodes: readonly NodeAddress[],
   questions: ReadinessQuestions,
@@ -40,7 +44,7 @@ export async function awaitReady(
   const start = nowMs()
   const awaitNode = async (node: NodeAddress): Promise<void> => {
     let answer = 'nothing was asked'
-    let saidMs = start
+    let reportedMs = start
     for (;;) {
       signal.throwIfAborted()
       const leftMs = options.deadlineMs - (nowMs() - start)
@@ -50,11 +54,11 @@ export async function awaitReady(
         await within(questionMs, questions.answers(node, questionMs))
         return
       } catch (error) {
-        if (error instanceof PluginError) throw error // waiting does not mend it
+        if (error instanceof PluginError) throw error // Waiting does not fix a bug in a plugin.
         answer = messageOf(error)
       }
-      if (nowMs() - saidMs >= SAY_EVERY_MS) {
-        saidMs = nowMs()
+      if (nowMs() - reportedMs >= REPORT_EVERY_MS) {
+        reportedMs = nowMs()
         options.onProgress?.(`${node.name} is not ready: ${answer}`)
       }
       await questions.checkAlive?.(node)
@@ -85,7 +89,7 @@ async function notReady(
   })
 }
 
-/** Rejects after this time; a late answer is ignored. */
+/** Waits for the answer, but rejects after `timeMs`. A late answer is ignored. */
 async function within(timeMs: number, answer: Promise<void>): Promise<void> {
   let timer: NodeJS.Timeout | undefined
   const late = new Promise<never>((_, reject) => {

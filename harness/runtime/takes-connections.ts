@@ -1,8 +1,8 @@
-/** Whether a server listens: all that can be seen of it without its client. */
+/** Checks whether a server accepts TCP connections, which is all that can be observed without its client. */
 import { connect } from 'node:net'
 import type { ServerAddress } from '../core/server-address.ts'
 
-/** Rejects with the reason where it does not. */
+/** Resolves if the server accepts a connection in time, and otherwise rejects with the reason. */
 export function takesConnections({ host, port }: ServerAddress, deadlineMs: number): Promise<void> {
   return new Promise((done, reject) => {
     const socket = connect({ host, port, timeout: deadlineMs })

@@ -1,6 +1,6 @@
 /**
- * What must be undone before this process ends, whichever way it ends: containers, networks, temporary folders. A SIGKILL
- * cannot be caught; what it leaves is removed at the next start (reaper.ts).
+ * Tracks what must be cleaned up before this process exits, such as containers, networks and temporary folders. SIGKILL
+ * cannot be caught, so its leftovers are removed at the next start (reaper.ts).
  */
 
 export type Undo = () => Promise<unknown>
@@ -12,13 +12,17 @@ type Entry = {
   failure: string | undefined
 }
 
-/** Things to undo. Each stays on the list until its undo has succeeded. Pure but for what is registered: no signals here. */
+/**
+ * A list of cleanup actions, each of which stays on the list until it has succeeded. This class does not handle
+ * signals.
+ */
 export class UndoList {
   readonly #entries = new Set<Entry>()
 
   /**
-   * Registers it. `left` says what stays if it is not undone, and the command that removes it. The function returned undoes it
-   * now: while that runs, whoever calls waits for the same end; if it failed, the next call tries again.
+   * Registers a cleanup action. `left` describes what remains if it fails, and the command that removes it. The
+   * returned function runs the action now. Concurrent calls share one execution, and a call after a failure tries
+   * again.
    */
   add(undo: Undo, left = ''): () => Promise<void> {
     const entry: Entry = { undo, left, running: undefined, failure: undefined }
@@ -26,7 +30,10 @@ export class UndoList {
     return () => this.#undo(entry)
   }
 
-  /** Undoes all of them, latest first: a container before the network it is on. Never rejects; returns what failed. */
+  /**
+   * Runs all cleanup actions, latest first, so that a container is removed before its network. It never rejects, and
+   * returns the errors.
+   */
   async undoAll(): Promise<readonly unknown[]> {
     const failures: unknown[] = []
     const tried = new Set<Entry>()
@@ -38,7 +45,7 @@ export class UndoList {
     }
   }
 
-  /** What is not undone yet and has a sentence on it, with the reason if it failed. */
+  /** Returns the descriptions of what has not been cleaned up yet, each with its error if the cleanup failed. */
   left(): readonly string[] {
     return [...this.#entries]
       .filter(({ left }) => left !== '')
@@ -66,12 +73,15 @@ export class UndoList {
 
 const ofThisProcess = new UndoList()
 
-/** Registers an undo of this process; see UndoList.add. */
+/** Registers a cleanup action for this process. See UndoList.add. */
 export function undoLater(undo: Undo, left?: string): () => Promise<void> {
   return ofThisProcess.add(undo, left)
 }
 
-/** Undoes everything registered in this process, and returns what is left: see UndoList.left. Never rejects. */
+/**
+ * Runs all cleanup actions of this process and returns descriptions of what is left (see UndoList.left). It never
+ * rejects.
+ */
 export async function undoAll(): Promise<readonly string[]> {
   await ofThisProcess.undoAll()
   return ofThisProcess.left()
@@ -81,21 +91,21 @@ export function nothingToUndo(): boolean {
   return ofThisProcess.isEmpty
 }
 
-/** 128 + the signal's number, as shells report it. */
+/** The exit code after a signal is 128 plus the signal's number, as shells report it. */
 export const EXIT_CODES = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 } as const
 export type EndSignal = keyof typeof EXIT_CODES
 
-/** Told what is left, just before the process exits. */
+/** A callback that receives the descriptions of what could not be cleaned up, just before the process exits. */
 export type OnLeft = (left: readonly string[]) => void
 
 let isEnding = false
 
-/** Undoes everything, then exits with this code. Only the first call counts. */
+/** Cleans everything up and then exits with this code. Only the first call has an effect. */
 export function endProcess(exitCode: number, onLeft: OnLeft): void {
   if (isEnding) return
   isEnding = true
   process.on('exit', () => {
-    process.exitCode = exitCode // whoever calls process.exit meanwhile
+    process.exitCode = exitCode // This code applies even if other code calls process.exit meanwhile.
   })
   void undoAll().then((left) => {
     onLeft(left)
@@ -104,9 +114,9 @@ export function endProcess(exitCode: number, onLeft: OnLeft): void {
 }
 
 /**
- * Resolves when every signal that has come until now was handled, and never if the process is ending: so nothing else exits
- * before all is undone. While long synchronous work runs, signals wait for the next turn of the event loop, and with
- * setImmediate the poll for them lies between the first turn and the second.
+ * Resolves once all pending signals have been handled, but never if the process is shutting down, so that the caller
+ * cannot exit before the cleanup ends. Signals that arrive during synchronous work wait for the event loop's poll
+ * phase, which lies between two setImmediate turns.
  */
 export async function unlessEnding(): Promise<void> {
   for (let turn = 1; turn <= 2; turn++) await new Promise((resolve) => setImmediate(resolve))
@@ -114,15 +124,15 @@ export async function unlessEnding(): Promise<void> {
 }
 
 /**
- * npm and npx pass on the interrupt that a terminal has already sent to all of them, so one Ctrl-C arrives twice. Only a
- * signal that comes later than this is a second wish of the person.
+ * A repeated signal within this time counts as the same one. npm and npx forward the interrupt that the terminal has
+ * already sent to all of them, so one Ctrl-C arrives twice.
  */
 const SAME_SIGNAL_MS = 500
 
 /**
- * From now on the first signal undoes everything and then exits; the same signal again exits at once. Another one does not: CI
- * systems send SIGINT and then SIGTERM, and the removal needs the time between them and SIGKILL. `onSignal` is called first, to
- * report to the person. Returns a function that takes the handlers off again.
+ * Installs handlers so that the first signal cleans everything up and then exits. The same signal again exits at once.
+ * A different signal does not, because CI systems send SIGINT and then SIGTERM, and the cleanup needs the time until
+ * SIGKILL. `onSignal` is called first, to notify the user. Returns a function that removes the handlers.
  */
 export function undoOnSignals(onSignal: (signal: EndSignal) => void = () => {}, onLeft: OnLeft = () => {}): () => void {
   let first: { readonly signal: EndSignal; readonly atMs: number } | undefined

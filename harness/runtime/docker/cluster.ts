@@ -1,6 +1,6 @@
 /**
- * Starts a system's nodes in containers and hands out the cluster as a run knows it.
- * The parts: node.ts (two containers a node), cluster-ports.ts, readiness.ts, reaper.ts.
+ * Starts a system's nodes in containers and returns the cluster that a run uses. See also node.ts (the two containers
+ * of a node), cluster-ports.ts, readiness.ts and reaper.ts.
  */
 
 import { networkInterfaces } from 'node:os'
@@ -42,26 +42,29 @@ import { systemQuestions } from './system-questions.ts'
 import { WallClockPort } from './wall-clock/wall-clock-port.ts'
 
 export type ClusterOptions = {
-  /** Of letters, digits, dashes and dots: it names containers, network and volumes. An engine holds one cluster of a name. */
+  /**
+   * The run's name, made of letters, digits, dashes and dots. It names the containers, network and volumes, and an
+   * engine can hold only one cluster per name.
+   */
   readonly run: string
   readonly nodes: number
-  /** Resolved: every setting of the system is there. */
+  /** Every setting of the system, with defaults filled in. */
   readonly settings: Settings
-  /** Tag, reference or id of an image that the engine holds. */
+  /** The tag, reference or id of the servers' image, which the engine must already have. */
   readonly image: string
-  /** The same, by the names of roles that have another image. */
+  /** The images of roles that do not use `image`, by role name. */
   readonly roleImages?: { readonly [role: string]: string }
   readonly version: string
-  /** The second version, for the port `version`. */
+  /** The version that the `version` port upgrades nodes to. */
   readonly upgrade?: Upgrade
-  /** What each node may take of the machine; a limit that is absent has its default. */
+  /** The resource limits of each node. An omitted limit has its default. */
   readonly limits?: NodeLimits
-  /** Ports that faults will need. Only if `wall-clock` or `clock` is named the servers' processes are taken hold of. */
+  /** The ports that faults will need. The servers' clocks are patched only if `wall-clock` or `clock` is listed. */
   readonly ports?: readonly PortName[]
   readonly onProgress?: (text: string) => void
-  /** Ends the start; what was made is removed. */
+  /** Aborting this signal cancels the start and removes what was created. */
   readonly signal?: AbortSignal
-  /** For all nodes to be ready; default: that of the system, or 60 s. */
+  /** The time allowed for all nodes to become ready. The default is the system's own limit, or else 60 s. */
   readonly readyDeadlineMs?: number
 }
 
@@ -81,7 +84,7 @@ const OPTIONS: { readonly [name in keyof ClusterOptions]-?: 1 } = {
 }
 
 const READY_DEADLINE_MS = 60_000
-/** Of nodes that are ready. */
+/** The deadline for the system's `examine` call, which runs once the nodes are ready. */
 const EXAMINE_DEADLINE_MS = 10_000
 const FEATURES_DEADLINE_MS = 1_000
 
@@ -102,7 +105,8 @@ export async function startCluster(system: ContainerSystem, options: ClusterOpti
   let proxy: PeerProxy | undefined
   let wallClocks: WallClockPort | undefined
   let limits: LimitWatch | undefined
-  // What is still being made when a signal comes would escape a removal that does not wait for it.
+  // The cleanup waits for the start to settle, since a container that is still being created when a signal arrives
+  // would escape it.
   const stop = undoLater(async () => {
     await started.promise
     limits?.stop()
@@ -118,7 +122,7 @@ export async function startCluster(system: ContainerSystem, options: ClusterOpti
     const own = await createLease(engine.docker, helperImage, labels)
     lease = own
     const taken = own.take()
-    taken.catch(() => {}) // it is awaited when the proxy is known, which must be stopped then
+    taken.catch(() => {}) // This is awaited below, once `proxy` is set, so that a failure stops the proxy too.
     const planned = await planNodes(system, options, engine, labels)
     proxy = planned.proxy
     await taken
@@ -130,21 +134,21 @@ export async function startCluster(system: ContainerSystem, options: ClusterOpti
     return { ...planned, nodes, settingOf, wallClocks, lease: own, limits: watched }
   }
   try {
-    const cast = await make().finally(started.resolve)
-    const { plan, nodes } = cast
-    const cluster = await clusterOf(system, options, engine, cast, image, stop)
+    const created = await make().finally(started.resolve)
+    const { plan, nodes } = created
+    const cluster = await clusterOf(system, options, engine, created, image, stop)
     options.onProgress?.(`waiting for ${nodes.map(({ name }) => name).join(', ')} to answer`)
     const ready = awaitReady(plan.nodes, serverQuestions(system, nodes, 'must live'), {
       deadlineMs: options.readyDeadlineMs ?? system.startsWithinMs ?? READY_DEADLINE_MS,
-      signal: AbortSignal.any([cast.limits.signal, options.signal].filter((signal) => signal !== undefined)),
+      signal: AbortSignal.any([created.limits.signal, options.signal].filter((signal) => signal !== undefined)),
       onProgress: options.onProgress,
     })
     await ready
     await system.examine?.(plan, EXAMINE_DEADLINE_MS)
     const versions = { ...cluster.versions, ...(await featuresOf(system, plan)) }
-    return await administrator.administer({ ...cluster, versions }, system, cast, options.upgrade)
+    return await administrator.administer({ ...cluster, versions }, system, created, options.upgrade)
   } catch (error) {
-    await stop().catch(() => {}) // the reason it did not start is the one to tell
+    await stop().catch(() => {}) // Report the error that prevented the start, not a cleanup error.
     throw error
   }
 }
@@ -157,19 +161,19 @@ type Started = Planned &
     readonly limits: LimitWatch
   }
 
-/** Resolves with the servers' image as the record names it. */
+/** Checks that the engine has all required images. Resolves with the server image's name and id for the record. */
 async function requireImages({ docker }: Engine, options: ClusterOptions, helper: string): Promise<string> {
   const images = [options.image, helper, Object.values(options.roleImages ?? {}), options.upgrade?.image ?? []].flat()
   const [id = ''] = await Promise.all(images.map((image) => requireImage(docker, image)))
   return options.image === id ? id : `${options.image} ${id}`
 }
 
-/** Both are read by the same functions of a process. */
+/** Both clock ports work by patching the same time functions of the server process. */
 function isClock(port: PortName): boolean {
   return port === 'wall-clock' || port === 'clock'
 }
 
-/** Makes the network, which gives the nodes their addresses, and the proxy between them where the settings ask for it. */
+/** Creates the network, assigns the nodes' addresses, and starts the peer proxy if the settings ask for one. */
 async function planNodes(
   system: ContainerSystem,
   options: ClusterOptions,
@@ -188,11 +192,11 @@ async function planNodes(
   const plan: ClusterPlan = { run, version, nodes, settings }
   const gateway = gatewayOf(subnet)
   if (system.usesPeerProxy?.(options.settings) !== true) return { plan, gateway, proxy: undefined }
-  // The proxy listens at the gateway, so no other way will do.
+  // The proxy listens on the gateway address, so that address must belong to this machine.
   await assertReachable(gateway, [], routeQuestions(system.clientPort, docker))
   const proxy = await system.startPeerProxy?.({ nodes, listenAddress: gateway })
-  const told = proxy === undefined ? plan : { ...plan, peerAddresses: proxy.addresses }
-  return { plan: told, gateway, proxy }
+  const proxied = proxy === undefined ? plan : { ...plan, peerAddresses: proxy.addresses }
+  return { plan: proxied, gateway, proxy }
 }
 
 function watchLimits(options: ClusterOptions, { docker }: Engine, { nodes }: ClusterPlan): Promise<LimitWatch> {
@@ -217,7 +221,7 @@ async function startNodes(
   })
   options.onProgress?.(`starting ${plan.nodes.length} ${plan.nodes.length === 1 ? 'node' : 'nodes'} of ${system.name}`)
   await requireSameEngine(docker)
-  // All settle before a failure is passed on: what still starts would escape the removal.
+  // Wait for all starts before reporting a failure, since a node that is still starting would escape the cleanup.
   const started = await Promise.allSettled(
     plan.nodes.map((node) => {
       options.signal?.throwIfAborted()
@@ -249,7 +253,7 @@ async function removeWhole({ docker }: Engine, labels: Labels): Promise<void> {
   if (failures.length > 0) throw new EnvironmentError('NOT_REMOVED', failures.join('; '))
 }
 
-/** What stays when the cluster could not be removed. */
+/** Describes what remains if the cluster cannot be removed, and how to remove it. */
 function leftOf(options: ClusterOptions): string {
   return `containers, networks and volumes named ${prefixOf(options)}; remove them with: ordeal clean ${options.run}`
 }
@@ -289,13 +293,16 @@ async function clusterOf(
     },
     stop: () =>
       stop().catch((error: unknown) => {
-        const say = options.onProgress ?? ((text: string) => process.emitWarning(text))
-        say(`not removed: ${leftOf(options)}\n  why: ${messageOf(error)}`)
+        const report = options.onProgress ?? ((text: string) => process.emitWarning(text))
+        report(`not removed: ${leftOf(options)}\n  why: ${messageOf(error)}`)
       }),
   }
 }
 
-/** Nodes with the same image have the same packages, so one container of each image is asked. */
+/**
+ * Lists the packages of each image in the cluster. Nodes with the same image have the same packages, so only one
+ * container per image is read.
+ */
 async function packageLists(nodes: readonly DockerNode[], imageOf: (node: DockerNode) => string): Promise<string> {
   const containers = new Map(nodes.map((node) => [imageOf(node), node.server]))
   for (const { helper } of nodes.slice(0, 1)) containers.set(imageTag(LINKS_IMAGE), helper)
@@ -319,9 +326,9 @@ function nodeNamed<Node extends NodeAddress>(nodes: readonly Node[], name: strin
 }
 
 /**
- * Makes the network of a run. By dockerode, since a network of testcontainers has no subnet, and fixed addresses need
- * one.
- * Returns the subnet. Runs that start at once may reach for the same one: the engine refuses the later one, which then tries the next.
+ * Creates the run's network and returns its subnet. It uses dockerode, since fixed addresses need a subnet and
+ * testcontainers cannot set one. Concurrent runs may pick the same subnet. The engine then refuses the later run, which
+ * tries the next subnet.
  */
 async function createNetwork(docker: Docker, name: string, labels: Labels): Promise<string> {
   const refusals: string[] = []
@@ -355,9 +362,8 @@ async function takenSubnets(docker: Docker): Promise<readonly string[]> {
 }
 
 /**
- * Copies of all nodes' Raft logs, taken when every server is dead.
- * Kills all servers at once and copies `path` of each to `directory`/NODE. Resolves with what could not be copied, by node.
- * Rejects only if the servers cannot be killed: their logs would then tell nothing for sure.
+ * Kills all servers at once and copies each one's Raft log folder `path` to `directory`/NODE. Resolves with the copy
+ * errors by node. It rejects only if the servers cannot be killed, because the logs of running servers prove nothing.
  */
 async function saveRaftLogs(
   nodes: readonly DockerNode[],

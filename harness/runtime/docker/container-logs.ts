@@ -1,6 +1,6 @@
 /**
- * What a node's server wrote, over all its restarts: the engine keeps it with the container, which a kill and a start
- * leave the same. Read once at the end, since a log stream followed ends with the process and would have to be joined.
+ * Reads a server's output over all its restarts, which the engine keeps with the container. The log is saved once at
+ * the end, since a followed log stream ends with the process and the pieces would have to be joined.
  */
 import { createWriteStream } from 'node:fs'
 import { mkdir } from 'node:fs/promises'
@@ -11,13 +11,13 @@ import type Docker from 'dockerode'
 import { logFrames } from './log-frames.ts'
 
 /**
- * How the engine keeps the log of a server that may print so much: as one file, whole. Options that are not named here are those of
- * the engine's daemon.json, which may rotate logs, or drop lines when the server prints fast.
+ * Returns a log configuration that keeps the server's whole output in one file. Any option not set here would come from
+ * the engine's daemon.json, which may rotate logs or drop lines when the server prints fast.
  */
 export function logConfig(logBytes: number) {
   const config = {
-    // The run ends when the log has its size (limit-watch.ts). An engine whose run was killed stops here: JSON and time stamps make
-    // short lines several times as long.
+    // limit-watch.ts ends the run when the log reaches its limit. This larger cap matters only if the run was killed.
+    // It has headroom because JSON and timestamps make short lines several times as long.
     'max-size': String(logBytes * 8),
     'max-file': '1',
     compress: 'false',
@@ -27,8 +27,8 @@ export function logConfig(logBytes: number) {
 }
 
 /**
- * Writes the log, each line with the engine's time stamp: all of it, or what was printed since this time, in seconds since 1970.
- * Memory stays bounded, however long it is. With the flag 'a' it is appended to the file.
+ * Streams the container's log to a file, with the engine's timestamp on each line. `since`, in Unix seconds, skips
+ * earlier output. The flag 'a' appends to the file.
  */
 export async function saveContainerLog(
   container: Docker.Container,
@@ -40,11 +40,11 @@ export async function saveContainerLog(
   const stream = await openLog(container, { timestamps: true, ...(since !== undefined && { since: String(since) }) })
   await pipeline(
     Readable.from(payloads(stream), { objectMode: false }),
-    createWriteStream(file, { flags }), // backpressure reaches the engine through pipeline
+    createWriteStream(file, { flags }), // The pipeline passes backpressure on to the engine.
   )
 }
 
-/** The last lines, oldest first. */
+/** Returns the last lines of the container's log, oldest first. */
 export async function lastLogLines(container: Docker.Container, count: number): Promise<readonly string[]> {
   const parts: Uint8Array[] = []
   for await (const { bytes } of logFrames(await openLog(container, { tail: count }))) parts.push(bytes)
@@ -55,10 +55,10 @@ export async function lastLogLines(container: Docker.Container, count: number): 
     .slice(-count)
 }
 
-/** Lines that ordeal reads at most of what a server printed before its log was followed. */
+/** The maximum number of earlier log lines that ordeal reads when it begins to follow a server's log. */
 const MISSED_LINES_MAX = 1_000
 
-/** What a running server prints from now on, and what it has printed since the line with this time stamp, until it ends. */
+/** Streams a running server's output until it exits, starting at the line with the timestamp `sinceLine`. */
 export function followLog(container: Docker.Container, sinceLine?: string): Promise<Readable> {
   const [seconds = '', fraction = '0'] = sinceLine?.slice(0, -1).split('.') ?? []
   const since = sinceLine === undefined ? {} : { since: `${Date.parse(`${seconds}Z`) / 1_000}.${fraction}` }
@@ -69,14 +69,14 @@ async function* payloads(stream: AsyncIterable<Uint8Array>): AsyncGenerator<Uint
   for await (const { bytes } of logFrames(stream)) yield bytes
 }
 
-/** container.logs() of dockerode collects an unfollowed log in memory; this asks the same as a stream. */
+/** Opens the log as a stream. dockerode's container.logs() would collect a log that is not followed in memory. */
 function openLog(
   container: Docker.Container,
   options: {
     readonly timestamps?: boolean
     readonly tail?: number
     readonly follow?: boolean
-    /** Seconds since 1970 as the engine reads them, with a fraction of nine digits. */
+    /** The start time in Unix seconds, with up to nine fractional digits. */
     readonly since?: string
   },
 ): Promise<Readable> {

@@ -1,6 +1,6 @@
 /**
- * Copies a folder out of a container that may be dead. Zeros at the end of a file are left out, up to the next 4 KiB:
- * servers set space aside for their logs (etcd: 64 MB a segment), and what was never written is no evidence.
+ * Copies a folder out of a container, which may be stopped. Trailing zeros of a file are trimmed to a 4 KiB boundary,
+ * because servers preallocate their logs (etcd: 64 MB per segment) and unwritten space is not evidence.
  */
 import { closeSync, ftruncateSync, mkdirSync, openSync, writeSync } from 'node:fs'
 import { basename, join } from 'node:path'
@@ -10,7 +10,9 @@ import { extract } from 'tar-stream'
 
 const BLOCK = 4096
 
-/** Files of the folder itself and no deeper. Rejects if the engine or the disk refuses. Memory: a chunk at a time. */
+/**
+ * Copies the files directly in the folder, without subfolders, one chunk at a time. Rejects on an engine or disk error.
+ */
 export async function copyFolder(container: Docker.Container, path: string, directory: string): Promise<void> {
   mkdirSync(directory, { recursive: true })
   const archive = (await container.getArchive({ path })) as unknown as Readable
@@ -28,7 +30,7 @@ export async function copyFolder(container: Docker.Container, path: string, dire
   }
 }
 
-/** Blocks of zeros are skipped over, which leaves holes; the file ends after the last block that is not all zeros. */
+/** Writes a sparse file that skips runs of zeros and ends after the last block that has any data. */
 async function writeWithoutTail(path: string, content: AsyncIterable<Buffer>): Promise<void> {
   const file = openSync(path, 'w')
   try {
@@ -48,7 +50,10 @@ async function writeWithoutTail(path: string, content: AsyncIterable<Buffer>): P
   }
 }
 
-/** -1 if there is none. Whole blocks are compared at once: most of a log's reserve is zeros. */
+/**
+ * Returns the index of the last non-zero byte, or -1. It compares whole blocks first, since preallocated log space is
+ * mostly zeros.
+ */
 function lastNonZero(chunk: Buffer): number {
   let end = chunk.length
   while (end >= BLOCK && chunk.compare(ZEROS, 0, BLOCK, end - BLOCK, end) === 0) end -= BLOCK

@@ -1,16 +1,16 @@
 /** Reads the CPU limit that a container already has. */
 import type Docker from 'dockerode'
 
-/** The kernel's default: a quota is given out anew so often. */
+/** The kernel's default scheduling period, after which a CPU quota is refilled. */
 export const PERIOD_US = 100_000
 
 /**
- * As the engine holds it: a container has either a quota for each period, or a number of processors. The engine refuses to
- * update one while the other is set.
+ * A CPU limit as the engine stores it: either a quota per period or a number of CPUs. The engine refuses to update one
+ * form while the other is set.
  */
 export type CpuLimit = { readonly CpuPeriod: number; readonly CpuQuota: number } | { readonly NanoCpus: number }
 
-/** Undefined where it has no limit. */
+/** Returns the container's CPU limit, or undefined if it has none. */
 export function cpuLimitOf({ CpuPeriod, CpuQuota, NanoCpus }: Docker.HostConfig): CpuLimit | undefined {
   if (NanoCpus !== undefined && NanoCpus > 0) return { NanoCpus }
   if (CpuQuota === undefined || CpuQuota <= 0) return undefined

@@ -1,10 +1,13 @@
-/** Runs a command inside a running container and waits for its end. About 40 ms each: never in a tight loop. */
+/**
+ * Runs a command inside a running container and waits for it to exit. Each call takes about 40 ms, so avoid tight
+ * loops.
+ */
 import type Docker from 'dockerode'
 import { logFrames } from './log-frames.ts'
 
 export type ExecResult = { readonly exitCode: number; readonly stdout: string; readonly stderr: string }
 
-/** Rejects if the engine cannot run it; a command that fails is a result. */
+/** Rejects only if the engine cannot run the command. A non-zero exit code is returned as a result. */
 export async function execIn(container: Docker.Container, command: readonly string[]): Promise<ExecResult> {
   const exec = await container.exec({ Cmd: [...command], AttachStdout: true, AttachStderr: true })
   const stream = await exec.start({ hijack: true, stdin: false })

@@ -1,6 +1,6 @@
 /**
- * The clusters that an engine holds, whole or in part, and whether each still has its maker. Containers, networks and volumes
- * without a label of ours are never among them.
+ * Lists the whole or partial clusters in an engine, and determines whether the process that created each (its maker) is
+ * still alive. Containers, networks and volumes without an ordeal label are never included.
  */
 import { setTimeout as later } from 'node:timers/promises'
 import type Docker from 'dockerode'
@@ -11,35 +11,39 @@ import { type Liveness, livenessOf, lookAt, type Machine, type Seen, thisMachine
 export type EngineObject = {
   readonly name: string
   readonly labels: Labels
-  /** By the engine's clock. */
+  /** The creation time by the engine's clock. */
   readonly createdAtMs: number
-  /** Rejects if the engine refuses, with 404 if somebody else was faster. `force`: also a container that runs. */
+  /**
+   * Removes the object. It rejects if the engine refuses, with 404 if the object is already gone. `force` also removes
+   * a running container.
+   */
   readonly remove: (force: boolean) => Promise<unknown>
 }
 type ContainerObject = EngineObject & { readonly state: string }
 
 /**
- * Whether the maker holds the lease (lease.ts). `not taken`: it was created a moment ago, or the maker died right after that. `none`: the cluster has none; versions before leases made it.
+ * The state of a cluster's lease (lease.ts). `not taken` means that the lease was created a moment ago, or that its
+ * creator died right after that. `none` means that an ordeal version without leases made the cluster.
  */
 type LeaseState = 'held' | 'not taken' | 'lost' | 'none'
 
 export type FoundCluster = {
-  /** Unique to each start of a cluster. */
+  /** An id that is unique to each start of a cluster. */
   readonly id: string
   readonly run: string
   readonly maker: Maker | undefined
   readonly lease: LeaseState
-  /** The container of the lease, if it is still there. */
+  /** The lease container, if it still exists. */
   readonly leaseContainer: EngineObject | undefined
-  /** Without that of the lease. */
+  /** The cluster's containers, except the lease container. */
   readonly containers: readonly ContainerObject[]
   readonly networks: readonly EngineObject[]
   readonly volumes: readonly EngineObject[]
-  /** Of the oldest part that is left, by the engine's clock. */
+  /** The creation time of the cluster's oldest remaining object, by the engine's clock. */
   readonly createdAtMs: number
 }
 
-/** `label`: such as 'ordeal.run', or with a value 'ordeal.run=x'. */
+/** Returns the clusters that have this label, such as 'ordeal.run' or, with a value, 'ordeal.run=x'. */
 export async function findClusters(docker: Docker, label: string = RUN_LABEL): Promise<readonly FoundCluster[]> {
   const ours = { filters: { label: [label] } }
   const [containers, networks, volumes] = await Promise.all([
@@ -54,11 +58,14 @@ export async function findClusters(docker: Docker, label: string = RUN_LABEL): P
   })
 }
 
-/** The lease of a process that was just killed is still held: the engine needs a moment to end the container. */
+/**
+ * The time to wait for the lease of a process that was just killed, since the engine needs a moment to stop the lease
+ * container.
+ */
 const ENDING_MS = 2_000
 const LOOK_AGAIN_MS = 100
 
-/** All clusters, once the leases of dead makers of this machine have ended. */
+/** Returns all clusters, after waiting briefly for the leases of dead processes on this machine to end. */
 export async function findSettledClusters(docker: Docker, place: Place): Promise<readonly FoundCluster[]> {
   const deadline = performance.now() + ENDING_MS
   for (;;) {
@@ -69,7 +76,10 @@ export async function findSettledClusters(docker: Docker, place: Place): Promise
   }
 }
 
-/** Versions before leases gave clusters no label of their own: there the run and its maker tell them apart. */
+/**
+ * Returns the id of the cluster that an object belongs to. Old ordeal versions set no cluster label, so their clusters
+ * are identified by run name and creating process.
+ */
 function clusterOf(labels: Labels): string {
   const { startedAtMs: _, ...maker } = makerOf(labels) ?? { startedAtMs: 0 }
   return labels[CLUSTER_LABEL] ?? JSON.stringify([labels[RUN_LABEL], maker])
@@ -98,34 +108,42 @@ function foundCluster(
   }
 }
 
-/** It is made first and removed first, so a cluster that lacks it is being removed, or what is left of that. */
+/**
+ * The lease container is created first and removed first, so a cluster without it is being removed or is left over from
+ * a removal.
+ */
 function leaseState(container: ContainerObject | undefined): LeaseState {
   if (container === undefined || ['exited', 'dead', 'removing'].includes(container.state)) return 'lost'
   return container.state === 'created' ? 'not taken' : 'held'
 }
 
 /**
- * - `in use`: its maker lives.
- * - `left behind`: its maker is dead. `isOwn`: it was a process of this machine.
- * - `unknown`: nothing tells.
+ * The ownership state of a cluster:
+ * - `in use`: the process that created it is alive.
+ * - `left behind`: that process is dead. `isOwn` is true if it ran on this machine.
+ * - `unknown`: there is no evidence either way.
  */
 export type Standing =
   | { readonly state: 'in use' | 'unknown' }
   | { readonly state: 'left behind'; readonly isOwn: boolean }
 
-/** What can be seen from here; the tests put another place in. */
+/**
+ * The local machine and its processes, as used to judge whether a cluster's creator is alive. Tests substitute a fake.
+ */
 export type Place = { readonly machine: Machine; readonly look: (pid: number) => Seen; readonly isEngineLocal: boolean }
 
 export function thisPlace(docker: Docker): Place {
   return { machine: thisMachine(), look: lookAt, isEngineLocal: isLocal(docker) }
 }
 
-/** By a socket of this machine. Over the network, others share the engine, and clones of a machine cannot be told apart. */
+/**
+ * Returns true if the engine is reached through a local socket. A remote engine may be shared by cloned machines, which
+ * cannot be distinguished.
+ */
 function isLocal({ modem }: Docker): boolean {
   return (modem as { readonly socketPath?: unknown }).socketPath !== undefined
 }
 
-/** Pure. */
 export function standingOf(cluster: FoundCluster, place: Place): Standing {
   if (cluster.lease === 'held') return { state: 'in use' }
   const liveness = makerLiveness(cluster, place)
@@ -137,7 +155,8 @@ export function standingOf(cluster: FoundCluster, place: Place): Standing {
 function makerLiveness({ maker, containers }: FoundCluster, { machine, look, isEngineLocal }: Place): Liveness {
   if (maker === undefined || !isEngineLocal) return 'elsewhere'
   const liveness = livenessOf(maker, maker.startedAtMs, machine, look)
-  // No container outlives a restart of its machine. So the engine is on another one, behind a forwarded socket.
+  // No container keeps running across a reboot. So a running container means that the engine is on another machine,
+  // behind a forwarded socket.
   const isRunning = containers.some(({ state }) => state === 'running' || state === 'paused')
   return liveness === 'dead' && maker.boot !== machine.boot && isRunning ? 'elsewhere' : liveness
 }
@@ -160,7 +179,7 @@ async function listContainers(docker: Docker, ours: Ours): Promise<readonly Cont
   }))
 }
 
-/** For a helper to take its rules out of a user's container. */
+/** The time that a helper gets to remove its packet rules from a user's container. */
 const RULES_SECONDS = 5
 
 async function removeContainer(container: Docker.Container, force: boolean): Promise<void> {
@@ -168,7 +187,8 @@ async function removeContainer(container: Docker.Container, force: boolean): Pro
     await container.remove({ force, v: true })
   } catch (error) {
     if (!/removal .* in progress/.test(messageOf(error))) throw error
-    await container.wait({ condition: 'removed' }) // by somebody else; until then its volumes are in use
+    // Another process is removing the container, and its volumes are in use until that ends.
+    await container.wait({ condition: 'removed' })
   }
 }
 

@@ -1,10 +1,10 @@
-/** Actions one after another: a measurement across a change would show neither state. */
+/** Runs async actions one at a time, because a measurement that overlaps a change would show neither state. */
 export class InTurn {
   #last: Promise<unknown> = Promise.resolve()
 
   take<Result>(action: () => Promise<Result>): Promise<Result> {
     const result = this.#last.then(action)
-    this.#last = result.catch(() => {}) // the caller has it; the next in turn continues
+    this.#last = result.catch(() => {}) // The caller receives the error, and the next action still runs.
     return result
   }
 }

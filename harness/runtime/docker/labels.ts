@@ -1,27 +1,38 @@
-/** The labels on everything a cluster is made of: whose it is, and which process made it. Removal goes by them alone. */
+/**
+ * Every container, network and volume of a cluster is labelled with its run and the process that created it. Cleanup
+ * relies on these labels alone.
+ */
 import { randomUUID } from 'node:crypto'
 import { ownIdentity, type ProcessIdentity } from './process-identity.ts'
 
 export const RUN_LABEL = 'ordeal.run'
-/** One value for each start of a cluster, so that two clusters of one run name are told apart. */
+/**
+ * This label has a unique value for each start of a cluster, which distinguishes two clusters with the same run name.
+ */
 export const CLUSTER_LABEL = 'ordeal.cluster'
-/** The name of the container whose standard input the maker holds open (lease.ts). */
+/** This label names the lease container, whose standard input the cluster's creator holds open (lease.ts). */
 export const LEASE_LABEL = 'ordeal.lease'
-/** On a helper in the network of a user's container: it takes its rules away when it is stopped, so that comes before its removal. */
+/**
+ * This label marks a helper in a user's container network. Such a helper must be stopped before it is removed, so that
+ * it removes its packet rules.
+ */
 export const ATTACHED_LABEL = 'ordeal.attached'
 const PID = 'ordeal.pid'
 const PID_START = 'ordeal.pid-start'
 const BOOT = 'ordeal.boot'
 const HOST = 'ordeal.host'
 const STARTED = 'ordeal.started'
-/** On images that ordeal built, with the recipe's name: also on old ones that lost their tag to a newer one. */
+/**
+ * This label holds the recipe's name on images that ordeal built. It also identifies old images that have lost their
+ * tag.
+ */
 export const IMAGE_LABEL = 'ordeal.image'
 
 const PID_MAX = 2 ** 31 - 1
 
 export type Labels = { readonly [name: string]: string }
 
-/** Of a cluster that starts now. `maker`: the process without which it is left behind. */
+/** Returns the labels for a new cluster. The cluster counts as abandoned once the process `maker` is dead. */
 export function clusterLabels(run: string, maker: ProcessIdentity = ownIdentity()): Labels {
   return {
     ...runLabels(run, maker, new Date().toISOString()),
@@ -30,7 +41,7 @@ export function clusterLabels(run: string, maker: ProcessIdentity = ownIdentity(
   }
 }
 
-/** `startedAt` in ISO form. */
+/** Returns the labels that identify a run and its creating process. `startedAt` is in ISO 8601 format. */
 export function runLabels(run: string, maker: ProcessIdentity, startedAt: string): Labels {
   return {
     [RUN_LABEL]: run,
@@ -44,7 +55,10 @@ export function runLabels(run: string, maker: ProcessIdentity, startedAt: string
 
 export type Maker = ProcessIdentity & { readonly startedAtMs: number }
 
-/** Who made the thing with these labels, and when; undefined if they are not ours or not whole. */
+/**
+ * Reads the creating process and the creation time from the labels. Returns undefined if any of ordeal's labels is
+ * missing or invalid.
+ */
 export function makerOf(labels: Labels): Maker | undefined {
   const { [RUN_LABEL]: run, [PID]: pid, [PID_START]: start, [BOOT]: boot, [HOST]: host, [STARTED]: started } = labels
   const startedAtMs = Date.parse(started ?? '')
@@ -53,7 +67,7 @@ export function makerOf(labels: Labels): Maker | undefined {
   return { pid: Number(pid), start, boot, host, startedAtMs }
 }
 
-/** Such as 'process 17 on ci-runner-3'. */
+/** Describes a process, for example as 'process 17 on ci-runner-3'. */
 export function processOf({ pid, host }: Maker): string {
   return `process ${pid} on ${host.split('/')[0]}`
 }

@@ -1,10 +1,10 @@
 /**
- * The lease of a cluster: a container whose only process reads its standard input, which the maker of the cluster holds open.
- * When the maker dies, however and wherever, the engine closes that input and the container ends. So the engine itself knows
- * whether the maker lives, even one on another host or in a container.
+ * A cluster's lease is a container whose only process reads its standard input, which the cluster's creator holds open.
+ * If the creator dies, the engine closes that input and the container exits. So the engine shows whether the creator is
+ * alive, even on another host or in a container.
  *
- * No node uses this container, and no fault touches it. Its name is made from the run's, so the engine lets only one cluster
- * of a run name be started.
+ * No node uses this container and no fault touches it. Its name derives from the run's name, so the engine allows only
+ * one cluster per run name.
  */
 import { Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
@@ -16,7 +16,10 @@ import { CLUSTER_LABEL, type Labels, LEASE_LABEL, type Maker, processOf, RUN_LAB
 import { reap } from './reaper.ts'
 import { CONTAINER_KINDS, hostRights } from './rights.ts'
 
-/** A connection may break while the maker lives, for example when the engine restarts. Then it is made again. */
+/**
+ * The delay before the lease reconnects. Its connection can break while this process is alive, for example when the
+ * engine restarts.
+ */
 const RECONNECT_MS = 500
 const KEEP_ALIVE_MS = 30_000
 const ALREADY_RUNS = 304
@@ -34,8 +37,8 @@ export class Lease {
   }
 
   /**
-   * Creates the container. Rejects with the engine's 409 where a cluster of this run name is there already. `image` must have
-   * `cat`.
+   * Creates the lease container from an image that has `cat`. Rejects with the engine's 409 if a cluster with this run
+   * name already exists.
    */
   static async create(docker: Docker, image: string, labels: Labels): Promise<Lease> {
     const container = await docker.createContainer({
@@ -56,25 +59,25 @@ export class Lease {
     return new Lease(container, labels[RUN_LABEL] ?? '')
   }
 
-  /** Aborted with EnvironmentError CLUSTER_REMOVED when somebody else removed the container. */
+  /** A signal that is aborted with EnvironmentError CLUSTER_REMOVED if another process removes the lease container. */
   get lost(): AbortSignal {
     return this.#lost.signal
   }
 
-  /** Connects and starts the container. From then on the connection is kept, and made again when it breaks. */
+  /** Attaches to the lease container and starts it. The connection is then kept open, and is reopened if it breaks. */
   async take(): Promise<void> {
     const connection = (await this.#container.attach({
       stream: true,
       stdin: true,
-      stdout: true, // so that the end of the container ends the connection too
+      stdout: true, // Attaching stdout makes the connection close when the container exits.
       hijack: true,
     })) as Duplex
     this.#connection = connection
-    connection.on('error', () => {}) // the connection closes, which is all that counts
+    connection.on('error', () => {}) // The close handler deals with a broken connection.
     connection.resume()
     if (connection instanceof Socket) {
       connection.setKeepAlive(true, KEEP_ALIVE_MS)
-      connection.unref() // a program that is done must not wait for it
+      connection.unref() // The connection must not keep a finished program from exiting.
     }
     try {
       await tolerating([ALREADY_RUNS], this.#container.start())
@@ -87,7 +90,7 @@ export class Lease {
     else connection.once('close', () => this.#reconnectLater())
   }
 
-  /** Ends the connection: the cluster is about to be removed. */
+  /** Closes the lease's connection for good, before the cluster is removed. */
   release(): void {
     this.#isReleased = true
     this.#connection?.destroy()
@@ -110,8 +113,8 @@ export class Lease {
 }
 
 /**
- * Creates the lease of a cluster, before anything else of it. What a dead process of this machine left under the run's name is
- * removed. Throws EnvironmentError RUN_NAME_TAKEN if the name is still in use then.
+ * Creates the lease, which is the first object of a cluster. Leftovers of dead processes on this machine are removed if
+ * they block the run's name. Throws EnvironmentError RUN_NAME_TAKEN if the name is still in use after that.
  */
 export async function createLease(docker: Docker, image: string, labels: Labels): Promise<Lease> {
   const run = labels[RUN_LABEL] ?? ''
@@ -127,7 +130,7 @@ export async function createLease(docker: Docker, image: string, labels: Labels)
       throw error
     }
   }
-  // Versions before leases made clusters without one, so its name alone does not tell.
+  // Old ordeal versions made clusters without a lease, so a free lease name does not prove that the run name is free.
   let [lease, found] = await Promise.all([create(), others()])
   if (lease === undefined || found.length > 0) {
     await reap(docker)

@@ -1,9 +1,9 @@
 /**
- * Finds out what their limits do to the nodes of a run. A log that has grown to its limit ends the run, before a line is lost. A
- * process that the kernel killed for want of memory, or refused to make, is reported beside the verdict: that was the limit, not
- * the tested system.
- * All of it comes from the engine, as a stream of events and the log of each running server: where the engine is on another
- * machine, neither its log files nor its control groups can be read.
+ * Detects when nodes hit their resource limits. A log that reaches its limit ends the run before any line is lost. An
+ * out-of-memory kill or a refused fork is reported next to the verdict, since the limit caused it and not the system
+ * under test.
+ * All data comes from the engine's event stream and log streams, because a remote engine's log files and control groups
+ * cannot be read.
  */
 import { createInterface } from 'node:readline'
 import type { Readable } from 'node:stream'
@@ -16,7 +16,7 @@ import { logFrames } from './log-frames.ts'
 
 export type WatchedRun = Pick<LimitsInForce, 'processes' | 'logBytes'> & {
   readonly run: string
-  /** Names of the nodes by the names of their servers' containers. */
+  /** Maps the name of each server container to its node's name. */
   readonly servers: ReadonlyMap<string, string>
 }
 
@@ -36,7 +36,7 @@ export class LimitWatch {
     this.#run = run
   }
 
-  /** To be awaited before the first server starts. */
+  /** Starts watching. It must be awaited before the first server starts. */
   static async begin(docker: Docker, run: WatchedRun): Promise<LimitWatch> {
     const watch = new LimitWatch(docker, run)
     const label = [`${RUN_LABEL}=${run.run}`]
@@ -45,25 +45,25 @@ export class LimitWatch {
     return watch
   }
 
-  /** Aborted with EnvironmentError NODE_LOG_FULL when a node has printed as much as it may. */
+  /** A signal that is aborted with EnvironmentError NODE_LOG_FULL when a node's log reaches its size limit. */
   get signal(): AbortSignal {
     return this.#ending.signal
   }
 
-  /** A sentence for each node and limit that was reached, and the option that raises it. */
+  /** Returns a sentence for each limit that a node reached, which names the option that raises it. */
   reached(): readonly string[] {
     return [...this.#shortages.values()].map(({ times, since, what }) =>
       times === 1 ? `${what}, at ${since}` : `${what}, ${times} times since ${since}`,
     )
   }
 
-  /** Harmless when repeated. */
+  /** Stops watching. Calling it again is harmless. */
   stop(): void {
     this.#isOver = true
     for (const stream of this.#streams) stream.destroy()
   }
 
-  /** A stream that breaks off before the end is no fault of the run, but nobody watches then: that is reported. */
+  /** Reads an engine stream. If the stream breaks early, the run continues, but a note says that watching stopped. */
   async #read(stream: Readable, what: string, read: () => Promise<void>): Promise<void> {
     this.#streams.add(stream)
     if (this.#isOver) stream.destroy()
@@ -80,7 +80,7 @@ export class LimitWatch {
     for await (const line of createInterface({ input: events })) {
       const { Action, Actor, time } = JSON.parse(line) as EngineEvent
       const node = this.#run.servers.get(Actor.Attributes['name'] ?? '')
-      if (node === undefined) continue // a helper, or a command beside a server
+      if (node === undefined) continue // The container is a helper or a one-off command, not a server.
       const container = this.#docker.getContainer(Actor.ID)
       if (Action === 'start') void this.#follow(node, container)
       else void this.#noteKilled(node, container, new Date(time * 1_000))
@@ -90,12 +90,12 @@ export class LimitWatch {
   async #noteKilled(node: string, container: Docker.Container, at: Date): Promise<void> {
     const limit = await container.inspect().then(
       ({ HostConfig }) => HostConfig.Memory ?? 0,
-      () => 0, // removed meanwhile
+      () => 0, // The container was removed meanwhile.
     )
     this.#note(outOfMemory(node, limit), at)
   }
 
-  /** The engine ends the stream when the server ends; the next start begins another, with what was printed until then. */
+  /** Follows a server's log until the server exits. After a restart, a new call continues from the last line seen. */
   async #follow(node: string, container: Docker.Container): Promise<void> {
     const printed = this.#printed.get(node) ?? { bytes: 0 }
     this.#printed.set(node, printed)
@@ -136,11 +136,14 @@ export class LimitWatch {
 type EngineEvent = {
   readonly Action: 'start' | 'oom'
   readonly Actor: { readonly ID: string; readonly Attributes: { readonly [name: string]: string } }
-  /** In seconds since 1970. */
+  /** The event's time in Unix seconds. */
   readonly time: number
 }
 
-/** Sentences on the limits that a server which has ended had reached, by what the engine and its last lines say of it. */
+/**
+ * Describes the resource limits that an exited server had reached, judging by the engine's data and the server's last
+ * log lines.
+ */
 export function limitsThatEnded(
   node: string,
   { State, HostConfig }: Pick<Docker.ContainerInspectInfo, 'State' | 'HostConfig'>,
@@ -152,7 +155,7 @@ export function limitsThatEnded(
   ]
 }
 
-/** `limit`: 0 for none. */
+/** Describes an out-of-memory kill. A `limit` of 0 means that the node had no memory limit. */
 function outOfMemory(node: string, limit: number): string {
   const why =
     limit === 0
@@ -168,8 +171,8 @@ function outOfProcesses(node: string, limit: number): string {
 const TIME_STAMPED = /^(\d{4}-\d\d-\d\dT[\d:.]+Z) (.*)/s
 
 /**
- * What servers print when the kernel makes them no process or thread (EAGAIN of clone(2)). The engine does not report it, and
- * most servers end of it, so that their control group cannot be asked.
+ * Returns true if a log line shows that the kernel refused a new process or thread (EAGAIN from clone(2)). The engine
+ * does not report this, and most servers exit on it, so their control group cannot be read.
  */
 export function isRefusal(line: string): boolean {
   return (

@@ -1,7 +1,7 @@
 /**
- * Takes apart the stream in which the engine sends a container's stdout and stderr: frames of an 8-byte header (channel,
- * three zero bytes, big-endian length) and that many bytes. Engine API, "Attach to a container", stream format.
- * No engine; dockerode's own demuxStream writes without waiting, so a long log would pile up.
+ * Demultiplexes the stream in which the engine sends a container's stdout and stderr. Each frame has an 8-byte header
+ * (channel, three zero bytes, big-endian length) and a payload. See the Engine API, "Attach to a container".
+ * dockerode's demuxStream ignores backpressure, so a long log would pile up in memory.
  */
 import { EnvironmentError } from '../../core/errors.ts'
 
@@ -9,7 +9,7 @@ export type LogFrame = { readonly channel: 'stdout' | 'stderr'; readonly bytes: 
 
 const HEADER_BYTES = 8
 
-/** Frames in the order sent. A frame may come in several parts. Throws LOG_CUT if the stream ends inside one. */
+/** Yields the frames in order, possibly split into several parts. Throws LOG_CUT if the stream ends inside a frame. */
 export async function* logFrames(chunks: AsyncIterable<Uint8Array | string>): AsyncGenerator<LogFrame> {
   let header = Buffer.alloc(0)
   let channel: LogFrame['channel'] = 'stdout'

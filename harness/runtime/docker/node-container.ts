@@ -1,8 +1,6 @@
 /**
- * A container as a run needs it, on top of testcontainers, which creates and starts it. What its builder does not offer
- * is set on the options it keeps for subclasses.
- * Whatever a nemesis does later goes through dockerode: stop() and restart() of testcontainers
- * remove the container or give it another start.
+ * Extends the container builder of testcontainers with the options that a node needs. Faults later use dockerode
+ * directly, because stop() and restart() of testcontainers remove the container or start it differently.
  */
 import type Docker from 'dockerode'
 import {
@@ -20,7 +18,10 @@ import type { Labels } from './labels.ts'
 import { hostRights } from './rights.ts'
 import { BESIDE } from './routes.ts'
 
-/** Readiness is asked of the system itself; and the default strategy looks for /bin/sh, which a scratch image lacks. */
+/**
+ * testcontainers must not wait for a container, since the system has its own readiness probe. The default strategy also
+ * needs /bin/sh, which a scratch image lacks.
+ */
 const NO_WAIT: WaitStrategy = {
   waitUntilReady: () => Promise.resolve(),
   withStartupTimeout: () => NO_WAIT,
@@ -28,12 +29,12 @@ const NO_WAIT: WaitStrategy = {
   getStartupTimeout: () => 0,
 }
 
-/** What is asked of an engine to know it from others. */
+/** An engine client whose `info` call returns the engine's id. */
 type Identified = { readonly info: () => Promise<unknown> }
 
 /**
- * testcontainers looks for an engine by itself, and its settings file comes before the local socket. Nodes that it starts elsewhere
- * would have no network there, and nobody would remove them.
+ * Checks that testcontainers uses the same engine as ordeal. It finds an engine by itself and prefers its settings file
+ * to the local socket. Nodes on another engine would have no network and would never be removed.
  */
 export async function requireSameEngine(
   docker: Docker,
@@ -68,33 +69,40 @@ async function idOf(engine: Identified): Promise<unknown> {
 export class NodeContainer extends GenericContainer {
   constructor(image: string, name: string, labels: Labels) {
     super(image)
-    // Its reaper is an image to be pulled, and leaves a lock file even when it is off; ours goes by labels (reaper.ts).
+    // Ordeal cleans up by labels (reaper.ts). The reaper of testcontainers needs an image pull, and leaves a lock file
+    // even when it is disabled.
     this.withName(name)
       .withLabels({ ...labels })
       .withAutoCleanup(false)
     this.withPullPolicy(PullPolicy.neverPull()).withWaitStrategy(NO_WAIT)
   }
 
-  /** On this network alone. withNetworkAliases() would put it on the default bridge as well, past every cut. */
+  /**
+   * Connects the container to this network only. withNetworkAliases() would also put it on the default bridge, which
+   * would bypass every partition.
+   */
   withFixedAddress(network: string, address: string): this {
     this.withNetworkMode(network)
     this.createOpts.NetworkingConfig = { EndpointsConfig: { [network]: { IPAMConfig: { IPv4Address: address } } } }
     return this
   }
 
-  /** The whole command line, whatever entry point the image declares. */
+  /** Sets the whole command line, overriding the image's entry point. */
   withCommandLine(command: readonly string[]): this {
     const [program, ...rest] = command
     return program === undefined ? this : this.withEntrypoint([program]).withCommand(rest)
   }
 
-  /** Absent: what the engine allows every container. */
+  /** Restricts the container to these rights. Without any, it keeps the engine's defaults. */
   withRights(rights: ContainerRights | undefined): this {
     if (rights !== undefined) Object.assign(this.hostConfig, hostRights(rights))
     return this
   }
 
-  /** The log is evidence: kept whole, and where the engine can read it back, whatever its default driver is. */
+  /**
+   * Sets the resource limits. The log is evidence, so it is kept whole and readable, whatever the engine's default log
+   * driver is.
+   */
   withLimits({ memoryBytes, processes, logBytes }: LimitsInForce): this {
     if (memoryBytes !== undefined) this.hostConfig.Memory = memoryBytes
     this.hostConfig.PidsLimit = processes
@@ -103,8 +111,8 @@ export class NodeContainer extends GenericContainer {
   }
 
   /**
-   * An engine that is set to drop lines when a server prints fast, by a buffer of a size (`max-buffer-size`), adds that size to the
-   * options of its default driver, and then refuses them for a log that drops nothing. The driver `local` is left alone.
+   * Falls back to the log driver `local` if the engine rejects `max-buffer-size`. An engine configured to drop log
+   * lines adds that option to its default driver, and then refuses it for a blocking log. It adds nothing to `local`.
    */
   override async start(): Promise<StartedTestContainer> {
     try {
@@ -117,7 +125,7 @@ export class NodeContainer extends GenericContainer {
     }
   }
 
-  /** For one that prints nothing. */
+  /** Disables logging, for a container that prints nothing. */
   withoutLog(): this {
     this.hostConfig.LogConfig = { Type: 'none', Config: {} }
     return this

@@ -1,11 +1,11 @@
 /**
- * One node: two containers that share a network namespace.
+ * A node consists of two containers that share a network namespace.
  *
- *     ordeal-RUN-n1-net   helper: owns the namespace: address, hostname, names of the peers, rules that drop packets
- *     ordeal-RUN-n1       server: joins it (network mode container:HELPER), has the data volumes, is killed and started
+ *     ordeal-RUN-n1-net   The helper owns the namespace, with the address, host names and packet rules.
+ *     ordeal-RUN-n1       The server joins it (network mode container:HELPER) and has the data volumes.
  *
- * So a killed server loses its process and nothing else: address, namespace and rules stay, as with a SIGKILL on a
- * machine that lives on, which is what Jepsen's kill does. The server needs no privilege, and its image no shell.
+ * A killed server therefore loses only its process and keeps its address and rules, as with Jepsen's SIGKILL on a
+ * machine that stays up. The server needs no privileges, and its image needs no shell.
  */
 import type Docker from 'dockerode'
 import type { ContainerSpec, NodeAddress } from '../../contracts/container-system.ts'
@@ -17,28 +17,32 @@ import { NodeContainer } from './node-container.ts'
 import { CONTAINER_KINDS } from './rights.ts'
 
 export type DockerNode = NodeAddress & {
-  /** `replaceServer` changes it, so it must be read at each use. */
+  /** The server's container. `replaceServer` changes this field, so it must not be cached. */
   server: Docker.Container
   readonly helper: Docker.Container
 }
 
-/** What all nodes of a run have in common. */
+/** The settings that all nodes of a run share. */
 export type NodeSetting = {
   readonly docker: Docker
-  /** Begins the name of everything made for the run. */
+  /** The prefix of the names of all containers, networks and volumes of the run. */
   readonly prefix: string
   readonly labels: Labels
   readonly network: string
   readonly nodes: readonly NodeAddress[]
-  /** Of each server. */
+  /** The resource limits of each server. */
   readonly limits: LimitsInForce
   readonly images: { readonly server: string; readonly helper: string }
 }
 
-/** Starts both. Throws EnvironmentError NODE_NOT_STARTED if the engine cannot; what was made until then stays. */
+/**
+ * Starts a node's helper and server. Throws EnvironmentError NODE_NOT_STARTED on failure, without removing what it has
+ * already created.
+ */
 export async function startNode(setting: NodeSetting, node: NodeAddress, spec: ContainerSpec): Promise<DockerNode> {
   try {
-    // One after the other: of two at once, the second could still be under way when the first fails, and stay.
+    // These steps run in sequence, since a parallel step could still be running when another fails, and would escape
+    // the cleanup.
     const volumes = await createVolumes(setting, node, spec)
     const helper = await startHelper(setting, node)
     const server = await startServer(setting, node, spec, helper, volumes)
@@ -56,7 +60,10 @@ export async function startNode(setting: NodeSetting, node: NodeAddress, spec: C
   }
 }
 
-/** Removes the node's stopped server and starts another. The helper stays, and with it the address and the faults of links. */
+/**
+ * Removes the node's stopped server and starts a new one. The helper stays, so the address and network faults are
+ * preserved.
+ */
 export async function replaceServer(
   setting: NodeSetting,
   node: DockerNode,

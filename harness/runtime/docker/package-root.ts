@@ -1,6 +1,6 @@
 /**
- * Where this package lies: recipes name their folders relative to it. Found by walking up, since this file runs from the
- * sources as well as from dist/, which holds no Dockerfiles.
+ * Finds the root folder of the ordeal package, which image recipes are relative to. It searches upwards, since this
+ * file runs both from the sources and from dist/, which has no Dockerfiles.
  */
 import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -8,7 +8,7 @@ import { InternalError } from '../../core/errors.ts'
 
 const PACKAGE = 'ordeal'
 
-/** The nearest folder above `from` (or itself) whose package.json is named ordeal. */
+/** Returns the nearest folder at or above `from` whose package.json is named ordeal. */
 export function packageRoot(from: string = import.meta.dirname): string {
   for (let directory = from; ; directory = dirname(directory)) {
     if (packageName(join(directory, 'package.json')) === PACKAGE) return directory
@@ -22,6 +22,6 @@ function packageName(file: string): unknown {
     const content: unknown = JSON.parse(readFileSync(file, 'utf8'))
     return typeof content === 'object' && content !== null && 'name' in content ? content.name : undefined
   } catch {
-    return undefined // no such file, or not JSON: not ours
+    return undefined // A missing or malformed package.json is not ordeal's.
   }
 }

@@ -1,27 +1,32 @@
 /**
- * Identifies the process that made something, and tells whether it still runs. A pid alone is reused, so its start time goes
- * with it, the boot of the machine, and the machine with its pid namespace (two CI jobs in containers may share one engine
- * and both be pid 17). Things are removed on the word "dead", so every doubt has another answer.
+ * Identifies the process that created a resource, and checks whether it is still running. Pids are reused, so the
+ * identity also has the start time, the boot id, the machine and its pid namespace (two CI jobs in containers may share
+ * an engine and both be pid 17). Resources of dead processes are removed, so a doubtful case is never reported as dead.
  */
 import { readFileSync, readlinkSync } from 'node:fs'
 import { hostname, uptime } from 'node:os'
 
 export type ProcessIdentity = {
   readonly pid: number
-  /** In clock ticks since boot, field 22 of /proc/PID/stat; empty where it cannot be read. */
+  /**
+   * The process's start time in clock ticks since boot (field 22 of /proc/PID/stat). It is empty if it cannot be read.
+   */
   readonly start: string
   readonly boot: string
   readonly host: string
 }
 
-/** Where a process runs. `boot` and `host` are empty if they cannot be read: then they equal nobody's. */
+/**
+ * Identifies a machine and its current boot. `boot` and `host` are empty if they cannot be read, and then match no
+ * process.
+ */
 export type Machine = { readonly boot: string; readonly host: string; readonly bootedAtMs: number }
 
 export function ownIdentity(): ProcessIdentity {
   return identityOf(process.pid)
 }
 
-/** Of a process that this one can see in /proc. */
+/** Returns the identity of a process that is visible in /proc. */
 export function identityOf(pid: number): ProcessIdentity {
   const seen = lookAt(pid)
   return { pid, start: typeof seen === 'string' ? '' : seen.start, boot: bootId(), host: hostId() }
@@ -34,13 +39,17 @@ export function thisMachine(): Machine {
 }
 
 /**
- * - `alive`, `dead`: that very process.
- * - `hidden`: a process has its pid, but which one cannot be read here.
- * - `elsewhere`: it was not started here, so nobody here can tell.
+ * The state of a process that was identified earlier:
+ * - `alive` or `dead`: that exact process is known to be running or gone.
+ * - `hidden`: some process has its pid, but its identity cannot be read.
+ * - `elsewhere`: it was started on another machine, so its state is unknown.
  */
 export type Liveness = 'alive' | 'dead' | 'hidden' | 'elsewhere'
 
-/** Pure: `look` says what has the pid now. `madeAtMs`: when the process made the thing that is asked about. */
+/**
+ * Determines whether the process `maker` is still alive. `look` reports which process has a pid now, and `madeAtMs` is
+ * when `maker` created the resource.
+ */
 export function livenessOf(
   maker: ProcessIdentity,
   madeAtMs: number,
@@ -48,7 +57,8 @@ export function livenessOf(
   look: (pid: number) => Seen,
 ): Liveness {
   if (host === '' || maker.host !== host) return 'elsewhere'
-  // Clones of a machine have its name and id, and boots of their own. Only what is older than this boot is of an earlier one.
+  // Clones of a machine share its name and id but have their own boot ids. So a different boot id means an earlier boot
+  // only if the resource is older than this boot.
   if (maker.boot !== boot) return madeAtMs < bootedAtMs ? 'dead' : 'elsewhere'
   const seen = look(maker.pid)
   if (seen === 'none') return 'dead'
@@ -56,22 +66,25 @@ export function livenessOf(
   return seen.start === maker.start ? 'alive' : 'dead'
 }
 
-/** What has a pid: a running process with this start, none (a zombie is none), or one whose start cannot be read. */
+/**
+ * The result of looking up a pid: the start time of a running process, 'none' for no process or a zombie, or 'hidden'
+ * if the start time cannot be read.
+ */
 export type Seen = { readonly start: string } | 'none' | 'hidden'
 
 export function lookAt(pid: number): Seen {
-  // Asked of the kernel first: under hidepid a living process of another user has no entry in /proc.
+  // Ask the kernel first, because under hidepid another user's live process has no entry in /proc.
   if (!exists(pid)) return 'none'
   const stat = hasOwnProc() ? read(`/proc/${pid}/stat`) : undefined
   if (stat === undefined) return 'hidden'
-  // The name, field 2, is in parentheses and may itself hold blanks and parentheses.
+  // The process name (field 2) is in parentheses and may itself contain spaces and parentheses.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
   if (fields[0] === 'Z' || fields[0] === 'X') return 'none'
   const start = fields[19]
   return start === undefined ? 'hidden' : { start }
 }
 
-/** Signal 0 is not sent: the kernel only checks. Any refusal but "no such process" means that there is one. */
+/** Signal 0 only checks that the process exists. Any error except "no such process" means that it does. */
 function exists(pid: number): boolean {
   try {
     process.kill(pid, 0)
@@ -81,7 +94,7 @@ function exists(pid: number): boolean {
   }
 }
 
-/** Whether /proc shows the pid namespace of this process; a container may have that of its host mounted there. */
+/** Returns true if /proc shows this process's pid namespace. A container may have its host's /proc mounted instead. */
 function hasOwnProc(): boolean {
   try {
     return readlinkSync('/proc/self') === String(process.pid)

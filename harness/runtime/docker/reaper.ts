@@ -1,7 +1,7 @@
 /**
- * Removes clusters from the engine: containers, then the networks they are on, then their volumes. A run removes its own; what
- * a killed one left is removed at the start of the next run on the same machine. Ryuk, the reaper of testcontainers, is off: it
- * is an image to be pulled, and it knows nothing of networks and volumes made through dockerode.
+ * Removes clusters from the engine: first containers, then networks, then volumes. A run removes its own cluster, and
+ * the next run on the same machine removes what a killed run left. Ryuk, the reaper of testcontainers, is disabled
+ * because it needs an image pull and does not know networks and volumes created through dockerode.
  */
 import type Docker from 'dockerode'
 import { messageOf } from '../../core/errors.ts'
@@ -17,17 +17,20 @@ import {
 import { CLUSTER_LABEL, type Labels } from './labels.ts'
 import { removeDeadFolders } from './temporary-folders.ts'
 
-/** Names of what was removed, and sentences on what could not be. */
+/** The names of the removed objects, and a message for each object that could not be removed. */
 export type Removed = {
   readonly containers: readonly string[]
   readonly networks: readonly string[]
   readonly volumes: readonly string[]
-  /** Temporary ones of this machine. */
+  /** The temporary folders that were removed on this machine. */
   readonly folders: readonly string[]
   readonly failures: readonly string[]
 }
 
-/** Removes what dead processes of this machine left, temporary folders too. Never rejects for a single thing. */
+/**
+ * Removes the clusters and temporary folders that dead processes on this machine left. Failures on single objects are
+ * returned, not thrown.
+ */
 export async function reap(docker: Docker): Promise<Removed> {
   const place = thisPlace(docker)
   const removedFolders = removeDeadFolders()
@@ -41,12 +44,15 @@ export async function reap(docker: Docker): Promise<Removed> {
   return { ...removed, folders, failures: [...removed.failures, ...failures] }
 }
 
-/** Removes what was made with these very labels, in use or not. Never rejects for a single thing. */
+/** Removes the cluster with these labels, even if it is in use. Failures on single objects are returned, not thrown. */
 export async function removeCluster(docker: Docker, labels: Labels): Promise<Removed> {
   return removeClusters(await findClusters(docker, `${CLUSTER_LABEL}=${labels[CLUSTER_LABEL]}`), 'always')
 }
 
-/** `if left behind`: a cluster whose maker has come back in the meantime stays whole. */
+/**
+ * Removes these clusters. With `if left behind`, a cluster is kept whole if its creator has taken the lease again
+ * meanwhile.
+ */
 export async function removeClusters(
   clusters: readonly FoundCluster[],
   when: 'always' | 'if left behind',
@@ -70,7 +76,7 @@ export async function removeClusters(
     return removed.flat()
   }
   const leases = clusters.flatMap(({ leaseContainer }) => leaseContainer ?? [])
-  // Without force the engine refuses to remove the container of a lease that is held again.
+  // Without `force`, the engine refuses to remove a lease container that is running again.
   const lost = when === 'always' ? [] : await removeAll(leases, false)
   const doomed = clusters.filter(
     ({ leaseContainer }) => when === 'always' || leaseContainer === undefined || gone.has(leaseContainer),
@@ -94,7 +100,7 @@ export async function removeClusters(
   }
 }
 
-/** In the engine's own words, without what dockerode puts before them. */
+/** Returns the engine's own error message, without dockerode's prefix. */
 function reasonOf(error: unknown): string {
   return messageOf(error)
     .replace(/^\(HTTP code \d+\) .*? - /, '')

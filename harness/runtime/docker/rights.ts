@@ -1,13 +1,14 @@
 /**
- * What each kind of container that ordeal makes may do, and why. The containers are made from this table, and
- * docs/generated/rights.md is printed from it. What a server may do is said by its system (`ContainerSpec.rights`).
+ * Lists the privileges of each kind of container that ordeal creates, with the reasons. Both the containers and
+ * docs/generated/rights.md are made from this table. A server's privileges come from its system
+ * (`ContainerSpec.rights`).
  */
 import type { ContainerRights } from '../../contracts/container-system.ts'
 
 export type ContainerKind = ContainerRights & {
   readonly name: string
   readonly does: string
-  /** Namespaces of other containers that it is in. */
+  /** The namespaces that this kind of container shares with other containers. */
   readonly shares: string
 }
 
@@ -78,7 +79,7 @@ export const CONTAINER_KINDS = {
   },
 } as const satisfies { readonly [kind: string]: ContainerKind }
 
-/** The part of a container's HostConfig that gives it these rights and no others. */
+/** Returns the part of a container's HostConfig that grants exactly these rights. */
 export function hostRights({ capabilities, writableFolders }: ContainerRights) {
   return {
     CapDrop: ['ALL'],
@@ -86,7 +87,8 @@ export function hostRights({ capabilities, writableFolders }: ContainerRights) {
     SecurityOpt: ['no-new-privileges'],
     ...(writableFolders && {
       ReadonlyRootfs: true,
-      // Java unpacks native libraries there and loads them, which the engine's default (noexec) forbids.
+      // The folders allow execution because Java unpacks and loads native libraries there, which the engine's default
+      // (noexec) forbids.
       Tmpfs: Object.fromEntries(writableFolders.map((folder) => [folder, 'exec'])),
     }),
   }

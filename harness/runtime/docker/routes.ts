@@ -1,7 +1,7 @@
 /**
- * Whether this machine can reach the addresses of containers: clients connect to each node at its own address. It can where the
- * engine's bridges are interfaces of this machine. They are not where the engine is rootless, or runs in a virtual machine as Docker
- * Desktop's does, or on another machine.
+ * Checks that this machine can reach container addresses, since clients connect to each node directly. That works if
+ * the engine's bridges are interfaces of this machine. It does not if the engine is rootless, remote, or in a virtual
+ * machine as with Docker Desktop.
  */
 import { createSocket } from 'node:dgram'
 import { connect } from 'node:net'
@@ -9,10 +9,13 @@ import type Docker from 'dockerode'
 import type { NodeAddress } from '../../contracts/container-system.ts'
 import { EnvironmentError } from '../../core/errors.ts'
 
-/** A node's kernel answers at once, whether anybody listens or not; a lost packet is sent again after a second. */
+/**
+ * The connection timeout. A node's kernel answers at once even if nothing listens, and a lost packet is resent after a
+ * second.
+ */
 const ANSWER_MS = 3_000
 
-/** What an engine says of itself (`docker info`), as far as it matters here. */
+/** The relevant part of the output of `docker info`. */
 export type EngineInfo = { readonly SecurityOptions?: readonly string[]; readonly OperatingSystem?: string }
 
 export type Advice = { readonly reason: string; readonly hint: string }
@@ -20,7 +23,10 @@ export type Advice = { readonly reason: string; readonly hint: string }
 export const BESIDE =
   'run the clients in a container on the engine: put `beside` before the command, as in `ordeal beside run`'
 
-/** Why containers are not to be reached, and what to do; undefined where the engine says nothing that would explain it. */
+/**
+ * Explains why containers are unreachable and what to do. Returns undefined if the engine's information gives no
+ * explanation.
+ */
 export function adviceFor(
   { SecurityOptions = [], OperatingSystem = '' }: EngineInfo,
   { dockerHost = '', platform }: { readonly dockerHost?: string | undefined; readonly platform: string },
@@ -39,7 +45,7 @@ export function adviceFor(
   }
 }
 
-/** Whether the address is one of this machine's own, be its interface up or not. Sends nothing. */
+/** Returns true if the address belongs to this machine, even if its interface is down. It sends no packets. */
 export function isOwnAddress(address: string): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = createSocket('udp4')
@@ -50,8 +56,8 @@ export function isOwnAddress(address: string): Promise<boolean> {
 }
 
 /**
- * For `ordeal doctor`, which starts nothing: by the bridges that are there. Undefined: containers can be reached, or only a run will
- * tell.
+ * Predicts from the existing bridges why containers are unreachable, for `ordeal doctor`, which starts nothing. Returns
+ * undefined if they are reachable or only a run can show it.
  */
 export async function whyUnreachable(
   docker: Pick<Docker, 'listNetworks' | 'info'>,
@@ -65,14 +71,14 @@ export async function whyUnreachable(
 
 export type RouteQuestions = {
   readonly isOwn: (address: string) => Promise<boolean>
-  /** Whether the kernel of a started node answers. */
+  /** Resolves with true if the kernel of a started node answers a connection attempt. */
   readonly answers: (node: NodeAddress) => Promise<boolean>
   readonly advice: () => Promise<Advice | undefined>
 }
 
 /**
- * Throws EnvironmentError NODES_UNREACHABLE if no started node can be reached. Where the gateway of their network is not this machine,
- * somebody may still have made a route, so that is tried.
+ * Throws EnvironmentError NODES_UNREACHABLE if no started node can be reached. If the network's gateway is not on this
+ * machine, the nodes are still tried, since the user may have set up a route.
  */
 export async function assertReachable(
   gateway: string,
@@ -80,8 +86,8 @@ export async function assertReachable(
   { isOwn, answers, advice }: RouteQuestions,
 ): Promise<void> {
   if (await isOwn(gateway)) return
-  const heard = await Promise.all(nodes.map(answers))
-  if (heard.includes(true)) return
+  const answered = await Promise.all(nodes.map(answers))
+  if (answered.includes(true)) return
   const { reason, hint } = (await advice()) ?? { reason: 'the engine keeps its networks elsewhere', hint: BESIDE }
   throw new EnvironmentError('NODES_UNREACHABLE', `this machine cannot reach the addresses of containers: ${reason}`, {
     hint: `Clients connect to each node at its own address. To have that,\n${hint}`,
@@ -89,7 +95,7 @@ export async function assertReachable(
   })
 }
 
-/** The questions for servers that take clients at this port. */
+/** Returns the reachability probes for servers that accept clients on this port. */
 export function routeQuestions(clientPort: number, docker: Docker): RouteQuestions {
   return {
     isOwn: isOwnAddress,
@@ -102,7 +108,7 @@ export function routeQuestions(clientPort: number, docker: Docker): RouteQuestio
   }
 }
 
-/** A connection that is refused was answered, too. */
+/** Resolves with true if the node answers on this port. A refused connection counts as an answer. */
 export function answersAt({ address }: NodeAddress, port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ host: address, port })

@@ -1,7 +1,7 @@
-/** Which names a run may have: they begin the names of its containers, network and volumes. */
+/** Validates a run's name, which becomes part of the names of its containers, network and volumes. */
 import { UsageError } from '../../core/errors.ts'
 
-/** Throws UsageError RUN_NAME. */
+/** Throws UsageError RUN_NAME if the name cannot be used in a container name. */
 export function requireRunName(run: string): void {
   if (/^[A-Za-z0-9][A-Za-z0-9.-]*$/.test(run)) return
   throw new UsageError('RUN_NAME', `'${run}' cannot name containers`, {

@@ -1,4 +1,4 @@
-/** Runs a command in a container of its own, which is removed when it has ended: beside a server, or alone. */
+/** Runs one command in a temporary container, either alone or in a server's namespaces. */
 import Docker from 'dockerode'
 import type { ExecResult } from './exec.ts'
 import type { Labels } from './labels.ts'
@@ -6,31 +6,33 @@ import { logFrames } from './log-frames.ts'
 import { type CONTAINER_KINDS, hostRights } from './rights.ts'
 import { withContainer } from './with-container.ts'
 
-export type Errand = {
+export type OneOffCommand = {
   readonly image: string
   readonly labels: Labels
   readonly command: readonly string[]
   readonly rights: (typeof CONTAINER_KINDS)[keyof typeof CONTAINER_KINDS]
-  /** The network, and the namespace of processes where it is not its own. */
+  /** The network namespace to use, and the process namespace if the container joins another container's. */
   readonly place: Pick<Docker.HostConfig, 'NetworkMode' | 'PidMode'>
-  /** After which it is killed. */
+  /** The time after which the command is killed. */
   readonly deadlineMs: number
 }
 
-/** Of each channel; what a command prints beyond that is read and forgotten. */
+/** The most output that is kept from each of stdout and stderr. The rest is read and discarded. */
 const KEPT_BYTES_MAX = 1 << 20
 
-/** Rejects if the engine cannot run it; a command that fails, or is killed at the deadline, is a result. */
-export async function runOnce(docker: Docker, errand: Errand): Promise<ExecResult> {
-  const { image, labels, command, rights, place } = errand
+/**
+ * Rejects only if the engine cannot run the command. A command that fails or is killed at the deadline gives a result.
+ */
+export async function runOnce(docker: Docker, job: OneOffCommand): Promise<ExecResult> {
+  const { image, labels, command, rights, place } = job
   const options = {
     Image: image,
     Labels: labels,
     Cmd: [...command],
-    // What it prints goes to us alone: a copy in the engine's log would take its disk.
+    // The output is read from the attached stream, so a copy in the engine's log would only use disk space.
     HostConfig: { ...hostRights(rights), ...place, LogConfig: { Type: 'none', Config: {} } },
   }
-  return withContainer(docker, 'command', options, (container) => runToEnd(container, errand.deadlineMs))
+  return withContainer(docker, 'command', options, (container) => runToEnd(container, job.deadlineMs))
 }
 
 async function runToEnd(container: Docker.Container, deadlineMs: number): Promise<ExecResult> {
@@ -39,7 +41,7 @@ async function runToEnd(container: Docker.Container, deadlineMs: number): Promis
   let isStopped = false
   const timer = setTimeout(() => {
     isStopped = true
-    container.kill().catch(() => {}) // it may just have ended
+    container.kill().catch(() => {}) // The command may have just exited.
   }, deadlineMs)
   try {
     const { stdout, stderr } = await outputOf(stream as AsyncIterable<Uint8Array>)
@@ -51,7 +53,7 @@ async function runToEnd(container: Docker.Container, deadlineMs: number): Promis
   }
 }
 
-/** Exported for its tests. */
+/** Collects stdout and stderr from an engine stream, up to the size limit. It is exported for its tests. */
 export async function outputOf(stream: AsyncIterable<Uint8Array>): Promise<Pick<ExecResult, 'stdout' | 'stderr'>> {
   const kept = { stdout: [] as Uint8Array[], stderr: [] as Uint8Array[] }
   const left = { stdout: KEPT_BYTES_MAX, stderr: KEPT_BYTES_MAX }
@@ -65,7 +67,7 @@ export async function outputOf(stream: AsyncIterable<Uint8Array>): Promise<Pick<
   return { stdout: text(kept.stdout), stderr: text(kept.stderr) }
 }
 
-/** The engine that a container is in. */
+/** Returns a client for the engine that runs this container. */
 export function engineOf({ modem }: Docker.Container): Docker {
   return Object.assign(new Docker(), { modem })
 }

@@ -1,7 +1,7 @@
 /**
- * Runs ordeal in a container in the network of the engine. There its clients reach the nodes through the gateway of their network,
- * as they do on a host with a local engine, so faults and timestamps work in the same way. Files travel through the engine's API,
- * since a remote engine cannot mount them.
+ * Runs ordeal in a container on the engine's host network. Its clients then reach the nodes through their network's
+ * gateway, just as with a local engine, so faults and timestamps work in the same way. Files are copied through the
+ * engine's API, since a remote engine cannot mount them.
  */
 import { mkdirSync } from 'node:fs'
 import { type Duplex, PassThrough, type Readable } from 'node:stream'
@@ -20,23 +20,29 @@ import { withContainer } from './with-container.ts'
 
 export type RunnerJob = {
   readonly image: string
-  readonly words: readonly string[]
+  readonly args: readonly string[]
   readonly variables: readonly string[]
-  /** Absolute. They have the same paths in the container, and so has the working folder. */
+  /** The absolute paths of the files to copy in. The files and the working folder keep their paths in the container. */
   readonly files: readonly string[]
   /** The absolute path of the folder that is copied back. */
   readonly out: string | undefined
-  /** On the engine's machine. */
+  /** The path of the engine's socket on the engine's machine. */
   readonly socket: string
   readonly onOutput: (channel: 'stdout' | 'stderr', text: string) => void
 }
 
 const USUAL_SOCKET = '/var/run/docker.sock'
 const STEP_SUMMARY = '/step-summary.md'
-/** If this process is killed, the engine closes the input. Then ordeal gets a signal, and removes its cluster. */
+/**
+ * This wrapper sends SIGTERM to ordeal in the container when stdin closes. So if this process is killed, the inner
+ * ordeal still removes its cluster.
+ */
 const END_WITH_INPUT = 'exec 3<&0; (cat <&3 >/dev/null; kill -TERM $$) & exec "$@" </dev/null 3<&-'
 
-/** A local socket is the engine's own, unless it leads into a virtual machine. */
+/**
+ * Returns the path of the engine's socket on the engine's machine. A local socket path is used as it is, unless it
+ * leads into a virtual machine.
+ */
 export function engineSocket(
   { OperatingSystem = '' }: EngineInfo,
   dockerHost: string | undefined,
@@ -47,7 +53,10 @@ export function engineSocket(
   return overSsh ?? (isVirtual ? undefined : local) ?? USUAL_SOCKET
 }
 
-/** After a signal, the command in the container gets one too, and its files are still copied back. */
+/**
+ * Runs the job in the runner container. If this process gets a signal, the command is signalled too, and its files are
+ * still copied back.
+ */
 export async function runInRunner(
   docker: Docker,
   job: RunnerJob,
@@ -58,7 +67,7 @@ export async function runInRunner(
       Image: job.image,
       Labels: runLabels(`beside-${process.pid}`, ownIdentity(), new Date().toISOString()),
       Entrypoint: ['sh', '-c', END_WITH_INPUT, 'sh', Config.Entrypoint ?? []].flat(),
-      Cmd: [...job.words],
+      Cmd: [...job.args],
       Env: [...job.variables, `GITHUB_STEP_SUMMARY=${STEP_SUMMARY}`],
       WorkingDir: process.cwd(),
       OpenStdin: true,
@@ -115,7 +124,7 @@ async function send(container: Docker.Container, files: readonly string[]): Prom
     buffer: { stdout: false },
     env: { COPYFILE_DISABLE: '1' },
   })
-  // Piped at once: execa discards output that nobody reads.
+  // The output is piped at once, because execa discards output that nothing reads.
   await Promise.all([container.putArchive(tar.stdout.pipe(new PassThrough()), { path: '/' }), tar])
 }
 
@@ -125,6 +134,6 @@ async function fetchFolder(container: Docker.Container, path: string): Promise<v
     mkdirSync(path, { recursive: true })
     await execa('tar', ['-x', '-C', path, '--no-same-owner', '--strip-components', '1'], { input })
   } catch (error) {
-    if (statusOf(error) !== 404) throw error // 404: the command wrote nothing
+    if (statusOf(error) !== 404) throw error // A 404 means that the command wrote no output folder.
   }
 }

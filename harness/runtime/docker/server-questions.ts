@@ -1,4 +1,4 @@
-/** What readiness.ts asks of servers in containers. */
+/** Provides the probes that readiness.ts uses for servers in containers. */
 import type Docker from 'dockerode'
 import type { ContainerSystem, NodeAddress } from '../../contracts/container-system.ts'
 import { EnvironmentError } from '../../core/errors.ts'
@@ -10,7 +10,10 @@ import { nodeNamed } from './node-named.ts'
 
 const LOG_LINES = 20
 
-/** At the start a node that ended will not come back: waiting on would only delay the news. */
+/**
+ * With the policy 'must live', a server that has exited fails the wait at once, since at start-up it will not come
+ * back.
+ */
 export function serverQuestions(
   system: Pick<ContainerSystem, 'ready'>,
   nodes: readonly Pick<DockerNode, 'name' | 'server'>[],

@@ -1,11 +1,13 @@
 /**
- * Which subnet a run's network gets, and which address each node. All lie in 198.19.0.0/16, the upper half of the range
- * that RFC 2544 keeps for benchmarks, so that no address of a user's own network is ever covered.
- * Pure.
+ * Chooses the subnet of a run's network and the address of each node. All are in 198.19.0.0/16, the upper half of the
+ * range that RFC 2544 reserves for benchmarks, so that they never shadow the user's own network.
  */
 import { invariant } from '../../core/errors.ts'
 
-/** Subnets of 198.19.0.0/16, /24 each, that overlap none of these; in order. `taken` in CIDR notation, IPv4 or not. */
+/**
+ * Returns, in order, the /24 subnets of 198.19.0.0/16 that overlap none of the `taken` CIDR ranges. IPv6 ranges are
+ * ignored.
+ */
 export function freeSubnets(taken: readonly string[]): readonly string[] {
   const ranges = taken.flatMap((cidr) => rangeOf(cidr) ?? [])
   return Array.from({ length: 256 }, (_, third) => `198.19.${third}.0/24`).filter((subnet) => {
@@ -14,7 +16,7 @@ export function freeSubnets(taken: readonly string[]): readonly string[] {
   })
 }
 
-/** Of node `index`, counted from 0: .11, .12, ...; the gateway is .1. */
+/** Returns the address of the node with this zero-based index: .11, .12 and so on. The gateway is .1. */
 export function addressIn(subnet: string, index: number): string {
   invariant(Number.isInteger(index) && index >= 0 && index < 200, 'a node number that fits the subnet', { index })
   return subnet.replace(/\.0\/24$/, `.${11 + index}`)
@@ -26,7 +28,7 @@ export function gatewayOf(subnet: string): string {
 
 type Range = { readonly first: number; readonly last: number }
 
-/** Both bounds included; undefined for what is not IPv4. */
+/** Returns the first and last address of a CIDR range, or undefined if it is not IPv4. */
 function rangeOf(cidr: string): Range | undefined {
   const match = /^(\d+)\.(\d+)\.(\d+)\.(\d+)\/(\d+)$/.exec(cidr)
   if (match === null) return undefined

@@ -1,4 +1,7 @@
-/** What a run may ask a system about its cluster. What the system cannot answer is absent. */
+/**
+ * Binds a system's optional queries (leader, status, state hashes, hung nodes) to a cluster. Queries that the system
+ * lacks are omitted.
+ */
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { ContainerSystem, NodeAddress } from '../../contracts/container-system.ts'
 import type { Settings } from '../../contracts/options.ts'
@@ -8,7 +11,7 @@ const HASH_DEADLINE_MS = 5_000
 
 export type AskedSystem = Partial<Pick<ContainerSystem, 'leader' | 'status' | 'stateHashes' | 'recover'>>
 
-/** `nodes`: where they are at the time of each question. */
+/** `nodes` is called for each query, so that it uses the nodes' current addresses. */
 export function systemQuestions(
   system: AskedSystem,
   nodes: () => readonly NodeAddress[],

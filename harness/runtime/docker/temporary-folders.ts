@@ -1,6 +1,6 @@
 /**
- * Temporary folders of this process. Their names say which process made them, so that what a killed one left can be removed:
- * `ordeal-KIND-HOST-BOOT-PID-START-XXXXXX`, host and boot as hashes.
+ * Creates temporary folders whose names identify the creating process, so that the leftovers of a killed process can be
+ * removed. The name is `ordeal-KIND-HOST-BOOT-PID-START-XXXXXX`, with the host and boot id hashed.
  */
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
@@ -12,19 +12,22 @@ import { livenessOf, lookAt, type Machine, ownIdentity, type ProcessIdentity, th
 
 const NAME = /^ordeal-[a-z]+-([0-9a-f]{12})-([0-9a-f]{12})-(\d{1,10})-(\d+)-[A-Za-z0-9]{6}$/
 
-/** `kind`: lower-case letters. */
+/** Creates a temporary folder. `kind` must consist of lower-case letters. */
 export async function makeTemporaryFolder(kind: string): Promise<string> {
   const { host, boot, pid, start } = ownIdentity()
   const folder = await mkdtemp(join(tmpdir(), `ordeal-${kind}-${hash(host)}-${hash(boot)}-${pid}-${start || 0}-`))
-  await chmod(folder, 0o711) // apt gives up root to download packages, and must then reach folders in this one
+  await chmod(folder, 0o711) // apt drops root to download packages, and must still reach the subfolders.
   return folder
 }
 
 const KEPT = 'ordeal-kept-'
-/** For a person to read what is in it. */
+/** The time for which a kept folder survives, so that the user can inspect it. */
 const KEPT_MS = 7 * 24 * 3_600_000
 
-/** Renames it, so that it is removed a week after it was last written to, and not when this process has ended. Returns its path. */
+/**
+ * Renames a temporary folder so that it outlives this process, until a week after its last change. Returns the new
+ * path.
+ */
 export async function keepTemporaryFolder(folder: string): Promise<string> {
   const kept = join(dirname(folder), basename(folder).replace(/^ordeal-[a-z]+-/, KEPT))
   await rename(folder, kept)
@@ -33,7 +36,7 @@ export async function keepTemporaryFolder(folder: string): Promise<string> {
 
 export type RemovedFolders = { readonly folders: readonly string[]; readonly failures: readonly string[] }
 
-/** Removes those that dead processes of this user and machine left. Never rejects. */
+/** Removes the temporary folders that dead processes of this user and machine left. It never rejects. */
 export async function removeDeadFolders(): Promise<RemovedFolders> {
   const machine = thisMachine()
   const hashed = { ...machine, host: machine.host && hash(machine.host), boot: hash(machine.boot) }
@@ -58,7 +61,7 @@ export async function removeDeadFolders(): Promise<RemovedFolders> {
 async function isDead(path: string, name: string, machine: Machine): Promise<boolean> {
   const maker = makerOf(name)
   if (maker === undefined) return false
-  const stats = await lstat(path).catch(() => undefined) // somebody else may just have removed it
+  const stats = await lstat(path).catch(() => undefined) // Another process may have just removed it.
   if (stats?.isDirectory() !== true || stats.uid !== process.getuid?.()) return false
   if (name.startsWith(KEPT) && Date.now() - stats.mtimeMs < KEPT_MS) return false
   return livenessOf(maker, stats.mtimeMs, machine, lookAt) === 'dead'
@@ -70,15 +73,18 @@ function makerOf(name: string): ProcessIdentity | undefined {
   return { host, boot, pid: Number(pid), start: start === '0' ? '' : start }
 }
 
-/** What is mounted in a folder is no part of it: a build that was killed may have left the machine's own /dev there. */
+/**
+ * Returns a mount point inside the folder, if there is one. Such a folder must not be deleted, since a killed build may
+ * have left the machine's /dev mounted there.
+ */
 function mountIn(path: string): string | undefined {
   let mounts: string
   try {
     mounts = readFileSync('/proc/self/mountinfo', 'utf8')
   } catch {
-    return undefined // systems without /proc have no bind mounts
+    return undefined // Systems without /proc have no bind mounts.
   }
-  // Field 5 is the mount point, with blanks as octal numbers.
+  // Field 5 is the mount point, with spaces escaped as octal numbers.
   return mounts
     .split('\n')
     .map((line) =>

@@ -1,9 +1,9 @@
-/** Tools that an image's prepare script runs on the host. */
+/** Checks for the programs that an image's prepare script needs on the host. */
 import { accessSync, constants } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { EnvironmentError } from '../../core/errors.ts'
 
-/** Throws EnvironmentError TOOL_MISSING naming those that are not on the search path. */
+/** Throws EnvironmentError TOOL_MISSING, naming the tools that are not on the PATH. */
 export function requireTools(tools: readonly string[], purpose: string, path = process.env['PATH'] ?? ''): void {
   const directories = path.split(delimiter).filter((directory) => directory !== '')
   const missing = tools.filter((tool) => !directories.some((directory) => isExecutable(join(directory, tool))))
@@ -14,7 +14,7 @@ export function requireTools(tools: readonly string[], purpose: string, path = p
   })
 }
 
-/** Whether this process may run the file. */
+/** Returns true if this process may execute the file. */
 export function isExecutable(file: string): boolean {
   try {
     accessSync(file, constants.X_OK)

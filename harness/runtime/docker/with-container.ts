@@ -1,4 +1,4 @@
-/** A container that is needed for a moment: it is removed when its work has ended, also after a signal. */
+/** Runs work with a temporary container, which is removed when the work ends or this process gets a signal. */
 import { randomUUID } from 'node:crypto'
 import type Docker from 'dockerode'
 import { undoLater } from './cleanup.ts'
@@ -8,8 +8,8 @@ import { type Labels, RUN_LABEL } from './labels.ts'
 export type ShortLived = Omit<Docker.ContainerCreateOptions, 'name' | 'Labels'> & { readonly Labels: Labels }
 
 /**
- * Names the container `ordeal-RUN-PURPOSE-XXXXXXXX`, since several may exist at a time. The undo is registered before the engine
- * is asked for the container: a signal that comes while the engine creates it waits for that, and then removes it.
+ * Creates a container named `ordeal-RUN-PURPOSE-XXXXXXXX`, passes it to `use` and removes it. The cleanup is registered
+ * first, so that a signal during the creation waits for the container and then removes it.
  */
 export async function withContainer<Result>(
   docker: Docker,
@@ -21,7 +21,7 @@ export async function withContainer<Result>(
   const created = Promise.withResolvers<Docker.Container | undefined>()
   const remove = undoLater(async () => {
     const container = await created.promise
-    // The removal of its cluster may be faster.
+    // The removal of the whole cluster may have taken the container already.
     if (container !== undefined) await tolerating([404, 409], container.remove({ force: true, v: true }))
   }, `the container ${name}; remove it with: docker rm --force --volumes ${name}`)
   try {
@@ -29,7 +29,7 @@ export async function withContainer<Result>(
     created.resolve(container)
     return await use(container)
   } finally {
-    created.resolve(undefined) // counts only if the engine refused
+    created.resolve(undefined) // This has an effect only if the creation failed.
     await remove()
   }
 }

@@ -1,6 +1,6 @@
 /**
- * One life of an application that competes for a lock. It is as careful as a holder can be: it counts its lease from the moment
- * when it sent the request, and stops leading when that time is over.
+ * A holder simulates one process of an application that competes for a lock, from its start until it is killed. It is
+ * as careful as possible: it counts its lease from when it sent the request, and stops leading when the lease expires.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { AsyncClient, ClientRequest, Completion } from '../../contracts/client.ts'
@@ -10,7 +10,7 @@ import type { Json } from '../../core/json.ts'
 
 const RETRY_MS = 100
 const CAMPAIGN_DEADLINE_MS = 2_000
-/** As in etcd's client (client/v3/lease.go, recvKeepAlive). */
+/** The lease is renewed three times per TTL, as in etcd's client (client/v3/lease.go, recvKeepAlive). */
 const RENEWALS_PER_TTL = 3
 
 type Lock = { readonly token: number; readonly untilMs: number; readonly renewalMs: number }
@@ -18,14 +18,17 @@ type Lock = { readonly token: number; readonly untilMs: number; readonly renewal
 export class Holder {
   readonly #node: string
   readonly #open: () => AsyncClient
-  /** The tokens of this life, with their handles. Work that began in an earlier life ended with it. */
+  /**
+   * The tokens that this holder has acquired, with their handles. Work under the tokens of an earlier process ended
+   * with that process.
+   */
   readonly #tokens = new Map<number, Json | undefined>()
   #client: AsyncClient
   #lock: Lock | undefined
   #messages = 0
   #pause: PromiseWithResolvers<void> | undefined
   #isDead = false
-  /** What the client threw. The next operation passes it on, which ends the run. */
+  /** The error that the lock client threw. The next operation rethrows it, which ends the run. */
   #breach: unknown
 
   constructor(node: string, open: () => AsyncClient) {
@@ -47,7 +50,7 @@ export class Holder {
     return { token: this.#lock.token, validMs, messages: this.#messages }
   }
 
-  /** Waits while the holder is paused, as a request to a stopped process does. */
+  /** Handles a workload operation. It waits while the holder is paused, as a request to a stopped process would. */
   async invoke(request: ClientRequest, deadlineMs: number): Promise<Completion> {
     const { f, value } = request
     const endMs = performance.now() + deadlineMs
@@ -58,7 +61,8 @@ export class Holder {
     if (this.#breach !== undefined) throw this.#breach
     if (f === 'leads') return { type: 'ok', value: this.claim() }
     if (f === 'act') return { type: 'ok', value: this.#tokens.has(value as number) ? value : null }
-    // Otherwise the holder would close the client during the commit, and the service would never see a deposed leader.
+    // An expired lock is given up first. Otherwise the holder would close the client during the commit, and the service
+    // would never see a deposed leader.
     this.#giveUpIfExpired()
     const handle = this.#tokens.get((value as Proposal).token)
     const proposal = { ...(value as Proposal), ...(handle !== undefined && { handle }) }

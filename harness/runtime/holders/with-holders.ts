@@ -6,7 +6,10 @@ import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { PortStep } from '../../contracts/ports.ts'
 import { Holder } from './holder.ts'
 
-/** The clients of the result call the holders, and its leader is the holder of the lock. `nodes`: those that get a holder. */
+/**
+ * Wraps the cluster so that clients call the lock holders, and the leader is whichever node holds the lock. Each of
+ * `nodes` gets a holder.
+ */
 export function withHolders(cluster: AsyncCluster, nodes: readonly string[]): AsyncCluster {
   const start = (node: string) => new Holder(node, () => cluster.open(node))
   const holders = new Map(nodes.map((node) => [node, start(node)]))
@@ -22,7 +25,8 @@ export function withHolders(cluster: AsyncCluster, nodes: readonly string[]): As
     }
   }
 
-  // These two need a cluster at rest, and holders keep writing until the cluster stops.
+  // State hashes and Raft logs are not offered, because they need an idle cluster and holders keep writing until it
+  // stops.
   const { stateHashes: _hashes, saveRaftLogs: _logs, ...rest } = cluster
   return {
     ...rest,

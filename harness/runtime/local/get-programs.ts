@@ -1,4 +1,6 @@
-/** Gets the programs of a system for its local nodes, with the script that also prepares its image. */
+/**
+ * Downloads a system's programs for nodes that run as local processes, with the script that also prepares its image.
+ */
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
@@ -10,8 +12,9 @@ import { requireTools } from '../docker/tools.ts'
 const DOWNLOAD_MS = 600_000
 
 /**
- * The script must leave the programs in FOLDER/NAME/bin, and gets FOLDER/NAME as its third argument. Resolves with the PATH of
- * the nodes. Only the package manager keeps a cache, so each run compares the checksums.
+ * Runs the recipe's prepare script and resolves with the nodes' PATH. The script gets FOLDER/NAME as its third argument
+ * and must leave the programs in FOLDER/NAME/bin. Only the package manager keeps a cache, so every run verifies the
+ * checksums.
  */
 export async function getPrograms(
   recipe: ImageRecipe,

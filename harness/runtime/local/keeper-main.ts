@@ -1,6 +1,6 @@
 /**
- * The keeper of local servers: a process that ends them and removes their folder, which is its argument. It does so when its input
- * ends, so also after a SIGKILL of ordeal. Each line of input is 'started PID' or 'ended PID'.
+ * The keeper is a separate process that ends the local servers and removes their folder (its argument) when its input
+ * closes, which also happens if ordeal is killed. Each input line is 'started PID' or 'ended PID'.
  */
 import { rm } from 'node:fs/promises'
 import { createInterface } from 'node:readline'

@@ -1,4 +1,4 @@
-/** A cluster whose nodes are processes of this machine, on loopback. It needs no engine. */
+/** Starts a cluster whose nodes are local processes on the loopback interface. It needs no container engine. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { rm } from 'node:fs/promises'
@@ -26,7 +26,7 @@ export type LocalClusterOptions = {
   readonly nodes: number
   readonly version?: string | undefined
   readonly settings: Settings
-  /** Where the output of the servers is kept, in a folder for each node. */
+  /** The folder for the servers' output, with a subfolder for each node. */
   readonly logs: string
   readonly signal?: AbortSignal
   readonly onProgress?: (text: string) => void
@@ -34,7 +34,7 @@ export type LocalClusterOptions = {
 
 const READY_DEADLINE_MS = 60_000
 
-/** Resolves when every node answers. Where it rejects, it leaves nothing behind. */
+/** Starts the cluster and resolves when every node answers. If it fails, it leaves nothing behind. */
 export async function startLocalCluster(system: LocalSystem, options: LocalClusterOptions): Promise<AsyncCluster> {
   if (process.platform !== 'linux') throw new EnvironmentError('NOT_LINUX', 'nodes that are local processes need Linux')
   const { run, settings, version = INSTALLED, logs, signal, onProgress } = options
@@ -43,7 +43,7 @@ export async function startLocalCluster(system: LocalSystem, options: LocalClust
   try {
     const folder = await makeTemporaryFolder('nodes')
     made.add(() => rm(folder, { recursive: true, force: true }))
-    const tellKeeper = await startKeeper(folder, made)
+    const notifyKeeper = await startKeeper(folder, made)
     const nodes: LocalNode[] = []
     for (const [i, name] of nodeNames(options.nodes).entries()) {
       const { port, release } = await reservePorts()
@@ -55,7 +55,7 @@ export async function startLocalCluster(system: LocalSystem, options: LocalClust
     const servers = nodes.map((node) => {
       const spec = system.localProcess(plan, node)
       const environment = { ...path, ...spec.environment }
-      return new LocalServer(node, { ...spec, environment }, join(logs, node.name, 'server.log'), tellKeeper)
+      return new LocalServer(node, { ...spec, environment }, join(logs, node.name, 'server.log'), notifyKeeper)
     })
     made.add(() => Promise.all(servers.map((server) => server.remove())))
     signal?.throwIfAborted()
@@ -63,7 +63,7 @@ export async function startLocalCluster(system: LocalSystem, options: LocalClust
     const ready = (deadlineMs: number) =>
       awaitReady(nodes, readinessOf(system, servers), { deadlineMs, signal, onProgress })
     await ready(READY_DEADLINE_MS)
-    for (const server of servers) server.requireRunning() // a node without clients is ready at once
+    for (const server of servers) server.requireRunning() // A node without clients counts as ready without any probe.
     await system.examine?.(plan, READY_DEADLINE_MS)
     return {
       nodes: nodes.map(({ name }) => name),
@@ -76,23 +76,23 @@ export async function startLocalCluster(system: LocalSystem, options: LocalClust
       open: (name) => system.open(nodeNamed(nodes, name), settings),
       ready,
       ...systemQuestions(system, () => nodes, settings),
-      saveLogs: async () => {}, // they are there
+      saveLogs: async () => {}, // The servers write directly to the run's log files.
       stop,
     }
   } catch (error) {
     await stop()
-    await made.undoAll() // what was made after a signal had already stopped the cluster
+    await made.undoAll() // This removes anything that was created after a signal had already stopped the cluster.
     throw error
   }
 }
 
-/** Returns the function that reports servers to the keeper: see keeper-main.ts. */
+/** Starts the keeper process (keeper-main.ts), and returns a function that notifies it of started and ended servers. */
 async function startKeeper(folder: string, made: UndoList): Promise<(event: string, pid: number) => void> {
   const entry = join(import.meta.dirname, `keeper-main${extname(import.meta.filename)}`)
-  // Detached, so that a signal to the terminal's processes does not end it, too.
+  // The keeper is detached, so that a signal to the terminal's process group does not end it too.
   const keeper = spawn(process.execPath, [entry, folder], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] })
   await once(keeper, 'spawn')
-  keeper.stdin.on('error', () => {}) // somebody killed it; ordeal still ends the servers itself
+  keeper.stdin.on('error', () => {}) // If the keeper was killed, ordeal still ends the servers itself.
   const ended = once(keeper, 'exit')
   made.add(() => {
     keeper.stdin.end()

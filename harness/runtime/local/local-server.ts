@@ -1,4 +1,4 @@
-/** The server of one local node, over all its restarts. */
+/** Manages the server process of one local node across all its restarts. */
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { chownSync, closeSync, mkdirSync, openSync, readFileSync } from 'node:fs'
@@ -22,7 +22,7 @@ export class LocalServer {
   #lastEnd = ''
   #isRemoved = false
 
-  /** Makes its folders. Throws EnvironmentError NO_USER. */
+  /** Creates the node's data and log folders. Throws EnvironmentError NO_USER if the server's user does not exist. */
   constructor({ name, folder }: LocalNode, spec: ProcessSpec, log: string, onProcess: OnProcess) {
     this.name = name
     this.#spec = spec
@@ -34,14 +34,14 @@ export class LocalServer {
     if (this.#owner !== undefined) chownSync(folder, this.#owner.uid, this.#owner.gid)
   }
 
-  /** Does nothing where it runs. Rejects with EnvironmentError PROCESS_FAILED. */
+  /** Starts the server unless it is already running. Rejects with EnvironmentError PROCESS_FAILED. */
   async start(): Promise<void> {
     if (this.#running !== undefined || this.#isRemoved) return
     const { command, environment, workingFolder } = this.#spec
-    const [program = '', ...words] = command
+    const [program = '', ...args] = command
     const output = openSync(this.#log, 'a')
-    const child = spawn(program, words, {
-      detached: true, // it leads a session
+    const child = spawn(program, args, {
+      detached: true, // The server leads its own session, by which its descendants are found.
       cwd: workingFolder,
       env: { ...process.env, ...environment },
       stdio: ['ignore', output, output],
@@ -77,20 +77,20 @@ export class LocalServer {
     if (this.#running !== undefined) resumeTree(this.#running.pid)
   }
 
-  /** Ends it. A fault that heals later does not start it again. */
+  /** Ends the server for good, so that a fault that heals later cannot restart it. */
   async remove(): Promise<void> {
     this.#isRemoved = true
     if (this.#running !== undefined) await Promise.all([this.#running.ended, endTree(this.#running.pid)])
   }
 
-  /** As the kernel reports it. */
+  /** Returns the state of the server's processes as the kernel reports it. */
   state(): 'running' | 'paused' | 'dead' {
     const tree = this.#running === undefined ? [] : treeOf(this.#running.pid)
     if (tree.length === 0) return 'dead'
     return tree.every(({ isStopped }) => isStopped) ? 'paused' : 'running'
   }
 
-  /** Throws EnvironmentError NODE_DIED, with the end of its log. */
+  /** Throws EnvironmentError NODE_DIED, with the end of the server's log, if the server has exited. */
   requireRunning(): void {
     if (this.#running !== undefined) return
     const lines = [`node ${this.name} ended with ${this.#lastEnd}`, ...this.lastLines()]

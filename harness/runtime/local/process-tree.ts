@@ -1,6 +1,6 @@
 /**
- * Signals to a server and all that it started. The server leads a session. A signal to its group is not enough: the children of
- * PostgreSQL, for example, begin sessions of their own.
+ * Sends signals to a server, which leads a session, and to all its descendants. Signalling its process group is not
+ * enough, because PostgreSQL's children, for example, start their own sessions.
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { setTimeout as later } from 'node:timers/promises'
@@ -8,11 +8,11 @@ import { setTimeout as later } from 'node:timers/promises'
 type Process = { readonly pid: number; readonly parent: number; readonly session: number; readonly isStopped: boolean }
 
 const SIGNAL_MS = 3_000
-/** For a server to remove what it keeps outside its folder, such as shared memory. */
+/** The time that a server gets after SIGTERM to remove what it keeps outside its folder, such as shared memory. */
 const GRACE_MS = 2_000
 const LOOK_AGAIN_MS = 10
 
-/** The processes of these sessions, and their descendants. */
+/** Returns the processes of these sessions and all their descendants. */
 export function treeOf(...sessions: readonly number[]): readonly Process[] {
   const all = readdirSync('/proc').flatMap((name) => (/^\d+$/.test(name) ? (processOf(Number(name)) ?? []) : []))
   const tree = new Set(all.filter(({ session }) => sessions.includes(session)))
@@ -20,7 +20,10 @@ export function treeOf(...sessions: readonly number[]): readonly Process[] {
   return [...tree]
 }
 
-/** Looks again until all stand still, since a process may fork before the signal arrives. */
+/**
+ * Stops all processes of the tree. It repeats until none is running, since a process may fork before the signal
+ * arrives.
+ */
 export function pauseTree(...sessions: readonly number[]): Promise<void> {
   return until(SIGNAL_MS, () => {
     const running = treeOf(...sessions).filter(({ isStopped }) => !isStopped)
@@ -33,7 +36,7 @@ export function resumeTree(session: number): void {
   for (const { pid } of treeOf(session)) send(pid, 'SIGCONT')
 }
 
-/** Pauses them first, so that none reacts to the death of another. */
+/** Kills all processes of the tree. They are paused first, so that none reacts to the death of another. */
 export async function killTree(...sessions: readonly number[]): Promise<void> {
   await pauseTree(...sessions)
   const tree = treeOf(...sessions)
@@ -41,7 +44,7 @@ export async function killTree(...sessions: readonly number[]): Promise<void> {
   await until(SIGNAL_MS, () => tree.every(({ pid }) => processOf(pid) === undefined))
 }
 
-/** Asks the server to end, and then kills what is left. */
+/** Sends the server SIGTERM, waits briefly, and then kills all remaining processes. */
 export async function endTree(leader: number): Promise<void> {
   const sessions = treeOf(leader).map(({ session }) => session)
   if (sessions.length === 0) return
@@ -51,7 +54,10 @@ export async function endTree(leader: number): Promise<void> {
   await killTree(...sessions)
 }
 
-/** Undefined for one that has ended. The fields are those of proc_pid_stat(5); the name before them may hold anything. */
+/**
+ * Reads a process from proc_pid_stat(5), or returns undefined if it has exited. The process name may contain any
+ * character, so parsing starts after it.
+ */
 function processOf(pid: number): Process | undefined {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8')
@@ -67,7 +73,7 @@ function send(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(pid, signal)
   } catch {
-    // It has just ended, or belongs to another user. The measurement of a fault shows what still runs.
+    // The process has just exited or belongs to another user. The fault's verification shows whether it still runs.
   }
 }
 

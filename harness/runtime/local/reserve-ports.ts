@@ -1,6 +1,6 @@
 /**
- * Ports for one local node. They lie below those that Linux gives to outgoing connections, so none of these takes the port of a
- * killed server. Ordeal itself listens on the last port of a block, which keeps other runs away from it.
+ * Reserves a block of TCP ports for one local node. They are below Linux's ephemeral range, so no outgoing connection
+ * takes a killed server's port. Ordeal listens on the last port of the block, which keeps other runs from using it.
  */
 import { createServer, type Server } from 'node:net'
 import { EnvironmentError } from '../../core/errors.ts'
@@ -10,7 +10,7 @@ const FIRST = 20_000
 const BLOCK = 10
 const BLOCKS = 1_000
 
-/** `port` and the next eight are free. Rejects with EnvironmentError NO_PORTS. */
+/** Reserves `port` and the next eight ports. Rejects with EnvironmentError NO_PORTS if no block is free. */
 export async function reservePorts(): Promise<{ readonly port: number; readonly release: () => Promise<void> }> {
   for (let tried = 0; tried < BLOCKS; tried++) {
     const port = FIRST + ((process.pid + tried) % BLOCKS) * BLOCK

@@ -1,6 +1,6 @@
 /**
- * A cluster of servers that the user started outside containers. Ordeal knows where they listen; commands of the user's kill and
- * start them. Nothing else can be done to them.
+ * Attaches to servers that the user started outside containers. The only possible fault is killing and restarting them,
+ * through commands that the user supplies.
  */
 import { join } from 'node:path'
 import { setTimeout as later } from 'node:timers/promises'
@@ -17,14 +17,17 @@ import { takesConnections } from '../takes-connections.ts'
 import { runUserCommand } from './user-command.ts'
 
 export type AttachServersOptions = {
-  /** Makes its keys unique. */
+  /** The run's name, which makes the run's keys unique. */
   readonly run: string
-  /** As host:port; the nodes are named n1, n2, ... in this order. */
+  /** The servers' addresses as host:port. The nodes are named n1, n2 and so on in this order. */
   readonly servers: readonly string[]
-  /** Shell commands that find the node in ORDEAL_NODE and its server in ORDEAL_TARGET. Absent: no server is killed. */
+  /**
+   * The shell commands that kill and start a server. They get the node in ORDEAL_NODE and its address in ORDEAL_TARGET.
+   * Without them, no server is killed.
+   */
   readonly process?: { readonly kill: string; readonly start: string }
   readonly settings: Settings
-  /** Where the output of the commands is kept, in a folder for each node. */
+  /** The folder for the commands' output, with a subfolder for each node. */
   readonly logs: string
   readonly signal?: AbortSignal
   readonly onProgress?: (text: string) => void
@@ -55,7 +58,7 @@ export async function attachServers(
     versions: { servers: nodes.map(({ name, address }) => `${name} ${address}`).join(', ') },
     open: (name) => withOwnKeys(system.open(nodeNamed(nodes, name), settings), run),
     ready,
-    saveLogs: async () => {}, // they are there
+    saveLogs: async () => {}, // The commands write directly to the run's log files.
     stop: async () => processes?.startKilled(),
   }
 }
@@ -66,7 +69,10 @@ const NO_PORTS: AsyncPorts = {
   measure: ({ port }) => Promise.reject(noSuchPort(port)),
 }
 
-/** The port `process` by the user's commands. What was killed is started again in the end, whatever ends the run. */
+/**
+ * Implements the process port with the user's commands. Killed servers are always restarted at the end, however the run
+ * ends.
+ */
 class Processes implements AsyncPorts {
   readonly names = ['process'] as const
   readonly #nodes: readonly NodeAddress[]
@@ -107,7 +113,8 @@ class Processes implements AsyncPorts {
     }
     this.#killed.set(name, undoLater(start, `${name} was killed and is not started again: ${this.#commands.start}`))
     await this.#run('kill', name)
-    // A killed process keeps its port for a moment, and one that is asked to stop for longer. If it does not end, `measure` reports it.
+    // Wait for the port to close, since a killed process keeps it for a moment and a graceful stop takes longer. If the
+    // server stays up, `measure` reports it.
     const endMs = performance.now() + ENDS_WITHIN_MS
     while ((await this.#stateOf(name)) === 'running' && performance.now() < endMs) await later(LOOK_AGAIN_MS)
   }
@@ -121,7 +128,7 @@ class Processes implements AsyncPorts {
     })
   }
 
-  /** A server whose port takes no connection is dead; there is nothing else to see from here. */
+  /** A server counts as dead if its port accepts no connection, since nothing else about it can be observed. */
   #stateOf(name: string): Promise<'running' | 'dead'> {
     return takesConnections(serverAt(nodeNamed(this.#nodes, name).address), CONNECT_MS).then(
       () => 'running',

@@ -1,4 +1,4 @@
-/** Runs a shell command of the user's to its end. Servers that it starts in the background continue. */
+/** Runs a user's shell command until it exits. Servers that it starts in the background keep running. */
 import { spawn } from 'node:child_process'
 import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
@@ -6,22 +6,22 @@ import { EnvironmentError } from '../../core/errors.ts'
 import { hideSecrets, restoreSecrets } from '../../core/secrets.ts'
 
 export type UserCommand = {
-  /** The option that named it. */
+  /** The command-line option through which the user gave the command, for error messages. */
   readonly option: string
   readonly command: string
   readonly environment?: { readonly [name: string]: string }
-  /** What it prints is added to this file, also what its servers print later. */
+  /** The file to which the command's output is appended, including later output of the servers that it starts. */
   readonly log: string
 }
 
 const DEADLINE_MS = 60_000
 const LAST_LINES = 10
 
-/** Rejects with EnvironmentError COMMAND_FAILED where it ends with another exit code than 0, or not within a minute. */
+/** Rejects with EnvironmentError COMMAND_FAILED if the command exits with a non-zero code or takes over a minute. */
 export async function runUserCommand({ option, command, environment, log }: UserCommand): Promise<void> {
   mkdirSync(dirname(log), { recursive: true })
   const output = openSync(log, 'a')
-  // Detached (setsid), so that Ctrl-C does not reach the servers that it starts.
+  // The command is detached (setsid), so that Ctrl-C does not reach the servers that it starts.
   const child = spawn('sh', ['-c', restoreSecrets(command, process.env)], {
     detached: true,
     env: { ...process.env, ...environment },

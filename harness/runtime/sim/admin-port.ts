@@ -1,15 +1,18 @@
 /**
- * The admin port of the simulator: an operator who asks whoever leads for another leader or other members.
- * Changes of the membership take several steps and may be lost with their leader, so the operator continues
- * asking until the system says that nothing is left to do.
+ * The simulator's admin port acts as an operator who asks the current leader for a leadership transfer or a membership
+ * change. A membership change takes several steps and may be lost with its leader, so the operator keeps asking until
+ * the system reports that nothing is left to do.
  */
 import type { ClientRequest, Completion } from '../../contracts/client.ts'
 import type { Measurement, PortCheck, PortStep } from '../../contracts/ports.ts'
 import { requireNodes } from './port-names.ts'
 
-/** What the operator has. */
+/** The access to the simulated cluster that the admin port needs. */
 export type Operator = {
-  /** The leader's answer, at once; undefined without a leader, or if it does not say. */
+  /**
+   * Sends a request to the leader and returns its immediate answer. Returns undefined if there is no leader or it does
+   * not answer at once.
+   */
   readonly askLeader: (request: ClientRequest) => Completion | undefined
   readonly after: (delayUs: number, act: () => void) => void
 }
@@ -19,9 +22,9 @@ const PATIENCE_US = 200_000
 export class AdminPort {
   readonly #nodes: readonly string[]
   readonly #operator: Operator
-  /** Whether the leader took what a fault asked for. */
+  /** For each fault, true if the leader accepted its request. */
   readonly #taken = new Map<number, boolean>()
-  /** Members that are wanted now, by which fault. */
+  /** The most recently requested members, until the cluster has them. */
   #wanted: { readonly nodes: readonly string[] } | undefined
 
   constructor(nodes: readonly string[], operator: Operator) {
@@ -50,7 +53,7 @@ export class AdminPort {
     return { holds: taken === true, detail: taken === undefined ? 'not asked' : taken ? 'taken' : 'refused' }
   }
 
-  /** Asks, and again after a while unless all is done or something else is wanted by then. */
+  /** Requests a membership change, and repeats the request until it is complete or a newer one replaces it. */
   #askForMembers(wanted: { readonly nodes: readonly string[] }): boolean {
     if (this.#wanted !== wanted) return false
     const answer = this.#operator.askLeader({ f: 'members', value: wanted.nodes })

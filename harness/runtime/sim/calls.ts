@@ -1,23 +1,23 @@
 /**
- * Client requests that nodes hold in the simulated world, and what a client is told when its node cannot answer.
- * The connection is the client's own and no grudge between nodes cuts it.
+ * Tracks the client requests that simulated nodes are working on, and builds the completions for requests that get no
+ * answer. Partitions between nodes never cut a client's connection.
  */
 import type { ClientRequest, Completion } from '../../contracts/client.ts'
 import type { CompletionType } from '../../core/history/op.ts'
 import type { Process } from './process.ts'
 
-/** One request of a client. `isCompleted` once `done` was called: whatever comes later is ignored. */
+/** One client request. `isCompleted` is set once `done` was called, and any later result is ignored. */
 export type Call = {
   readonly id: number
   readonly process: Process
   readonly request: ClientRequest
   readonly done: (completion: Completion) => void
-  /** An operator's, who sits at the node: told at once. */
+  /** True for an operator's request, which is made at the node itself and has no network latency. */
   readonly isDirect: boolean
   isCompleted: boolean
 }
 
-/** Requests that a node has received and not yet answered. */
+/** The requests that nodes have received and not yet answered. */
 export class OpenCalls {
   readonly #calls = new Map<number, Call>()
 
@@ -25,7 +25,7 @@ export class OpenCalls {
     this.#calls.set(call.id, call)
   }
 
-  /** Takes the call out; undefined if this node does not hold it. */
+  /** Removes and returns a request, or returns undefined if this node does not have it. */
   take(process: Process, id: number): Call | undefined {
     const call = this.#calls.get(id)
     if (call?.process !== process) return undefined
@@ -33,7 +33,7 @@ export class OpenCalls {
     return call
   }
 
-  /** Takes all calls of a node out, in the order in which it received them. */
+  /** Removes and returns all of a node's requests, in the order in which it received them. */
   takeAll(process: Process): readonly Call[] {
     const calls = [...this.#calls.values()].filter((call) => call.process === process)
     for (const { id } of calls) this.#calls.delete(id)
@@ -41,17 +41,20 @@ export class OpenCalls {
   }
 }
 
-/** The node was not running when the request arrived: nobody saw it, so it definitely did not happen. */
+/** Returns a `fail` for a request that arrived while the node was not running, and so definitely did not happen. */
 export function refused(call: Call): Completion {
   return unanswered(call, 'fail', 'refused', `${call.process.name} is not running`)
 }
 
-/** The node was killed while it worked on the request: it may have happened, or may yet. */
+/**
+ * Returns an `info` for a request whose node was killed while working on it. The request may have taken effect, or may
+ * do so later.
+ */
 export function connectionLost(call: Call): Completion {
   return unanswered(call, 'info', 'connection-lost', `${call.process.name} was killed before it answered`)
 }
 
-/** Nobody knows: the request, its effect or its answer may be anywhere. */
+/** Returns an `info` for a request that timed out, whose outcome is unknown. */
 export function deadlineOver(call: Call): Completion {
   return unanswered(call, 'info', 'deadline', `no answer from ${call.process.name} within the deadline`)
 }

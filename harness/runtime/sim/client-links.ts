@@ -1,6 +1,6 @@
 /**
- * The ways from clients to the nodes of the simulated world: what of clients' requests arrives. Draws nothing, and costs
- * nothing while no fault bears on one.
+ * Simulates faults on the links from clients to nodes, which drop or hold requests. It draws no random numbers and
+ * costs nothing while no such fault is active.
  */
 import type { ClientMishap } from '../../core/faults/client-links.ts'
 import type { Call } from './calls.ts'
@@ -10,13 +10,13 @@ type RequestEvent = { readonly type: 'request'; readonly call: Call }
 type Held = { readonly fault: number; readonly mishap: ClientMishap }
 
 export class ClientLinks {
-  /** By node; one that no fault bears on is absent. */
+  /** The active client link faults of each node. Unaffected nodes are absent. */
   readonly #held = new Map<Process, readonly Held[]>()
   #waiting: RequestEvent[] = []
   readonly #arrive: (event: RequestEvent) => void
   readonly #lose: (event: RequestEvent) => void
 
-  /** `arrive`: a request that waited has come to its node. `lose`: it never will. */
+  /** `arrive` is called when a held request reaches its node, and `lose` when a request is dropped. */
   constructor(arrive: (event: RequestEvent) => void, lose: (event: RequestEvent) => void) {
     this.#arrive = arrive
     this.#lose = lose
@@ -26,13 +26,13 @@ export class ClientLinks {
     return this.#held.get(process)?.some((each) => each.mishap === mishap) === true
   }
 
-  /** From now on this fault does so to the node. Twice is the same as once. */
+  /** Starts cutting or stalling the node's client link for this fault. It is idempotent. */
   harm(process: Process, fault: number, mishap: ClientMishap): void {
     const others = (this.#held.get(process) ?? []).filter((each) => each.fault !== fault || each.mishap !== mishap)
     this.#held.set(process, [...others, { fault, mishap }])
   }
 
-  /** Ends all that this fault does. What waited for it continues, in the order in which it came. */
+  /** Ends this fault on all nodes. The requests that it held continue in their original order. */
   restore(fault: number): void {
     for (const [process, all] of [...this.#held]) {
       const left = all.filter((each) => each.fault !== fault)
@@ -42,7 +42,10 @@ export class ClientLinks {
     for (const event of this.#waiting.splice(0)) if (this.passes(event)) this.#arrive(event)
   }
 
-  /** Whether the request arrives now; if not, it is lost or waits. A cut takes what a stall would only hold. */
+  /**
+   * Returns true if the request arrives now. Otherwise it is dropped by a cut or held by a stall, and a cut takes
+   * precedence.
+   */
   passes(event: RequestEvent): boolean {
     if (this.#held.size === 0) return true
     const { process } = event.call

@@ -1,4 +1,7 @@
-/** The port of client links of the simulator. A measurement asks what the next request will meet. */
+/**
+ * The simulator's port for faults between clients and nodes. It verifies a fault by checking what would happen to the
+ * next request.
+ */
 
 import type { Measurement } from '../../contracts/ports.ts'
 import type { ClientMishap, ClientsCheck, ClientsStep } from '../../core/faults/client-links.ts'

@@ -1,6 +1,6 @@
 /**
- * Clients of the simulated world: their requests on the way, at the nodes and answered.
- * Knows no steps of nodes: a request that reaches its node is the world's business.
+ * Simulates client requests on their way to a node, while they wait there, and on their way back. world.ts makes the
+ * node process a request.
  */
 import type { ClientRequest, Completion } from '../../contracts/client.ts'
 import type { Random } from '../../core/random.ts'
@@ -26,19 +26,19 @@ export class Clients {
     this.#random = random
   }
 
-  /** A request sets out. */
+  /** Sends a client's request to a node and starts its deadline. */
   invoke(process: Process, request: ClientRequest, deadlineMs: number, done: (completion: Completion) => void): void {
     const call: Call = { id: this.#next++, process, request, done, isDirect: false, isCompleted: false }
     this.#timeline.after(Math.max(0, Math.floor(deadlineMs * 1000)), { type: 'deadline', call })
     this.#timeline.after(this.#latencyUs(), { type: 'request', call })
   }
 
-  /** A request of who sits at the node: nothing is on the way. It must be accepted at once. */
+  /** Creates an operator's request, which has no network latency. The caller must pass it to `accept` at once. */
   direct(process: Process, request: ClientRequest, done: (completion: Completion) => void): Call {
     return { id: this.#next++, process, request, done, isDirect: true, isCompleted: false }
   }
 
-  /** Whether the node takes the request; one that is dead refuses it. */
+  /** Hands a request to its node and returns true. If the node is dead, the request is refused instead. */
   accept(call: Call): boolean {
     const { process, id, request } = call
     if (!process.isRunning) {
@@ -51,7 +51,7 @@ export class Clients {
     return true
   }
 
-  /** The node answers; false if it does not hold such a request. */
+  /** Sends a node's reply to the client. Returns false if the node has no such open request. */
   answer(process: Process, request: number, completion: Completion): boolean {
     const call = this.#open.take(process, request)
     if (call === undefined) return false
@@ -59,7 +59,7 @@ export class Clients {
     return true
   }
 
-  /** The node's process is no more. */
+  /** Completes all open requests of a node whose process has ended, as lost connections. */
   disconnectAll(process: Process): void {
     for (const call of this.#open.takeAll(process)) this.disconnect(call)
   }
@@ -68,8 +68,8 @@ export class Clients {
     this.#complete(call, connectionLost(call))
   }
 
-  /** The client is told; without a completion, since its deadline is over. */
-  tell(call: Call, completion: Completion = deadlineOver(call)): void {
+  /** Delivers the result to the client. Without a completion, the client gets a timeout. */
+  deliverResult(call: Call, completion: Completion = deadlineOver(call)): void {
     call.isCompleted = true
     this.#timeline.happened(EVENT_KINDS.completion, call.process, call.id)
     this.#hash(completion)
@@ -86,10 +86,10 @@ export class Clients {
     hash.text(error.message)
   }
 
-  /** The answer sets out. */
+  /** Sends the result on its way to the client. */
   #complete(call: Call, completion: Completion): void {
     if (call.isDirect) {
-      this.tell(call, completion)
+      this.deliverResult(call, completion)
       return
     }
     this.#timeline.after(this.#latencyUs(), { type: 'completion', call, completion })

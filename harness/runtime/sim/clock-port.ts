@@ -1,4 +1,4 @@
-/** The clock port of the simulator. A measurement asks the clocks themselves. */
+/** The simulator's port for monotonic clock faults. It verifies a fault by reading the simulated clocks. */
 import type { Measurement, PortCheck, PortStep } from '../../contracts/ports.ts'
 import { requireNodes } from './port-names.ts'
 
@@ -6,7 +6,7 @@ export type Clocks = {
   readonly setRate: (node: string, ratePpm: number) => void
   readonly jump: (node: string, jumpUs: number) => void
   readonly ratePpm: (node: string) => number
-  /** What it shows now. */
+  /** Returns the current reading of the node's monotonic clock. */
   readonly nowUs: (node: string) => number
 }
 
@@ -15,7 +15,7 @@ type Jump = { readonly askedUs: number; readonly measuredUs: { readonly [node: s
 export class ClockPort {
   readonly #nodes: readonly string[]
   readonly #clocks: Clocks
-  /** By fault. */
+  /** The requested and measured clock jumps, by fault id. */
   readonly #jumps = new Map<number, Jump>()
 
   constructor(nodes: readonly string[], clocks: Clocks) {

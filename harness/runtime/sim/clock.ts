@@ -1,7 +1,7 @@
 /**
- * A node's own clock: monotonic, in whole microseconds, with an offset from true time, a rate, and jumps forward. It is the
- * machine's and continues while the process is dead.
- * Integers only; exact for rates from half to twice the true one and for centuries.
+ * A simulated node's monotonic clock, in whole microseconds. It has an offset from true time and a rate, and can jump
+ * forward. It belongs to the machine, so it keeps running while the process is dead. The integer arithmetic is exact
+ * for centuries, at half to twice the true rate.
  */
 import { PluginError } from '../../core/errors.ts'
 
@@ -11,7 +11,7 @@ export const RATE_PPM_MAX = 1_000_000
 
 export class NodeClock {
   #ratePpm = 0
-  /** It showed `#baseLocalUs` at the true time `#baseUs`, and has kept its rate since. */
+  /** The clock showed `#baseLocalUs` at the true time `#baseUs`, and has kept its rate since. */
   #baseUs = 0
   #baseLocalUs: number
 
@@ -19,12 +19,12 @@ export class NodeClock {
     this.#baseLocalUs = offsetUs
   }
 
-  /** How much faster than true time it runs, in parts per million. */
+  /** The amount by which the clock runs faster than true time, in parts per million. */
   get ratePpm(): number {
     return this.#ratePpm
   }
 
-  /** What it shows at the true time `timeUs`, which is not before the last change. */
+  /** Returns the clock's reading at the true time `timeUs`, which must not be before the last change of rate. */
   at(timeUs: number): number {
     const elapsed = timeUs - this.#baseUs
     if (this.#ratePpm === 0) return this.#baseLocalUs + elapsed
@@ -34,7 +34,10 @@ export class NodeClock {
     return this.#baseLocalUs + millions * rate + Math.floor((rest * rate) / MILLION)
   }
 
-  /** The first true time at which it shows at least `localUs`, if nothing is changed; not before the last change. */
+  /**
+   * Returns the first true time, from the last change on, at which the clock shows at least `localUs` at its current
+   * rate.
+   */
   whenUs(localUs: number): number {
     const needed = Math.max(0, localUs - this.#baseLocalUs)
     if (this.#ratePpm === 0) return this.#baseUs + needed
@@ -44,10 +47,13 @@ export class NodeClock {
     return this.#baseUs + rounds * MILLION + Math.ceil((rest * MILLION) / rate)
   }
 
-  /** From `timeUs` on it keeps this rate, after a jump. Throws PluginError CLOCK where either is out of bounds. */
+  /**
+   * Jumps the clock forward at `timeUs` and sets its rate from then on. Throws PluginError CLOCK if either value is out
+   * of range.
+   */
   set(timeUs: number, ratePpm: number, jumpUs: number): void {
-    const isLegal = Number.isInteger(ratePpm) && ratePpm >= RATE_PPM_MIN && ratePpm <= RATE_PPM_MAX
-    if (!isLegal || !Number.isInteger(jumpUs) || jumpUs < 0)
+    const isValid = Number.isInteger(ratePpm) && ratePpm >= RATE_PPM_MIN && ratePpm <= RATE_PPM_MAX
+    if (!isValid || !Number.isInteger(jumpUs) || jumpUs < 0)
       throw new PluginError('CLOCK', `a clock cannot run ${ratePpm} ppm fast after a jump of ${jumpUs} us`, {
         hint: `Whole numbers, the rate from ${RATE_PPM_MIN} to ${RATE_PPM_MAX}, the jump not below 0.`,
         facts: { ratePpm, jumpUs },

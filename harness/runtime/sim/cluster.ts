@@ -1,21 +1,21 @@
-/** A simulated cluster as runs see it: the contract of ../cluster.ts over the world. */
+/** Wraps the simulator in the SimCluster interface that runs use. */
 import type { SimCluster } from '../../contracts/cluster.ts'
 import type { SimRaft, SimSystem } from '../../contracts/sim-system.ts'
 import { HarnessError, PluginError, UsageError } from '../../core/errors.ts'
 import type { MemberLog, RaftEvidence } from '../../core/raft/evidence.ts'
 import type { SystemFailure } from '../../core/results/system-failure.ts'
-import { errorWords, failureOf } from './node-crash.ts'
+import { errorText, failureOf } from './node-crash.ts'
 import { refuseUnknownKnobs, type SimOptions } from './options.ts'
 import { createSimPorts, portTargets } from './ports.ts'
 import { World } from './world.ts'
 
-/** A cluster whose inside may be looked at, for evidence and tests. */
+/** A simulated cluster that also exposes its internal state, for evidence and tests. */
 export type ObservableSimCluster = SimCluster & {
-  /** The world's own time at which this cluster's clock showed 0. Observers are told the world's. */
+  /** The simulator time at which this cluster's clock showed 0. Observers receive simulator times. */
   readonly startUs: number
-  /** The system's states of the running nodes, by node, in order; also of those that stand still. Not to be changed. */
+  /** Returns the internal state of each running or paused node, in node order. The states must not be modified. */
   states(): ReadonlyMap<string, unknown>
-  /** How many have happened since its clock showed 0. */
+  /** Returns the number of simulator events since this cluster's clock showed 0. */
   events(): number
   failures(): readonly SystemFailure[]
 }
@@ -24,8 +24,8 @@ export type ObservableSimCluster = SimCluster & {
 const START_DEADLINE_US = 60_000_000
 
 /**
- * A cluster that answers, as a run begins with in containers: the clock shows 0 when it is ready. Throws PluginError
- * SIM_NOT_READY if it does not come to that within a minute of its own time.
+ * Starts a simulated cluster and advances it until it is ready, which becomes time 0, as in containers. Throws
+ * PluginError SIM_NOT_READY if that takes over a minute of simulated time.
  */
 export function startSimCluster(system: SimSystem, options: SimOptions): ObservableSimCluster {
   const cluster = tryToStart(system, options)
@@ -34,7 +34,10 @@ export function startSimCluster(system: SimSystem, options: SimOptions): Observa
   return cluster
 }
 
-/** The same, but a cluster that never answers is returned as it is, with that among its failures. */
+/**
+ * Works like `startSimCluster`, but returns a cluster that never becomes ready, with that among its failures, instead
+ * of throwing.
+ */
 export function tryToStart(given: SimSystem, options: SimOptions): ObservableSimCluster {
   const system = withSafeQuestions(given)
   const world = worldOf(system, options)
@@ -46,15 +49,18 @@ export function tryToStart(given: SimSystem, options: SimOptions): ObservableSim
   return clusterOf(system, world)
 }
 
-/** A cluster at its very first moment. Throws UsageError NODE_COUNT if the system cannot have that many nodes. */
+/**
+ * Creates a simulated cluster without waiting for it to become ready. Throws UsageError NODE_COUNT if the system cannot
+ * have that many nodes.
+ */
 export function createSimCluster(given: SimSystem, options: SimOptions): ObservableSimCluster {
   const system = withSafeQuestions(given)
   return clusterOf(system, worldOf(system, options))
 }
 
 /**
- * What a node throws is a crash of the tested system. What the functions throw that tell of its nodes is a mistake in its definition:
- * they throw PluginError SYSTEM_THREW.
+ * Wraps the functions that inspect a system's nodes, so that their exceptions become PluginError SYSTEM_THREW. Such an
+ * exception is a bug in the system's definition, whereas an exception in a node is a crash of the system under test.
  */
 function withSafeQuestions(system: SimSystem): SimSystem {
   const { leader, ready, raft } = system
@@ -64,7 +70,7 @@ function withSafeQuestions(system: SimSystem): SimSystem {
         return ask.apply(this, given)
       } catch (cause) {
         if (cause instanceof HarnessError) throw cause
-        throw new PluginError('SYSTEM_THREW', `${system.name}: ${name}() threw: ${errorWords(cause)}`, { cause })
+        throw new PluginError('SYSTEM_THREW', `${system.name}: ${name}() threw: ${errorText(cause)}`, { cause })
       }
     }
   return {
@@ -87,7 +93,7 @@ function worldOf(system: SimSystem, options: SimOptions): World {
   return new World(system, options)
 }
 
-/** Its clock shows 0 now. */
+/** Builds the cluster interface, with the current simulator time as time 0. */
 function clusterOf(
   system: SimSystem,
   world: World,
@@ -130,7 +136,10 @@ function clusterOf(
   }
 }
 
-/** All nodes run, and the system says it would answer; or, if it cannot say, it has a leader that reaches all others. */
+/**
+ * A cluster is ready when all nodes run, its leader (if the system has one) can reach all other nodes, and the system's
+ * own `ready` check, if any, passes.
+ */
 function isReady(system: SimSystem, world: World): boolean {
   const states = world.awakeStates()
   if (states.size < world.nodes.length) return false
@@ -144,8 +153,8 @@ function isReady(system: SimSystem, world: World): boolean {
 }
 
 /**
- * What a run in containers copies from its members' disks. Changes nothing; may be asked at any moment. Logs are those of nodes as
- * if all were killed now; digests those of the nodes that would answer.
+ * Collects the evidence that a container run copies from its members' disks, without changing anything. The logs are
+ * read as if all nodes were killed now, and the state hashes come from the nodes that are running and not paused.
  */
 function raftEvidence(world: World, raft: SimRaft, startUs: number, atRest: boolean): RaftEvidence {
   const trace = world.deliveries.trace?.trace(startUs)
@@ -157,7 +166,10 @@ function raftEvidence(world: World, raft: SimRaft, startUs: number, atRest: bool
   }
 }
 
-/** A log that the system itself cannot read is evidence without events, not an error of the harness. */
+/**
+ * Reads a node's Raft log. A log that the system cannot parse is recorded as a problem in the evidence, not as a
+ * harness error.
+ */
 function memberLog(world: World, raft: SimRaft, node: string): MemberLog {
   try {
     return { node, events: [...raft.readLog(node, world.process(node).disk.image())] }

@@ -1,9 +1,8 @@
 /**
- * A message on its way between two simulated nodes, from the sending to the receiver's door.
+ * Carries a message from one simulated node to another through these stages, and then calls `reach`:
  *
- *     send -> loss, latency, duplicate -> arrives -> clogged? -> receiver dead? -> link cut? -> message rules -> receiver
- *
- * Knows no steps of nodes: who receives is told by `reach`.
+ *     send -> loss, latency, duplicate -> arrives -> clogged? -> receiver dead? -> link cut? -> message rules ->
+ *     receiver
  */
 import type { SimRaft } from '../../contracts/sim-system.ts'
 import type { LinkQuality } from '../../core/faults/link-quality.ts'
@@ -16,12 +15,12 @@ import type { Process } from './process.ts'
 import type { Timeline } from './timeline.ts'
 import { Traffic } from './traffic.ts'
 
-/** Messages that wait on one clogged link; more are lost. */
+/** The most messages that can wait on one clogged link. Further messages are lost. */
 const CLOGGED_MAX = 10_000
 
 export class Deliveries {
   readonly network: Network
-  /** Absent where nobody understands what the nodes say. */
+  /** The stage that applies message rules. It is absent if the system cannot describe its messages in Raft's terms. */
   readonly traffic: Traffic | undefined
   readonly trace: MessageTrace | undefined
   readonly #timeline: Timeline
@@ -60,7 +59,7 @@ export class Deliveries {
     else this.#sendBadly(link, link.quality, event)
   }
 
-  /** It has come over its link. */
+  /** Handles a message that has reached the end of its link. */
   arrive(event: MessageEvent): void {
     const link = this.network.link(event.from.number, event.to.number)
     if (link.quality?.clogged !== true) this.#pass(event)
@@ -68,7 +67,7 @@ export class Deliveries {
     else this.#loseBadly(event, 'full')
   }
 
-  /** The links' qualities have changed: what no longer waits for the end of a clog arrives now, in order. */
+  /** Delivers, in order, the messages that waited on links which are no longer clogged. */
   unclog(links: readonly Link[]): void {
     for (const link of links) {
       if (link.quality?.clogged === true || link.clogged.length === 0) continue

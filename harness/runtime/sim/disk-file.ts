@@ -1,26 +1,28 @@
 /**
- * One file of a simulated disk: records one behind the other, how far they are durable, and what a loss of power leaves.
- * The kernel's page cache is all of it; the platter is what was synced.
+ * One file of a simulated disk. It tracks its records, how far they are durable, and what a power loss leaves. The
+ * whole file stands for the kernel's page cache, and only the synced part is on the disk.
  *
  *     0        durable        synced        writes since            end
- *     |===========|==doubtful==|-----|-----------|--------|----------|      doubtful: a sync failed, no later one covers it
+ *     |===========|==doubtful==|-----|-----------|--------|----------|
+ *
+ * A range is doubtful if its sync failed. No later sync makes it durable.
  */
 import type { DiskRecord, StoredRecord } from '../../contracts/sim-system.ts'
 import { InternalError } from '../../core/errors.ts'
 import { type ByteRange, type PowerLoss, unsyncedLosses } from './power-loss.ts'
 
-/** A file that only grows is a defect. */
+/** A file with more records than this is taken to grow without bound, which is a bug. */
 const RECORDS_MAX = 2_000_000
 
 export class DiskFile {
-  /** Numbers the writes of the disk: the last one to this file. */
+  /** The disk-wide sequence number of the last write to this file. */
   lastWrite = 0
   #records: StoredRecord[] = []
-  /** Where each record ends, in bytes from the beginning. */
+  /** The byte offset at which each record ends. */
   #ends: number[] = []
-  /** A sync has covered, well or badly, what lies before. */
+  /** The offset up to which syncs have covered the file, successfully or not. */
   #syncedTo = 0
-  /** Where the file ended after each write since. */
+  /** The length of the file after each write since the last sync. */
   #writes: number[] = []
   #doubtful: ByteRange[] = []
 
@@ -28,7 +30,7 @@ export class DiskFile {
     return this.#ends.at(-1) ?? 0
   }
 
-  /** Records that are durable, but for those in doubt. */
+  /** The number of records that syncs have covered, including those whose sync failed. */
   get durableRecords(): number {
     let count = this.#ends.length
     while (count > 0 && (this.#ends[count - 1] as number) > this.#syncedTo) count--
@@ -39,7 +41,7 @@ export class DiskFile {
     return this.#records
   }
 
-  /** One write. */
+  /** Appends the records as a single write. */
   append(records: readonly DiskRecord[]): void {
     let { end } = this
     for (const { value, bytes } of records) {
@@ -52,7 +54,10 @@ export class DiskFile {
       throw new InternalError('DISK_FULL', `more than ${RECORDS_MAX} records in a file of a simulated disk`)
   }
 
-  /** A sync that began when the file ended at `to` is over: what it covers is durable, or with `failed` in doubt forever. */
+  /**
+   * Completes a sync that began when the file's length was `to`. The covered range becomes durable or, if the sync
+   * failed, stays doubtful permanently.
+   */
   synced(to: number, failed: boolean): void {
     if (to <= this.#syncedTo) return
     if (failed) this.#doubtful.push({ from: this.#syncedTo, to })
@@ -61,7 +66,7 @@ export class DiskFile {
     else this.#writes = this.#writes.filter((end) => end > to)
   }
 
-  /** Damages the last durable records; answers how many. */
+  /** Corrupts the last `count` durable records, and returns how many it corrupted. */
   flip(count: number): number {
     const durable = this.durableRecords
     const first = Math.max(0, durable - count)
@@ -69,7 +74,7 @@ export class DiskFile {
     return durable - first
   }
 
-  /** Keeps of what is not durable what the draws leave, which is durable from now on. */
+  /** Loses a random part of the data that is not durable. The rest becomes durable. */
   losePower(loss: PowerLoss): void {
     const losses = unsyncedLosses(this.#syncedTo, this.#writes, this.#doubtful, loss)
     if (losses.length > 0) this.#lose(losses, loss)
@@ -78,7 +83,10 @@ export class DiskFile {
     this.#doubtful = []
   }
 
-  /** `losses` in order, and apart. A tail of which nothing is left is gone, or there as bytes without meaning. */
+  /**
+   * Damages the records in `losses`, which must be sorted and disjoint. A lost tail is either cut off or left as
+   * garbage, at random.
+   */
   #lose(losses: readonly ByteRange[], { random }: PowerLoss): void {
     const tail = losses.at(-1)
     const length = tail !== undefined && tail.to === this.end ? tail.from : this.end

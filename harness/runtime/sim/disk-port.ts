@@ -1,4 +1,4 @@
-/** The disk port of the simulator. A measurement asks the disks themselves. */
+/** The simulator's port for disk faults. It verifies a fault by inspecting the simulated disks. */
 import type { Measurement, PortCheck, PortStep } from '../../contracts/ports.ts'
 import { requireNodes } from './port-names.ts'
 
@@ -6,11 +6,11 @@ export type Disks = {
   readonly slow: (node: string, fault: number, delayUs: number) => void
   readonly failNext: (node: string, fault: number) => void
   readonly lie: (node: string, fault: number) => void
-  /** Damages the last durable records. */
+  /** Corrupts the node's last durable records. */
   readonly flip: (node: string, fault: number, records: number) => void
   readonly reset: (node: string, fault: number) => void
-  /** What this fault does, or has done since, in words; undefined if nothing. */
-  readonly sufferingOf: (node: string, fault: number) => string | undefined
+  /** Describes this fault's effect on the node's disk, or returns undefined if it has none. */
+  readonly effectOf: (node: string, fault: number) => string | undefined
 }
 
 export class DiskPort {
@@ -37,7 +37,7 @@ export class DiskPort {
 
   measure(check: Extract<PortCheck, { port: 'disk' }>): Measurement {
     requireNodes(this.#nodes, check.nodes)
-    const states = check.nodes.map((node) => [node, this.#disks.sufferingOf(node, check.fault) ?? 'nothing'] as const)
+    const states = check.nodes.map((node) => [node, this.#disks.effectOf(node, check.fault) ?? 'nothing'] as const)
     return { holds: states.every(([, state]) => state !== 'nothing'), detail: Object.fromEntries(states) }
   }
 }

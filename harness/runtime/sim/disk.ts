@@ -1,16 +1,19 @@
 /**
- * A simulated node's disk: files by name, and what of both is durable. A kill keeps everything that was handed over; a loss
- * of power keeps what was synced, and of the rest whatever the draws say, names apart from data.
- * Knows no time: a sync is a cover now, and its end later (syncs.ts).
+ * A simulated node's disk, which tracks the durability of file contents and file names separately. A kill keeps
+ * everything that was written. A power loss keeps what was synced and a random part of the rest. syncs.ts handles the
+ * timing of syncs.
  */
 import type { DiskImage, DiskRecord } from '../../contracts/sim-system.ts'
 import { DiskFile } from './disk-file.ts'
 import { comesThrough, type PowerLoss } from './power-loss.ts'
 
-/** A name was created or given to another file, or with `file` undefined removed. `inDoubt`: its sync failed. */
+/**
+ * A change to a directory entry. `file` is undefined if the name was removed, and `inDoubt` is true if the change's
+ * sync failed.
+ */
 type NameChange = { readonly name: string; readonly file: DiskFile | undefined; inDoubt: boolean }
 
-/** What a sync makes durable: files up to where they ended, and changes of names. */
+/** The data that one sync makes durable: files up to their length when it began, and changes of file names. */
 export type Cover = {
   readonly files: readonly { readonly file: DiskFile; readonly to: number }[]
   readonly changes: readonly NameChange[]
@@ -21,10 +24,10 @@ const NO_CHANGES: readonly NameChange[] = []
 export class Disk {
   readonly #files = new Map<string, DiskFile>()
   readonly #durableNames = new Map<string, DiskFile>()
-  /** Those that no sync has covered, in order. */
+  /** The changes of file names that are not yet durable, in order. */
   #changes: NameChange[] = []
   #writes = 0
-  /** Records damaged, by fault. */
+  /** The number of records that each fault has corrupted. */
   readonly #flips = new Map<number, number>()
 
   append(name: string, records: readonly DiskRecord[]): void {
@@ -38,7 +41,7 @@ export class Disk {
     file.lastWrite = ++this.#writes
   }
 
-  /** False if there is no such file. */
+  /** Removes a file, or returns false if there is no such file. */
   remove(name: string): boolean {
     const file = this.#files.get(name)
     if (file === undefined) return false
@@ -47,7 +50,9 @@ export class Disk {
     return true
   }
 
-  /** Undefined if one of the files does not exist. */
+  /**
+   * Returns what a sync of these files would make durable if it began now, or undefined if one of them does not exist.
+   */
   cover(names: readonly string[], withNames: boolean): Cover | undefined {
     const files: { file: DiskFile; to: number }[] = []
     for (const name of names) {
@@ -58,14 +63,14 @@ export class Disk {
     return { files, changes: withNames ? [...this.#changes] : NO_CHANGES }
   }
 
-  /** The sync is over. */
+  /** Applies the result of a finished sync. */
   synced({ files, changes }: Cover, failed: boolean): void {
     for (const { file, to } of files) file.synced(to, failed)
     if (failed) for (const change of changes) change.inDoubt = true
     else for (const change of changes) if (!change.inDoubt) this.#settle(change)
   }
 
-  /** Damages the last `count` durable records, beginning with the file written last. */
+  /** Corrupts the last `count` durable records, beginning with the most recently written file. */
   flip(fault: number, count: number): void {
     let left = count
     const files = [...this.#files.values()].sort((a, b) => b.lastWrite - a.lastWrite)
@@ -73,13 +78,13 @@ export class Disk {
     if (left < count) this.#flips.set(fault, count - left)
   }
 
-  /** What this fault has damaged, in words; undefined if nothing. */
+  /** Describes the corruption that this fault caused, or returns undefined if there is none. */
   flipsOf(fault: number): string | undefined {
     const count = this.#flips.get(fault)
     return count === undefined ? undefined : `${count} records damaged`
   }
 
-  /** The damage stays. */
+  /** Forgets that this fault corrupted records. The corruption itself stays. */
   forgetFlips(fault: number): void {
     this.#flips.delete(fault)
   }
@@ -92,12 +97,12 @@ export class Disk {
     for (const file of this.#files.values()) file.losePower(loss)
   }
 
-  /** As a node finds it now; a copy. */
+  /** Returns a copy of the files as a node would read them now. */
   image(): DiskImage {
     return new Map([...this.#files].map(([name, file]) => [name, [...file.records]]))
   }
 
-  /** The change is durable, and with it that those before it to the same name are over. */
+  /** Makes a change of a file name durable, which supersedes earlier changes to the same name. */
   #settle(change: NameChange): void {
     const at = this.#changes.indexOf(change)
     if (at < 0) return

@@ -1,6 +1,6 @@
 /**
- * Carries out what a node wants done after a step, in order.
- * Throws PluginError SIM_SYSTEM_CONTRACT where the system broke its contract.
+ * Executes, in order, the effects that a simulated node returned from a step. Throws PluginError SIM_SYSTEM_CONTRACT
+ * for an invalid effect.
  */
 import type { DiskRecord, SimEffect } from '../../contracts/sim-system.ts'
 import { PluginError } from '../../core/errors.ts'
@@ -14,7 +14,7 @@ export type EffectTargets = {
   readonly deliveries: Deliveries
   readonly clients: Clients
   readonly marks: Map<string, number>
-  /** Throws PluginError UNKNOWN_NODE. */
+  /** Returns the named node's process, or throws PluginError UNKNOWN_NODE. */
   process(node: string): Process
   exit(process: Process, reason: string): void
 }

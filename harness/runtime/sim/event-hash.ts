@@ -1,19 +1,19 @@
 /**
- * A running 64-bit hash of everything that happens in the simulated world, so that two runs can be told apart, or known to
- * be the same, by 16 digits (FoundationDB's "unseed" is the last random number drawn; this sees more).
- * Two lanes of 32 bits by Math.imul: the same on every engine. Not cryptographic.
+ * A running 64-bit hash of all simulator events, so that 16 digits show whether two runs were identical. It covers more
+ * than FoundationDB's "unseed", which is the last random number drawn. It uses two 32-bit lanes with Math.imul, so it
+ * is the same on every JavaScript engine. It is not cryptographic.
  */
 import type { Json } from '../../core/json.ts'
 
 const TWO_TO_32 = 0x1_0000_0000
 
-const WORDS = { null: 1, true: 2, false: 3, string: 0x1000_0000, array: 0x2000_0000, object: 0x3000_0000 }
+const TAGS = { null: 1, true: 2, false: 3, string: 0x1000_0000, array: 0x2000_0000, object: 0x3000_0000 }
 
 export class EventHash {
   #low = 0x243f6a88
   #high = 0x85a308d3
 
-  /** Kinds are below 256, nodes below 256; of the others 32 bits count, and of the time 53. */
+  /** Hashes one event. `kind` and `node` must be below 256, and only the low 32 bits of `digest` count. */
   event(timeUs: number, kind: number, node: number, digest: number): void {
     this.#add(timeUs | 0)
     const timeHigh = timeUs < TWO_TO_32 ? 0 : Math.floor(timeUs / TWO_TO_32)
@@ -21,31 +21,34 @@ export class EventHash {
     this.#add(digest | 0)
   }
 
-  /** Of safe size. */
+  /** Hashes a safe integer. */
   integer(value: number): void {
     this.#add(value | 0)
     this.#add(Math.floor(value / TWO_TO_32))
   }
 
-  /** Walked rather than written down. Each kind begins with a word of its own, and says how long it is. */
+  /**
+   * Hashes a JSON value without serialising it. Strings and arrays are prefixed with a type tag and their length, and
+   * objects with a tag.
+   */
   value(value: Json): void {
     if (typeof value === 'number') this.#number(value)
     else if (typeof value === 'string') {
-      this.#add(WORDS.string + value.length)
+      this.#add(TAGS.string + value.length)
       this.text(value)
     } else if (Array.isArray(value)) {
-      this.#add(WORDS.array + value.length)
+      this.#add(TAGS.array + value.length)
       for (const item of value) this.value(item)
     } else if (typeof value === 'object' && value !== null) {
-      this.#add(WORDS.object)
+      this.#add(TAGS.object)
       for (const [name, item] of Object.entries(value)) {
         this.text(name)
         this.value(item)
       }
-    } else this.#add(value === null ? WORDS.null : value ? WORDS.true : WORDS.false)
+    } else this.#add(value === null ? TAGS.null : value ? TAGS.true : TAGS.false)
   }
 
-  /** Costs a step for each character. */
+  /** Hashes a string, at the cost of one mixing step per character. */
   text(text: string): void {
     for (let i = 0; i < text.length; i++) this.#add(text.charCodeAt(i))
   }
@@ -55,12 +58,15 @@ export class EventHash {
     else this.text(String(value))
   }
 
-  /** 16 hexadecimal digits. */
+  /** The current hash as 16 hexadecimal digits. */
   get digits(): string {
     return hex(this.#high) + hex(this.#low)
   }
 
-  /** Each lane is a bijection of its state for a given word, and of the word for a given state. */
+  /**
+   * Mixes in a 32-bit word. Each lane's update is a bijection of its state for a given word, and of the word for a
+   * given state.
+   */
   #add(word: number): void {
     const low = Math.imul(this.#low ^ word, 0x85ebca6b)
     this.#low = low ^ (low >>> 15)

@@ -1,14 +1,17 @@
-/** What lies in the queue of the simulated world. */
+/** Defines the events in the simulator's queue. */
 import type { Completion } from '../../contracts/client.ts'
 import type { Call } from './calls.ts'
 import type { Process } from './process.ts'
 import type { Sync } from './syncs.ts'
 import type { Timer } from './timers.ts'
 
-/** `life`: the receiver's life for which the message is meant. `isDecided`: message rules have had their say. */
+/**
+ * A message in flight. `life` is the incarnation of the receiver that it is addressed to, and `isDecided` is true once
+ * message rules were applied.
+ */
 export type MessageEvent = {
   readonly type: 'message'
-  /** Numbers the messages of the world in the order of sending; a duplicate has its original's. */
+  /** The message's sequence number in the order of sending. A duplicate has the number of its original. */
   readonly number: number
   readonly from: Process
   readonly to: Process
@@ -17,7 +20,7 @@ export type MessageEvent = {
   readonly isDecided: boolean
 }
 
-/** What a node takes; one that stands still takes it later. */
+/** An event that a node handles. A paused node handles it after it resumes. */
 export type NodeEvent =
   | MessageEvent
   | { readonly type: 'timer'; readonly process: Process; readonly life: number; readonly timer: Timer }
@@ -29,10 +32,10 @@ export type WorldEvent =
   | { readonly type: 'completion'; readonly call: Call; readonly completion: Completion }
   | { readonly type: 'deadline'; readonly call: Call }
   | { readonly type: 'wake'; readonly wake: () => void }
-  /** A supervisor starts a process that ended itself. */
+  /** A simulated supervisor restarts a process that exited by itself. */
   | { readonly type: 'restart'; readonly process: Process }
 
-/** Numbers for the event hash; what happens at once has some, too. */
+/** The numeric codes of event kinds in the event hash. They include events that are never queued, such as a pause. */
 export const EVENT_KINDS = {
   message: 1,
   timer: 2,

@@ -1,7 +1,7 @@
 /**
- * The event queue of the simulated world: a binary heap ordered by time and, at equal times, by the order of insertion,
- * so that the next event is never a matter of chance.
- * Keys lie in typed arrays; cost O(log n) a push or pop. Bounded: a queue that only grows is a defect.
+ * The simulator's event queue is a binary heap ordered by time and then by insertion, so the next event is always
+ * deterministic. Keys are stored in typed arrays. Its size is bounded, since a queue that grows without limit indicates
+ * a bug.
  */
 import { InternalError } from '../../core/errors.ts'
 
@@ -23,12 +23,12 @@ export class EventHeap<Item> {
     return this.#items.length
   }
 
-  /** Time of the first event; undefined if there is none. */
+  /** The time of the next event, or undefined if the queue is empty. */
   get nextTimeUs(): number | undefined {
     return this.#items.length === 0 ? undefined : this.#times[0]
   }
 
-  /** Throws InternalError EVENT_QUEUE_FULL beyond the maximum. */
+  /** Queues an event. Throws InternalError EVENT_QUEUE_FULL if the queue has reached its maximum size. */
   push(timeUs: number, item: Item): void {
     const size = this.#items.length
     if (size >= this.#maximum)
@@ -40,7 +40,7 @@ export class EventHeap<Item> {
     this.#siftUp(size, timeUs, this.#nextSequence++, item)
   }
 
-  /** Takes the first event out; undefined if there is none. */
+  /** Removes and returns the next event, or undefined if the queue is empty. */
   pop(): Item | undefined {
     const last = this.#items.pop()
     if (last === undefined) return undefined

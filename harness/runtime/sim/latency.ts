@@ -1,15 +1,16 @@
 /**
- * Latencies of the simulated world: a minimum plus an exponential tail, drawn from a table.
- * No transcendental function is called at run time: their last digits differ between engines, and a seed
- * must give the same bytes everywhere.
+ * A simulated latency is a minimum plus an exponential tail that is drawn from a table. Transcendental functions are
+ * avoided, because their last digits differ between JavaScript engines and a seed must give the same bytes everywhere.
  */
 import { UsageError } from '../../core/errors.ts'
 import type { Random } from '../../core/random.ts'
 
-/** Both in microseconds, whole numbers; the mean is not below the minimum. */
+/**
+ * A latency distribution, given by its minimum and mean in whole microseconds. The mean must not be below the minimum.
+ */
 export type Latency = { readonly latencyUsMin: number; readonly latencyUsMean: number }
 
-/** Quantiles (i + 0.5) / 64 of the exponential distribution of mean 1000; the table's own mean is 995. */
+/** The quantiles (i + 0.5) / 64 of the exponential distribution with mean 1000. The table's own mean is 995. */
 const EXPONENTIAL_QUANTILES = Int32Array.of(
   ...[8, 24, 40, 56, 73, 90, 107, 125, 143, 161, 179, 198, 217, 237, 257, 277],
   ...[298, 319, 341, 363, 386, 409, 433, 458, 483, 508, 535, 562, 589, 618, 647, 678],
@@ -17,26 +18,26 @@ const EXPONENTIAL_QUANTILES = Int32Array.of(
   ...[1418, 1485, 1556, 1633, 1717, 1808, 1908, 2019, 2144, 2287, 2454, 2655, 2906, 3243, 3753, 4852],
 )
 
-/** One latency in microseconds: a whole number, at least the minimum, at most minimum + 4.852 x (mean - minimum). */
+/** Draws a latency in whole microseconds, from the minimum up to minimum + 4.852 x (mean - minimum). */
 export function drawLatencyUs(random: Random, { latencyUsMin, latencyUsMean }: Latency): number {
   const quantile = EXPONENTIAL_QUANTILES[random.integer(0, EXPONENTIAL_QUANTILES.length - 1)] as number
   return latencyUsMin + Math.floor((quantile * (latencyUsMean - latencyUsMin)) / 1000)
 }
 
-/** The longest that is ever drawn, in microseconds. */
+/** Returns the longest latency that can be drawn, in microseconds. */
 export function latencyUsMax({ latencyUsMin, latencyUsMean }: Latency): number {
   const quantileMax = EXPONENTIAL_QUANTILES.at(-1) as number
   return latencyUsMin + Math.ceil((quantileMax * (latencyUsMean - latencyUsMin)) / 1000)
 }
 
-/** Throws UsageError SIM_LATENCY unless both are whole numbers with 1 <= minimum <= mean. */
+/** Throws UsageError SIM_LATENCY unless the minimum and mean are whole numbers with 1 <= minimum <= mean. */
 export function checkLatency(what: string, { latencyUsMin, latencyUsMean }: Latency): void {
-  const isLegal =
+  const isValid =
     Number.isInteger(latencyUsMin) &&
     Number.isInteger(latencyUsMean) &&
     latencyUsMin >= 1 &&
     latencyUsMean >= latencyUsMin
-  if (!isLegal)
+  if (!isValid)
     throw new UsageError('SIM_LATENCY', `${what}: latency minimum ${latencyUsMin} us, mean ${latencyUsMean} us`, {
       hint: 'Give whole microseconds with 1 <= minimum <= mean.',
     })

@@ -1,6 +1,6 @@
 /**
- * One directed link of the simulated network: its latency, who cuts it, and how well it carries messages.
- * Faults are kept by number; of their qualities the worst of each field counts.
+ * One directed link of the simulated network, with its latency and the faults that cut or degrade it. If several faults
+ * degrade it, the worst value of each field applies.
  */
 import { type LinkQuality, worst } from '../../core/faults/link-quality.ts'
 import type { Random } from '../../core/random.ts'
@@ -8,9 +8,9 @@ import type { MessageEvent } from './events.ts'
 import { drawLatencyUs, type Latency } from './latency.ts'
 
 export class Link {
-  /** What waits for the end of a clog, in order. */
+  /** The messages that wait for a clog to end, in order. */
   clogged: MessageEvent[] = []
-  /** The worst of all faults that bear on it; undefined while it is good. */
+  /** The combined degradation from all active faults, or undefined while the link is healthy. */
   quality: LinkQuality | undefined
   readonly #latency: Latency
   readonly #isFifo: boolean
@@ -23,7 +23,10 @@ export class Link {
     this.#isFifo = isFifo
   }
 
-  /** When a message sent now will arrive. Equal times keep the order of sending, by the event queue's rule. */
+  /**
+   * Returns the arrival time of a message sent now. The event queue keeps messages with equal times in the order of
+   * sending.
+   */
   arrivalUs(nowUs: number, random: Random): number {
     const drawn = this.overtakingUs(nowUs, random)
     if (!this.#isFifo) return drawn
@@ -31,12 +34,12 @@ export class Link {
     return this.#lastArrivalUs
   }
 
-  /** The same for one that keeps no order: it may overtake, and may be overtaken. */
+  /** Returns the arrival time of a message that ignores FIFO order, and so may overtake others or be overtaken. */
   overtakingUs(nowUs: number, random: Random): number {
     return nowUs + drawLatencyUs(random, this.#latency) + (this.quality?.delayUs ?? 0)
   }
 
-  /** Whether a message gets through now: asked for each arrival, and by measurements. */
+  /** True if no fault cuts the link. Both message delivery and fault verification read this. */
   get passes(): boolean {
     return this.#cutBy.size === 0
   }
@@ -49,7 +52,7 @@ export class Link {
     this.#cutBy.delete(fault)
   }
 
-  /** In place of what this fault did to it before. */
+  /** Degrades the link for this fault, replacing the fault's earlier setting. */
   worsen(fault: number, quality: LinkQuality): void {
     this.#qualities.set(fault, quality)
     this.quality = worst([...this.#qualities.values()])

@@ -1,7 +1,7 @@
 /**
- * The links port of the simulator. Measuring is not remembering: a check asks the network's own decision for every directed
- * pair, and compares it with the ledger of what was asked for, which is kept apart. So a drop or a restore that was
- * forgotten shows.
+ * The simulator's port for partitions. To verify a fault, it asks the network whether each directed link passes
+ * messages, and compares that with a separate ledger of the requests. This exposes a cut or a restore that was not
+ * carried out.
  */
 import type { Measurement, PortCheck, PortStep } from '../../contracts/ports.ts'
 import type { Network } from './network.ts'

@@ -1,7 +1,6 @@
 /**
- * What happens to the simulated nodes as machines: their processes are started, killed, stopped and resumed, end by
- * themselves and are started again by a supervisor; the machines lose power, their clocks go wrong.
- * Everything may be repeated.
+ * Simulates the nodes' machines. It starts, kills, pauses and resumes their processes, restarts processes that exit,
+ * cuts power and changes clocks. Any action may be repeated.
  */
 import type { SimEvent } from '../../contracts/sim-system.ts'
 import type { Random } from '../../core/random.ts'
@@ -16,7 +15,7 @@ const SECTOR_BYTES = [512, 1024, 2048, 4096] as const
 
 export type Consequences = {
   readonly started: (process: Process, event: SimEvent) => void
-  /** What waited at it, if it stood still, is not handled any more. */
+  /** Called when a process has ended, with the events that were still waiting for it because it was paused. */
   readonly ended: (process: Process, waiting: readonly NodeEvent[]) => void
   readonly handle: (process: Process, event: NodeEvent) => void
 }
@@ -44,7 +43,7 @@ export class Machines {
     this.#consequences = consequences
   }
 
-  /** Starts it on what its disk holds. Does nothing if it runs. */
+  /** Starts the process from the contents of its disk, unless it is already running. */
   start(process: Process): void {
     if (process.isRunning) return
     process.begin(this.#timeline.nowUs)
@@ -53,13 +52,16 @@ export class Machines {
     this.#consequences.started(process, { type: 'start', disk: process.disk.image() })
   }
 
-  /** Ends it at once; what it sent is under way and still arrives. One that is dead stays so until it is started. */
+  /**
+   * Kills the process at once. Messages that it has already sent still arrive, and it stays dead until it is started
+   * explicitly.
+   */
   kill(process: Process): void {
     process.restartsAtUs = NEVER
     this.#end(process, 'kill')
   }
 
-  /** The same, and of what was not synced any part is lost. */
+  /** Kills the process and loses a random part of its unsynced data. */
   power(process: Process): void {
     process.restartsAtUs = NEVER
     this.#end(process, 'power')
@@ -67,7 +69,7 @@ export class Machines {
     process.disk.losePower(drawPowerLoss(this.#power, this.#sectorBytes))
   }
 
-  /** It ends by itself; a supervisor starts it again, unless a fault wants it dead meanwhile. */
+  /** Handles a process that exits by itself. A simulated supervisor restarts it, unless a fault kills it meanwhile. */
   exit(process: Process, reason: string): void {
     this.#end(process, 'exit', reason)
     if (this.#restartAfterUs === 'never') return
@@ -75,7 +77,7 @@ export class Machines {
     this.#timeline.push(process.restartsAtUs, { type: 'restart', process })
   }
 
-  /** It takes no event until it is resumed; what comes waits. Does nothing if it is dead. */
+  /** Pauses the process, so that its events wait until it is resumed. It does nothing if the process is dead. */
   pause(process: Process): void {
     if (!process.isAwake) return
     process.isPaused = true
@@ -83,7 +85,7 @@ export class Machines {
     this.#observer.paused?.(process.name, this.#timeline.nowUs)
   }
 
-  /** What waited is handled now, in the order in which it came. */
+  /** Resumes the process and handles the events that waited, in their original order. */
   resume(process: Process): void {
     if (!process.isPaused) return
     const { life, waiting } = process
@@ -100,7 +102,10 @@ export class Machines {
     }
   }
 
-  /** From now on its clock keeps this rate, after a jump. Throws PluginError CLOCK. */
+  /**
+   * Jumps the node's monotonic clock, sets its rate and reschedules its timers. Throws PluginError CLOCK for invalid
+   * values.
+   */
   setClock(process: Process, ratePpm: number, jumpUs: number): void {
     const { nowUs } = this.#timeline
     process.clock.set(nowUs, ratePpm, jumpUs)

@@ -1,7 +1,7 @@
 /**
- * What the simulated nodes said to one another: every message, but for heartbeats that say nothing new; bounded.
- * Messages are kept as they are and understood only when somebody asks, or when many have gathered: a
- * run that nobody asks about does not pay for it.
+ * Records the messages between simulated nodes up to a size limit, omitting heartbeats with no new information.
+ * Messages are decoded lazily, when the trace is read or many have accumulated, so a short run that never reads it pays
+ * nothing for decoding.
  */
 import type { SimRaft } from '../../contracts/sim-system.ts'
 import {
@@ -13,7 +13,7 @@ import {
   type TraceRecord,
 } from '../../core/raft/message.ts'
 
-/** Records and the entries in them, together: some 200 MB. */
+/** The limit on the number of records plus the log entries in them, which amounts to about 200 MB. */
 const SIZE_MAX = 1_000_000
 const GATHERED_MAX = 5_000
 
@@ -23,7 +23,7 @@ type Gathered = {
   readonly to: string
   readonly message: unknown
   readonly fate: MessageFate
-  /** What was left of it where a rule cut it. */
+  /** The part of the message that was delivered, if a rule removed entries. */
   readonly left?: unknown
 }
 
@@ -33,7 +33,7 @@ export class MessageTrace {
   #gathered: Gathered[] = []
   readonly #records: TraceRecord[] = []
   readonly #counts: Record<string, number> = {}
-  /** Of each directed pair and type, what the last heartbeat kept said. */
+  /** The last recorded heartbeat for each sender, receiver and message type. */
   readonly #lastHeartbeat = new Map<string, RaftMessage>()
   #size = 0
   #notKept = 0
@@ -45,18 +45,21 @@ export class MessageTrace {
 
   note(timeUs: number, from: string, to: string, message: unknown, fate: MessageFate, left?: unknown): void {
     this.#gathered.push({ timeUs, from, to, message, fate, left })
-    if (this.#gathered.length >= GATHERED_MAX) this.#understand()
+    if (this.#gathered.length >= GATHERED_MAX) this.#decode()
   }
 
-  /** Records so far. */
+  /** The number of records so far. */
   get count(): number {
-    this.#understand()
+    this.#decode()
     return this.#records.length
   }
 
-  /** The first record for each pattern, from record `sinceN` on; undefined if one has none. Times as in `trace`. */
+  /**
+   * Returns the first matching record for each pattern from record `sinceN` on, or undefined if any pattern has no
+   * match. Times are relative to `startUs`.
+   */
   find(patterns: readonly MessagePattern[], sinceN: number, startUs: number): readonly TraceRecord[] | undefined {
-    this.#understand()
+    this.#decode()
     const found: TraceRecord[] = []
     for (const pattern of patterns) {
       const record = this.#first(pattern, sinceN)
@@ -66,14 +69,14 @@ export class MessageTrace {
     return found
   }
 
-  /** Times in ns since `startUs` of the world's time. */
+  /** Returns the trace, with times in ns since the simulator time `startUs`. */
   trace(startUs: number): Trace {
-    this.#understand()
+    this.#decode()
     const records = this.#records.map((record) => since(record, startUs))
     return { records, counts: { ...this.#counts }, unknownFrames: 0, notKept: this.#notKept }
   }
 
-  /** Records are numbered from 0 without a gap, so a number is a position. */
+  /** Records are numbered from 0 without gaps, so a record's number is its array index. */
   #first(pattern: MessagePattern, sinceN: number): TraceRecord | undefined {
     for (let n = sinceN; n < this.#records.length; n++) {
       const record = this.#records[n] as TraceRecord
@@ -82,7 +85,7 @@ export class MessageTrace {
     return undefined
   }
 
-  #understand(): void {
+  #decode(): void {
     for (const gathered of this.#gathered) this.#keep(gathered)
     this.#gathered = []
   }
@@ -90,7 +93,7 @@ export class MessageTrace {
   #keep({ timeUs, from, to, message, fate, left }: Gathered): void {
     const terms = this.#raft.describe(from, to, message)
     this.#counts[terms.type] = (this.#counts[terms.type] ?? 0) + 1
-    if (fate === 'passed' && this.#saysNothingNew(terms)) return
+    if (fate === 'passed' && this.#isRepeatedHeartbeat(terms)) return
     const record = { n: this.#records.length, timeNs: timeUs * 1000, message: terms, fate }
     this.#size += 1 + terms.entries.length
     if (this.#size > this.#sizeMax) this.#notKept++
@@ -98,13 +101,16 @@ export class MessageTrace {
     else this.#records.push({ ...record, ...this.#cutTo(terms, left) })
   }
 
-  /** The record has the commit index that got through: what a node could learn from it is what counts. */
+  /**
+   * A shortened message is recorded with the commit index that was delivered, since only that could affect the
+   * receiver.
+   */
   #cutTo(terms: RaftMessage, left: unknown): Pick<TraceRecord, 'message' | 'delivered'> {
     const { commit, entries } = this.#raft.describe(terms.from, terms.to, left)
     return { message: { ...terms, commit }, delivered: entries }
   }
 
-  #saysNothingNew(message: RaftMessage): boolean {
+  #isRepeatedHeartbeat(message: RaftMessage): boolean {
     const { type, from, to, term, commit } = message
     if (type !== 'heartbeat' && type !== 'heartbeat-reply') return false
     const pair = `${from} ${to} ${type}`

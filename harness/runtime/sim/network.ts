@@ -1,7 +1,6 @@
 /**
- * The simulated network between nodes: a directed link for each ordered pair. A message is dropped on arrival, so one under
- * way when a cut falls is lost too; what a bad link does to a message is drawn when it is sent.
- * Knows neither nodes' states nor clients; who is alive is the world's business.
+ * The simulated network has one directed link for each ordered pair of nodes. A partition drops messages on arrival, so
+ * it also drops those already in flight. The effects of a degraded link are drawn when a message is sent.
  */
 import { InternalError } from '../../core/errors.ts'
 import type { LinkQuality } from '../../core/faults/link-quality.ts'
@@ -11,17 +10,20 @@ import type { NetworkOptions } from './options.ts'
 
 const MILLION = 1_000_000
 
-/** When a message, and maybe a second copy of it, arrives. Undefined: it is lost. */
+/**
+ * The arrival times of a message and of its duplicate. `firstUs` is undefined if the message is lost, and `secondUs` if
+ * there is no duplicate.
+ */
 export type Arrivals = { readonly firstUs: number | undefined; readonly secondUs: number | undefined }
 
 export class Network {
   readonly #nodes: readonly string[]
-  /** By sender and receiver; none from a node to itself. */
+  /** The links, indexed by sender and receiver. A node has no link to itself. */
   readonly #links: readonly (Link | undefined)[]
   readonly #latencies: Random
-  /** Apart, so that a fault does not shift the latencies that follow. */
+  /** Loss, duplication and reordering have their own random stream, so that a fault does not shift later latencies. */
   readonly #mishaps: Random
-  /** Apart again, since most bad links have no jitter. */
+  /** Jitter has its own random stream too, since most degraded links have no jitter. */
   readonly #jitters: Random
 
   constructor(nodes: readonly string[], options: NetworkOptions, random: Random) {
@@ -36,7 +38,7 @@ export class Network {
     )
   }
 
-  /** Nodes by number. */
+  /** Returns the link between two nodes, given by their numbers. */
   link(from: number, to: number): Link {
     const link = this.#links[from * this.#nodes.length + to]
     if (link === undefined) throw noLink(from, to)
@@ -47,12 +49,15 @@ export class Network {
     return this.link(this.#nodes.indexOf(from), this.#nodes.indexOf(to))
   }
 
-  /** For a link that is as it should be. */
+  /** Returns the arrival time of a message on a healthy link. */
   arrivalUs(link: Link, nowUs: number): number {
     return link.arrivalUs(nowUs, this.#latencies)
   }
 
-  /** For a link of this quality. A duplicate, and what is held back, keep no order, not even on a fifo link. */
+  /**
+   * Draws the fate of a message on a degraded link. Duplicates and held-back messages ignore the order, even on a FIFO
+   * link.
+   */
   arrivals(link: Link, quality: LinkQuality, nowUs: number): Arrivals {
     if (this.#happens(quality.lossPpm)) return { firstUs: undefined, secondUs: undefined }
     const sentUs = nowUs + this.#jitterUs(quality)
@@ -60,20 +65,20 @@ export class Network {
     const firstUs = isHeldBack
       ? link.overtakingUs(sentUs, this.#latencies) + this.#mishaps.integer(1, quality.reorderUs)
       : link.arrivalUs(sentUs, this.#latencies)
-    const isDoubled = this.#happens(quality.duplicatePpm)
-    return { firstUs, secondUs: isDoubled ? link.overtakingUs(sentUs, this.#mishaps) : undefined }
+    const isDuplicated = this.#happens(quality.duplicatePpm)
+    return { firstUs, secondUs: isDuplicated ? link.overtakingUs(sentUs, this.#mishaps) : undefined }
   }
 
   passes(from: string, to: string): boolean {
     return this.linkOf(from, to).passes
   }
 
-  /** From now on this fault drops what arrives on the link. Twice is the same as once. */
+  /** Cuts the link for this fault, so that arriving messages are dropped. It is idempotent. */
   cut(fault: number, from: string, to: string): void {
     this.linkOf(from, to).cut(fault)
   }
 
-  /** Ends all cuts of this fault. */
+  /** Restores all links that this fault has cut. */
   restore(fault: number): void {
     for (const link of this.#links) link?.restore(fault)
   }
@@ -82,7 +87,10 @@ export class Network {
     return this.#links.filter((link) => link !== undefined)
   }
 
-  /** As if it were sent sooner or later by so much; never so much sooner that it takes less than without a delay. */
+  /**
+   * Draws a message's jitter. A negative jitter never exceeds the added delay, so a message is never faster than on a
+   * healthy link.
+   */
   #jitterUs({ delayUs, jitterUs = 0 }: LinkQuality): number {
     return jitterUs === 0 ? 0 : this.#jitters.integer(-Math.min(jitterUs, delayUs), jitterUs)
   }

@@ -1,35 +1,39 @@
 /**
- * Whoever looks on in the simulated world: monitors, recorders, tests. Told after the fact; hearing it changes nothing, and
- * what nobody asks for is not computed.
- * `timeUs` is the world's own time, from the cluster's creation; nothing told is to be changed.
+ * Observers, such as monitors, recorders and tests, are notified after each simulator event. Observing does not affect
+ * the run, and observers must not modify the values that they receive. `timeUs` is the simulator time since the cluster
+ * was created.
  */
 import type { ClientRequest, Completion } from '../../contracts/client.ts'
 import type { SimEvent } from '../../contracts/sim-system.ts'
 
-/** How a node's process ended: by a fault, or by itself. */
+/** The way in which a node's process ended: by a kill, by a power loss, or by exiting itself. */
 export type Ending = 'kill' | 'power' | 'exit'
 
 /**
- * - cut: by a grudge, on arrival. quality: of the link, when it was sent. rule: a message rule drops it.
- * - dead: the receiver did not run or had been restarted since. full: more waits at it than has room.
+ * The reasons why a message can be lost:
+ * - cut: a partition dropped it on arrival.
+ * - dead: the receiver was not running, or had restarted since the message was sent.
+ * - quality: a degraded link dropped it when it was sent.
+ * - rule: a message rule dropped it.
+ * - full: the buffer of a paused receiver or a clogged link was full.
  */
 export type Loss = 'cut' | 'dead' | 'quality' | 'rule' | 'full'
 
 export type SimObserver = {
-  /** After each step of a node, its start included; the effects are carried out next. */
+  /** Called after each step of a node, including its start, and before the step's effects are executed. */
   step?(node: string, state: unknown, timeUs: number, event: SimEvent): void
   sent?(from: string, to: string, message: unknown, timeUs: number): void
-  /** Just before the receiver's step; to a paused node, when it is resumed. */
+  /** Called just before the receiver handles a message. For a paused node, that is when it resumes. */
   delivered?(from: string, to: string, message: unknown, timeUs: number): void
   lost?(from: string, to: string, message: unknown, timeUs: number, why: Loss): void
-  /** Before its start event. `life` counts its starts from 1. */
+  /** Called before a node handles its start event. `life` counts the node's starts from 1. */
   started?(node: string, timeUs: number, life: number): void
-  /** `reason`: its own word, where it ended itself. */
+  /** Called when a node's process ends. `reason` is the node's own explanation if it exited by itself. */
   ended?(node: string, timeUs: number, how: Ending, reason?: string): void
   paused?(node: string, timeUs: number): void
   resumed?(node: string, timeUs: number): void
-  /** A client's request reaches its node. */
+  /** Called when a client's request reaches its node. */
   requested?(node: string, request: number, body: ClientRequest, timeUs: number): void
-  /** A client is told. */
+  /** Called when a client receives the result of its request. */
   completed?(node: string, request: number, completion: Completion, timeUs: number): void
 }

@@ -1,6 +1,6 @@
 /**
- * Every knob of the simulated world in one record (after TigerBeetle's packet simulator). Together with the seed and the
- * system's settings it fixes a run bit for bit.
+ * Defines all parameters of the simulator, modelled on TigerBeetle's packet simulator. Together with the seed and the
+ * system's settings, they fix a run bit for bit.
  */
 import type { Settings } from '../../contracts/options.ts'
 import { refuseUnknown } from '../../core/nearest.ts'
@@ -9,48 +9,53 @@ import type { SimObserver } from './observer.ts'
 
 export type NetworkOptions = Latency & {
   /**
-   * - `fifo`: messages of a directed link arrive in the order sent, as on the TCP streams that real peers use; a late one
-   *   holds up those behind it.
-   * - `any`: each arrives after its own latency, as datagrams do.
+   * The delivery order on a directed link:
+   * - `fifo`: messages arrive in the order sent, as on TCP, so a late message holds up those behind it.
+   * - `any`: each message arrives after its own latency, as datagrams do.
    */
   readonly order: 'fifo' | 'any'
-  /** Links with latencies of their own, such as 'n1->n3': nodes that are far away. */
+  /** The links that have their own latency, by names such as 'n1->n3', for simulating distant nodes. */
   readonly far: { readonly [link: string]: Latency }
 }
 
-/** Latency of a sync. A node's syncs are under way at once, and end in the order in which they were asked for. */
+/**
+ * The latency of a disk sync. A node's syncs run concurrently, but finish in the order in which they were requested.
+ */
 export type DiskOptions = Latency & {
-  /** What is written at once and survives a loss of power whole or not. Default: drawn from 512 B to 4 KiB. */
+  /** The size of the unit that the disk writes atomically. By default it is drawn from 512 B to 4 KiB. */
   readonly sectorBytes?: number
 }
 
 export type ClockOptions = {
-  /** Each node's clock shows at first up to so much, drawn. */
+  /** Each node's monotonic clock starts at a random value up to this maximum. */
   readonly offsetUsMax: number
 }
 
 export type SimOptions = {
-  /** Number of nodes, named n1, n2, ... */
+  /** The number of nodes. They are named n1, n2 and so on. */
   readonly nodes: number
-  /** The system's settings, complete. */
+  /** Every setting of the system, with defaults filled in. */
   readonly settings: Settings
-  /** An integer; fixes every draw of the world. */
+  /** The integer seed that determines all of the simulator's random choices. */
   readonly seed: number
-  /** Links between nodes. Default: at least 200 us, 600 us on average, fifo. */
+  /** The links between nodes. By default they are FIFO, with a latency of at least 200 us and 600 us on average. */
   readonly network?: Partial<NetworkOptions>
-  /** Between a client and its node, each way; never cut by grudges. Default: at least 100 us, 300 us on average. */
+  /**
+   * The one-way latency between a client and its node, which partitions never cut. The default is at least 100 us and
+   * 300 us on average.
+   */
   readonly clients?: Partial<Latency>
-  /** Default: a sync takes at least 100 us, 500 us on average. */
+  /** The nodes' disks. By default a sync takes at least 100 us and 500 us on average. */
   readonly disk?: Partial<DiskOptions>
-  /** Default: offsets of up to 1000 s. */
+  /** The nodes' monotonic clocks. By default they start with offsets of up to 1000 s. */
   readonly clocks?: Partial<ClockOptions>
-  /** When a process that ended itself is started again, as by a supervisor. Default 1 s. */
+  /** The delay after which a simulated supervisor restarts a process that exited by itself. The default is 1 s. */
   readonly restartAfterExitUs?: number | 'never'
-  /** Whether what the nodes say is kept, where it can be understood: `messages` and evidence have it. Default true. */
+  /** If true (the default), the nodes' Raft messages are recorded for `messages` and the evidence. */
   readonly keepTrace?: boolean
-  /** Hears of everything that happens, in order. Default: nobody. */
+  /** An observer that is notified of every simulator event, in order. */
   readonly observe?: SimObserver
-  /** Most events that may be queued at once. Default 4 000 000. */
+  /** The most events that may be queued at once. The default is 4 000 000. */
   readonly eventQueueMax?: number
 }
 
@@ -68,7 +73,7 @@ const OPTIONS: { readonly [name in keyof SimOptions]-?: 1 } = {
   eventQueueMax: 1,
 }
 
-/** Throws UsageError UNKNOWN_OPTION for a knob that there is not, in any group. */
+/** Throws UsageError UNKNOWN_OPTION for an unknown simulator option, including those in nested groups. */
 export function refuseUnknownKnobs(options: SimOptions): void {
   refuseUnknown('a simulated cluster', options, OPTIONS)
   const { network = {}, clients = {}, disk = {}, clocks = {} } = options

@@ -1,24 +1,28 @@
 /**
- * Which bytes of a file a loss of power takes: those of sectors whose unsynced versions did not get to the platter. Each
- * sector comes through or not by itself, at any of the versions written to it since the sync; the very last write may be
- * torn within a sector (after TigerBeetle's storage and "All File Systems Are Not Created Equal", OSDI 2014).
- * Pure but for the stream.
+ * Decides which unsynced bytes of a file a power loss destroys. Each sector survives or is lost independently, in any
+ * of the versions written to it since the last sync. The very last write may be torn within a sector. This follows
+ * TigerBeetle's storage simulator and "All File Systems Are Not Created Equal" (OSDI 2014).
  */
 import type { Random } from '../../core/random.ts'
 
-/** Bytes from `from` to before `to`. */
+/** A range of bytes from `from` (inclusive) to `to` (exclusive). */
 export type ByteRange = { readonly from: number; readonly to: number }
 
 export type PowerLoss = {
   readonly random: Random
   readonly sectorBytes: number
-  /** Of 4: how likely each unsynced sector and name comes through; with all 4 as it was last. */
+  /**
+   * The probability, in quarters, that an unsynced sector or file name survives. At 4, each sector survives in its
+   * latest version.
+   */
   readonly keepOf4: number
 }
 
 const EVERYTHING = 4
 
-/** Draws how much comes through: nothing, everything, or about a quarter to three quarters. */
+/**
+ * Draws the severity of a power loss: none, all, or about a quarter to three quarters of the unsynced data survives.
+ */
 export function drawPowerLoss(random: Random, sectorBytes: number): PowerLoss {
   return { random, sectorBytes, keepOf4: random.pick([0, 0, 1, 2, 3, EVERYTHING]) }
 }
@@ -27,7 +31,9 @@ export function comesThrough({ random, keepOf4 }: PowerLoss): boolean {
   return random.integer(1, 4) <= keepOf4
 }
 
-/** Ranges lost, in order and apart. `writes`: where the file ended after each write since `syncedTo`, ascending. */
+/**
+ * Returns the lost byte ranges, sorted and disjoint. `writes` has the file's length after each write since `syncedTo`.
+ */
 export function unsyncedLosses(
   syncedTo: number,
   writes: readonly number[],
@@ -67,7 +73,7 @@ function tailLosses(syncedTo: number, writes: readonly number[], loss: PowerLoss
   return torn(writes.at(-2) ?? syncedTo, end, lost, loss)
 }
 
-/** The last write, from `from` to `to`, may end anywhere. */
+/** Tears the last write, which spans `from` to `to`, at a random byte in one case out of four. */
 function torn(from: number, to: number, lost: ByteRange[], { random }: PowerLoss): ByteRange[] {
   if (random.integer(0, 3) > 0) return lost
   const at = random.integer(from, to - 1)
@@ -79,7 +85,7 @@ function firstLost(lost: readonly ByteRange[], at: number): number {
   return across?.from ?? at
 }
 
-/** The parts of the range that lie in one sector each. */
+/** Splits a byte range at sector boundaries. */
 function sectorsOf(from: number, to: number, sectorBytes: number): ByteRange[] {
   const parts: ByteRange[] = []
   for (let at = from; at < to; ) {

@@ -1,11 +1,11 @@
-/** The process port of the simulator. A measurement asks the processes themselves. */
+/** The simulator's port for process faults. It verifies a fault by reading the state of the simulated processes. */
 import type { Measurement, PortCheck, PortStep } from '../../contracts/ports.ts'
 import { requireNodes } from './port-names.ts'
 
 type ProcessStep = Extract<PortStep, { port: 'process' }>
 type ProcessCheck = Extract<PortCheck, { port: 'process' }>
 
-/** What can be done to a node's process, and asked of it. */
+/** The actions on a simulated node's process, and a query for its state. */
 export type Processes = {
   readonly [Do in ProcessStep['do']]: (node: string) => void
 } & { readonly state: (node: string) => ProcessCheck['state'] }

@@ -1,7 +1,6 @@
 /**
- * One simulated node: its server process with the volatile state while it runs, its timers, clock and disk. A killed process
- * forgets its state; clock and disk are the machine's, and its random stream continues where it was.
- * Executes no effects; that is the world's business.
+ * One simulated node, with its server process, timers, clocks and disk. A killed process loses its volatile state, but
+ * its clocks, disk and random stream continue. The effects of its steps are executed in effects.ts.
  */
 import type { SimEffect, SimEvent, SimNodeContext, SimSystem } from '../../contracts/sim-system.ts'
 import { InternalError } from '../../core/errors.ts'
@@ -19,13 +18,16 @@ export const NEVER = -1
 
 export class Process {
   readonly name: string
-  /** Numbers the nodes from 0. */
+  /** The node's index, counted from 0. */
   readonly number: number
-  /** Counts its starts: a message sent to one life never reaches the next, as on a connection. */
+  /**
+   * The number of times the process has started. As with a TCP connection, a message sent to one incarnation never
+   * reaches the next.
+   */
   life = 0
-  /** When a supervisor starts it again, or NEVER. */
+  /** The time at which the simulated supervisor will restart the process, or NEVER. */
   restartsAtUs = NEVER
-  /** It stands still; what comes waits in `waiting`. */
+  /** True while the process is paused. Its events are queued in `waiting` meanwhile. */
   isPaused = false
   waiting: NodeEvent[] = []
   readonly clock: NodeClock
@@ -34,10 +36,10 @@ export class Process {
   readonly syncs: Syncs
   timers: Timers
   readonly #system: SimSystem
-  /** One object for all steps: a step keeps nothing of it. */
+  /** All steps reuse this context object, so a step must not keep a reference to it. */
   readonly #context: { -readonly [Field in keyof SimNodeContext]: SimNodeContext[Field] }
   #running: { state: unknown } | undefined
-  /** True time of the present step. */
+  /** The true time of the current step. */
   #stepUs = 0
 
   constructor(number: number, nodes: readonly string[], system: SimSystem, options: SimOptions, root: Random) {
@@ -67,18 +69,18 @@ export class Process {
     return this.isPaused ? 'paused' : 'running'
   }
 
-  /** It runs and does not stand still. */
+  /** True if the process is running and not paused. */
   get isAwake(): boolean {
     return this.#running !== undefined && !this.isPaused
   }
 
-  /** Its volatile state. Must be running. */
+  /** The process's volatile state. The process must be running. */
   get state(): unknown {
     if (this.#running === undefined) throw notRunning(this.name)
     return this.#running.state
   }
 
-  /** Begins a new life; its start event comes next, and makes its state. */
+  /** Begins a new incarnation of the process. Its start event must follow, and creates its state. */
   begin(nowUs: number): void {
     this.life++
     this.restartsAtUs = NEVER
@@ -89,7 +91,7 @@ export class Process {
     this.#running = { state: undefined }
   }
 
-  /** Answers what waited while it stood still. */
+  /** Ends the process, and returns the events that were waiting for it while it was paused. */
   end(): readonly NodeEvent[] {
     this.timers.cancelAll()
     this.#running = undefined
@@ -99,7 +101,7 @@ export class Process {
     return waiting
   }
 
-  /** Lets one event happen to it. Must be running. Throws NodeThrew where the system's own code throws. */
+  /** Passes one event to the running process and returns its effects. Throws NodeThrew if the system's code throws. */
   step(event: SimEvent, nowUs: number): readonly SimEffect[] {
     const running = this.#running
     if (running === undefined) throw notRunning(this.name)

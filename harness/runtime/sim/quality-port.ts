@@ -1,14 +1,16 @@
-/** The port of link qualities of the simulator. A measurement asks what the next message will meet. */
+/**
+ * The simulator's port for degraded links. It verifies a fault by reading the quality that the next message would get.
+ */
 
 import type { Measurement } from '../../contracts/ports.ts'
 import { isAsBad, type LinkQuality, type QualityCheck, type QualityStep } from '../../core/faults/link-quality.ts'
 import { pairName, pairsOf } from './port-names.ts'
 
-/** Links by sender and receiver. `changed`: after all links that a step is about. */
+/** Controls the quality of simulated links. `changed` must be called after a step has updated all its links. */
 export type Qualities = {
   readonly worsen: (fault: number, from: string, to: string, quality: LinkQuality) => void
   readonly recover: (fault: number) => void
-  /** Undefined: it is good. */
+  /** Returns the link's degradation, or undefined if it is healthy. */
   readonly quality: (from: string, to: string) => LinkQuality | undefined
   readonly changed: () => void
 }

@@ -1,12 +1,12 @@
 /**
- * Syncs of one node that are under way: when each ends, and how. They end in the order in which they were asked for.
- * Faults are kept by number, so that each can be ended by itself.
+ * Tracks one simulated node's pending disk syncs, and decides when and how each ends. They end in the order in which
+ * they were requested. Disk faults are stored by id, so that each can be ended separately.
  */
 import type { Random } from '../../core/random.ts'
 import type { Cover, Disk } from './disk.ts'
 import { drawLatencyUs, type Latency } from './latency.ts'
 
-/** `lies`: it is answered and does nothing. */
+/** The result of a sync. `lies` means that it is acknowledged without making anything durable. */
 export type SyncEnd = 'durable' | 'fails' | 'lies'
 
 export type Sync = {
@@ -14,7 +14,10 @@ export type Sync = {
   readonly life: number
   readonly cover: Cover
   readonly end: SyncEnd
-  /** The machine lost power, or its process was killed before the kernel had begun. */
+  /**
+   * True if the sync will never finish, because the machine lost power or the process was killed before the kernel
+   * began it.
+   */
   isAbandoned: boolean
 }
 
@@ -23,10 +26,10 @@ export class Syncs {
   readonly #latency: Latency
   readonly #random: Random
   readonly #underWay = new Set<Sync>()
-  /** Microseconds added, by fault; the worst counts. */
+  /** The microseconds that each fault adds to a sync. The largest value applies. */
   readonly #slowBy = new Map<number, number>()
   readonly #liars = new Set<number>()
-  /** Faults that make the next sync fail, and whether one has. */
+  /** The faults that make the next sync fail, each marked by whether that failure has happened yet. */
   readonly #failing = new Map<number, 'next' | 'did'>()
   #lastEndUs = 0
 
@@ -36,7 +39,7 @@ export class Syncs {
     this.#random = random
   }
 
-  /** Answers the sync, and the time at which `finish` must be called. */
+  /** Starts a sync, and returns it with the time at which `finish` must be called. */
   begin(ticket: number, life: number, cover: Cover, nowUs: number): { readonly sync: Sync; readonly endUs: number } {
     const sync: Sync = { ticket, life, cover, end: this.#nextEnd(), isAbandoned: false }
     const latencyUs = drawLatencyUs(this.#random, this.#latency) + this.slowUs
@@ -51,18 +54,20 @@ export class Syncs {
     if (sync.end !== 'lies') this.#disk.synced(sync.cover, sync.end === 'fails')
   }
 
-  /** The process that asked is killed: what the kernel has begun it ends, as nobody can tell. */
+  /**
+   * Abandons each pending sync of a killed process with probability 1/2, since the kernel may or may not have begun it.
+   */
   orphan(): void {
     for (const sync of this.#underWay) if (this.#random.integer(0, 1) === 0) this.#abandon(sync)
   }
 
-  /** The machine loses power. */
+  /** Abandons all pending syncs, because the machine has lost power. */
   abandonAll(): void {
     for (const sync of this.#underWay) this.#abandon(sync)
     this.#lastEndUs = 0
   }
 
-  /** Microseconds that every sync takes longer. */
+  /** The extra microseconds that every sync currently takes. */
   get slowUs(): number {
     if (this.#slowBy.size === 0) return 0
     return Math.max(0, ...this.#slowBy.values())
@@ -72,7 +77,7 @@ export class Syncs {
     this.#slowBy.set(fault, delayUs)
   }
 
-  /** Until it is reset, syncs are answered at once and do nothing. */
+  /** Makes syncs succeed at once without persisting anything, until this fault is reset. */
   lie(fault: number): void {
     this.#liars.add(fault)
   }
@@ -81,15 +86,15 @@ export class Syncs {
     this.#failing.set(fault, 'next')
   }
 
-  /** Ends what this fault does, and what it has not done yet. */
+  /** Ends this fault, including a sync failure that has not happened yet. */
   reset(fault: number): void {
     this.#slowBy.delete(fault)
     this.#liars.delete(fault)
     this.#failing.delete(fault)
   }
 
-  /** What this fault does to syncs, in words; undefined if nothing. */
-  sufferingOf(fault: number): string | undefined {
+  /** Describes this fault's effect on syncs, or returns undefined if it has none. */
+  effectOf(fault: number): string | undefined {
     const slowUs = this.#slowBy.get(fault)
     if (slowUs !== undefined) return `slower by ${slowUs} us`
     if (this.#liars.has(fault)) return 'lying'

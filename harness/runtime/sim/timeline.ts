@@ -1,6 +1,6 @@
 /**
- * The one clock and the one queue of the simulated world, and the hash of what has happened.
- * True time, in whole microseconds since the world was made.
+ * Holds the simulator's clock, its event queue and the hash of past events. The clock is true time, in whole
+ * microseconds since the simulation began.
  */
 import { invariant } from '../../core/errors.ts'
 import { EventHash } from './event-hash.ts'
@@ -11,16 +11,16 @@ import type { Process } from './process.ts'
 export class Timeline {
   readonly hash = new EventHash()
   nowUs = 0
-  /** Events that have happened. */
+  /** The number of events processed so far. */
   count = 0
   readonly #events: EventHeap<WorldEvent>
 
-  /** `maximum`: most events that may be queued at once. */
+  /** `maximum` limits how many events may be queued at once. */
   constructor(maximum: number | undefined) {
     this.#events = new EventHeap(maximum)
   }
 
-  /** At a time that has passed it happens now, after what is queued for now. */
+  /** Queues an event. An event with a past time happens now, after those already queued for now. */
   push(timeUs: number, event: WorldEvent): void {
     this.#events.push(Math.max(timeUs, this.nowUs), event)
   }
@@ -30,8 +30,8 @@ export class Timeline {
   }
 
   /**
-   * The next event that is not a leftover, with the clock moved to it; undefined if there is none. Leftovers neither count
-   * nor move the clock.
+   * Returns the next event and moves the clock to it, or returns undefined if there is none. Obsolete events
+   * (`isLeftover`) are skipped without being counted or moving the clock.
    */
   next(isLeftover: (event: WorldEvent, timeUs: number) => boolean): WorldEvent | undefined {
     for (;;) {
@@ -46,7 +46,7 @@ export class Timeline {
     }
   }
 
-  /** Goes into the hash; `digest` tells apart what is of one kind, at one node and time. */
+  /** Adds an event to the hash. `digest` distinguishes events of the same kind at the same node and time. */
   happened(kind: number, process: Process, digest: number): void {
     this.hash.event(this.nowUs, kind, process.number, digest)
   }

@@ -1,8 +1,8 @@
 /**
- * Named timers of one node's life. Nodes move their timers at nearly every message, so a timer keeps at most one useful
- * event queued: moved later, it is queued anew only when the early event comes up.
- * Deadlines are by the node's own clock, queued events by true time. Dropped whole when the node is
- * killed; events still queued for them then mean nothing.
+ * The named timers of one incarnation of a simulated node. Nodes reset their timers at nearly every message, so each
+ * timer keeps at most one valid event queued. A postponed timer is queued again only when its earlier event comes up.
+ * Deadlines are by the node's own clock, and queued events by true time. A kill discards all timers, and their queued
+ * events are then ignored.
  */
 import type { NodeClock } from './clock.ts'
 
@@ -10,11 +10,11 @@ const NEVER = -1
 
 export type Timer = {
   readonly name: string
-  /** Position among the timers of this life, in the order of their first setting. */
+  /** The timer's index, in the order in which this incarnation first set its timers. */
   readonly number: number
-  /** When it is due by the node's clock, or NEVER. */
+  /** The time at which the timer is due by the node's clock, or NEVER. */
   deadlineUs: number
-  /** True time of the queued event that counts, or NEVER; others are leftovers. */
+  /** The true time of the timer's valid queued event, or NEVER. Its other queued events are obsolete. */
   queuedUs: number
 }
 
@@ -26,7 +26,7 @@ export class Timers {
     this.#clock = clock
   }
 
-  /** Moves the timer; answers the timer if an event must be queued for it at its `queuedUs`. */
+  /** Sets the timer's deadline. Returns the timer if the caller must queue an event for it at `queuedUs`. */
   set(name: string, deadlineUs: number): Timer | undefined {
     let timer = this.#timers.get(name)
     if (timer === undefined) {
@@ -46,14 +46,14 @@ export class Timers {
     for (const timer of this.#timers.values()) timer.deadlineUs = NEVER
   }
 
-  /** The clock has changed: answers the timers for which an earlier event must be queued. */
+  /** Returns the timers that need an earlier event after the node's clock has changed. */
   afterClockChange(): readonly Timer[] {
     return [...this.#timers.values()].filter((timer) => timer.deadlineUs !== NEVER && this.#mustQueue(timer))
   }
 
   /**
-   * Its queued event has come up: `due`, `nothing` for a leftover or a cancelled timer, or the later time at which it must
-   * be queued again.
+   * Classifies a timer event that has come up. Returns `due`, or `nothing` if it is obsolete or cancelled, or the later
+   * time at which it must be queued again.
    */
   eventAt(timer: Timer, eventUs: number): 'due' | 'nothing' | { readonly againUs: number } {
     if (timer.queuedUs !== eventUs) return 'nothing'
@@ -67,7 +67,10 @@ export class Timers {
     return 'due'
   }
 
-  /** Whether it fires now; once only. A node that stood still may have moved it since it came up. */
+  /**
+   * Returns true, only once, if the timer fires now. A node that was paused may have reset the timer since its event
+   * came up.
+   */
   fires(timer: Timer, nowUs: number): boolean {
     if (timer.deadlineUs === NEVER || this.#clock.at(nowUs) < timer.deadlineUs) return false
     timer.deadlineUs = NEVER

@@ -1,22 +1,23 @@
 /**
- * Message rules on what arrives in the simulated world: the semantics of a real system's peer proxy, decided on arrival, so
- * that from the moment rules hold nothing gets through that they forbid.
- * Knows no network: whoever has a message brings the ways on.
+ * Applies message rules to simulated messages, with the same semantics as a real system's peer proxy. Rules are applied
+ * on arrival, so new rules also affect the messages that are already in flight.
  */
 import type { SimRaft } from '../../contracts/sim-system.ts'
 import { decide, type MessageAction, type MessageRule, rulesForHeld } from '../../core/faults/message-rule.ts'
 import type { MessageEvent } from './events.ts'
 import type { MessageTrace } from './message-trace.ts'
 
-/** Messages held on all links together; what comes when it is full is dropped, as by a full queue of a switch. */
+/**
+ * The most messages that rules can hold on all links together. Further messages are dropped, as by a full switch queue.
+ */
 const HELD_MAX = 10_000
 
 export type Ways = {
   readonly nowUs: () => number
-  /** Whether its receiver still lives and the link is open; if not, it is lost. */
+  /** Returns true if the receiver is still alive and the link is open. Otherwise it records the message as lost. */
   readonly canArrive: (event: MessageEvent) => boolean
   readonly deliver: (event: MessageEvent) => void
-  /** It arrives again after so many microseconds, and is decided on no more. */
+  /** Delivers the message after this many microseconds, without applying the rules to it again. */
   readonly later: (event: MessageEvent, afterUs: number) => void
   readonly lose: (event: MessageEvent) => void
 }
@@ -38,7 +39,10 @@ export class Traffic {
     return this.#rules
   }
 
-  /** All links at once; what is no longer held continues now, in the order in which it came. */
+  /**
+   * Replaces the rules on all links at once. Messages that the new rules no longer hold continue now, in their original
+   * order.
+   */
   set rules(rules: readonly MessageRule[]) {
     this.#rules = rules
     const held = this.#held
@@ -51,13 +55,13 @@ export class Traffic {
     }
   }
 
-  /** A message has come over an open link. */
+  /** Applies the rules to a message that has arrived over an open link. */
   arrive(event: MessageEvent): void {
     if (this.#rules.length === 0) this.#pass(event, 'passed')
     else this.#carryOut(this.#decide(event), event, 'passed')
   }
 
-  /** A partition, a dead receiver or a bad link took it. */
+  /** Records in the trace that a message was lost to a partition, a dead receiver or a degraded link. */
   noteLost({ from, to, message }: MessageEvent, fate: 'link-cut' | 'dropped'): void {
     this.#trace?.note(this.#ways.nowUs(), from.name, to.name, message, fate)
   }

@@ -1,6 +1,6 @@
 /**
- * The wall clock port of the simulator. Measuring is not remembering: a check reads the clocks, now and at moments to come,
- * and compares with a ledger of what was asked for, which is kept apart.
+ * The simulator's port for wall clock faults. To verify a fault, it reads the clocks now and at future times, and
+ * compares them with a separate ledger of the requests.
  */
 
 import type { Measurement } from '../../contracts/ports.ts'
@@ -14,12 +14,12 @@ import {
 import type { Json } from '../../core/json.ts'
 import { requireNodes } from './port-names.ts'
 
-/** Times are the world's, in microseconds. */
+/** Controls the simulated wall clocks. Times are simulator times in microseconds. */
 export type WallClocks = {
   readonly nowUs: () => number
   readonly set: (node: string, fault: number, skew: WallSkew) => void
   readonly reset: (node: string, fault: number) => void
-  /** How far the clock is off at that time, if nothing is changed. */
+  /** Returns the offset that the node's wall clock will have at this time, if no fault begins or ends before. */
   readonly offsetUs: (node: string, timeUs: number) => number
 }
 
@@ -30,7 +30,7 @@ const SECOND_US = 1_000_000
 export class WallClockPort {
   readonly #nodes: readonly string[]
   readonly #clocks: WallClocks
-  /** By fault. */
+  /** The requested skews, by fault id. */
   readonly #ledger = new Map<number, Asked>()
 
   constructor(nodes: readonly string[], clocks: WallClocks) {
@@ -50,7 +50,7 @@ export class WallClockPort {
     for (const node of nodes) this.#clocks.set(node, fault, skew)
   }
 
-  /** The detail: how far each clock is off, and how far it will be a second from now. */
+  /** Verifies a wall clock fault. The detail has each clock's offset now and a second from now. */
   measure({ fault, nodes, skew }: WallClockCheck): Measurement {
     requireNodes(this.#nodes, nodes)
     const nowUs = this.#clocks.nowUs()
@@ -69,7 +69,7 @@ export class WallClockPort {
     return { offsetMs: offsetMs(nowUs), inASecondMs: offsetMs(nowUs + SECOND_US) }
   }
 
-  /** What other faults than this were to do to the node's clock. */
+  /** Returns the skews that all other faults requested for this node's clock. */
   #othersAt(node: string, fault: number): readonly SkewSince[] {
     return [...this.#ledger]
       .filter(([other, { nodes }]) => other !== fault && nodes.includes(node))

@@ -1,7 +1,7 @@
 /**
- * The simulated world: one clock, one queue of events, and what happens at each. Deterministic: the seed, the system, its
- * settings and the calls made from outside fix every byte of what follows.
- * Knows no particular system; the contract towards runs is cluster.ts's, this is the machine below it.
+ * The World is the simulator's core: it takes events from the queue and dispatches them. It is deterministic, so the
+ * seed, the system, its settings and the calls from outside fix every byte of the result. cluster.ts wraps it in the
+ * interface that runs use.
  */
 
 import type { ClientRequest, Completion } from '../../contracts/client.ts'
@@ -16,13 +16,15 @@ import { carryOut } from './effects.ts'
 import { EVENT_KINDS, type NodeEvent, type WorldEvent } from './events.ts'
 import { Machines } from './machines.ts'
 import { Network } from './network.ts'
-import { errorWords, type NodeCrash, NodeThrew } from './node-crash.ts'
+import { errorText, type NodeCrash, NodeThrew } from './node-crash.ts'
 import type { SimObserver } from './observer.ts'
 import { clientOptions, networkOptions, type SimOptions } from './options.ts'
 import { Process } from './process.ts'
 import { Timeline } from './timeline.ts'
 
-/** Messages that wait at a node that stands still; its sockets' buffers hold no more. */
+/**
+ * The most events that can wait at a paused node before further messages are lost, as when its socket buffers are full.
+ */
 const WAITING_MAX = 10_000
 
 export class World {
@@ -39,7 +41,7 @@ export class World {
   readonly #processes: readonly Process[]
   readonly #byName: ReadonlyMap<string, Process>
 
-  /** All nodes are started at time 0. */
+  /** Creates the simulation and starts all nodes at time 0. */
   constructor(system: SimSystem, options: SimOptions) {
     this.system = system
     const root = Random.stream(options.seed, 'sim')
@@ -65,7 +67,7 @@ export class World {
     for (const process of this.#processes) this.machines.start(process)
   }
 
-  /** Throws PluginError UNKNOWN_NODE. */
+  /** Returns the named node's process, or throws PluginError UNKNOWN_NODE. */
   process(node: string): Process {
     const process = this.#byName.get(node)
     if (process === undefined)
@@ -73,22 +75,25 @@ export class World {
     return process
   }
 
-  /** States of the running nodes, in the nodes' order; of those that stand still, too. */
+  /** Returns the states of the running nodes, including paused ones, in node order. */
   states(): ReadonlyMap<string, unknown> {
     return statesOf(this.#processes.filter((process) => process.isRunning))
   }
 
-  /** States of the nodes that would answer: those that run and do not stand still. */
+  /** Returns the states of the nodes that are running and not paused. */
   awakeStates(): ReadonlyMap<string, unknown> {
     return statesOf(this.#processes.filter((process) => process.isAwake))
   }
 
-  /** A client sends a request to its node; see SimCluster.invoke. */
+  /** Sends a client's request to its node. See SimCluster.invoke. */
   invoke(node: string, request: ClientRequest, deadlineMs: number, done: (completion: Completion) => void): void {
     this.clients.invoke(this.process(node), request, deadlineMs, done)
   }
 
-  /** Who sits at the node asks it; undefined if it does not answer in the same step. It must run, and not stand still. */
+  /**
+   * Sends an operator's request directly to a node, which must be running and not paused. Returns undefined if the node
+   * does not answer in the same step.
+   */
   ask(node: string, request: ClientRequest): Completion | undefined {
     let answer: Completion | undefined
     const call = this.clients.direct(this.process(node), request, (completion) => {
@@ -106,7 +111,7 @@ export class World {
     this.machines.exit(process, reason)
   }
 
-  /** Lets the next event happen; false if there is none. */
+  /** Processes the next event, or returns false if there is none. */
   advance(): boolean {
     const event = this.timeline.next(this.#isLeftover)
     if (event === undefined) return false
@@ -151,10 +156,10 @@ export class World {
         if (this.clientLinks.passes(event)) this.#reach(event.call.process, event)
         break
       case 'completion':
-        this.clients.tell(event.call, event.completion)
+        this.clients.deliverResult(event.call, event.completion)
         break
       case 'deadline':
-        this.clients.tell(event.call)
+        this.clients.deliverResult(event.call)
         break
       case 'restart':
         this.machines.start(event.process)
@@ -165,7 +170,7 @@ export class World {
     }
   }
 
-  /** The event has come to the node; one that stands still takes it later. */
+  /** Hands an event to its node, or queues it if the node is paused. */
   #reach(process: Process, event: NodeEvent): void {
     if (!process.isPaused) this.#handle(process, event)
     else if (event.type !== 'message' || process.waiting.length < WAITING_MAX) process.waiting.push(event)
@@ -211,10 +216,13 @@ export class World {
     carryOut(this, process, effects)
   }
 
-  /** As an unhandled error ends a real process: what was handed to the disk stays, and a supervisor starts it again. */
+  /**
+   * Treats an exception like an unhandled error in a real process. The process exits, its written data stays, and the
+   * supervisor restarts it.
+   */
   #crashed(process: Process, event: SimEvent['type'], error: unknown): void {
     this.crashes.push({ node: process.name, event, timeUs: this.timeline.nowUs, error })
-    this.exit(process, errorWords(error))
+    this.exit(process, errorText(error))
   }
 
   #ended(process: Process, waiting: readonly NodeEvent[]): void {

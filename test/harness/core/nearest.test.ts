@@ -22,7 +22,7 @@ describe('spelling help', () => {
     ['', undefined],
   ])('for %j proposes %j', (got, proposed) => expect(nearestName(got, ['kill', 'partition'])).toBe(proposed))
 
-  it('says what is legal, and the nearest name only if one is near', () => {
+  it('lists the valid names in the error, and suggests one only if it is close', () => {
     expect(unknownName('UNKNOWN_X', 'x', 'kil', ['kill', 'pause'])).toMatchObject({
       code: 'UNKNOWN_X',
       exitCode: 2,

@@ -14,17 +14,17 @@ describe('a size', () => {
     ['100b', 100],
   ])('%j is %i bytes', (text, bytes) => expect(parseBytes(text)).toBe(bytes))
 
-  it.each(['', '512', 'm', '-1g', '2t', '0g', '1e3m', '99999999g'])('%j is none', (text) =>
+  it.each(['', '512', 'm', '-1g', '2t', '0g', '1e3m', '99999999g'])('%j is rejected as invalid', (text) =>
     expect(parseBytes(text)).toBeUndefined(),
   )
 
-  it('is read back as it was written', () => {
+  it('is parsed back to the same number of bytes after formatting', () => {
     fc.assert(fc.property(fc.integer({ min: 1, max: 2 ** 45 }), (bytes) => parseBytes(formatBytes(bytes)) === bytes))
     expect([formatBytes(2 ** 31), formatBytes(1.5 * 2 ** 30), formatBytes(1_000)]).toEqual(['2g', '1536m', '1000b'])
   })
 })
 
-it('limits that nobody set have their defaults, which the help states', () => {
+it('unset node limits get the defaults that the help text states', () => {
   expect(limitsInForce({ logBytes: 5 })).toEqual({ processes: DEFAULT_LIMITS.processes, logBytes: 5 })
   expect(LIMITS_HELP.processes).toContain(`(default: ${DEFAULT_LIMITS.processes})`)
   expect(LIMITS_HELP.log).toContain(`(default: ${formatBytes(DEFAULT_LIMITS.logBytes)})`)

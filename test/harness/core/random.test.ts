@@ -6,7 +6,7 @@ function draws(random: Random, count = 5): number[] {
 }
 
 describe('random streams', () => {
-  it('draw the same numbers for the same seed and name, in every version: replays depend on it', () => {
+  it('draw the same numbers for the same seed and name in every version, which replays depend on', () => {
     expect(draws(Random.stream(7, 'schedule'))).toEqual(draws(Random.stream(7, 'schedule')))
     expect(draws(Random.stream(7, 'schedule'))).toEqual([488_757, 507_940, 645_125, 980_203, 956_248])
   })
@@ -23,14 +23,14 @@ describe('random streams', () => {
     expect(draws(parent.stream('child'))).toEqual(before)
   })
 
-  it('continue from a copy as from the original', () => {
+  it('draw the same numbers from a copy as from the original', () => {
     const random = Random.stream(1, 'x')
     draws(random)
     const copy = random.copy()
     expect(draws(copy)).toEqual(draws(random))
   })
 
-  it('draw integers from both bounds on', () => {
+  it('draw integers from a range that includes both bounds', () => {
     const random = Random.stream(3, 'bounds')
     expect([...new Set(Array.from({ length: 200 }, () => random.integer(2, 4)))].sort()).toEqual([2, 3, 4])
     expect(random.integer(9, 9)).toBe(9)
@@ -43,7 +43,7 @@ describe('random streams', () => {
     expect(Math.abs(fractions.reduce((sum, fraction) => sum + fraction) / 1_000 - 0.5)).toBeLessThan(0.05)
   })
 
-  it('shuffle without losing an item or touching the array given', () => {
+  it('shuffle without losing an item or modifying the input array', () => {
     const items = [1, 2, 3, 4, 5, 6, 7, 8]
     const shuffled = Random.stream(5, 'shuffle').shuffle(items)
     expect(items).toEqual([1, 2, 3, 4, 5, 6, 7, 8])

@@ -12,7 +12,7 @@ describe('secrets in a command', () => {
     ["client 'http://localhost/?token=abc&n=1'", "client 'http://localhost/?token=#&n=1'"],
     ["client -H 'Authorization: Bearer a.b'", "client -H 'Authorization: Bearer #'"],
     ['TOKEN=abc client --token abc', 'TOKEN=# client --token #'],
-  ])('leave %s, and come back', (typed, hidden) => {
+  ])('are replaced by placeholders in %s, and can be restored', (typed, hidden) => {
     const environment = {}
     const stored = moveSecrets(typed, environment)
     expect(stored).toBe(hidden.replaceAll('#', '{secret:ORDEAL_SECRET_1}'))
@@ -24,9 +24,9 @@ describe('secrets in a command', () => {
   it.each([
     'client --password "$PW" --token=$(cat file) redis://:$PW@localhost',
     'client --no-password --bypass cache --password-file /etc/pw http://localhost:80/a@b',
-  ])('are not in %s', (typed) => expect(moveSecrets(typed, { PWD: '/work' })).toBe(typed))
+  ])('are not falsely detected in %s', (typed) => expect(moveSecrets(typed, { PWD: '/work' })).toBe(typed))
 
-  it('have the name of the variable that holds them', () => {
+  it('are replaced by the name of the environment variable that holds them', () => {
     const environment = { A_TOKEN: 'a.cd', B_TOKEN: 'a.cde' }
     expect(hideSecrets('a.cde a.cd abcd', environment)).toBe('{secret:B_TOKEN} {secret:A_TOKEN} abcd')
   })
@@ -34,7 +34,7 @@ describe('secrets in a command', () => {
 
 it.each([
   ['its error', `read line; echo '{"id":1,"type":"fail","error":"'$DB_PASSWORD'"}'`],
-  ['its last words', 'read line; echo $DB_PASSWORD >&2'],
+  ['its stderr before exiting', 'read line; echo $DB_PASSWORD >&2'],
 ])('a secret that a client prints in %s is not recorded', async (_, script) => {
   const client = new CommandClient(
     ['sh', '-c', script],

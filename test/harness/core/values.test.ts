@@ -31,12 +31,12 @@ describe('errors', () => {
     })
   })
 
-  it('have empty facts, and neither hint nor cause, where none were given', () => {
+  it('have empty facts and no hint or cause unless those were given', () => {
     const error = new UsageError('CODE', 'what')
     expect([error.facts, error.hint, 'cause' in error]).toEqual([{}, undefined, false])
   })
 
-  it('are thrown by an invariant that does not hold, and by none that does', () => {
+  it('are thrown by invariant() only if its condition is false', () => {
     expect(() => invariant(1 < 2, 'order')).not.toThrow()
     expect(() => invariant(2 < 1, 'order', { got: 2 })).toThrow(
       expect.objectContaining({ code: 'INVARIANT', message: 'broken invariant: order', facts: { got: 2 } }),
@@ -59,7 +59,7 @@ describe('ops', () => {
         value: { fault: 0, phase: 'healed', target: 'one', nodes: [], detail: null },
       },
     ],
-  ])('of a %s are told from the others', (kind, op) => {
+  ])('of a %s are distinguished from the other kinds of op', (kind, op) => {
     expect({ client: isClientOp(op), phase: isPhaseOp(op), fault: isFaultOp(op) }).toEqual({
       client: kind === 'client',
       phase: kind === 'phase',

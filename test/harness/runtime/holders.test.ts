@@ -19,7 +19,9 @@ afterEach(async () => {
   vi.restoreAllMocks()
 })
 
-/** A service on one node. Only its first client gets `answer`; for later ones the lock is taken. */
+/**
+ * Starts a fake lock service on one node. Only its first client gets `answer`, and later clients find the lock taken.
+ */
 function start(answer: (request: ClientRequest) => Json) {
   const requests: ClientRequest[] = []
   let clients = 0
@@ -42,7 +44,7 @@ const fault = (what: 'kill' | 'start' | 'pause' | 'resume') =>
   cluster.ports.perform({ port: 'process', do: what, nodes: ['n1'] })
 const untilLeader = (leader: string | undefined) => expect.poll(() => cluster.leader?.(), WAIT).toBe(leader)
 
-it('a holder counts its lease from the request', async () => {
+it('a lock holder counts its lease from when it sent the request', async () => {
   start(() => {
     nowMs = 20
     return LOCK
@@ -51,7 +53,7 @@ it('a holder counts its lease from the request', async () => {
   expect(await ask('leads')).toMatchObject({ value: { token: 7, validMs: 10 } })
 })
 
-it('a paused holder renews nothing, and finishes its work when it resumes', async () => {
+it('a paused lock holder does not renew its lease, and finishes its pending write when it resumes', async () => {
   const requests = start(() => LOCK)
   await expect.poll(() => requests.at(-1), WAIT).toEqual({ f: 'renew', value: 7 })
   await fault('pause')
@@ -67,7 +69,7 @@ it('a paused holder renews nothing, and finishes its work when it resumes', asyn
   expect(requests).toContainEqual({ f: 'commit', value: { token: 7, value: 1, handle: 'key' } })
 })
 
-it('a killed holder loses its work', async () => {
+it('a killed lock holder does not continue work under its old token after a restart', async () => {
   start(() => LOCK)
   await untilLeader('n1')
   await fault('kill')
@@ -76,7 +78,7 @@ it('a killed holder loses its work', async () => {
   expect(await ask('act', 7)).toEqual({ type: 'ok', value: null })
 })
 
-it('a holder stops leading when a renewal is refused', async () => {
+it('a lock holder stops leading when a renewal is refused', async () => {
   let answer: Json = LOCK
   start(() => answer)
   await untilLeader('n1')
@@ -84,7 +86,7 @@ it('a holder stops leading when a renewal is refused', async () => {
   await untilLeader(undefined)
 })
 
-it('a lock without a TTL ends the run with the cause', async () => {
+it('a lock that is granted without a TTL ends the run with an error that quotes the answer', async () => {
   start(() => ({ token: 7 }))
   await sleep(0)
   await expect(ask('leads')).rejects.toThrow(`'campaign' returned {"token":7}`)

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import type { ClientRequest } from '../../../harness/contracts/client.ts'
 import { withOwnKeys } from '../../../harness/runtime/own-keys.ts'
 
-it('a client of an attached cluster uses keys of its run alone', async () => {
+it('a client of an attached cluster prefixes its keys with the run’s name', async () => {
   const seen: ClientRequest[] = []
   const system = {
     invoke: async (request: ClientRequest) => {
@@ -20,7 +20,7 @@ it('a client of an attached cluster uses keys of its run alone', async () => {
   ])
 })
 
-it('the keys of statements are integers of the run, and the history keeps the short ones', async () => {
+it('transaction keys are shifted to an integer range for each run, while the history keeps the original keys', async () => {
   const seen: unknown[] = []
   const system = {
     invoke: async ({ value }: ClientRequest) => {

@@ -6,7 +6,7 @@ const NODES = ['n1', 'n2'].map((name, i) => ({ name, address: `198.19.0.1${i + 1
 const lastLines = () => Promise.resolve(['listening', 'no leader'])
 
 describe('waiting for readiness', () => {
-  it('asks each node again until it answers', async () => {
+  it('probes each node repeatedly until it answers', async () => {
     const asked = new Map<string, number>()
     const answers = async ({ name }: { name: string }): Promise<void> => {
       asked.set(name, (asked.get(name) ?? 0) + 1)
@@ -19,7 +19,7 @@ describe('waiting for readiness', () => {
     ])
   })
 
-  it('says after the deadline which node did not answer, its last answer and its last log lines', async () => {
+  it('reports after the deadline which node did not answer, with its last error and log lines', async () => {
     let nowMs = 0
     const answers = async ({ name }: { name: string }): Promise<void> => {
       nowMs += 400
@@ -33,14 +33,14 @@ describe('waiting for readiness', () => {
     })
   })
 
-  it('gives up a question that hangs', async () => {
+  it('abandons a probe that hangs', async () => {
     const answers = () => new Promise<void>(() => {})
     await expect(awaitReady(NODES, { answers, lastLines }, { deadlineMs: 30, intervalMs: 0 })).rejects.toMatchObject({
       code: 'NOT_READY',
     })
   })
 
-  it('ends with the news that a node is dead, long before the deadline', async () => {
+  it('fails as soon as a node has died, without waiting for the deadline', async () => {
     const died = new EnvironmentError('NODE_DIED', 'n1 ended')
     const answers = () => Promise.reject(new Error('refused'))
     const checkAlive = async ({ name }: { name: string }): Promise<void> => {
@@ -60,8 +60,8 @@ describe('waiting for readiness', () => {
     await expect(awaitReady(NODES, { answers, lastLines }, options)).rejects.toThrow('enough')
   })
 
-  it('says every few seconds what the last answer was, and ends at once where waiting mends nothing', async () => {
-    const said: string[] = []
+  it('logs the last error every few seconds, and fails at once on a plugin error', async () => {
+    const printed: string[] = []
     let now = 0
     let asked = 0
     const answer = async () => {
@@ -72,9 +72,9 @@ describe('waiting for readiness', () => {
     const waiting = awaitReady(
       [{ name: 'n1', address: 'a' }],
       { answers: answer, lastLines: async () => [] },
-      { deadlineMs: 60_000, intervalMs: 0, nowMs: () => now, onProgress: (text) => said.push(text) },
+      { deadlineMs: 60_000, intervalMs: 0, nowMs: () => now, onProgress: (text) => printed.push(text) },
     )
     await expect(waiting).rejects.toThrow('no such command')
-    expect(said).toEqual(Array(2).fill('n1 is not ready: connection refused'))
+    expect(printed).toEqual(Array(2).fill('n1 is not ready: connection refused'))
   })
 })

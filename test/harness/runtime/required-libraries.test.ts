@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { requireLibraries } from '../../../harness/runtime/required-libraries.ts'
 import { ROOT } from '../../support/source-files.ts'
 
-it('names the command that installs a missing client library', async () => {
+it('the error for a missing client library names the command that installs it', async () => {
   await requireLibraries({ name: 'kafka', libraries: ['kafkajs'] })
   await expect(requireLibraries({ name: 'kafka', libraries: ['kafkajs', 'no-such-package'] })).rejects.toMatchObject({
     exitCode: 3,
@@ -13,14 +13,14 @@ it('names the command that installs a missing client library', async () => {
   })
 })
 
-it('loads no client library for a command that needs none', () => {
+it('a command that needs no client library loads none', () => {
   const hook = `import { registerHooks } from 'node:module'
     registerHooks({ load(url, context, next) {
       if (/node_modules.*(kafka|amqplib|grpc-js|mysql2|pg-protocol)/.test(url)) console.error(url)
       return next(url, context)
     } })`
-  const words = ['--import', `data:text/javascript,${encodeURIComponent(hook)}`, join(ROOT, 'harness/cli/ordeal.js')]
-  const { stdout, stderr } = spawnSync(process.execPath, [...words, 'list', 'systems'], { encoding: 'utf8' })
+  const args = ['--import', `data:text/javascript,${encodeURIComponent(hook)}`, join(ROOT, 'harness/cli/ordeal.js')]
+  const { stdout, stderr } = spawnSync(process.execPath, [...args, 'list', 'systems'], { encoding: 'utf8' })
   expect(stdout).toContain('kafka')
   expect(stderr).toBe('')
 })

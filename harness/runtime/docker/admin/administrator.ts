@@ -1,4 +1,4 @@
-/** Adds the ports `admin` and `version` to a cluster whose system has the calls for them. */
+/** Adds the ports `admin` and `version` to a cluster whose system supports membership changes or upgrades. */
 import type { AsyncCluster } from '../../../contracts/cluster.ts'
 import type { ClusterPlan, ContainerSystem } from '../../../contracts/container-system.ts'
 import type { AsyncPorts } from '../../../contracts/ports.ts'
@@ -12,7 +12,10 @@ import { VersionPort } from './version-port.ts'
 
 const RETRY_MS = 200
 const PATIENCE_MS = 30_000
-/** A kill or a partition may be what blocks a change, and it cannot end while the nemesis waits. */
+/**
+ * The shorter wait that applies during a kill, pause or partition. That fault may be what blocks the change, and it
+ * cannot be healed while the nemesis waits.
+ */
 const DISTURBED_PATIENCE_MS = 6_000
 
 export type Upgrade = { readonly version: string; readonly image: string }
@@ -47,7 +50,7 @@ export class Administrator {
     const versions = versioning && new VersionPort(cluster.nodes, direction, versioning, servers, timing)
     return {
       ...cluster,
-      // Only members are asked: a removed etcd 3.7.4 panics at a status request (etcd-io/etcd#21966).
+      // Only current members are queried, because a removed etcd 3.7.4 panics at a status request (etcd-io/etcd#21966).
       ...systemQuestions(
         system,
         () => plan.nodes.filter(({ name }) => members?.isRemoved(name) !== true),
@@ -61,7 +64,7 @@ export class Administrator {
     }
   }
 
-  /** After this no container is made, so the cluster can be removed. */
+  /** Stops all membership changes and upgrades. No container is created afterwards, so the cluster can be removed. */
   async stop(): Promise<void> {
     this.#over.abort()
     await this.#servers?.close()

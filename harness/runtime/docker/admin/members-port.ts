@@ -1,11 +1,11 @@
 /**
- * The admin port on containers. Members change one at a time:
+ * Implements the admin port on containers. Members change one at a time:
  *
- *     leave   remove the member; its server runs until it stops by itself
- *     join    kill the old server, add a learner, start a server without data, promote it when it has caught up
+ *     leave   Remove the member. Its server runs until it stops by itself.
+ *     join    Kill the old server, add a learner, start an empty server, and promote it once it has caught up.
  *
- * The changes run beside the nemesis, since they may need another fault to end first. Each starts from the cluster's own list of
- * members, so a request with an unknown outcome does no harm.
+ * The changes run in the background, since they may need another fault to end first. Each starts from the cluster's own
+ * member list, so a request with an unknown outcome does no harm.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Member, Membership } from '../../../contracts/administration.ts'
@@ -13,7 +13,10 @@ import type { Measurement, PortCheck, PortStep } from '../../../contracts/ports.
 import { messageOf } from '../../../core/errors.ts'
 import type { Servers, Timing } from './servers.ts'
 
-/** A server that is killed during its first start may never start again. Then the learner is removed and added anew. */
+/**
+ * After this many starts, a learner is removed and added again, because a server that is killed during its first start
+ * may never start again.
+ */
 const STARTS_MAX = 3
 
 export class MembersPort {
@@ -22,9 +25,9 @@ export class MembersPort {
   readonly #timing: Timing
   readonly #results = new Map<number, Measurement>()
   #wanted: readonly string[]
-  /** As the cluster last reported them. */
+  /** The members as the cluster last reported them. */
   #members: readonly Member[] | undefined
-  /** Since the last fault. */
+  /** The membership changes observed since the last fault was reported. */
   #changes: string[] = []
   #learner = { id: '', starts: 0 }
   #lastError = 'none'
@@ -37,7 +40,7 @@ export class MembersPort {
     this.#timing = timing
   }
 
-  /** Nodes that should be voters and are not yet. */
+  /** The nodes that should be voters but are not yet. */
   get joining(): readonly string[] {
     return this.#wanted.filter((name) => this.#members?.every(({ node, isLearner }) => node !== name || isLearner))
   }
@@ -56,7 +59,7 @@ export class MembersPort {
     return this.#results.get(fault) ?? { holds: false, detail: 'not asked' }
   }
 
-  /** Waits until the members are those that were asked for. Resolves with the reason if they are not. */
+  /** Waits until the cluster has the requested members. Resolves with the reason if it does not have them in time. */
   async settle(withinMs: number): Promise<string | undefined> {
     if (this.#members === undefined && this.#working === undefined) return undefined
     await this.#workFor(withinMs)
@@ -64,7 +67,7 @@ export class MembersPort {
     return `the members are not yet ${this.#wanted.join(', ')} (last error: ${this.#lastError})`
   }
 
-  /** After the signal: resolves when no change is under way. */
+  /** Resolves when no membership change is in progress. Call it after aborting the signal. */
   async stopped(): Promise<void> {
     await this.#working
   }
@@ -77,7 +80,10 @@ export class MembersPort {
     }
   }
 
-  /** Waits only if a node must leave. So nodes join under the faults that come next. */
+  /**
+   * Requests this set of members. It waits only if a node must leave, so that nodes rejoin while the next faults are
+   * active.
+   */
   async #want(nodes: readonly string[]): Promise<Measurement> {
     const leaving = this.#wanted.filter((node) => !nodes.includes(node))
     this.#wanted = nodes
@@ -109,7 +115,10 @@ export class MembersPort {
     }
   }
 
-  /** Makes at most one change. Nodes join first, so the cluster is never smaller than one fault has asked for. */
+  /**
+   * Makes at most one membership change. Joins come before removals, so the cluster is never smaller than any single
+   * fault requested.
+   */
   async #change(members: readonly Member[]): Promise<readonly Member[]> {
     const learner = members.find(({ isLearner }) => isLearner)
     if (learner !== undefined) return this.#advance(learner, members)

@@ -1,28 +1,33 @@
-/** What membership changes and upgrades do to the servers of a cluster. */
+/** Defines the operations on a cluster's servers that membership changes and upgrades need. */
 
 export type Replacement = {
-  /** Absent: the version that the cluster started with. */
+  /** The version of the new server. The default is the version that the cluster started with. */
   readonly version?: string
-  /** The members that the new server joins, itself included. Absent: it was a member from the start. */
+  /**
+   * The members that the new server joins, including itself. It is absent for a node that was a member from the start.
+   */
   readonly joins?: readonly string[]
   readonly keepsData: boolean
 }
 
 export interface Servers {
-  /** Whether a fault has killed or paused the node. Only that fault may start it again. */
+  /** Returns true if a fault has killed or paused the node. Only that fault may start it again. */
   isDown(node: string): boolean
   isRunning(node: string): Promise<boolean>
   /** Kills the server, unless the node is down. */
   kill(node: string): Promise<void>
-  /** Stops the server by SIGTERM and starts a new one at its address. False if the node is down: then nothing is done. */
+  /**
+   * Stops the server with SIGTERM and starts a new one at its address. Does nothing and returns false if the node is
+   * down.
+   */
   replace(node: string, replacement: Replacement): Promise<boolean>
 }
 
 export type Timing = {
-  /** How long a step waits for the cluster. No other fault begins or ends meanwhile. */
+  /** Returns how long a step waits for the cluster. No other fault begins or ends meanwhile. */
   patienceMs(): number
-  /** Between two tries. */
+  /** The delay between retries. */
   readonly retryMs: number
-  /** Aborted when the run is over. */
+  /** A signal that is aborted when the run is over. */
   readonly signal: AbortSignal
 }

@@ -1,6 +1,6 @@
 /**
- * The version port on containers. Each step restarts one node on the other version, with its data. When all nodes run that version,
- * the next steps take them back.
+ * Implements the version port on containers as a rolling upgrade. Each step restarts one node on the other version and
+ * keeps its data. Once all nodes run that version, further steps roll them back.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Versioning } from '../../../contracts/administration.ts'
@@ -17,9 +17,9 @@ export class VersionPort {
   readonly #timing: Timing
   readonly #results = new Map<number, Measurement>()
   #direction: Direction
-  /** Nodes that run `#direction.to`, in the order of their restarts. */
+  /** The nodes that already run the target version, in the order of their restarts. */
   #done: string[] = []
-  /** The node that was restarted last, until it has reported its new version. */
+  /** The most recently restarted node, until it has reported its new version. */
   #unconfirmed: string | undefined
 
   constructor(nodes: readonly string[], direction: Direction, cluster: Versioning, servers: Servers, timing: Timing) {
@@ -40,7 +40,8 @@ export class VersionPort {
   }
 
   async #next(order: readonly string[]): Promise<Measurement> {
-    // A version that does not start must not take down one node after the other.
+    // Confirm the previous restart first, so that a version that does not start cannot take down one node after
+    // another.
     const obstacle = (await this.#confirm()) ?? (await this.#prepare())
     if (obstacle !== undefined) return { holds: false, detail: obstacle }
     const { from, to } = this.#direction
@@ -55,7 +56,7 @@ export class VersionPort {
     return { holds: false, detail: `other faults have hit every node that runs ${from}` }
   }
 
-  /** This and the methods below resolve with the reason if they fail. */
+  /** Prepares the cluster for a change of version. Like the methods below, it resolves with the reason if it fails. */
   async #prepare(): Promise<string | undefined> {
     if (this.#done.length === this.#nodes.length) {
       this.#direction = { from: this.#direction.to, to: this.#direction.from }

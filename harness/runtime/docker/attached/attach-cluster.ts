@@ -1,7 +1,7 @@
 /**
- * Makes a cluster of containers that the user started, so that a run can use it like one of its own. Their images and
- * settings stay as they are; in the end each container is as it was before.
- * The parts: examination.ts (what is refused), attached-parts.ts (what is made for it, and its end).
+ * Attaches to containers that the user started, so that a run can use them like a cluster of its own. Their images and
+ * settings are not changed, and each container is restored at the end. examination.ts decides which containers are
+ * refused, and attached-parts.ts creates and removes the helpers.
  */
 import { join } from 'node:path'
 import type Docker from 'dockerode'
@@ -28,23 +28,23 @@ import type { AttachedNode } from './attached-node.ts'
 import { AttachedParts, type Started } from './attached-parts.ts'
 import { examineContainers } from './examine-containers.ts'
 
-/** Of a system, what is needed to speak with a cluster that runs, and what may be asked of it. */
+/** The parts of a system's definition that are needed to call and query a cluster that is already running. */
 export type AttachedSystem = Pick<ContainerSystem, 'name' | 'clientPort' | 'ready' | 'open'> & AskedSystem
 
 export type AttachOptions = {
-  /** Of letters, digits, dashes and dots. An engine holds one cluster of a name. */
+  /** The run's name, made of letters, digits, dashes and dots. An engine can hold only one cluster per name. */
   readonly run: string
-  /** Names or ids. The names become those of the nodes. */
+  /** The containers' names or ids. The container names become the node names. */
   readonly containers: readonly string[]
-  /** Of each container, in order; absent: clients call all of them. */
+  /** The role of each container, in order. Without roles, clients call all containers. */
   readonly roles?: Roles
   readonly settings: Settings
-  /** Ports that faults will need; the cluster has no others. Absent: all but `wall-clock`. */
+  /** The fault ports to provide. The default is all except `wall-clock`. */
   readonly ports?: readonly PortName[]
   readonly onProgress?: (text: string) => void
-  /** Ends the start; the containers are as before then. */
+  /** Aborting this signal cancels the attachment and restores the containers. */
   readonly signal?: AbortSignal
-  /** For all nodes to be ready; default 60 s. */
+  /** The time allowed for all nodes to become ready. The default is 60 s. */
   readonly readyDeadlineMs?: number
 }
 
@@ -89,12 +89,15 @@ export async function attachCluster(asked: AttachedSystem, options: AttachOption
     })
     return await clusterOf(system, options, engine, started, parts)
   } catch (error) {
-    await parts.stop().catch(() => {}) // the reason it did not start is the one to report
+    await parts.stop().catch(() => {}) // Report the error that prevented the start, not a cleanup error.
     throw error
   }
 }
 
-/** A system knows only the nodes that its clients call. Of the others all that can be asked is whether they run. */
+/**
+ * Skips the readiness probe for nodes that no client calls. The system cannot query them, so they are only checked for
+ * running.
+ */
 function amongOthers(system: AttachedSystem): AttachedSystem {
   return {
     ...system,
@@ -131,18 +134,18 @@ async function clusterOf(
     },
     stop: () =>
       parts.stop().catch((error: unknown) => {
-        const say = onProgress ?? ((text: string) => process.emitWarning(text))
-        say(`not restored: ${parts.left}\n  why: ${messageOf(error)}`)
+        const report = onProgress ?? ((text: string) => process.emitWarning(text))
+        report(`not restored: ${parts.left}\n  why: ${messageOf(error)}`)
       }),
   }
 }
 
-/** As it is now: a start may change it. */
+/** Returns the node's current address, which a restart may change. */
 function addressOf({ name, address }: AttachedNode): NodeAddress {
   return { name, address }
 }
 
-/** A recovery restarts nodes that hang, which needs the port for it. */
+/** Removes the recovery hook unless the `process` port is available, since recovery restarts hung nodes. */
 function withoutRestarts(
   { recovery, ...questions }: ReturnType<typeof systemQuestions>,
   names: readonly PortName[],
@@ -150,7 +153,7 @@ function withoutRestarts(
   return recovery !== undefined && names.includes('process') ? { ...questions, recovery } : questions
 }
 
-/** Of all containers, since a cluster may be in the middle of an upgrade. */
+/** Lists the distinct images of all containers, since a cluster may be in the middle of an upgrade. */
 async function imagesOf(servers: readonly Docker.Container[]): Promise<{ readonly image: string }> {
   const images = await Promise.all(
     servers.map(async (server) => {

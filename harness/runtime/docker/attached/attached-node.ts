@@ -1,11 +1,11 @@
 /**
- * A node that ordeal did not start: the user's container, and a helper of ours in its network namespace.
+ * An attached node consists of the user's container and a helper container that ordeal starts in its network namespace.
  *
- *     CONTAINER                   the user's: owns the network namespace, and loses it when it is killed
- *     ordeal-attached-CONTAINER   the helper: joins it (network mode container:ID); has the rights that packet rules need
+ *     CONTAINER                   The user's container owns the namespace, and loses it when it is killed.
+ *     ordeal-attached-CONTAINER   The helper joins it (network mode container:ID) and may set packet rules.
  *
- * A start gives the container a new namespace, and perhaps another address. The engine looks up the namespace when a container
- * starts, so the helper is restarted then.
+ * A restart gives the container a new namespace, and perhaps another address. The engine resolves the namespace only
+ * when a container starts, so the helper is then restarted too.
  */
 import type Docker from 'dockerode'
 import { EnvironmentError } from '../../../core/errors.ts'
@@ -22,16 +22,22 @@ export type HelperSetting = {
   readonly docker: Docker
   readonly image: string
   readonly labels: Labels
-  /** By which nodes and clients reach a node. */
+  /** The id of the network over which peers and clients reach a node. */
   readonly networkId: string
 }
 
-/** One for each container in an engine, so that two runs cannot inject faults into the same one. */
+/**
+ * Returns the name of a container's helper. Names are unique in an engine, so two runs cannot inject faults into the
+ * same container.
+ */
 export function helperName(container: string): string {
   return `ordeal-attached-${container}`
 }
 
-/** Its name reserves the user's container for this run. Throws EnvironmentError ALREADY_ATTACHED if another run has it. */
+/**
+ * Creates the helper, whose name reserves the user's container for this run. Throws EnvironmentError ALREADY_ATTACHED
+ * if another run has reserved it.
+ */
 export async function createHelper(
   { docker, image, labels }: HelperSetting,
   { id, name }: AttachedContainer,
@@ -69,7 +75,7 @@ export class AttachedNode implements PortNode {
   readonly ownCpu?: CpuLimit
   readonly #networkId: string
   #addresses: Addresses
-  /** Of the start whose namespace the helper is in. */
+  /** The start time of the user's container when the helper joined its network namespace. */
   #startedAt: string
   #isOffline = false
 
@@ -91,7 +97,7 @@ export class AttachedNode implements PortNode {
     helper: Docker.Container,
   ): Promise<AttachedNode> {
     await helper.start()
-    await execIn(helper, REMOVE_RULES) // a run whose keeper was killed, too, may have left some
+    await execIn(helper, REMOVE_RULES) // An earlier run may have left rules behind if its keeper was killed too.
     return new AttachedNode(setting, container, helper)
   }
 
@@ -107,7 +113,10 @@ export class AttachedNode implements PortNode {
     return this.#isOffline
   }
 
-  /** Sees whether the container runs, and puts the helper into its new network after a start. True if there was one. */
+  /**
+   * Checks whether the user's container runs. If it was restarted, moves the helper into the new network namespace and
+   * returns true.
+   */
   async follow(): Promise<boolean> {
     const inspected = await this.server.inspect()
     const { State } = inspected

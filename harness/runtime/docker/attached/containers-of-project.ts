@@ -5,20 +5,21 @@ import { UsageError } from '../../../core/errors.ts'
 const PROJECT = 'com.docker.compose.project'
 const SERVICE = 'com.docker.compose.service'
 const NUMBER = 'com.docker.compose.container-number'
-/** True for the container of `compose run`, which is none of the service's. */
+/** This label is true on a container from `compose run`, which does not belong to the service. */
 const ONE_OFF = 'com.docker.compose.oneoff'
 
 type Listed = Pick<Docker.ContainerInfo, 'Names' | 'Labels'>
 
 /**
- * Names by the containers' numbers, those that do not run too. `wanted`: PROJECT:SERVICE, or SERVICE where one project has it.
- * Throws UsageError NO_SERVICE or WHICH_PROJECT, which list what there is.
+ * Returns the names of a compose service's containers, running or not, ordered by replica number. `wanted` is
+ * PROJECT:SERVICE, or just SERVICE if only one project has it. Throws UsageError NO_SERVICE or WHICH_PROJECT, which
+ * list the existing services.
  */
 export async function containersOfProject(docker: Docker, wanted: string): Promise<readonly string[]> {
   return chooseContainers(await docker.listContainers({ all: true, filters: { label: [PROJECT] } }), wanted)
 }
 
-/** Pure; exported for its tests. */
+/** Selects a service's containers from a listing. It is exported for its tests. */
 export function chooseContainers(listed: readonly Listed[], wanted: string): readonly string[] {
   const containers = listed.filter(({ Labels }) => Labels[ONE_OFF]?.toLowerCase() !== 'true')
   const [service, project] = wanted.split(':').reverse()
@@ -43,8 +44,8 @@ export function chooseContainers(listed: readonly Listed[], wanted: string): rea
 }
 
 /**
- * The role of each container: the name of its compose service or, where it has none, its own without the number at the end, such as
- * 'worker' of worker-1.
+ * Returns the role of each container, which is the name of its compose service. Without a service, it is the
+ * container's name without the trailing number, such as 'worker' for worker-1.
  */
 export async function rolesOfContainers(docker: Docker, names: readonly string[]): Promise<readonly string[]> {
   const listed = await docker.listContainers({ all: true, filters: { label: [SERVICE] } })
@@ -54,7 +55,7 @@ export async function rolesOfContainers(docker: Docker, names: readonly string[]
   })
 }
 
-/** As PROJECT:SERVICE, sorted. */
+/** Returns the containers' distinct services as PROJECT:SERVICE, sorted. */
 function servicesOf(containers: readonly Listed[]): readonly string[] {
   return [...new Set(containers.map(({ Labels }) => `${Labels[PROJECT]}:${Labels[SERVICE]}`))].sort()
 }

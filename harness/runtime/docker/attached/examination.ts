@@ -1,14 +1,13 @@
 /**
- * Whether faults can be injected into containers that ordeal did not start, by what the engine reports of them. What cannot work
- * is refused here, before anything is changed.
- * Pure.
+ * Decides from the engine's inspection data whether faults can be injected into the user's containers. Unsuitable
+ * containers are refused here, before anything is changed.
  */
 import type Docker from 'dockerode'
 import { UsageError } from '../../../core/errors.ts'
 import { type CpuLimit, cpuLimitOf } from '../cpu-limit.ts'
 import { RUN_LABEL } from '../labels.ts'
 
-/** What `docker inspect` prints, as far as it matters here. */
+/** The relevant part of the output of `docker inspect`. */
 export type Inspected = Pick<Docker.ContainerInspectInfo, 'Id' | 'Name' | 'HostConfig'> & {
   readonly State: Pick<Docker.ContainerInspectInfo['State'], 'Status' | 'Running' | 'Paused' | 'StartedAt'>
   readonly Config: Pick<Docker.ContainerInspectInfo['Config'], 'Labels'>
@@ -20,42 +19,48 @@ type Endpoint = Pick<
 >
 
 export type Addresses = {
-  /** On the network by which nodes and clients reach it. */
+  /** The container's address on the network over which peers and clients reach it. */
   readonly address: string
-  /** On all others: peers may use these, too. */
+  /** The container's addresses on all other networks, which peers may use too. */
   readonly otherAddresses: readonly string[]
 }
 
 export type AttachedContainer = Addresses & {
   readonly id: string
   readonly name: string
-  /** No client calls it. */
+  /** If false, no client calls this container. */
   readonly clients?: false
-  /** By the engine's clock: a later start means a new network namespace. */
+  /** The container's start time by the engine's clock. A later start time means that it has a new network namespace. */
   readonly startedAt: string
   readonly ownCpu?: CpuLimit
 }
 
 export type Examined = {
   readonly containers: readonly AttachedContainer[]
-  /** A network that all of them are on. */
+  /** The id of a network that all the containers are on. */
   readonly networkId: string
-  /** Where clients on the host come from; empty where the engine does not say so of a container. */
+  /**
+   * The gateway address, from which clients on the host connect. It is empty if the container's inspection data lacks
+   * it.
+   */
   readonly gateway: string
-  /** Whether this network is the only one of each container. */
+  /** True if none of the containers is on any other network. */
   readonly isOnlyNetwork: boolean
 }
 
 export type Demands = {
-  /** Whether the faults may kill and start the containers. */
+  /** True if faults may kill and restart the containers. */
   readonly kills: boolean
-  /** Names of other containers that are in the network of one of these, by its id. */
+  /** For each container id, the names of other containers that share its network namespace. */
   readonly joined: ReadonlyMap<string, readonly string[]>
 }
 
 type Objection = { readonly why: string; readonly advice: string }
 
-/** Throws UsageError CANNOT_ATTACH with every reason, and what to do about each. */
+/**
+ * Checks that the containers can be attached to. Throws UsageError CANNOT_ATTACH with every obstacle and advice on
+ * each.
+ */
 export function examine(inspected: readonly Inspected[], demands: Demands): Examined {
   refuse([...repeated(inspected), ...inspected.flatMap((each) => objectionsTo(each, inspected, demands))])
   const [first, ...others] = inspected
@@ -73,7 +78,7 @@ export function examine(inspected: readonly Inspected[], demands: Demands): Exam
   }
 }
 
-/** Without the slash that the engine puts before it. */
+/** Returns the container's name without the engine's leading slash. */
 export function nameOf({ Name }: Pick<Inspected, 'Name'>): string {
   return Name.replace(/^\//, '')
 }
@@ -98,7 +103,7 @@ function attachedContainer(inspected: Inspected, networkId: string): AttachedCon
   }
 }
 
-/** By the id of the network: its name may be an alias. */
+/** Finds the container's endpoint by the network's id, since the network's name may be an alias. */
 function endpointOn({ NetworkSettings }: Inspected, network: string): Endpoint | undefined {
   return Object.values(NetworkSettings.Networks).find(({ NetworkID }) => NetworkID === network)
 }
@@ -136,7 +141,10 @@ function objectionsToMode(name: string, mode: string, all: readonly Inspected[])
   return [{ why: `${name} shares the network of ${whose}, so no link could be cut between them`, advice }]
 }
 
-/** The engine starts nothing again that it was asked to kill, whatever the restart policy. */
+/**
+ * Lists the reasons why a container cannot be killed safely. A restart policy is not one, because the engine never
+ * restarts a container that it was asked to kill.
+ */
 function objectionsToKills(
   name: string,
   { AutoRemove }: Inspected['HostConfig'],

@@ -1,6 +1,6 @@
 /**
- * Asks the engine for the containers that a user named, and has them examined. Another run that still holds one of them, or whose
- * keeper is restoring it, is waited for.
+ * Inspects the containers that the user named and checks that they can be attached to. It first waits briefly if
+ * another run still holds one of them, or if that run's keeper process is restoring it.
  */
 import { setTimeout as later } from 'node:timers/promises'
 import type Docker from 'dockerode'
@@ -12,9 +12,11 @@ import { reap } from '../reaper.ts'
 import { alreadyAttached, helperName } from './attached-node.ts'
 import { type Examined, examine, type Inspected, nameOf } from './examination.ts'
 
-/** A keeper takes a few seconds. */
+/** The time to wait for another run's keeper process, which needs a few seconds to restore the containers. */
 const RESTORED_WITHIN_MS = 15_000
-/** Of a process that was just killed the lease is still held for a moment. */
+/**
+ * The time to wait for another run's lease to end, since a process that was just killed still holds it for a moment.
+ */
 const LEASE_ENDS_WITHIN_MS = 3_000
 const LOOK_AGAIN_MS = 250
 
@@ -30,7 +32,10 @@ export async function examineContainers(
   return examined.gateway === '' ? { ...examined, gateway: await gatewayOf(docker, examined.networkId) } : examined
 }
 
-/** A network without a way out (`internal`) is no gateway to its containers, but the host has an address there. */
+/**
+ * Returns the host's address on the network. The containers of an `internal` network report no gateway, but the host
+ * still has an address there.
+ */
 async function gatewayOf(docker: Docker, networkId: string): Promise<string> {
   const { Name, IPAM } = (await docker.getNetwork(networkId).inspect()) as Docker.NetworkInspectInfo
   const gateway = IPAM?.Config?.find(({ Gateway }) => Gateway !== undefined)?.Gateway
@@ -67,7 +72,7 @@ async function awaitFree(docker: Docker, names: readonly string[]): Promise<void
     const held = names.find((name) => all.some(({ Names }) => Names.includes(`/${helperName(name)}`)))
     if (held === undefined) return
     const holder = all.find(({ Names }) => Names.includes(`/${helperName(held)}`))
-    if (!isReaped) await reap(docker) // a run whose keeper was killed, too
+    if (!isReaped) await reap(docker) // This cleans up after a run whose keeper was killed too.
     isReaped = true
     const run = holder?.Labels[RUN_LABEL] ?? ''
     const isHeld = (await findClusters(docker, `${RUN_LABEL}=${run}`)).some(({ lease }) => lease === 'held')
@@ -76,7 +81,7 @@ async function awaitFree(docker: Docker, names: readonly string[]): Promise<void
   }
 }
 
-/** Names of the containers that are in the network of another one, by the other's id. */
+/** Returns, for each container id, the names of the containers that share its network namespace. */
 async function joinedContainers(docker: Docker): Promise<ReadonlyMap<string, readonly string[]>> {
   const joined = new Map<string, string[]>()
   for (const { Names, HostConfig, State } of await docker.listContainers()) {

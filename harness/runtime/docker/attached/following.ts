@@ -1,7 +1,7 @@
 /**
- * Follows attached containers over their starts, whoever starts them: the ports, a restart policy, or the user. After each one the
- * faults in force are put back into the new network. Until then, for about a second, packets that come to that node are not
- * dropped; what it sends its peers is, unless it got another address.
+ * Watches attached containers for restarts, whether by a fault, a restart policy or the user, and reapplies the active
+ * faults in the new network namespace. Until then, for about a second, packets to that node are not dropped. Its peers
+ * still drop the packets that it sends, unless its address changed.
  */
 import { createInterface } from 'node:readline'
 import type { Readable } from 'node:stream'
@@ -13,7 +13,7 @@ import type { AttachedNode } from './attached-node.ts'
 
 type Renew = (node: string) => Promise<void>
 
-/** The stream of events may break while the engine lives. Then it is opened again. */
+/** The delay before the engine's event stream is reopened. The stream can break even while the engine is running. */
 const RECONNECT_MS = 500
 
 export class Following {
@@ -28,18 +28,18 @@ export class Following {
     this.#nodes = nodes
   }
 
-  /** Aborted with EnvironmentError NOT_FOLLOWED when faults could not be put back. */
+  /** A signal that is aborted with EnvironmentError NOT_FOLLOWED if faults could not be reapplied after a restart. */
   get lost(): AbortSignal {
     return this.#lost.signal
   }
 
-  /** `renew` puts the faults in force back into a node. */
+  /** Starts watching for restarts. `renew` must reapply the active faults to a node. */
   async begin(docker: Docker, renew: Renew): Promise<void> {
     this.#renew = renew
     await this.#open(docker)
   }
 
-  /** Resolves when every node that runs has the faults in force. */
+  /** Checks for restarts immediately, and resolves when every running node has the active faults applied. */
   now(): Promise<void> {
     return this.#turns.take(async () => {
       if (this.#isOver) return
@@ -48,7 +48,7 @@ export class Following {
     })
   }
 
-  /** Resolves when nothing is under way any more. */
+  /** Stops watching, and resolves when any work in progress has finished. */
   async stop(): Promise<void> {
     this.#isOver = true
     this.#events?.destroy()
@@ -70,20 +70,20 @@ export class Following {
       await later(RECONNECT_MS, undefined, { ref: false })
       try {
         await this.#open(docker)
-        await this.#follow() // what was started meanwhile
+        await this.#follow() // Catch up on restarts that happened while the stream was closed.
         return
       } catch {
-        // the engine does not answer yet
+        // The engine does not answer yet, so try again.
       }
     }
   }
 
-  /** Resolves when the stream ends or breaks. */
+  /** Handles container events until the stream ends or breaks. */
   async #listen(events: Readable): Promise<void> {
     try {
       for await (const _ of createInterface({ input: events })) await this.#follow()
     } catch {
-      // it is opened again
+      // The caller reopens the stream.
     }
   }
 

@@ -1,6 +1,6 @@
 /**
- * The keeper's process: waits for the end of ordeal, and restores the attached containers if ordeal could not do so itself.
- * See keeper.ts.
+ * The entry point of the keeper process (see keeper.ts). It waits for ordeal to exit, and restores the attached
+ * containers if ordeal could not.
  */
 import { setTimeout as later } from 'node:timers/promises'
 import { messageOf } from '../../../core/errors.ts'
@@ -9,7 +9,7 @@ import { type Attachment, restore } from './restore.ts'
 
 export type KeeperOrder = { readonly watch: Attachment } | { readonly end: true }
 
-/** An engine that is busy may refuse at first. */
+/** Restoring is retried, because a busy engine may refuse at first. */
 const TRIES = 5
 const TRY_AGAIN_MS = 1_000
 

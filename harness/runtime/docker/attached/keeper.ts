@@ -1,7 +1,7 @@
 /**
- * The keeper: a process that restores attached containers when ordeal was killed, since after a SIGKILL only another process can
- * act. It learns of that by the end of its channel to ordeal. The helpers have its identity as that of their maker, so
- * that no other run removes them as left behind while it is at work.
+ * The keeper is a separate process that restores attached containers if ordeal is killed, since after a SIGKILL only
+ * another process can act. It notices when its IPC channel to ordeal closes. The helper containers are labelled with
+ * the keeper as their creator, so that no other run removes them as abandoned while it works.
  */
 import { type ChildProcess, fork } from 'node:child_process'
 import { once } from 'node:events'
@@ -22,18 +22,21 @@ export class Keeper {
 
   /** Throws EnvironmentError NO_KEEPER if it cannot be started. */
   static start(): Keeper {
-    // Sources run as they are, built code from its own folder: the entry has this file's extension.
+    // The keeper's entry point has the same extension as this file: .ts in the sources and .js in the build.
     const here = import.meta.url
     const entry = fileURLToPath(new URL(`./keeper-main${here.slice(here.lastIndexOf('.'))}`, here))
-    // Detached (setsid), so that a signal to the terminal's processes does not end it, too.
+    // The keeper is detached (setsid), so that a signal to the terminal's process group does not end it too.
     const child = fork(entry, [], { detached: true, stdio: ['ignore', 'ignore', 'ignore', 'ipc'] })
-    child.on('error', () => {}) // told by `watch`
+    child.on('error', () => {}) // `watch` reports the failure.
     if (child.pid === undefined) throw noKeeper('its process did not start')
     child.unref()
     return new Keeper(child, child.pid)
   }
 
-  /** Resolves when it watches: only then may anything be changed. A later call replaces what it would restore. */
+  /**
+   * Sends the keeper what it must restore, replacing any earlier request. No container may be changed before this
+   * resolves.
+   */
   async watch(attachment: Attachment): Promise<void> {
     const ended = new AbortController()
     const answered = once(this.#process, 'message', { signal: ended.signal })
@@ -46,16 +49,16 @@ export class Keeper {
       throw noKeeper('its process ended')
     } finally {
       this.#process.off('exit', exited)
-      this.#process.channel?.unref() // it must not keep ordeal from ending
+      this.#process.channel?.unref() // The channel must not keep ordeal from exiting.
     }
   }
 
-  /** All is restored. Harmless when repeated. */
+  /** Lets the keeper exit, because everything is restored. Calling it again is harmless. */
   end(): Promise<void> {
     return this.#send({ end: true })
   }
 
-  /** Resolves when it is sent. The process may just have ended: `watch` reports that. */
+  /** Resolves when the message is sent. If the keeper has just exited, `watch` reports that. */
   async #send(order: KeeperOrder): Promise<void> {
     if (this.#process.connected) await new Promise((resolve) => this.#process.send(order, resolve))
   }

@@ -1,9 +1,10 @@
-/** Removes from a network namespace all that ordeal put there, and nothing else. */
+/** Removes all of ordeal's packet rules from a network namespace, and leaves all other rules alone. */
 import type { ExecResult } from '../exec.ts'
 
 /**
- * For bash in the helper image. The daemon that makes links bad takes its own rules away when it is told to end. The table `raw` is
- * removed only if it fills queues: that of a daemon which could not do so. Limits of rates hang below a class of handle 1:.
+ * The cleanup script, for bash in the helper image. The link daemon removes its own rules on SIGTERM. The table `raw`
+ * is deleted only if it feeds a packet queue, which means that a daemon failed to clean up. Rate limits are attached to
+ * the qdisc with handle 1:.
  */
 const SCRIPT = `
 for dir in /proc/[0-9]*; do
@@ -20,7 +21,10 @@ left=$(nft list tables ip | grep ordeal)
 
 export const REMOVE_RULES: readonly string[] = ['bash', '-c', SCRIPT]
 
-/** The command of a helper: it does so when it is stopped, by whomever. */
+/**
+ * The main command of a helper container. It removes the packet rules whenever the helper is stopped, by ordeal or
+ * anyone else.
+ */
 export const REMOVE_RULES_AT_THE_END: readonly string[] = [
   'bash',
   '-c',
@@ -28,7 +32,7 @@ export const REMOVE_RULES_AT_THE_END: readonly string[] = [
   SCRIPT,
 ]
 
-/** Undefined if all is removed; else why not. */
+/** Returns the reason why the cleanup script failed, or undefined if it removed everything. */
 export function whyNotRemoved({ exitCode, stdout, stderr }: ExecResult): string | undefined {
   return exitCode === 0 ? undefined : `exit code ${exitCode}: ${(stderr || stdout).trim()}`
 }

@@ -1,7 +1,7 @@
 /**
- * Brings attached containers back to how they were: running, not paused, with their own CPU limit, true clocks, and without rules of
- * ours in their network. Then removes the helpers. Used at the end of a run, and by the keeper when ordeal was killed; so
- * it needs nothing but what an `Attachment` holds.
+ * Restores attached containers to their original state: running, unpaused, with their own CPU limit, correct clocks and
+ * none of ordeal's packet rules. It then removes the helpers. The keeper process also calls this after ordeal was
+ * killed, so it needs only the data in an `Attachment`.
  */
 import type Docker from 'dockerode'
 import { messageOf } from '../../../core/errors.ts'
@@ -17,26 +17,26 @@ import { processesOf } from '../wall-clock/container-processes.ts'
 import { NodeClock } from '../wall-clock/node-clock.ts'
 import { REMOVE_RULES, whyNotRemoved } from './network-rules.ts'
 
-/** Plain data: it is sent to the keeper. */
+/** Everything needed to restore the attached containers. It is plain data, because it is sent to the keeper process. */
 export type Attachment = {
   readonly containers: readonly {
     readonly id: string
     readonly name: string
-    /** The id of the helper in its network. */
+    /** The id of the helper container that shares this container's network namespace. */
     readonly helper: string
     readonly ownCpu?: CpuLimit
   }[]
-  /** Of the helpers. */
+  /** The labels of the helper containers. */
   readonly labels: Labels
   readonly helperImage: string
-  /** Whether clocks may have been changed. */
+  /** True if the containers' clocks may have been skewed. */
   readonly hasClocks: boolean
 }
 type Attached = Attachment['containers'][number]
 
 const DEADLINE_MS = 10_000
 
-/** Resolves with sentences on what could not be restored. May be repeated. */
+/** Restores all containers and resolves with a message for each failure. Calling it again is safe. */
 export async function restore(docker: Docker, attachment: Attachment): Promise<readonly string[]> {
   const failures = await Promise.all(
     attachment.containers.map(async (attached) => {
@@ -44,11 +44,12 @@ export async function restore(docker: Docker, attachment: Attachment): Promise<r
         await restoreOne(docker, attachment, attached)
         return []
       } catch (error) {
-        return statusOf(error) === 404 ? [] : [`${attached.name}: ${messageOf(error)}`] // 404: its owner removed it
+        // A 404 means that the user removed the container.
+        return statusOf(error) === 404 ? [] : [`${attached.name}: ${messageOf(error)}`]
       }
     }),
   )
-  // Helpers of containers that are not restored go, too: the next try makes one for itself.
+  // Helpers are removed even if their container was not restored, because a retry creates its own helper.
   const removed = await removeCluster(docker, attachment.labels)
   return [...failures.flat(), ...removed.failures]
 }
@@ -65,7 +66,7 @@ async function restoreOne(docker: Docker, attachment: Attachment, attached: Atta
   if (why !== undefined) throw new Error(`could not remove the packet rules: ${why}`)
 }
 
-/** Somebody may have removed the helper; then another one is made for this. */
+/** Removes the packet rules through the helper container, or through a temporary one if the helper was removed. */
 async function removeRules(docker: Docker, attachment: Attachment, { id, helper }: Attached): Promise<ExecResult> {
   try {
     return await execIn(docker.getContainer(helper), REMOVE_RULES)
@@ -83,6 +84,6 @@ async function removeRules(docker: Docker, attachment: Attachment, { id, helper 
 
 async function restoreClocks(server: Docker.Container): Promise<void> {
   const clock = new NodeClock(await processesOf(server, undefined))
-  clock.follow() // finds what another process has changed, too
+  clock.follow() // This also finds clock patches that another process made.
   clock.revert()
 }

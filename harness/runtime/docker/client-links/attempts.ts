@@ -1,13 +1,14 @@
 /**
- * Connections from where clients live to a node, to see what of clients arrives there: an attempt at a new one, and one that
- * was there before a fault (a witness).
+ * Opens probe connections from the host to a node, to measure what client traffic reaches it. An attempt is a new
+ * connection, and a witness is a connection that was opened before the fault.
  */
 import { connect, type Socket } from 'node:net'
 
 /**
- * - connected: the node took the connection.
- * - refused: nobody listens there, but the node heard the attempt, and was heard.
- * - silent: nothing came back in time.
+ * The results of a connection attempt:
+ * - connected: the node accepted the connection.
+ * - refused: nothing listens on the port, but packets passed in both directions.
+ * - silent: no reply arrived in time.
  */
 export type Attempt = 'connected' | 'refused' | 'silent'
 
@@ -15,26 +16,27 @@ export type Address = { readonly address: string; readonly port: number }
 
 export async function attempt(to: Address, withinMs: number): Promise<Attempt> {
   const { end, socket } = await open(to, withinMs)
-  // One that is still on its way would be reset only when it arrives, which may be after the fault.
+  // Only an established connection is reset. A pending one would be reset only once it connects, which may be after the
+  // fault.
   if (end === 'connected') socket.resetAndDestroy()
   else socket.destroy()
   return end
 }
 
-/** A connection that clients have, held open without a word. */
+/** An idle connection that is opened before a fault and stands in for the clients' existing connections. */
 export class Witness {
   readonly #socket: Socket
   #isReset = false
 
   private constructor(socket: Socket) {
     this.#socket = socket
-    socket.unref() // a run that is broken off does not wait for it
+    socket.unref() // The socket must not keep an aborted run from exiting.
     socket.on('error', (error: NodeJS.ErrnoException) => {
       this.#isReset ||= error.code === 'ECONNRESET' || error.code === 'EPIPE'
     })
   }
 
-  /** Undefined if the node does not take it. */
+  /** Opens the connection, or returns undefined if the node does not accept it. */
   static async open(to: Address, withinMs: number): Promise<Witness | undefined> {
     const { end, socket } = await open(to, withinMs)
     if (end === 'connected') return new Witness(socket)
@@ -42,13 +44,13 @@ export class Witness {
     return undefined
   }
 
-  /** Whether the other side has reset it. */
+  /** True if the other side has reset the connection. */
   get isReset(): boolean {
     return this.#isReset
   }
 
-  /** Sends one byte; what becomes of it is seen elsewhere. */
-  speak(): void {
+  /** Sends one byte. The caller observes the effect through packet counters or `isReset`. */
+  sendByte(): void {
     if (!this.#socket.destroyed) this.#socket.write('\n')
   }
 
@@ -69,7 +71,7 @@ function open(
       resolve({ end, socket })
     }
     socket.on('connect', () => done('connected'))
-    // Later errors are the witness's; of an attempt that is over they tell nothing.
+    // Errors after the attempt has ended are ignored here. A Witness handles them itself.
     socket.on('error', (error: NodeJS.ErrnoException) => done(error.code === 'ECONNREFUSED' ? 'refused' : 'silent'))
   })
 }

@@ -1,8 +1,7 @@
 /**
- * The ports `clients` and `connections` on containers: packet rules in each node's helper for what comes from the host, where
- * clients live, and real connections to see what they do. In force is what was tried: from the host, over a new connection
- * and over one that was there; and from the node itself and every peer that no cut link keeps away, who must get through.
- * Rules are pure: rules.ts.
+ * Implements the ports `clients` and `connections` on containers, with packet rules (rules.ts) in each node's helper
+ * that match traffic from the host, where the clients run. A fault is verified with a new and an existing connection
+ * from the host. The node itself and every peer that is not partitioned from it must still get through.
  */
 import { setTimeout as later } from 'node:timers/promises'
 import type { Measurement } from '../../../contracts/ports.ts'
@@ -17,14 +16,20 @@ import { attempt, Witness } from './attempts.ts'
 import { type Finding, objections } from './findings.ts'
 import { addedRule, type ClientRule, type ClientWay, endedRule, metPackets, tableOf } from './rules.ts'
 
-/** An attempt that must not get through is given up by then. The host and the nodes are on one machine. */
+/**
+ * The timeout of a connection attempt that should be blocked. It can be short, because the host and the nodes are on
+ * one machine.
+ */
 const SILENCE_MS = 300
 const ANSWER_MS = 1_000
 const POLL_MS = 20
 
 const RULES: readonly ClientRule[] = ['cut', 'stall', 'reset']
 
-/** `timeout` ends with 124; a refusal was heard, too, since the kernel of the node gave it. */
+/**
+ * This probe fails only on a timeout (exit code 124). A refused connection counts as getting through, since the node's
+ * kernel answered.
+ */
 const TRY = 'timeout 1 bash -c ": > /dev/tcp/$0/$1"; test $? != 124'
 
 export class ClientLinksPort {
@@ -32,11 +37,11 @@ export class ClientLinksPort {
   readonly #way: ClientWay
   readonly #cut: () => Grudge
   readonly #faults: { readonly fault: number; readonly rule: ClientRule; readonly nodes: readonly string[] }[] = []
-  /** What is in force at each node, with the connection that was there before. */
+  /** The active rules, keyed by rule and node, each with the probe connection that was opened before it. */
   readonly #ruled = new Map<string, Witness | undefined>()
   readonly #turns = new InTurn()
 
-  /** `cut`: which links between the nodes are cut now. */
+  /** `cut` returns the links between nodes that are currently cut. */
   constructor(nodes: readonly LinkNode[], way: ClientWay, cut: () => Grudge) {
     this.#nodes = nodes
     this.#way = way
@@ -63,7 +68,7 @@ export class ClientLinksPort {
     })
   }
 
-  /** Puts the rules in force again into a node whose network namespace is new: its old connections are gone. */
+  /** Reapplies the active rules to a node that has a new network namespace. Its old connections are gone. */
   renew(name: string): Promise<void> {
     return this.#turns.take(async () => {
       const node = nodeNamed(this.#nodes, name)
@@ -82,7 +87,7 @@ export class ClientLinksPort {
     this.#faults.splice(0, this.#faults.length, ...left)
   }
 
-  /** Puts the rule in force at the node, or ends it, as the faults ask; does nothing where it is so. */
+  /** Adds or removes the rule at the node to match the active faults, and does nothing if it already matches. */
   async #settle(rule: ClientRule, node: LinkNode): Promise<void> {
     const key = `${rule} ${node.name}`
     const wanted = this.#faults.some((each) => each.rule === rule && each.nodes.includes(node.name))
@@ -99,12 +104,12 @@ export class ClientLinksPort {
   }
 
   async #look(rule: ClientRule, node: LinkNode): Promise<Finding> {
-    // Connections are reset once, so what met the rule earlier counts.
+    // A connection is reset only once, so packets that matched the reset rule earlier count too.
     const before = rule === 'reset' ? 0 : await packetsMet(rule, node)
     const to = { address: node.address, port: this.#way.port }
     const witness = this.#ruled.get(`${rule} ${node.name}`)
     const isOver = async () => (rule === 'reset' ? witness?.isReset === true : (await packetsMet(rule, node)) > before)
-    witness?.speak()
+    witness?.sendByte()
     const [fresh, unheard] = await Promise.all([
       attempt(to, rule === 'cut' ? SILENCE_MS : ANSWER_MS),
       this.#unheardAmong(node),
@@ -118,7 +123,7 @@ export class ClientLinksPort {
     }
   }
 
-  /** Of the node itself and its peers those whose attempts to reach it come to nothing, though no cut link explains it. */
+  /** Returns the peers, and the node itself, that cannot connect to the node although no partition explains it. */
   async #unheardAmong(node: LinkNode): Promise<readonly string[]> {
     const cut = this.#cut()
     const isCut = (from: string, at: string) => cut[at]?.includes(from) === true
@@ -133,7 +138,7 @@ export class ClientLinksPort {
   }
 }
 
-/** 0 where the rule is not in force. */
+/** Returns the number of packets that matched the rule, or 0 if the rule is not installed. */
 async function packetsMet(rule: ClientRule, { helper }: LinkNode): Promise<number> {
   const { exitCode, stdout } = await execIn(helper, ['nft', '-j', 'list', 'table', 'ip', tableOf(rule)])
   return exitCode === 0 ? metPackets(stdout) : 0

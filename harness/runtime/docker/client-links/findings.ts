@@ -1,4 +1,4 @@
-/** What was seen of nodes whose links to clients are cut, stalled or reset, and whether that is what was asked for. */
+/** Judges from probe results whether the links between clients and nodes are cut, stalled or reset as requested. */
 import type { Attempt } from './attempts.ts'
 import type { ClientRule } from './rules.ts'
 
@@ -6,13 +6,13 @@ export type Finding = {
   readonly newConnection: Attempt
   readonly oldConnection: 'none' | 'open' | 'reset'
   readonly packetsMet: number
-  /** Of the node itself and its peers those that do not get through either, though no cut link explains it. */
+  /** The peers, and possibly the node itself, that cannot connect either, although no partition explains it. */
   readonly unheard: readonly string[]
 }
 
 /**
- * Why the rule is not in force at these nodes; empty if it is. A server that still starts has no connections that could stall or be reset:
- * it is left out, as long as another one has.
+ * Returns the reasons why the rule is not in force at these nodes, or an empty list if it is. A server that is still
+ * starting has no connections to stall or reset, so it is ignored as long as another server has some.
  */
 export function objections(rule: ClientRule, found: readonly (readonly [string, Finding])[]): readonly string[] {
   const serving = rule === 'cut' ? found : found.filter(([, finding]) => !isStarting(finding))

@@ -1,16 +1,15 @@
 /**
- * The packet rules between clients and one node, as text for nft; a table for each mishap, so that each comes and goes by
- * itself. Clients live on the host, whose packets come from the gateway of the node's network; a peer proxy's do, too, but at
- * another port, so only what goes to the clients' port is matched.
+ * Generates the nft rules between clients and one node. Each kind of fault has its own table, so that it can start and
+ * end independently. Clients run on the host, so their packets come from the network's gateway. So do a peer proxy's
+ * packets, which is why only the client port is matched.
  *
- *     arriving packet, from the gateway, to the clients' port
- *       cut    -> counted, dropped
- *       stall  -> of a connection begun since? accepted : counted, dropped (the sender's kernel sends it again)
- *       reset  -> of a connection begun since? accepted : counted, answered by a reset
+ *     packet from the gateway to the client port
+ *       cut    -> counted and dropped
+ *       stall  -> accepted on a new connection, otherwise counted and dropped (the sender retransmits it)
+ *       reset  -> accepted on a new connection, otherwise counted and answered with a reset
  *
- * Connections begun since are known by their first packet, whose source port is kept in a set: no connection tracking, which
- * would cost all other packets. A reset from a client passes, so that the server's side ends, too.
- * Pure.
+ * New connections are recognised by their SYN, whose source port is kept in a set. Connection tracking would slow down
+ * all other packets. A reset from a client passes, so that the server's side of the connection ends too.
  */
 
 import { EnvironmentError } from '../../../core/errors.ts'
@@ -18,14 +17,17 @@ import type { ClientMishap } from '../../../core/faults/client-links.ts'
 
 export type ClientRule = ClientMishap | 'reset'
 
-/** Where clients come from, and the port of the server that they go to. */
+/** The address from which clients connect, and the server port to which they connect. */
 export type ClientWay = { readonly gateway: string; readonly port: number }
 
 export function tableOf(rule: ClientRule): string {
   return `ordeal_client_${rule}`
 }
 
-/** One transaction that puts the rule in force anew: connections begun before it are those there are. */
+/**
+ * Returns one nft transaction that installs the rule afresh. All connections opened before it count as existing
+ * connections.
+ */
 export function addedRule(rule: ClientRule, { gateway, port }: ClientWay): string {
   const from = `ip saddr ${gateway} tcp dport ${port}`
   const begun = [
@@ -47,8 +49,8 @@ export function addedRule(rule: ClientRule, { gateway, port }: ClientWay): strin
 }
 
 /**
- * Does nothing where the rule is not in force. Chains stay as long as the node's network: the kernel drops the packets that a
- * daemon holds (quality/) when a hook is taken away.
+ * Returns the nft commands that remove the rule, if it is installed. The chains are kept, because removing a hook makes
+ * the kernel drop the packets that the link daemon (quality/) is holding.
  */
 export function endedRule(rule: ClientRule): string {
   return ended(rule).join('\n')
@@ -60,7 +62,7 @@ function ended(rule: ClientRule): readonly string[] {
 
 type ListedRule = { readonly expr?: readonly { readonly counter?: { readonly packets: number } }[] }
 
-/** Packets that the rule has met, from what `nft -j list table ip TABLE` prints. */
+/** Returns the number of packets that matched the rule, from the output of `nft -j list table ip TABLE`. */
 export function metPackets(text: string): number {
   try {
     const { nftables } = JSON.parse(text) as { nftables: readonly { rule?: ListedRule }[] }

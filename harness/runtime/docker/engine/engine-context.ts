@@ -1,4 +1,4 @@
-/** Docker contexts, read from the files of the docker command (docker/cli, cli/context/store). */
+/** Reads Docker contexts from the configuration files of the docker command (docker/cli, cli/context/store). */
 import { createHash } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
@@ -9,8 +9,8 @@ type Variables = { readonly [name: string]: string | undefined }
 type Context = { readonly Endpoints?: { readonly docker?: { readonly Host?: string } } }
 
 /**
- * The variables that name the engine of the current context. None if DOCKER_HOST is set, which comes first, as for the docker
- * command. Throws EnvironmentError BAD_CONTEXT.
+ * Returns the environment variables that select the current context's engine. It returns none if DOCKER_HOST is set,
+ * which takes precedence as it does for the docker command. Throws EnvironmentError BAD_CONTEXT.
  */
 export function contextVariables(variables: Variables): Variables {
   if (variables['DOCKER_HOST']) return {}
@@ -37,7 +37,7 @@ function currentContext(folder: string): string | undefined {
   try {
     return (readJson(join(folder, 'config.json')) as { readonly currentContext?: string }).currentContext
   } catch {
-    return undefined // the docker command also uses the default then
+    return undefined // The docker command also falls back to the default context here.
   }
 }
 

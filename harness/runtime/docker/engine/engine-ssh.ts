@@ -1,6 +1,6 @@
 /**
- * Connects to an engine at ssh://USER@HOST as the docker command does: through the program ssh. dockerode's own client reads no
- * ssh configuration, and checks no host key.
+ * Connects to an engine at ssh://USER@HOST through the ssh program, as the docker command does. dockerode's own client
+ * ignores the ssh configuration and does not check host keys.
  */
 import { spawn } from 'node:child_process'
 import { Agent } from 'node:http'
@@ -11,19 +11,20 @@ const ERROR_LENGTH = 500
 
 export function sshAgent(address: string): Agent {
   const { username, hostname, port, pathname } = new URL(address)
-  const words = [
+  const args = [
     ...(username === '' ? [] : ['-l', decodeURIComponent(username)]),
     ...(port === '' ? [] : ['-p', port]),
     ...['-T', '--', hostname.replace(/^\[|\]$/g, ''), 'docker'],
     ...(pathname.length > 1 ? ['--host', quoted(`unix://${decodeURIComponent(pathname)}`)] : []),
     ...['system', 'dial-stdio'],
   ]
-  return Object.assign(new Agent(), { createConnection: () => connect(words) })
+  return Object.assign(new Agent(), { createConnection: () => connect(args) })
 }
 
-function connect(words: readonly string[]): Duplex {
-  // Detached: Ctrl-C must not end the connections that the clean-up needs. ssh ends when its input does.
-  const ssh = spawn('ssh', words, { detached: true })
+function connect(args: readonly string[]): Duplex {
+  // ssh is detached so that Ctrl-C does not close the connections that the cleanup needs. It exits when its input
+  // closes.
+  const ssh = spawn('ssh', args, { detached: true })
   const connection = new Duplex({
     read: () => ssh.stdout.resume(),
     write: (bytes, _, done) => ssh.stdin.write(bytes, () => done()),
@@ -33,15 +34,15 @@ function connect(words: readonly string[]): Duplex {
       done(error)
     },
   })
-  let said = ''
-  ssh.stdin.on('error', () => {}) // the exit of ssh has the reason
+  let stderr = ''
+  ssh.stdin.on('error', () => {}) // The close handler reports the reason from ssh's stderr.
   ssh.stdout.on('data', (bytes) => connection.push(bytes) || ssh.stdout.pause())
   ssh.stderr.on('data', (bytes) => {
-    said = `${said}${bytes}`.slice(-ERROR_LENGTH)
+    stderr = `${stderr}${bytes}`.slice(-ERROR_LENGTH)
   })
   ssh.on('error', (error) => connection.destroy(error))
   ssh.on('close', (code) =>
-    code === 0 ? connection.push(null) : connection.destroy(new Error(`ssh failed: ${said.trim()}`)),
+    code === 0 ? connection.push(null) : connection.destroy(new Error(`ssh failed: ${stderr.trim()}`)),
   )
   return connection
 }

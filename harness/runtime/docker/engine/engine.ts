@@ -1,6 +1,6 @@
 /**
- * Finds the container engine and says what it is: the one of DOCKER_HOST or DOCKER_CONTEXT, else the local one, else that of the
- * current docker context. Knows nothing of nodes or images. It never starts an engine: scripts/engine does.
+ * Finds the container engine and reads its version. It uses DOCKER_HOST or DOCKER_CONTEXT if set, otherwise the local
+ * engine, and otherwise the current docker context. It never starts an engine, which scripts/engine does.
  */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -11,7 +11,7 @@ import { PATIENCE, withDeadlines } from './engine-connections.ts'
 import { contextVariables } from './engine-context.ts'
 import { sshAgent } from './engine-ssh.ts'
 
-/** What a record says about the machine below the nodes. */
+/** The details of the container engine and its host that go into a run's record. */
 type EngineFacts = {
   readonly engine: string
   readonly apiVersion: string
@@ -23,7 +23,9 @@ export type Engine = { readonly docker: Docker; readonly facts: EngineFacts }
 
 const INSTALL = "install Docker so that 'docker version' shows a server; DOCKER_HOST names a socket elsewhere"
 
-/** The script is in a clone of ordeal, not in an installed package. */
+/**
+ * Returns advice on starting an engine. scripts/engine exists only in a clone of ordeal, not in an installed package.
+ */
 function howToStart(): string {
   if (!existsSync(join(packageRoot(), 'scripts', 'engine'))) return INSTALL
   return `start one: scripts/engine (as root on Debian or Ubuntu it also installs Docker),\nor ${INSTALL}`
@@ -39,13 +41,16 @@ function newClient(): Docker {
   return new Docker(overSsh)
 }
 
-/** A process that has containers on the local engine must not change to another one. */
+/** Once the local engine was used, this process may have containers there and must not fall back to another engine. */
 let hasUsedLocal = false
 
-/** Asks the engine for its version. Throws EnvironmentError NO_ENGINE where none answers, or BAD_CONTEXT for DOCKER_CONTEXT. */
+/**
+ * Connects to the engine and reads its version. Throws EnvironmentError NO_ENGINE if none answers, or BAD_CONTEXT if
+ * DOCKER_CONTEXT is invalid.
+ */
 export async function connectEngine(): Promise<Engine> {
   if (process.env['DOCKER_HOST'] || process.env['DOCKER_CONTEXT']) return connectWith(contextVariables(process.env))
-  // The local engine comes first: the current context may be left over from other work.
+  // The local engine is tried first, because the current docker context may be left over from other work.
   try {
     const engine = await connect()
     hasUsedLocal = true
@@ -71,7 +76,10 @@ async function connectCurrentContext(ofLocal: EnvironmentError): Promise<Engine>
   throw ofLocal
 }
 
-/** The variables stay set if the engine answers: testcontainers and child processes must find the same one. */
+/**
+ * Connects with these environment variables. They stay set on success, so that testcontainers and child processes use
+ * the same engine.
+ */
 async function connectWith(variables: NodeJS.ProcessEnv): Promise<Engine> {
   const before = { ...process.env }
   Object.assign(process.env, variables)

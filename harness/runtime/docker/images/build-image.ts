@@ -1,7 +1,7 @@
 /**
- * Builds the image of a recipe: its base first, then what its prepare script makes on the host, then the Dockerfile.
- * The build goes through the engine's API by dockerode: testcontainers 12.2 drops the build's
- * output, so a failed one would say only "Failed to build image", and never settles if the engine refuses the request.
+ * Builds the image of a recipe: first its base image, then its prepare script on the host, then its Dockerfile. It uses
+ * dockerode, because testcontainers 12.2 discards the build's output, so that a failure reads only "Failed to build
+ * image", and never settles if the engine refuses the request.
  */
 
 import { type Dirent, existsSync, readdirSync, readFileSync } from 'node:fs'
@@ -25,18 +25,18 @@ import { imageExists, imageId } from './images.ts'
 import { labelStages } from './unused-images.ts'
 
 export type BuildOptions = {
-  /** Told in single lines what happens. */
+  /** Receives the build's progress, one line at a time. */
   readonly onProgress?: (text: string) => void
   /**
-   * Builds images that are there once more, from the newest packages; the old one keeps its tag until the new one is there.
-   * Holds the tags that have been built so, since several images may have one base.
+   * If given, existing images are rebuilt from the newest packages, and an old image keeps its tag until the new one is
+   * ready. The set collects the rebuilt tags, so that a shared base image is rebuilt only once.
    */
   readonly renewed?: Set<string>
 }
 
 const LAST_LINES = 20
 
-/** Builds it and its bases unless the engine holds them already, and returns its tag. */
+/** Builds the image and its bases unless the engine already has them, and returns its tag. */
 export async function buildImage(docker: Docker, recipe: ImageRecipe, options: BuildOptions = {}): Promise<string> {
   const tag = imageTag(recipe)
   const { renewed } = options
@@ -62,7 +62,10 @@ export async function buildImage(docker: Docker, recipe: ImageRecipe, options: B
   }
 }
 
-/** The build context: the recipe's folder, over it what the script made. A Dockerfile from the script takes precedence. */
+/**
+ * Assembles the build context from the recipe's folder and the prepare script's output. The script's files take
+ * precedence, including a Dockerfile.
+ */
 async function assemble(recipe: ImageRecipe, workspace: string, onProgress: (text: string) => void): Promise<string> {
   const folder = join(packageRoot(), recipe.directory)
   const context = join(workspace, 'context')
@@ -77,7 +80,7 @@ async function assemble(recipe: ImageRecipe, workspace: string, onProgress: (tex
     }
   }
   const dockerfile = join(context, 'Dockerfile')
-  // Without one the engine refuses the build, and says so.
+  // If there is no Dockerfile, the engine reports that itself.
   if (existsSync(dockerfile)) await writeFile(dockerfile, labelStages(await readFile(dockerfile, 'utf8'), recipe.name))
   return context
 }
@@ -88,9 +91,9 @@ async function prepare(
   command: readonly string[],
   onProgress: (text: string) => void,
 ): Promise<void> {
-  // What it leaves when it is killed lies in our own folder, and goes with that.
+  // The script's temporary files go into our workspace, so that they are removed even if the script is killed.
   const env = { TMPDIR: dirname(command.at(-1) ?? '') }
-  // A process group of its own, so that all that it starts can be ended before the workspace is removed.
+  // The script gets its own process group, so that all its children can be ended before the workspace is removed.
   const options = { cwd: folder, env, all: true, reject: false, stdin: 'ignore', detached: true } as const
   const subprocess = execa('sh', command, options)
   const end = undoLater(() => endGroup(subprocess))
@@ -115,10 +118,10 @@ async function prepare(
 
 const END_MS = 5_000
 
-/** A program started as the first of a process group; settles when it has ended. */
+/** A subprocess that leads a process group. The promise settles when it exits. */
 type GroupLeader = PromiseLike<unknown> & { readonly pid?: number | undefined }
 
-/** Lets a script and its programs remove what they made in other places, then kills what is left of them. */
+/** Sends SIGTERM so that the script and its children can clean up after themselves, then kills any that remain. */
 async function endGroup(leader: GroupLeader): Promise<void> {
   signalGroup(leader, 'SIGTERM')
   const timer = setTimeout(() => signalGroup(leader, 'SIGKILL'), END_MS)
@@ -131,7 +134,7 @@ function signalGroup({ pid }: GroupLeader, signal: NodeJS.Signals): void {
   try {
     if (pid !== undefined) process.kill(-pid, signal)
   } catch {
-    // it has ended
+    // The process group has already exited.
   }
 }
 
@@ -143,9 +146,8 @@ async function build(
   onProgress: (text: string) => void,
 ): Promise<void> {
   const before = await imageId(docker, tag)
-  // Started last: what it writes while nobody reads is lost.
-  // Streamed, not gzipped: a base's root file system goes through a local socket.
-  // Its failure shows as the engine's, which gets half an archive.
+  // tar is started last, because output that it writes before anything reads it is lost. The archive is not compressed,
+  // since it goes through a local socket. If tar fails, the engine gets a truncated archive and reports the error.
   const tar = execa('tar', ['-C', context, '-c', '.'], {
     buffer: false,
     reject: false,
@@ -159,12 +161,12 @@ async function build(
   }
 }
 
-/** `name`: in the labels of the image and its build stages. */
+/** A user's folder to build. `name` goes into the labels of the image and its build stages. */
 type OwnFolder = { readonly folder: string; readonly dockerfile: string; readonly name: string }
 
 /**
- * Builds a folder of the user's as it is, but for our labels and for what its `.dockerignore` names. Returns the id of the
- * image: another build may take the tag over at any time.
+ * Builds a user's folder, honouring its `.dockerignore` and adding only ordeal's labels. Returns the image's id,
+ * because another build may take over the tag at any time.
  */
 export async function buildFolder(
   docker: Docker,
@@ -187,13 +189,16 @@ export async function buildFolder(
   }
 }
 
-/** As docker does: what its `.dockerignore` does not name, and the Dockerfile in any case. */
+/**
+ * Lists the files of the build context as docker does: the Dockerfile, and all files that `.dockerignore` does not
+ * exclude.
+ */
 function sentFrom(folder: string, dockerfile: string): readonly string[] {
   const ignore = join(folder, '.dockerignore')
   const rules = dockerignore.default().add(existsSync(ignore) ? readFileSync(ignore, 'utf8') : '')
   const entries = readdirSync(folder, { recursive: true, withFileTypes: true })
   const pathOf = ({ parentPath, name }: Dirent) => relative(folder, join(parentPath, name))
-  // Node also lists what is below a link to a folder, such as runs/latest. The engine refuses a file there.
+  // Node also lists the files below a symlink to a folder, such as runs/latest. The engine rejects such files.
   const links = entries.filter((entry) => entry.isSymbolicLink()).map((link) => `${pathOf(link)}/`)
   const files = entries.filter((entry) => !entry.isDirectory()).map(pathOf)
   return files.filter(
@@ -201,7 +206,7 @@ function sentFrom(folder: string, dockerfile: string): readonly string[] {
   )
 }
 
-/** Returns the id of the image, if the engine reports one. */
+/** Sends the build context to the engine and waits for the build. Returns the image's id, if the engine reports one. */
 async function askFor(
   docker: Docker,
   tag: string,
@@ -237,16 +242,19 @@ type BuildEvent = {
 }
 type BuildEnd = { readonly error?: string | undefined; readonly id?: string | undefined }
 
-/** Resolves at the end of the stream with the error that the engine sent in it, which followProgress takes for news. */
+/**
+ * Resolves at the end of the build stream with the image id and any error in the stream, which followProgress treats as
+ * ordinary progress.
+ */
 function follow(docker: Docker, stream: NodeJS.ReadableStream, onLine: (line: string) => void): Promise<BuildEnd> {
-  let said: string | undefined
-  let id: string | undefined // the last one: earlier ones may be of build stages
+  let firstError: string | undefined
+  let id: string | undefined // The last id is the image's. Earlier ones may belong to build stages.
   return new Promise((resolve, reject) => {
     docker.modem.followProgress(
       stream,
-      (error) => (error ? reject(error) : resolve({ error: said, id })),
+      (error) => (error ? reject(error) : resolve({ error: firstError, id })),
       ({ stream: text, status, error, aux }: BuildEvent) => {
-        said ??= error?.trim()
+        firstError ??= error?.trim()
         id = aux?.ID ?? id
         for (const line of (error ?? text ?? status ?? '').split('\n')) onLine(line)
       },
@@ -263,8 +271,8 @@ function keep(lines: string[], text: string, onProgress: (text: string) => void)
 }
 
 /**
- * Changes one file of a tar archive on its way, so that nothing is written to the folder that the archive is made of.
- * The archive with this text as the content of the file at `path`. An error of `archive` becomes one of the result.
+ * Returns a tar stream in which the file at `path` has this text, so that the source folder need not be modified.
+ * Errors of `archive` propagate to the result.
  */
 function replaceInTar(archive: Readable, path: string, text: string): Readable {
   const entries = extract()
@@ -274,7 +282,7 @@ function replaceInTar(archive: Readable, path: string, text: string): Readable {
       const isReplaced = entry.header.name === path
       if (isReplaced) {
         entry.resume()
-        // It may be stored as a link to another name of the file.
+        // The entry may be stored as a hard link to another name of the file.
         const { linkname: _, ...header } = entry.header
         result.entry({ ...header, type: 'file', size: Buffer.byteLength(text) }, text)
       } else await pipeline(entry, result.entry(entry.header))

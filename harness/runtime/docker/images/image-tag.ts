@@ -1,7 +1,6 @@
 /**
- * Names an image by all that goes into it, so that a changed recipe is a new image and an unchanged one is never built
- * twice.
- * Knows no engine.
+ * Derives an image's tag from all its inputs, so that a changed recipe gives a new image and an unchanged one is never
+ * built twice.
  */
 import { createHash } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
@@ -11,11 +10,14 @@ import { packageRoot } from '../package-root.ts'
 
 const DIGITS = 12
 
-/** `ordeal/NAME:VERSION-HASH`; the hash covers the folder's files, the version, the prepare script's name and the base. */
+/**
+ * Returns the tag `ordeal/NAME:VERSION-HASH`. The hash covers the recipe folder's files, the version, the prepare
+ * script's name and the base image.
+ */
 export function imageTag(recipe: ImageRecipe): string {
   const hash = createHash('sha256')
   const add = (part: string | Buffer): void => {
-    hash.update(`${part.length}:`).update(part) // lengths first: 'ab','c' must not equal 'a','bc'
+    hash.update(`${part.length}:`).update(part) // The length prefix keeps 'ab','c' from hashing like 'a','bc'.
   }
   add(recipe.version)
   add(recipe.base === undefined ? 'scratch' : imageTag(recipe.base))
@@ -28,7 +30,7 @@ export function imageTag(recipe: ImageRecipe): string {
   return `ordeal/${recipe.name}:${recipe.version}-${hash.digest('hex').slice(0, DIGITS)}`
 }
 
-/** Paths of all files below, relative and in a fixed order. */
+/** Returns the sorted relative paths of all files below the folder. */
 function filesOf(folder: string): readonly string[] {
   return readdirSync(folder, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())

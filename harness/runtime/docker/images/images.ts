@@ -1,20 +1,22 @@
-/**
- * Which images the engine holds.
- * Building one is build-image.ts.
- */
+/** Looks up and removes images in the engine. build-image.ts builds them. */
 import type Docker from 'dockerode'
 import { EnvironmentError } from '../../../core/errors.ts'
 import { statusOf, tolerating } from '../engine/engine-errors.ts'
 import { LINKS_IMAGE } from './links-image.ts'
 
-/** As image-tag.ts makes it: the image's name, its version and a hash. A tag that a person typed may lack the latter. */
+/**
+ * Matches the tags from image-tag.ts, which have a name, a version and a hash. A tag that a user typed may have only
+ * the name.
+ */
 const OWN_TAG = /^ordeal\/([^:]+)(?::(.+)-[0-9a-f]{12}$)?/
 
 export async function imageExists(docker: Docker, tag: string): Promise<boolean> {
   return (await imageId(docker, tag)) !== undefined
 }
 
-/** The image's content hash, which a record keeps; undefined if the engine does not hold it. */
+/**
+ * Returns the image's content hash, which goes into a run's record, or undefined if the engine does not have the image.
+ */
 export async function imageId(docker: Docker, tag: string): Promise<string | undefined> {
   try {
     return (await docker.getImage(tag).inspect()).Id
@@ -28,13 +30,16 @@ export async function imageId(docker: Docker, tag: string): Promise<string | und
 export async function removeReplaced(docker: Docker, id: string): Promise<void> {
   const image = docker.getImage(id)
   const remove = async (): Promise<void> => {
-    // Its last tag may be one that a person gave it, which the engine would remove too.
+    // An image that a user has tagged is kept, because removing it would remove that tag too.
     if ((await image.inspect()).RepoTags.length === 0) await image.remove()
   }
   await tolerating([404, 409], remove())
 }
 
-/** The image's content hash. Throws EnvironmentError IMAGE_MISSING, with the command that gets it. Never pulls. */
+/**
+ * Returns the image's content hash, and never pulls. Throws EnvironmentError IMAGE_MISSING, whose hint gives the
+ * command that gets the image.
+ */
 export async function requireImage(docker: Docker, tag: string): Promise<string> {
   const id = await imageId(docker, tag)
   if (id !== undefined) return id
@@ -44,7 +49,9 @@ export async function requireImage(docker: Docker, tag: string): Promise<string>
   })
 }
 
-/** The helper image has one version, and its name alone. */
+/**
+ * Returns advice on getting a missing image. The helper image has only one version, so its command omits the version.
+ */
 function howToGet(tag: string): string {
   if (tag.startsWith('sha256:')) return 'somebody removed it just after it was built: run the command again'
   const [, name, version] = OWN_TAG.exec(tag) ?? []

@@ -1,4 +1,4 @@
-/** The helper image that every cluster in containers needs beside its system's. */
+/** The image of the helper containers, which every container cluster needs in addition to its system's image. */
 
 import { DEBIAN_BASE } from '../../../../systems/debian-base.ts'
 import type { ImageRecipe } from '../../../contracts/container-system.ts'

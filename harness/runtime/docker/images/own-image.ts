@@ -1,15 +1,18 @@
-/** The images of a user's own system: those that the engine holds, or built from Dockerfiles of theirs. */
+/**
+ * Provides the images of a user-defined system, which either exist in the engine or are built from the user's
+ * Dockerfiles.
+ */
 import { basename, dirname } from 'node:path'
 import type { ContainerSystem, ImageSource } from '../../../contracts/container-system.ts'
 import { connectEngine } from '../engine/engine.ts'
 import { buildFolder } from './build-image.ts'
 
-/** `reference`: what nodes are started from. `name`: for people. */
+/** Nodes are started from `reference`, and `name` is shown to the user. */
 export type OwnImage = { readonly reference: string; readonly name: string }
 
 type OnProgress = (text: string) => void
 
-/** Undefined for a system of ordeal's, which has recipes. */
+/** Returns the image of a user-defined system, or undefined for a built-in system, which uses recipes instead. */
 export async function ownImage(
   { name, ownImage: image }: Pick<ContainerSystem, 'name' | 'ownImage'>,
   onProgress: OnProgress,
@@ -17,7 +20,7 @@ export async function ownImage(
   return image === undefined ? undefined : imageFrom(image, name, onProgress)
 }
 
-/** References of the images that roles have of their own. */
+/** Returns the image reference of each role that has its own image. */
 export async function roleImages(
   { name, roleImages: images = {} }: Pick<ContainerSystem, 'name' | 'roleImages'>,
   onProgress: OnProgress,
@@ -29,10 +32,11 @@ export async function roleImages(
 }
 
 /**
- * A Dockerfile is built each time: the engine knows what has changed since, and answers within a second if nothing has.
+ * Resolves an image source. A Dockerfile is built every time, which the engine's cache finishes within a second if
+ * nothing has changed.
  *
- * Nodes are started from the id and not from the tag. Two branches of one repository may be tested on one engine at the same
- * time, and the later build takes the tag.
+ * Nodes are started from the image's id rather than its tag, because two branches of one repository may be tested on
+ * one engine at once, and the later build takes the tag.
  */
 async function imageFrom(image: ImageSource, name: string, onProgress: OnProgress): Promise<OwnImage> {
   if (typeof image === 'string') return { reference: image, name: image }

@@ -1,5 +1,5 @@
 /**
- * Names and versions of what an image was made from: Debian's packages, and what its recipe lists in a file of its own, such
+ * Lists the packages in an image with their versions: Debian's packages, and any that its recipe lists in a file, such
  * as Go modules or jars.
  */
 import type { Readable } from 'node:stream'
@@ -12,25 +12,31 @@ import { ownIdentity } from '../process-identity.ts'
 import { CONTAINER_KINDS, hostRights } from '../rights.ts'
 import { withContainer } from '../with-container.ts'
 
-/** A recipe may put a file here, with one `NAME VERSION` a line. */
+/** The path at which a recipe may list further packages, with one `NAME VERSION` per line. */
 const LIST_OF_RECIPE = '/usr/share/ordeal/packages.txt'
 const LIST_OF_DEBIAN = '/var/lib/dpkg/status'
 
-/** `NAME VERSION`, sorted; none where the image has no list. The container may be dead, or never have run. */
+/**
+ * Returns the container's packages as sorted `NAME VERSION` lines, or none if the image has no list. The container need
+ * not be running.
+ */
 export async function packagesIn(container: Docker.Container): Promise<readonly string[]> {
   const listed = (await textIn(container, LIST_OF_RECIPE)).split('\n').filter((line) => line.trim() !== '')
   return [...listed, ...debianPackages(await textIn(container, LIST_OF_DEBIAN))].sort()
 }
 
-/** The same of an image that has no container: one is made, which never runs. */
+/** Returns an image's packages, by creating a temporary container that is never started. */
 export async function packagesOf(docker: Docker, image: string): Promise<readonly string[]> {
   const Labels = runLabels('images', ownIdentity(), new Date().toISOString())
-  // An image from scratch has no command, and the engine asks for one.
+  // An image built from scratch has no command, but the engine requires one.
   const HostConfig = { ...hostRights(CONTAINER_KINDS.files), NetworkMode: 'none' }
   return withContainer(docker, 'packages', { Image: image, Cmd: ['none'], Labels, HostConfig }, packagesIn)
 }
 
-/** From the text of dpkg's status file: one paragraph a package, also of those that were removed (dpkg-query(1)). */
+/**
+ * Parses the installed packages from dpkg's status file, which has one paragraph per package, including removed ones
+ * (dpkg-query(1)).
+ */
 export function debianPackages(status: string): readonly string[] {
   return status.split('\n\n').flatMap((paragraph) => {
     const field = (name: string): string => new RegExp(`^${name}: (.*)$`, 'm').exec(paragraph)?.[1] ?? ''
@@ -38,7 +44,10 @@ export function debianPackages(status: string): readonly string[] {
   })
 }
 
-/** What differs between two lists: `NAME OLD -> NEW`, `NAME VERSION added` or `removed`. */
+/**
+ * Returns the differences between two package lists as `NAME OLD -> NEW`, `NAME VERSION added` or `NAME VERSION
+ * removed`.
+ */
 export function packageChanges(before: readonly string[], after: readonly string[]): readonly string[] {
   const old = new Map(before.map(nameAndVersion))
   const now = new Map(after.map(nameAndVersion))
@@ -55,7 +64,7 @@ function nameAndVersion(line: string): readonly [name: string, version: string] 
   return at < 0 ? [line, ''] : [line.slice(0, at), line.slice(at + 1)]
 }
 
-/** Of a file in the container; empty if it has none. */
+/** Returns the text of a file in the container, or an empty string if the file does not exist. */
 export async function textIn(container: Docker.Container, path: string): Promise<string> {
   let archive: Readable
   try {

@@ -1,6 +1,6 @@
 /**
- * Builds images once more that the engine has already, so that they take in the security fixes of their packages since. Each
- * old image keeps its tag until the new one is there.
+ * Rebuilds existing images, so that they pick up security fixes in their packages. Each old image keeps its tag until
+ * the new one is ready.
  */
 import type Docker from 'dockerode'
 import type { ImageRecipe } from '../../../contracts/container-system.ts'
@@ -9,7 +9,7 @@ import { imageTag } from './image-tag.ts'
 import { imageId, removeReplaced } from './images.ts'
 import { packageChanges, packagesOf } from './packages.ts'
 
-/** `changes`: of packages, in words; absent where there was no image before. */
+/** A rebuilt image. `changes` describes the changed packages, and is absent if there was no earlier image. */
 export type Renewed = { readonly tag: string; readonly changes?: readonly string[] }
 
 export type RenewOptions = BuildOptions & { readonly onRenewed: (renewed: Renewed) => void }
@@ -19,7 +19,7 @@ export async function renewImages(
   recipes: readonly ImageRecipe[],
   { onRenewed, ...options }: RenewOptions,
 ): Promise<void> {
-  // A base comes after the last image that is made from it, since it cannot be removed before.
+  // A base image is listed after all images built on it, since it cannot be removed before them.
   const tags = [...new Set(recipes.flatMap(withBases).map(imageTag).reverse())].reverse()
   const old = await Promise.all(tags.map((tag) => imageId(docker, tag)))
   const renewed = new Set<string>()

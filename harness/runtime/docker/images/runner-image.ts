@@ -1,4 +1,6 @@
-/** The image that holds ordeal itself: for `ordeal beside`, and for shards on Swarm and Kubernetes. */
+/**
+ * The name of the image that contains ordeal itself. `ordeal beside` uses it, and so do shards on Swarm and Kubernetes.
+ */
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { DEBIAN_BASE } from '../../../../systems/debian-base.ts'
@@ -15,7 +17,10 @@ const NODE_IMAGE: ImageRecipe = {
   prepare: { script: 'prepare', tools: ['npm', 'node', 'tar'] },
 }
 
-/** Its version has a hash of this copy of ordeal, so the container never runs other code than the command that starts it. */
+/**
+ * Returns the runner image's recipe. Its version includes a hash of this copy of ordeal, so the container always runs
+ * the same code as the command that starts it.
+ */
 export function runnerImage(): ImageRecipe {
   const directory = 'harness/runtime/docker/helpers/runner'
   const version = execFileSync(process.execPath, [join(packageRoot(), directory, 'package-files.js')], {

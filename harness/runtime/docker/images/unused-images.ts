@@ -1,22 +1,22 @@
 /**
- * The images of ordeal that no container uses: those it tagged, and those without a tag: stages of builds, and images that
- * a newer build replaced. An image that another one was built on is in use if that one is.
+ * Finds ordeal's images that no container uses, including untagged build stages and images that a newer build replaced.
+ * A base image counts as in use if an image built on it is in use.
  */
 import type Docker from 'dockerode'
 import { IMAGE_LABEL } from '../labels.ts'
 
-/** Of recipes (image-tag.ts), and of Dockerfiles of the user's (own-image.ts). */
+/** Matches the tags of images built from recipes (image-tag.ts) and from users' Dockerfiles (own-image.ts). */
 const OWN_TAG = /^(ordeal\/[^:]+:.+-[0-9a-f]{12}|ordeal-own\/[^:]+:latest)$/
 
 export type UnusedImage = {
-  /** Its tag, or its id if it has none. */
+  /** The image's tag, or its id if it has no tag. */
   readonly name: string
   readonly isTagged: boolean
   readonly sizeBytes: number
   readonly remove: () => Promise<unknown>
 }
 
-/** In the order in which they can be removed: an image before the one it was built on. */
+/** Returns the unused images in an order in which they can be removed: each image before its base. */
 export async function findUnusedImages(docker: Docker): Promise<readonly UnusedImage[]> {
   const [images, untagged, containers] = await Promise.all([
     docker.listImages(),
@@ -28,7 +28,8 @@ export async function findUnusedImages(docker: Docker): Promise<readonly UnusedI
   const usedIds = new Set(containers.map(({ ImageID }) => ImageID))
   const layersOf = async (id: string): Promise<readonly string[]> =>
     (await docker.getImage(id).inspect()).RootFS.Layers ?? []
-  const usedLayers = await Promise.all([...usedIds].map((id) => layersOf(id).catch(() => []))) // removed by force
+  // The image may have been removed by force.
+  const usedLayers = await Promise.all([...usedIds].map((id) => layersOf(id).catch(() => [])))
   const all = await Promise.all(ours.map(async (image) => ({ image, layers: await layersOf(image.Id) })))
   return all
     .filter(({ image, layers }) => !usedIds.has(image.Id) && !usedLayers.some((used) => isBuiltOn(used, layers)))
@@ -48,13 +49,16 @@ function isBuiltOn(layers: readonly string[], base: readonly string[]): boolean 
   return base.length > 0 && base.every((layer, i) => layer === layers[i])
 }
 
-/** The Dockerfile with our label in each of its stages: a label given to the build gets into the last one alone. */
+/**
+ * Adds ordeal's label to every stage of a Dockerfile, because a label passed to the build reaches only the last stage.
+ */
 export function labelStages(dockerfile: string, name: string): string {
   const continues = /^#\s*escape\s*=\s*`/im.test(dockerfile) ? /`\s*$/ : /\\\s*$/
   let isContinued = false
   let isFrom = false
   const labelled = dockerfile.split('\n').flatMap((line) => {
-    if (/^\s*#/.test(line)) return [line] // also within an instruction, which then continues on the next line
+    // A comment may stand inside an instruction, which then continues on the next line.
+    if (/^\s*#/.test(line)) return [line]
     if (!isContinued) isFrom = /^\s*FROM\s/i.test(line)
     isContinued = continues.test(line)
     return isFrom && !isContinued ? [line, `LABEL ${IMAGE_LABEL}=${name}`] : [line]

@@ -1,7 +1,7 @@
 /**
- * The cpu port on containers: lowers the quota of a server's control group by the engine's update call, which works alike on
- * cgroup versions 1 and 2 and on dead and paused containers. Measured twice: the quota is read back, and what the server used
- * in the second after is counted.
+ * Implements the cpu port on containers. It lowers a server's CPU quota through the engine's update call, which works
+ * on cgroup v1 and v2, and on dead and paused containers. To verify the fault, it reads the quota back and measures the
+ * server's usage for one second.
  */
 import type Docker from 'dockerode'
 import type { Measurement } from '../../../contracts/ports.ts'
@@ -11,20 +11,29 @@ import { type CpuLimit, cpuLimitOf, PERIOD_US } from '../cpu-limit.ts'
 import { InTurn } from '../in-turn.ts'
 import { nodeNamed } from '../node-named.ts'
 
-/** The engine takes 0 for "leave it as it is". */
+/** The quota that removes the limit. It is not 0, because the engine reads 0 as "leave unchanged". */
 const UNLIMITED = -1
-/** More than the quota by so much is used when a window of measurement cuts periods, and threads overrun their slices. */
+/**
+ * The factor by which measured usage may exceed the quota, since the measurement window cuts across periods and threads
+ * overrun their slices.
+ */
 const OVERRUN = 1.5
 
-/** `ownCpu`: the limit that its container had before, which is set again in the end. Absent: none. */
+/**
+ * A node whose CPU can be limited. `ownCpu` is the container's original limit, if it had one, and is restored at the
+ * end.
+ */
 export type CpuNode = { readonly name: string; readonly server: Docker.Container; readonly ownCpu?: CpuLimit }
 
-/** Percent of one processor. */
+/** Converts a CPU limit to percent of one CPU. */
 function percentOf(limit: CpuLimit): number {
   return 'NanoCpus' in limit ? limit.NanoCpus / 1e7 : (limit.CpuQuota / limit.CpuPeriod) * 100
 }
 
-/** What to ask of the engine so that the container has so many percent; undefined: what it had before. */
+/**
+ * Returns the update that limits a container to `percent` of one CPU. Without `percent`, the update restores the
+ * original limit.
+ */
 export function cpuUpdate(own: CpuLimit | undefined, percent: number | undefined): CpuLimit {
   if (own === undefined)
     return { CpuPeriod: PERIOD_US, CpuQuota: percent === undefined ? UNLIMITED : (percent / 100) * PERIOD_US }
@@ -39,7 +48,7 @@ type Squeeze = { readonly fault: number; readonly nodes: readonly string[]; read
 export class CpuPort {
   readonly #nodes: readonly CpuNode[]
   #squeezes: readonly Squeeze[] = []
-  /** Percent of one processor by node; absent: not limited. */
+  /** The current limit of each throttled node, in percent of one CPU. */
   readonly #applied = new Map<string, number>()
   readonly #turns = new InTurn()
 
@@ -89,8 +98,8 @@ export class CpuPort {
 }
 
 /**
- * Percent of one processor; of a server that does not run, or was started meanwhile, nothing can be counted.
- * `throttledPeriods`: how often in the window the kernel made the server wait.
+ * A server's CPU limit and usage, in percent of one CPU. Usage cannot be measured if the server is not running or has
+ * just restarted. `throttledPeriods` counts how often the kernel throttled it during the measurement.
  */
 export type CpuFinding = {
   readonly allowedPercent: number | 'unlimited'
@@ -98,7 +107,7 @@ export type CpuFinding = {
   readonly throttledPeriods: number
 }
 
-/** What speaks against the node having at most so many percent. Exported for its tests. */
+/** Returns the reasons to doubt that the node is limited to `percent` of one CPU. It is exported for its tests. */
 export function objections({ allowedPercent, usedPercent }: CpuFinding, percent: number): readonly string[] {
   const wrong: string[] = []
   if (allowedPercent === 'unlimited' || allowedPercent > percent) wrong.push(`it is allowed ${allowedPercent} percent`)
@@ -108,7 +117,7 @@ export function objections({ allowedPercent, usedPercent }: CpuFinding, percent:
   return wrong
 }
 
-/** Takes a second: the engine counts twice. */
+/** Measures a node's CPU limit and usage. This takes a second, because the engine takes two samples. */
 async function look({ server }: CpuNode): Promise<CpuFinding> {
   const [{ HostConfig }, stats] = await Promise.all([server.inspect(), server.stats({ stream: false })])
   const limit = cpuLimitOf(HostConfig)
@@ -129,7 +138,7 @@ type CpuStats = {
   readonly throttling_data?: { readonly throttled_periods?: number }
 }
 
-/** Between the engine's two counts. Exported for its tests. */
+/** Computes the CPU usage between the engine's two samples. It is exported for its tests. */
 export function usage(stats: Stats): Pick<CpuFinding, 'usedPercent' | 'throttledPeriods'> {
   const elapsedNs = (Date.parse(stats.read) - Date.parse(stats.preread)) * 1e6
   const { cpu_stats: after, precpu_stats: before } = stats

@@ -1,9 +1,8 @@
 /**
- * The exec port: runs a command beside a node's server, in a throw-away container that shares the server's process and
- * network namespaces. There the server is process 1, so a family may change whatever the kernel lets root change of a
- * process: `prlimit --pid 1 ...`. Takes about half a second a command.
- * The container is made from the image of the node's helper, with its labels, so that the reaper
- * removes what a killed run leaves.
+ * Implements the exec port, which runs a command in a temporary container that shares a server's process and network
+ * namespaces. The server is process 1 there, so a fault family can change whatever root can change about a process, as
+ * in `prlimit --pid 1 ...`. A command takes about half a second.
+ * The container has the image and labels of the node's helper, so that the reaper removes it if the run is killed.
  */
 
 import type { Measurement, PortCheck, PortStep } from '../../../contracts/ports.ts'
@@ -29,7 +28,10 @@ export class ExecPort {
     this.#nodes = nodes
   }
 
-  /** Rejects with EnvironmentError EXEC_FAILED unless the command ends with 0 beside every server that runs. */
+  /**
+   * Runs the command next to each running server. Rejects with EnvironmentError EXEC_FAILED unless it exits with 0
+   * everywhere.
+   */
   async perform({ nodes, command }: ExecStep): Promise<void> {
     await Promise.all(
       nodes.map(async (name) => {
@@ -47,12 +49,12 @@ export class ExecPort {
     )
     return {
       holds: results.length > 0 && results.every(({ result }) => result?.exitCode === 0),
-      detail: Object.fromEntries(results.map(({ name, result }) => [name, told(result)])),
+      detail: Object.fromEntries(results.map(({ name, result }) => [name, detailOf(result)])),
     }
   }
 }
 
-/** Undefined where the server does not run, so that there is nothing to be beside. */
+/** Runs the command in the server's namespaces. Returns undefined if the server is not running. */
 async function runBeside(node: ExecNode, command: readonly string[]): Promise<ExecResult | undefined> {
   if (!(await isRunning(node))) return undefined
   const { server, helper } = node
@@ -76,8 +78,8 @@ async function isRunning({ server }: ExecNode): Promise<boolean> {
   return (await server.inspect()).State.Running
 }
 
-/** JSON where it prints JSON, so that numbers stay numbers. */
-function told(result: ExecResult | undefined): Json {
+/** Converts a command's result to a measurement detail. JSON output is parsed, so that numbers stay numbers. */
+function detailOf(result: ExecResult | undefined): Json {
   if (result === undefined) return 'its server does not run'
   try {
     return JSON.parse(result.stdout) as Json

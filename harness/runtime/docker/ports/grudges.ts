@@ -1,10 +1,10 @@
-/**
- * Grudges in force: those of several faults add up, and each ends with its own fault.
- * Pure.
- */
+/** Combines the grudges (partitions) of overlapping faults. They add up, and each ends with its own fault. */
 import type { Grudge } from '../../../core/faults/fault.ts'
 
-/** For each node the others whose packets some fault has it drop; every node is there, sorted. A node never drops its own. */
+/**
+ * Returns the union of the grudges: for every node, the sorted peers whose packets it drops. A node never drops its own
+ * packets.
+ */
 export function effectiveGrudge(nodes: readonly string[], inForce: Iterable<Grudge>): Grudge {
   const grudges = [...inForce]
   return Object.fromEntries(
@@ -15,18 +15,18 @@ export function effectiveGrudge(nodes: readonly string[], inForce: Iterable<Grud
   )
 }
 
-/** The part of the grudge that is between these nodes. */
+/** Restricts a grudge to the links between these nodes. */
 export function grudgeAmong(nodes: readonly string[], grudge: Grudge): Grudge {
   const rows = Object.entries(grudge).filter(([node]) => nodes.includes(node))
   return Object.fromEntries(rows.map(([node, sources]) => [node, sources.filter((source) => nodes.includes(source))]))
 }
 
-/** Whether it cuts any link at all. */
+/** Returns true if the grudge cuts no link. */
 export function cutsNothing(grudge: Grudge): boolean {
   return Object.values(grudge).every((sources) => sources.length === 0)
 }
 
-/** Nodes whose drops differ. */
+/** Returns the nodes whose set of dropped peers differs between the two grudges. */
 export function changedNodes(nodes: readonly string[], before: Grudge, after: Grudge): readonly string[] {
   return nodes.filter((node) => [...(before[node] ?? [])].sort().join() !== [...(after[node] ?? [])].sort().join())
 }

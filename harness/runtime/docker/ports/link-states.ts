@@ -1,34 +1,35 @@
-/**
- * What the counters say about each directed pair, and whether that is what the faults ask for.
- * Pure.
- */
+/** Derives the state of each directed link from packet counters, and compares it with what the faults requested. */
 
 import type { Measurement } from '../../../contracts/ports.ts'
 import type { Grudge } from '../../../core/faults/fault.ts'
 import type { Counters } from './nft-rules.ts'
 
 /**
+ * The measured state of a directed link:
  * - `open`: a probe arrived.
- * - `cut`: packets of that source were dropped, and no probe arrived.
- * - `silent`: neither; nothing reached the node, so nothing is shown.
+ * - `cut`: packets from the source were dropped, and no probe arrived.
+ * - `silent`: nothing reached the node, so the measurement is inconclusive.
  */
 export type LinkState = 'open' | 'cut' | 'silent'
 
-/** `before` counts from before the probes were sent. */
+/** Derives a link's state from the receiver's counters before and after the probes were sent. */
 export function linkState(source: string, before: Counters, after: Counters): LinkState {
   if ((after.arrived.get(source) ?? 0) > (before.arrived.get(source) ?? 0)) return 'open'
   if ((after.dropped.get(source) ?? 0) > (before.dropped.get(source) ?? 0)) return 'cut'
   return 'silent'
 }
 
-/** States by receiving node, then by source. */
+/** The state of each link, by receiving node and then by source. */
 export type LinkStates = ReadonlyMap<string, ReadonlyMap<string, LinkState>>
 
 export function isDecided(states: LinkStates): boolean {
   return [...states.values()].every((bySource) => ![...bySource.values()].includes('silent'))
 }
 
-/** Holds if every pair of `wanted` is cut, and every pair that `inForce`, the union of all faults, does not cut is open. */
+/**
+ * A partition is verified if every link in `wanted` is cut, and every link that no active fault (`inForce`) cuts is
+ * open.
+ */
 export function judgeLinks(states: LinkStates, wanted: Grudge, inForce: Grudge): Measurement {
   const wrong: string[] = []
   const counts = { open: 0, cut: 0, silent: 0 }

@@ -1,7 +1,7 @@
 /**
- * The links port on containers: drops packets on arrival by nft in each node's helper, and measures by probes which
- * directed pairs are cut. Follows Jepsen's net/drop-all!: a grudge is applied to all nodes at once, on the receiving side.
- * Rules and judgement are pure: nft-rules.ts, grudges.ts, link-states.ts.
+ * Implements the links port on containers. nft rules in each node's helper drop packets on arrival, and probes measure
+ * which directed links are cut. As in Jepsen's net/drop-all!, a grudge is applied to all nodes at once, on the
+ * receiving side. See also nft-rules.ts, grudges.ts and link-states.ts.
  */
 import type Docker from 'dockerode'
 import type { Measurement, PortCheck, PortStep } from '../../../contracts/ports.ts'
@@ -20,11 +20,13 @@ type LinksCheck = Extract<PortCheck, { port: 'links' }>
 
 export type LinkNode = Peer & {
   readonly helper: Docker.Container
-  /** True while the node has no network, since its server is dead and had the network to itself. Absent: never. */
+  /** True while the node has no network, because its server owned the network namespace and is dead. */
   readonly isOffline?: boolean
 }
 
-/** Probes are sent again while a pair is silent: the first to a peer may wait for its hardware address. */
+/**
+ * Probes are repeated up to this many times while a link is silent, since the first probe to a peer may wait for ARP.
+ */
 const ROUNDS = 10
 
 const SEND_PROBES = `for address; do echo probe > /dev/udp/$address/${CUT_PROBE_PORT}; done`
@@ -33,9 +35,9 @@ export class LinksPort {
   readonly #nodes: readonly LinkNode[]
   readonly #names: readonly string[]
   readonly #inForce = new Map<number, Grudge>()
-  /** What each node's rules drop now. */
+  /** The peers whose packets each node's rules currently drop. */
   #applied: Grudge = {}
-  /** Counters as last read, by node; zero where rules were set since. */
+  /** Each node's packet counters as last read. Setting a node's rules resets them to zero. */
   readonly #seen = new Map<string, Counters>()
   readonly #turns = new InTurn()
 
@@ -45,12 +47,12 @@ export class LinksPort {
     this.#names = nodes.map(({ name }) => name)
   }
 
-  /** What the nodes' rules drop now. */
+  /** The peers whose packets each node's rules currently drop. */
   get dropped(): Grudge {
     return this.#applied
   }
 
-  /** Puts rules that drop nothing into every node, so that open links can be measured, too. */
+  /** Installs rules that only count probes on every node, so that open links can be measured too. */
   install(): Promise<void> {
     return this.#turns.take(() => this.#setRules(this.#names, {}))
   }
@@ -64,12 +66,12 @@ export class LinksPort {
     })
   }
 
-  /** Sets all rules again: a node has a new network namespace, and may have another address. */
+  /** Reapplies all rules after a node got a new network namespace, and possibly a new address. */
   renew(): Promise<void> {
     return this.#turns.take(() => this.#setRules(this.#names, effectiveGrudge(this.#names, this.#inForce.values())))
   }
 
-  /** Links of nodes without a network carry nothing, so nothing is measured there. */
+  /** Measures which links are cut. Nodes without a network are skipped, since their links carry nothing. */
   measure(check: LinksCheck): Promise<Measurement> {
     return this.#turns.take(async () => {
       const online = this.#nodes.filter(({ isOffline }) => isOffline !== true)
@@ -113,7 +115,7 @@ export class LinksPort {
 
   async #probeFrom(node: LinkNode, nodes: readonly LinkNode[]): Promise<void> {
     const addresses = peersOf(node, nodes).map(({ address }) => address)
-    // An unreachable peer is a finding of the counters, not an error of the sender.
+    // The exit code is ignored, because the receivers' counters show whether a peer is unreachable.
     await execIn(node.helper, ['bash', '-c', SEND_PROBES, 'probe', ...addresses])
   }
 }

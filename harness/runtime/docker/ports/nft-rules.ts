@@ -1,12 +1,11 @@
 /**
- * The packet rules of one node, as text for nft, and their counters as nft prints them.
+ * Generates one node's nft rules for partitions, and parses their counters.
  *
- *     arriving packet -> chain drops (raw): is its source in the grudge? counted and dropped
- *                     -> chain arrivals (filter): a probe? counted by source, and swallowed, lest it be answered
+ *     arriving packet -> chain drops (raw): counted and dropped if its source is in the grudge
+ *                     -> chain arrivals (filter): a probe is counted by source and discarded, so that it gets no reply
  *
- * Counting behind the drop as well as at it tells a cut link from a silent one, where nothing was sent.
- * Only peers' addresses are matched: traffic between the host, where clients live, and the node passes untouched.
- * Pure.
+ * Counting in both chains distinguishes a cut link from a silent one on which nothing was sent. Only peers' addresses
+ * are matched, so traffic from clients on the host is not affected.
  */
 import { EnvironmentError } from '../../../core/errors.ts'
 import { CUT_PROBE_PORT, QUALITY_PROBE_PORT, RATE_PROBE_PORT } from '../probe-ports.ts'
@@ -14,13 +13,13 @@ import { CUT_PROBE_PORT, QUALITY_PROBE_PORT, RATE_PROBE_PORT } from '../probe-po
 export type Peer = {
   readonly name: string
   readonly address: string
-  /** On other networks; packets from there are dropped, too. */
+  /** The peer's addresses on other networks. A partition drops packets from these too. */
   readonly otherAddresses?: readonly string[]
 }
 
 /**
- * One transaction that replaces the rules of the node: packets see the old rules or the new, never none. Chains stay: the
- * kernel drops the packets that a daemon holds (quality/) when a hook is taken away.
+ * Returns one nft transaction that replaces the node's rules atomically. The chains are kept, because removing a hook
+ * makes the kernel drop the packets that the link daemon (quality/) is holding.
  */
 export function nftRules(peers: readonly Peer[], dropped: readonly string[]): string {
   const drops = peers
@@ -47,7 +46,7 @@ export function nftRules(peers: readonly Peer[], dropped: readonly string[]): st
   ].join('\n')
 }
 
-/** Packets counted since the rules were set, by source. A source without a drop rule is absent from `dropped`. */
+/** The packet counts by source since the rules were set. A source without a drop rule is absent from `dropped`. */
 export type Counters = {
   readonly dropped: ReadonlyMap<string, number>
   readonly arrived: ReadonlyMap<string, number>
@@ -55,7 +54,7 @@ export type Counters = {
 
 type ListedRule = { readonly comment?: string; readonly expr?: readonly { readonly counter?: { packets: number } }[] }
 
-/** Reads what `nft -j list table ip ordeal` prints. */
+/** Parses the output of `nft -j list table ip ordeal`. */
 export function parseCounters(text: string): Counters {
   const dropped = new Map<string, number>()
   const arrived = new Map<string, number>()

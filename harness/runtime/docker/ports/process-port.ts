@@ -1,4 +1,6 @@
-/** The process port on containers: kills, starts, pauses and resumes node servers, and measures how they are. */
+/**
+ * Implements the process port on containers, which kills, starts, pauses and resumes servers and measures their state.
+ */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type Docker from 'dockerode'
 import type { Measurement, PortCheck, PortStep } from '../../../contracts/ports.ts'
@@ -47,8 +49,8 @@ export function processPort(nodes: readonly DockerNode[]): ProcessPort {
 }
 
 /**
- * 409: a dead container is killed; 304: a running one is started. The engine's other answers for "already so" differ from
- * version to version: there the state is asked for first.
+ * Applies an action idempotently. The engine answers 409 to killing a dead container and 304 to starting a running one.
+ * Its answers to other redundant actions vary by version, so for those the state is read first.
  */
 async function doTo(server: Docker.Container, what: 'kill' | 'start' | 'pause' | 'resume'): Promise<void> {
   if (what === 'kill') {
@@ -64,8 +66,8 @@ async function doTo(server: Docker.Container, what: 'kill' | 'start' | 'pause' |
 const PAUSES_MAX = 5
 
 /**
- * On a busy machine many threads may not come to stand still within the engine's patience (runc: "unable to freeze"): then they
- * run on, and it is asked again.
+ * Pauses a container with retries. On a busy machine, runc may fail to freeze all threads in time ("unable to freeze"),
+ * and they then keep running.
  */
 async function pause(server: Docker.Container): Promise<void> {
   for (let tries = 1; ; tries++) {
@@ -77,7 +79,7 @@ async function pause(server: Docker.Container): Promise<void> {
   }
 }
 
-/** The kernel of this machine runs all nodes and keeps what they wrote. */
+/** A container cannot lose power, because all nodes share this machine's kernel, which keeps their unsynced writes. */
 function noPower(): UsageError {
   return new UsageError(
     'NO_POWER',
@@ -87,10 +89,13 @@ function noPower(): UsageError {
 
 const STATES = { running: /^running/, dead: /^dead/, paused: /^paused, silent/ }
 
-/** Between two counts of what a paused server used of a processor. */
+/** The interval between two readings of a paused server's CPU time. */
 const SILENCE_MS = 200
 
-/** A paused server neither counts as running nor as dead; that the engine calls it paused is no proof that it stands still. */
+/**
+ * Describes a server as running, dead or paused. The engine's word that it is paused is no proof, so its CPU time is
+ * measured too.
+ */
 async function stateOf(server: Docker.Container): Promise<string> {
   const { Running, Paused, ExitCode, Pid } = (await server.inspect()).State
   if (!Running) return `dead, exit code ${ExitCode}`
@@ -100,7 +105,7 @@ async function stateOf(server: Docker.Container): Promise<string> {
   return silence(before, await processorNs(server))
 }
 
-/** Exported for its tests. */
+/** Describes a paused server by whether its CPU time grew between two readings. It is exported for its tests. */
 export function silence(beforeNs: number | undefined, afterNs: number | undefined): string {
   if (beforeNs === undefined || afterNs === undefined)
     return 'paused according to the engine; its CPU time could not be read'
@@ -110,7 +115,7 @@ export function silence(beforeNs: number | undefined, afterNs: number | undefine
     : `paused according to the engine, but it used ${used} ns of a processor`
 }
 
-/** Of all processes of the container so far, by its control group. */
+/** Returns the total CPU time of the container's processes, from its control group. */
 async function processorNs(server: Docker.Container): Promise<number | undefined> {
   const stats = await server.stats({ stream: false, 'one-shot': true })
   const { total_usage: used } = stats.cpu_stats.cpu_usage

@@ -1,7 +1,7 @@
 /**
- * The links port where a proxy stands between the nodes: packets of peers then come from the proxy, so links are cut there.
- * Measured as nft's port measures: every node probes each of its peers, over the way its messages take, and counters tell
- * what became of the probes. A pair on which real messages got through although it must be cut impugns the cut as well.
+ * Implements the links port for nodes that communicate through a proxy. Peer packets then come from the proxy's
+ * address, so links are cut in the proxy. To verify a partition, every node probes each peer along the path of its
+ * messages. A cut is also not confirmed if real messages crossed it.
  */
 import type Docker from 'dockerode'
 import type { LinkCount, PeerProxy } from '../../../contracts/peer-proxy.ts'
@@ -17,7 +17,7 @@ type LinksCheck = Extract<PortCheck, { port: 'links' }>
 
 export type ProxiedNode = { readonly name: string; readonly helper: Docker.Container }
 
-/** A probe may come while a connection is being refused for another reason; twice is enough to tell. */
+/** Probes are repeated, because one may arrive while a connection is being refused for another reason. */
 const ROUNDS = 3
 
 export class ProxiedLinksPort {
@@ -57,7 +57,7 @@ export class ProxiedLinksPort {
   }
 }
 
-/** By receiver and sender, as the nodes' own counters give it. Exported for its tests. */
+/** Derives each link's state, by receiver and then sender, from the proxy's counters. It is exported for its tests. */
 export function statesSince(
   names: readonly string[],
   before: readonly LinkCount[],

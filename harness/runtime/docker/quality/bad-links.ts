@@ -1,6 +1,6 @@
 /**
- * The ports that make links between containers bad, `quality` and `rate`, with the daemons they share: none of these runs
- * before a fault asks for it.
+ * Combines the ports `quality` and `rate`, which degrade links between containers. They share the link daemons, which
+ * start only when a fault needs them.
  */
 
 import type { Measurement } from '../../../contracts/ports.ts'
@@ -21,7 +21,7 @@ export class BadLinks {
     this.#rate = new RatePort(nodes, prober)
   }
 
-  /** Puts what is in force back into a node whose network namespace is new, and which may have another address. */
+  /** Reapplies the active faults to a node that has a new network namespace, and possibly a new address. */
   async renew(node: string): Promise<void> {
     await this.#quality.renew(node)
     await this.#rate.renew(node)
@@ -36,7 +36,7 @@ export class BadLinks {
   }
 }
 
-/** Address and state are read when they are needed: a start may change both. */
+/** The node's address and state are read on each use, because a restart may change both. */
 function probeNode(node: LinkNode): ProbeNode {
   return {
     name: node.name,

@@ -1,6 +1,6 @@
 /**
- * The daemon of one node's helper that makes links bad and measures them (helpers/links/ordeal-links.c): started when first
- * asked, told by lines on its stdin, and gone with them. What a line means is written there.
+ * Controls the daemon in a node's helper that degrades and measures links. The daemon starts on first use, takes one
+ * command per line on stdin, and exits when stdin closes. helpers/links/ordeal-links.c documents the commands.
  */
 import type { Duplex } from 'node:stream'
 import type Docker from 'dockerode'
@@ -9,7 +9,7 @@ import { logFrames } from '../log-frames.ts'
 
 export type DaemonNode = { readonly name: string; readonly address: string; readonly helper: Docker.Container }
 
-/** Every line is answered at once; a daemon that says nothing for so long will say nothing more. */
+/** The daemon answers every command at once, so it counts as hung after this much silence. */
 const ANSWER_SECONDS = 20
 
 type Answered = { readonly resolve: (line: string) => void; readonly reject: (error: unknown) => void }
@@ -17,24 +17,27 @@ type Answered = { readonly resolve: (line: string) => void; readonly reject: (er
 export class LinkDaemon {
   readonly #node: DaemonNode
   #stream: Promise<Duplex> | undefined
-  /** Who waits for a line, first asked first. */
+  /** The callers that wait for a reply, in the order of their commands. */
   #waiting: Answered[] = []
-  #lastWords = ''
+  #lastStderr = ''
 
   constructor(node: DaemonNode) {
     this.#node = node
   }
 
-  /** The answer to one line, parsed. Rejects with EnvironmentError LINK_DAEMON if it refused, is gone, or says nothing. */
+  /**
+   * Sends one command and returns the parsed reply. Rejects with EnvironmentError LINK_DAEMON if the daemon refuses,
+   * has exited or does not answer.
+   */
   async ask<Answer>(line: string): Promise<Answer> {
     this.#stream ??= this.#start()
     const starting = this.#stream
     const stream = await starting
-    if (this.#stream !== starting) throw this.#failed('it ended') // meanwhile: nobody would answer
+    if (this.#stream !== starting) throw this.#failed('it ended') // The daemon exited during the await.
     const answered = Promise.withResolvers<string>()
     this.#waiting.push(answered)
     stream.write(`${line}\n`)
-    // Without its stdin it ends, if it still can; whoever waits hears of it from the loop that reads the stream.
+    // Closing the stream makes the daemon exit if it still can. The read loop then rejects all waiting callers.
     const silent = () => stream.destroy(new Error(`it did not answer '${line}' in ${ANSWER_SECONDS} s`))
     const timer = setTimeout(silent, ANSWER_SECONDS * 1_000)
     try {
@@ -51,7 +54,7 @@ export class LinkDaemon {
       const streams = { AttachStdin: true, AttachStdout: true, AttachStderr: true }
       const exec = await this.#node.helper.exec({ Cmd: ['ordeal-links'], ...streams })
       const stream = await exec.start({ hijack: true, stdin: true })
-      stream.on('error', () => {}) // told by the loop that reads it
+      stream.on('error', () => {}) // The read loop reports stream errors.
       void this.#listen(stream)
       return stream
     } catch (cause) {
@@ -66,7 +69,7 @@ export class LinkDaemon {
     try {
       for await (const { channel, bytes } of logFrames(stream)) {
         const text = Buffer.from(bytes).toString('utf8')
-        if (channel === 'stderr') this.#lastWords = text.trim()
+        if (channel === 'stderr') this.#lastStderr = text.trim()
         else {
           const lines = (unfinished + text).split('\n')
           unfinished = lines.pop() ?? ''
@@ -76,13 +79,13 @@ export class LinkDaemon {
     } catch (error) {
       why = messageOf(error)
     }
-    this.#stream = undefined // the next question starts another one
+    this.#stream = undefined // The next command starts a new daemon.
     for (const { reject } of this.#waiting.splice(0)) reject(this.#failed(why))
   }
 
   #failed(why: string): EnvironmentError {
-    const words = this.#lastWords === '' ? '' : `: ${this.#lastWords}`
-    return new EnvironmentError('LINK_DAEMON', `the link daemon of ${this.#node.name}: ${why}${words}`, {
+    const suffix = this.#lastStderr === '' ? '' : `: ${this.#lastStderr}`
+    return new EnvironmentError('LINK_DAEMON', `the link daemon of ${this.#node.name}: ${why}${suffix}`, {
       hint: 'bad links need nfnetlink_queue and xt_NFQUEUE in the kernel; `ordeal doctor` shows whether they are there',
       facts: { node: this.#node.name },
     })

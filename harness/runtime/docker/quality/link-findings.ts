@@ -1,7 +1,6 @@
 /**
- * What probes say about the quality of each directed pair, and whether that is what the faults ask for: at least as bad as
- * the fault wants, not worse than all faults together, and good where no fault is.
- * Pure.
+ * Judges from probe results whether each directed link is degraded as requested. A link must be at least as bad as the
+ * fault requires, no worse than all active faults together, and healthy if no fault affects it.
  */
 
 import type { Measurement } from '../../../contracts/ports.ts'
@@ -10,26 +9,35 @@ import type { Json } from '../../../core/json.ts'
 import { type Arrivals, pairName } from './link-probes.ts'
 import type { Pair } from './qualities.ts'
 
-/** `wanted`: by the fault that is measured; `inForce`: by all faults together. Undefined: nothing. */
+/**
+ * The probe results of one link. `wanted` is the degradation from the fault being verified, and `inForce` that from all
+ * faults together. Undefined means no degradation.
+ */
 export type ProbedLink = Pair & {
   readonly sent: number
-  /** Packets of the sender that came to the receiver's daemon meanwhile: what a clog holds shows there alone. */
+  /**
+   * The number of the sender's packets that reached the receiver's daemon during the probing. Packets held by a clog
+   * show up only here.
+   */
   readonly seen: number
-  /** Undefined: no probe arrived. */
+  /** The statistics of the probes that arrived, or undefined if none did. */
   readonly arrivals: Arrivals | undefined
   readonly wanted: LinkQuality | undefined
   readonly inForce: LinkQuality | undefined
 }
 
 const MILLION = 1_000_000
-/** What a busy machine may add to the quickest of the probes before the link counts as slow. */
+/** The delay that a busy machine may add to the fastest probe before the link counts as too slow. */
 const SLACK_US = 20_000
-/** What a busy machine may lose of a burst of probes. */
+/** The fraction of a burst of probes that a busy machine may lose. */
 const SLACK_LOSS = 0.02
-/** A chance measured by few probes is within so many standard deviations of the truth. */
+/** A rate measured from a few probes may differ from the requested probability by this many standard deviations. */
 const DEVIATIONS = 5
 
-/** How many probes show this quality: some fifty cases of the rarest mishap, in bounds. */
+/**
+ * Returns the number of probes to send: enough for about fifty cases of the rarest requested effect, within fixed
+ * bounds.
+ */
 export function probesFor(quality: LinkQuality | undefined): number {
   const { lossPpm = 0, duplicatePpm = 0, reorderPpm = 0 } = quality ?? {}
   const chances = [lossPpm, duplicatePpm, reorderPpm].filter((ppm) => ppm > 0)
@@ -37,7 +45,7 @@ export function probesFor(quality: LinkQuality | undefined): number {
   return Math.min(1_000, Math.max(200, Math.ceil((50 * MILLION) / Math.min(...chances))))
 }
 
-/** How long a probe may be under way. */
+/** Returns the longest delay that this link quality can add to a probe. */
 export function longestUs(quality: LinkQuality | undefined): number {
   return quality === undefined ? 0 : quality.delayUs + (quality.jitterUs ?? 0) + quality.reorderUs
 }
@@ -51,7 +59,7 @@ export function judgeQualities(links: readonly ProbedLink[]): Measurement {
   return { holds: bad.length > 0 && wrong.length === 0, detail }
 }
 
-/** Behind the clog of another fault nothing shows of this one. */
+/** Returns true if another fault clogs the link, so that this fault's effect cannot be observed. */
 function isHidden({ wanted, inForce }: ProbedLink): boolean {
   return wanted?.clogged === false && inForce?.clogged === true
 }
@@ -64,22 +72,22 @@ function problems({ sent, seen, arrivals, wanted, inForce }: ProbedLink): readon
   }
   const lost = sent - received
   const found: string[] = []
-  const say = (isSo: boolean, problem: string) => void (isSo && found.push(problem))
+  const flagIf = (condition: boolean, problem: string) => void (condition && found.push(problem))
 
   const lossMax = most(inForce?.lossPpm ?? 0, sent) + SLACK_LOSS * sent
-  say(lost > lossMax, `lost ${lost} of ${sent}, which is too much`)
+  flagIf(lost > lossMax, `lost ${lost} of ${sent}, which is too much`)
   if (arrivals === undefined) return found
   const { medianUs, maxUs, minUs, duplicates, overtaken } = arrivals
   const explainedUs = (inForce?.delayUs ?? 0) + SLACK_US
-  say(minUs > explainedUs, `takes ${minUs} us at least, of which ${explainedUs} are explained`)
+  flagIf(minUs > explainedUs, `takes ${minUs} us at least, of which ${explainedUs} are explained`)
 
   if (wanted === undefined) return found
   const { lossPpm, duplicatePpm, reorderPpm, delayUs, jitterUs = 0 } = wanted
-  say(lost < least(lossPpm, sent), `lost only ${lost} of ${sent}`)
-  say(duplicates < least(duplicatePpm, received), `duplicated only ${duplicates} of ${received}`)
-  say(overtaken < least(reorderPpm, 0), `kept the order of ${received}`)
-  say(medianUs < delayUs - jitterUs / 2, `takes only ${medianUs} us`)
-  say(maxUs - minUs < jitterUs, `varies by only ${maxUs - minUs} us`)
+  flagIf(lost < least(lossPpm, sent), `lost only ${lost} of ${sent}`)
+  flagIf(duplicates < least(duplicatePpm, received), `duplicated only ${duplicates} of ${received}`)
+  flagIf(overtaken < least(reorderPpm, 0), `kept the order of ${received}`)
+  flagIf(medianUs < delayUs - jitterUs / 2, `takes only ${medianUs} us`)
+  flagIf(maxUs - minUs < jitterUs, `varies by only ${maxUs - minUs} us`)
   return found
 }
 
@@ -88,7 +96,10 @@ function deviation(ppm: number, of: number): number {
   return Math.sqrt(chance * (1 - chance) * of)
 }
 
-/** Fewest cases that such a chance explains: at least one, if there is a chance at all. */
+/**
+ * Returns the fewest occurrences that are plausible for this probability. It is at least one unless the probability is
+ * zero.
+ */
 function least(ppm: number, of: number): number {
   if (ppm === 0) return 0
   return Math.max(1, (ppm / MILLION) * of - DEVIATIONS * deviation(ppm, of))
@@ -106,7 +117,7 @@ function figures(link: ProbedLink): Json {
   return { link: pairName(link), sent, lost: sent - received, duplicates, overtaken, ...delays }
 }
 
-/** Of links that no fault is to touch: how many, and the worst among them. */
+/** Summarises the links that no fault should affect: their number, and their worst loss and delay. */
 function together(links: readonly ProbedLink[]): Json {
   const lost = links.map(({ sent, arrivals }) => sent - (arrivals?.received ?? 0))
   return {

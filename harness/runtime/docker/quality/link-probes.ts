@@ -1,43 +1,49 @@
-/** Datagrams that the nodes' daemons send one another, and what came of them: the measurement of qualities and rates. */
+/** Measures link quality and bandwidth with UDP probes that the nodes' link daemons send to each other. */
 import { setTimeout as later } from 'node:timers/promises'
 import { InTurn } from '../in-turn.ts'
 import type { LinkDaemon } from './link-daemon.ts'
 import type { Pair } from './qualities.ts'
 
-/** What reached the receiver of one pair. Delays are one-way, on the monotonic clock that all containers share. */
+/**
+ * Statistics of the probes that arrived over one link. Delays are one-way, measured on the monotonic clock that all
+ * containers share.
+ */
 export type Arrivals = {
-  /** Different probes. */
+  /** The number of distinct probes that arrived. */
   readonly received: number
-  /** Second copies. */
+  /** The number of duplicate copies that arrived. */
   readonly duplicates: number
-  /** Probes that came after one that was sent later. */
+  /** The number of probes that arrived after a probe that was sent later. */
   readonly overtaken: number
   readonly minUs: number
   readonly medianUs: number
   readonly maxUs: number
-  /** From the first arrival to the last; `bytes` are those after the first. */
+  /** The time from the first arrival to the last. `bytes` counts the data that arrived after the first probe. */
   readonly spanUs: number
   readonly bytes: number
 }
 
-/** Long against the time between two probes, and against the delays of a busy machine. */
+/**
+ * The time without arrivals after which no more probes are expected. It is long compared with the probe interval and
+ * with a busy machine's delays.
+ */
 const QUIET_MS = 100
 
 export type ProbeNode = {
   readonly name: string
   readonly address: string
   readonly daemon: LinkDaemon
-  /** Without a network, since its server is dead: nothing is measured there. */
+  /** True if the node has no network because its server is dead. Its links are not measured. */
   readonly isOffline: boolean
 }
 export type ProbedPair = Pair & { readonly count: number }
 
-/** To which UDP port, one each interval to every peer, and how large. */
+/** The parameters of probing: the UDP port, the interval between probes to each peer, and the probe size. */
 export type Sending = { readonly port: number; readonly intervalUs: number; readonly bytes: number }
 
 export class LinkProber {
   readonly nodes: readonly ProbeNode[]
-  /** For all that changes or measures links by the daemons. */
+  /** Serialises all operations that change or measure links through the daemons. */
   readonly turns = new InTurn()
   #runs = 0
 
@@ -45,16 +51,20 @@ export class LinkProber {
     this.nodes = nodes
   }
 
-  /** The pairs between nodes that have a network. */
+  /** Returns the pairs in which both nodes have a network. */
   online(pairs: readonly Pair[]): readonly Pair[] {
     const offline = this.nodes.filter(({ isOffline }) => isOffline).map(({ name }) => name)
     return pairs.filter(({ from, to }) => !offline.includes(from) && !offline.includes(to))
   }
 
-  /** Has all pairs probed. Resolves when sending has begun, with what tells what has arrived so far, by `pairName`. */
+  /**
+   * Starts probing the pairs. Resolves, once sending has begun, with a function that reads the arrivals so far, keyed
+   * by `pairName`.
+   */
   async probe(pairs: readonly ProbedPair[], sending: Sending): Promise<() => Promise<ReadonlyMap<string, Arrivals>>> {
     const run = ++this.#runs
-    await Promise.all(this.nodes.map(({ daemon }) => daemon.ask('counters'))) // so that all listen
+    // This starts every daemon, so that all are listening.
+    await Promise.all(this.nodes.map(({ daemon }) => daemon.ask('counters')))
     await Promise.all(
       this.nodes.map(({ name, daemon }) => {
         const own = pairs.filter(({ from }) => from === name)
@@ -65,7 +75,10 @@ export class LinkProber {
     return () => this.#arrivalsOf(run)
   }
 
-  /** Packets that daemons were given to treat since they began, by `pairName`; none of links that nothing was asked of. */
+  /**
+   * Returns how many packets the daemons have handled since they started, keyed by `pairName`. Links that no fault
+   * touched are omitted.
+   */
   async seen(): Promise<ReadonlyMap<string, number>> {
     const all = this.nodes.map(async ({ name: to, daemon }) => {
       const { peers } = await daemon.ask<{ peers: { address: string; seen: number }[] }>('counters')
@@ -93,7 +106,7 @@ export class LinkProber {
   }
 }
 
-/** What has arrived once that is enough, or once nothing more comes: on a busy machine probes come late. */
+/** Polls the arrivals until there are enough or no more come, since probes arrive late on a busy machine. */
 export async function untilQuiet(
   read: () => Promise<ReadonlyMap<string, Arrivals>>,
   isEnough: (arrivals: ReadonlyMap<string, Arrivals>) => boolean,
@@ -106,7 +119,7 @@ export async function untilQuiet(
   }
 }
 
-/** The line that has a daemon send its share. Exported for its test. */
+/** Returns the command that makes a daemon send its probes. It is exported for its test. */
 export function probeLine(
   run: number,
   { port, intervalUs, bytes }: Sending,

@@ -1,7 +1,7 @@
 /**
- * Whether the engine's kernel can make links bad, tried in a container without a network that is gone afterwards: a packet queue
- * with the rule that fills it, and a class with the filter that chooses it. Where an engine or the image is missing nothing is
- * known, and a run will tell.
+ * Tests whether the engine's kernel can degrade links, by setting up a packet queue and a traffic class in a temporary
+ * container without a network. If the engine or the helper image is missing, nothing is reported, and a run will reveal
+ * any problem.
  */
 import { imageTag } from '../images/image-tag.ts'
 import { LINKS_IMAGE } from '../images/links-image.ts'
@@ -9,7 +9,7 @@ import { runLabels } from '../labels.ts'
 import { ownIdentity } from '../process-identity.ts'
 import { CONTAINER_KINDS } from '../rights.ts'
 
-/** What is missing, by port; absent where nothing is known to be. */
+/** For each port, the reason why the kernel cannot support it. A port without a known problem is absent. */
 export type LinkRefusals = { readonly quality?: string; readonly rate?: string }
 
 const DEADLINE_MS = 20_000
@@ -23,12 +23,15 @@ const TRY = [
 let trying: Promise<void> | undefined
 let known: LinkRefusals = {}
 
-/** What `tryLinks` has found; empty before. */
+/** Returns the result of `tryLinks`, which is empty until that has finished. */
 export function linkRefusals(): LinkRefusals {
   return known
 }
 
-/** Takes half a second at the first call; later ones know the answer. Never rejects. */
+/**
+ * Tests the kernel's support for link faults. The first call takes half a second, and later calls reuse its result. It
+ * never rejects.
+ */
 export function tryLinks(): Promise<void> {
   trying ??= tried().then((printed) => {
     known = readRefusals(printed)
@@ -37,7 +40,7 @@ export function tryLinks(): Promise<void> {
 }
 
 async function tried(): Promise<string> {
-  // Loaded here: the command line imports this file for simulated runs, too, and those should not wait for it.
+  // These modules load lazily, because the command line imports this file for simulated runs too.
   const [{ connectEngine }, { imageExists }, { runOnce }] = await Promise.all([
     import('../engine/engine.ts'),
     import('../images/images.ts'),
@@ -57,11 +60,13 @@ async function tried(): Promise<string> {
     })
     return stdout
   } catch {
-    return '' // nothing is known: a run will tell
+    return '' // Support is unknown, so a run will reveal any problem.
   }
 }
 
-/** Of the lines that the trial prints: the daemon's answer, and tc's exit code. Exported for its tests. */
+/**
+ * Parses the output of the kernel test, which has the daemon's reply and tc's exit code. It is exported for its tests.
+ */
 export function readRefusals(printed: string): LinkRefusals {
   const answers = printed.split('\n').flatMap((line) => (line.startsWith('{') ? [JSON.parse(line) as Answer] : []))
   const queue = answers.find(({ error }) => error !== undefined)?.error

@@ -1,7 +1,4 @@
-/**
- * Qualities in force on directed pairs, by fault, and the lines that make a node's daemon treat packets so.
- * Pure.
- */
+/** Computes the combined degradation of each directed link, and the commands that make a link daemon apply it. */
 import type { Grudge } from '../../../core/faults/fault.ts'
 import { type LinkQuality, worst } from '../../../core/faults/link-quality.ts'
 
@@ -9,7 +6,7 @@ export type Pair = { readonly from: string; readonly to: string }
 
 export type QualityFault = { readonly links: Grudge; readonly quality: LinkQuality }
 
-/** Every directed pair of different nodes, receiver by receiver. */
+/** Returns every directed pair of different nodes, grouped by receiver. */
 export function everyPair(nodes: readonly string[]): readonly Pair[] {
   return nodes.flatMap((to) => nodes.filter((from) => from !== to).map((from) => ({ from, to })))
 }
@@ -18,12 +15,12 @@ export function isNamed(links: Grudge, { from, to }: Pair): boolean {
   return links[to]?.includes(from) ?? false
 }
 
-/** What all faults together do to the pair; undefined: nothing. */
+/** Returns the combined effect of all active faults on a link, or undefined if none affects it. */
 export function qualityOf(inForce: Iterable<QualityFault>, pair: Pair): LinkQuality | undefined {
   return worst([...inForce].filter(({ links }) => isNamed(links, pair)).map(({ quality }) => quality))
 }
 
-/** For the receiver's daemon: how it is to treat what comes from this address. */
+/** Returns the command that sets how the receiver's daemon treats packets from this address. */
 export function qualityLine(address: string, quality: LinkQuality | undefined): string {
   if (quality === undefined) return `reset ${address}`
   const { lossPpm, duplicatePpm, reorderPpm, reorderUs, delayUs, jitterUs = 0, clogged } = quality

@@ -1,7 +1,7 @@
 /**
- * The port of link qualities on containers: the receiver's daemon holds, drops, doubles and reorders packets by their sender,
- * as netem would. Measured by probes on every directed pair, the good ones too: they go the way of all packets.
- * What is asked and how it is judged are pure: qualities.ts, link-findings.ts.
+ * Implements the link quality port on containers. The receiver's daemon delays, drops, duplicates and reorders packets
+ * by sender, as netem would. To verify a fault, probes travel the normal packet path on every directed link, including
+ * healthy ones. See also qualities.ts and link-findings.ts.
  */
 import { setTimeout as later } from 'node:timers/promises'
 import type { Measurement } from '../../../contracts/ports.ts'
@@ -13,18 +13,18 @@ import { everyPair, isNamed, type Pair, type QualityFault, qualityLine, qualityO
 
 const INTERVAL_US = 200
 const PROBE_BYTES = 64
-/** What does not hold is measured again: a machine may stand still for as long as all probes take. */
+/** A failed verification is repeated, because the machine may stall for as long as all the probes take. */
 const ROUNDS = 3
-/** Beyond the time that probes take by the faults in force. */
+/** The extra time to wait for probes, beyond the delay that the active faults add. */
 const GRACE_MS = 60
 
 export class QualityPort {
   readonly #prober: LinkProber
   readonly #pairs: readonly Pair[]
   readonly #inForce = new Map<number, QualityFault>()
-  /** What daemons were told, by pair, while it is not good. */
+  /** The quality that was last sent to the daemons, for each degraded link. */
   readonly #applied = new Map<string, LinkQuality>()
-  /** Until a fault asks for it, no daemon runs. */
+  /** No daemon is started until the first fault needs one. */
   #isUsed = false
 
   constructor(prober: LinkProber) {
@@ -37,17 +37,20 @@ export class QualityPort {
       this.#isUsed ||= step.do === 'set'
       if (step.do === 'set') this.#inForce.set(step.fault, { links: step.links, quality: step.quality })
       else this.#inForce.delete(step.fault)
-      const results = await Promise.allSettled(this.#pairs.map((pair) => this.#bringAbout(pair)))
+      const results = await Promise.allSettled(this.#pairs.map((pair) => this.#reconcile(pair)))
       for (const result of results) if (result.status === 'rejected') throw result.reason
     })
   }
 
-  /** Tells the daemons again what concerns this node: its own daemon is new, and its address may be another. */
+  /**
+   * Resends the settings for this node's links after a restart, since its daemon is new and its address may have
+   * changed.
+   */
   renew(node: string): Promise<void> {
     return this.#prober.turns.take(async () => {
       if (!this.#isUsed) return
       const pairs = this.#pairs.filter(({ from, to }) => from === node || to === node)
-      await Promise.all(pairs.map((pair) => this.#tell(pair, this.#qualityOf(pair))))
+      await Promise.all(pairs.map((pair) => this.#apply(pair, this.#qualityOf(pair))))
     })
   }
 
@@ -87,13 +90,13 @@ export class QualityPort {
     return qualityOf(this.#inForce.values(), pair)
   }
 
-  async #bringAbout(pair: Pair): Promise<void> {
+  async #reconcile(pair: Pair): Promise<void> {
     const wanted = this.#qualityOf(pair)
     if (JSON.stringify(wanted) === JSON.stringify(this.#applied.get(pairName(pair)))) return
-    await this.#tell(pair, wanted)
+    await this.#apply(pair, wanted)
   }
 
-  async #tell(pair: Pair, wanted: LinkQuality | undefined): Promise<void> {
+  async #apply(pair: Pair, wanted: LinkQuality | undefined): Promise<void> {
     const name = pairName(pair)
     const receiver = this.#prober.nodes.find((node) => node.name === pair.to)
     const sender = this.#prober.nodes.find((node) => node.name === pair.from)

@@ -1,7 +1,7 @@
 /**
- * The rate port on containers: limits directed links at their senders by tc. Measured twice: the classes are read back, and of
- * probes sent at twice the rate they must hold some back and let none arrive faster than it.
- * Pure parts: commands and reading in rate-rules.ts, judgement in rate-findings.ts.
+ * Implements the rate port on containers, which limits the bandwidth of directed links with tc at the sender. To verify
+ * a limit, it reads the traffic classes back and sends probes at twice the rate. Some must be held back, and they must
+ * not arrive faster than the limit. See also rate-rules.ts and rate-findings.ts.
  */
 import { setTimeout as later } from 'node:timers/promises'
 import type { Measurement } from '../../../contracts/ports.ts'
@@ -19,7 +19,7 @@ import { LIST_CLASSES, type LimitClass, parseClasses, rateBatch, rateCommand } f
 type RateNode = LinkNode
 
 const PROBE_BYTES = 1_200
-/** With the headers of UDP, IP and Ethernet, which the limit counts. */
+/** The size of a probe including its UDP, IP and Ethernet headers, which count towards the limit. */
 const FRAME_BITS = (PROBE_BYTES + 42) * 8
 const SENDING_SECONDS = 0.4
 const EXCESS = 2
@@ -28,7 +28,7 @@ export class RatePort {
   readonly #nodes: readonly RateNode[]
   readonly #prober: LinkProber
   readonly #inForce = new Map<number, { readonly links: Grudge; readonly bitsPerSecond: number }>()
-  /** The batch each node has. */
+  /** The tc commands that were last applied to each node. */
   readonly #applied = new Map<string, string>()
 
   constructor(nodes: readonly RateNode[], prober: LinkProber) {
@@ -40,15 +40,18 @@ export class RatePort {
     return this.#prober.turns.take(async () => {
       if (step.do === 'set') this.#inForce.set(step.fault, { links: step.links, bitsPerSecond: step.bitsPerSecond })
       else this.#inForce.delete(step.fault)
-      await this.#bringAllAbout()
+      await this.#reconcileAll()
     })
   }
 
-  /** A new network namespace has no limits, and limits of others name the address of this node. */
+  /**
+   * Reapplies the limits after a node's restart. Its new network namespace has none, and other nodes' limits may name
+   * its old address.
+   */
   renew(node: string): Promise<void> {
     return this.#prober.turns.take(async () => {
       this.#applied.delete(node)
-      await this.#bringAllAbout()
+      await this.#reconcileAll()
     })
   }
 
@@ -77,13 +80,13 @@ export class RatePort {
     })
   }
 
-  async #bringAllAbout(): Promise<void> {
+  async #reconcileAll(): Promise<void> {
     const online = this.#nodes.filter(({ isOffline }) => isOffline !== true)
-    const results = await Promise.allSettled(online.map((node) => this.#bringAbout(node)))
+    const results = await Promise.allSettled(online.map((node) => this.#reconcile(node)))
     for (const result of results) if (result.status === 'rejected') throw result.reason
   }
 
-  async #bringAbout(node: RateNode): Promise<void> {
+  async #reconcile(node: RateNode): Promise<void> {
     const limits = this.#limitsOf(node.name).map(({ pair, bitsPerSecond }) => {
       const peer = this.#nodes.find(({ name }) => name === pair.to)
       return { address: peer?.address ?? pair.to, bitsPerSecond }
@@ -99,7 +102,7 @@ export class RatePort {
     this.#applied.set(node.name, batch)
   }
 
-  /** Of the links from this node that some fault limits, the lowest of their limits. */
+  /** Returns each limited link from this node with the lowest limit that any fault sets on it. */
   #limitsOf(from: string): readonly { readonly pair: Pair; readonly bitsPerSecond: number }[] {
     const pairs = everyPair(this.#nodes.map(({ name }) => name)).filter((pair) => pair.from === from)
     return pairs.flatMap((pair) => {
@@ -124,7 +127,7 @@ export class RatePort {
   }
 }
 
-/** What nodes have by link; `wrong`: of nodes that have other limits than they were given. */
+/** The traffic class of each limited link. `wrong` describes the nodes whose limits differ from the requested ones. */
 type Classes = { readonly links: ReadonlyMap<string, LimitClass>; readonly wrong: readonly string[] }
 
 async function classesOf(node: RateNode): Promise<{ node: RateNode; found: readonly LimitClass[] }> {

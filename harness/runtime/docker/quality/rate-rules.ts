@@ -1,24 +1,29 @@
 /**
- * Rates of directed links as commands for tc: on the sender, a class of HTB for each limited peer, which holds what goes to its
- * address to so many bits a second; everything else goes past all classes. Jepsen limits whole nodes by netem's rate; HTB
- * and u32 are in kernels that have no netem. Reads back what tc prints.
- * Pure.
+ * Generates the tc commands that limit the bandwidth of directed links, and parses tc's output. The sender gets one HTB
+ * class per limited peer, and all other traffic bypasses the classes. Jepsen limits whole nodes with netem, but HTB and
+ * u32 also exist in kernels without netem.
  */
 import { EnvironmentError } from '../../../core/errors.ts'
 import { CUT_PROBE_PORT, QUALITY_PROBE_PORT } from '../probe-ports.ts'
 
-/** The one interface of a node in containers, beside lo. */
+/** The only network interface of a node's container, apart from lo. */
 const DEVICE = 'eth0'
-/** What a slow link keeps waiting: 400 ms as in Jepsen's tc line, but room for a few packets at least. */
+/** A limited link queues 400 ms of traffic, as in Jepsen's tc command, but always has room for a few packets. */
 const QUEUE_SECONDS = 0.4
 const QUEUE_BYTES_MIN = 32_000
-/** What may pass at once: two full packets, or 5 ms on a fast link, since timers are no finer than that under load. */
+/**
+ * The burst size is two full packets, or 5 ms of traffic on a fast link, since timers are no finer than that under
+ * load.
+ */
 const BURST_BYTES_MIN = 3_200
 const BURST_SECONDS = 0.005
 
 export type Limit = { readonly address: string; readonly bitsPerSecond: number }
 
-/** One batch for `tc -batch`, on an interface without queueing of its own. Empty without limits. */
+/**
+ * Returns the input for `tc -batch` that sets these limits on an interface without a qdisc. It is empty if there are no
+ * limits.
+ */
 export function rateBatch(limits: readonly Limit[]): string {
   if (limits.length === 0) return ''
   const past = [CUT_PROBE_PORT, QUALITY_PROBE_PORT].map(
@@ -39,7 +44,7 @@ export function rateBatch(limits: readonly Limit[]): string {
   return [`qdisc add dev ${DEVICE} root handle 1: htb default 0`, ...past, ...classes, ''].join('\n')
 }
 
-/** Replaces all limits of the node by those of the batch. */
+/** Returns the command that replaces all of a node's limits with those of the batch. */
 export function rateCommand(batch: string): readonly string[] {
   const script = `tc qdisc del dev ${DEVICE} root 2>/dev/null; [ -z "$1" ] || printf %s "$1" | tc -batch -`
   return ['bash', '-c', script, 'rate', batch]
@@ -47,7 +52,7 @@ export function rateCommand(batch: string): readonly string[] {
 
 export const LIST_CLASSES: readonly string[] = ['tc', '-j', '-s', 'class', 'show', 'dev', DEVICE]
 
-/** A limit in force: bits a second, and a count that grows whenever it keeps a packet waiting or drops one. */
+/** An active bandwidth limit. `heldBack` is a count that grows whenever the limit delays or drops a packet. */
 export type LimitClass = { readonly bitsPerSecond: number; readonly heldBack: number }
 
 type ListedClass = {
@@ -57,8 +62,8 @@ type ListedClass = {
 }
 
 /**
- * Limits in force in the order of the batch, as `tc -j -s class show` prints them. Kernels before 5.12 count no `overlimits`
- * of a class, but what waits in it.
+ * Parses the output of `tc -j -s class show` into the active limits, in batch order. The backlog is counted too,
+ * because kernels before 5.12 do not count a class's `overlimits`.
  */
 export function parseClasses(text: string): readonly LimitClass[] {
   if (text.trim() === '') return []

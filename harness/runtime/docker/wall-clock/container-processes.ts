@@ -1,7 +1,7 @@
 /**
- * The processes of a container, by this machine's numbers: those in its control group. Nothing else is ever touched: the group
- * carries the container's id, and the container the labels of the run.
- * Effects: the engine is asked once, then only /proc and the control group are read.
+ * Lists a container's processes by their host pids, from its control group. No other process is ever touched, because
+ * the group's path must contain the container's id, and the container must have the run's label. The engine is asked
+ * once, and after that only /proc and the control group are read.
  */
 import { existsSync, readFileSync } from 'node:fs'
 import type Docker from 'dockerode'
@@ -11,16 +11,19 @@ import { type Labels, RUN_LABEL } from '../labels.ts'
 const GROUPS = '/sys/fs/cgroup'
 
 export type ContainerProcesses = {
-  /** Of the moment, in its control group; none while it is dead. */
+  /** Returns the pids that are now in the container's control group, or none while the container is dead. */
   pids(): readonly number[]
-  /** Whether the process is the container's still, and no tool of the engine's; asked before it is touched. */
+  /**
+   * Returns true if the process still belongs to the container and is not one of the engine's tools. This is checked
+   * before a process is patched.
+   */
   owns(pid: number): boolean
 }
 
 /**
- * Throws EnvironmentError WALL_CLOCK_REFUSED where the container is not the run's, or its processes are not to be seen from
- * here. It must run. `run` undefined: the container is the user's, who named it. `current` returns the container that has
- * replaced it, if one has; its control group differs only in the id.
+ * Returns access to a running container's processes. Throws EnvironmentError WALL_CLOCK_REFUSED if the container does
+ * not belong to the run, or its processes are not visible from here. `run` is undefined for a container that the user
+ * named. `current` returns the container's replacement, if any, whose control group differs only in the id.
  */
 export async function processesOf(
   container: Docker.Container,
@@ -35,7 +38,7 @@ export async function processesOf(
   return { pids: () => linesOf(file.replace(Id, id())).map(Number), owns: (pid) => isOf(pid, id()) }
 }
 
-/** The engine's tools, on their way into the container, are in its group already. */
+/** runc is excluded, because it is already in the container's control group while it starts a process there. */
 function isOf(pid: number, id: string): boolean {
   return linesOf(`/proc/${pid}/cgroup`).some((line) => line.includes(id)) && !/^runc:\[/.test(nameOf(pid))
 }
@@ -44,7 +47,10 @@ function nameOf(pid: number): string {
   return linesOf(`/proc/${pid}/comm`)[0] ?? ''
 }
 
-/** The list of processes of its group: of the one hierarchy (version 2), or of the one that counts processes (version 1). */
+/**
+ * Returns the path of the container's cgroup.procs file, in the unified hierarchy (cgroup v2) or the pids hierarchy
+ * (v1).
+ */
 function groupFileOf(pid: number, id: string): string {
   const entries = linesOf(`/proc/${pid}/cgroup`)
   if (!entries.some((line) => line.includes(id)))
@@ -63,7 +69,7 @@ function linesOf(file: string): readonly string[] {
       .split('\n')
       .filter((line) => line !== '')
   } catch {
-    return [] // dead, or never there
+    return [] // The process or control group does not exist.
   }
 }
 

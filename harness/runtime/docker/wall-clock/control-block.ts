@@ -1,13 +1,13 @@
 /**
- * What the stub in a process is told, as bytes: the layout of stub-x86_64.S. A change fills a slot that nobody reads and then
- * points `sel` to it with one aligned write of 8 bytes, so offset and rate change together while threads read the clock.
- * Pure. Offsets count from the stub's beginning.
+ * Encodes the clock settings that the injected stub reads, in the layout of stub-x86_64.S. An update fills an unused
+ * slot and then points `sel` to it with one aligned 8-byte write, so offset and rate change atomically while threads
+ * read the clock. Offsets count from the start of the stub.
  */
 import { offsetAt, rateOf, type SkewSince } from '../../../core/faults/wall-skew.ts'
 import { STUB_BASE64 } from './stub-bytes.ts'
 
 export const STUB: Buffer = Buffer.from(STUB_BASE64, 'base64')
-/** Finds a stub that is there already, also after the harness that put it there is dead. */
+/** The marker that identifies an installed stub, even if the harness process that installed it has died. */
 export const MAGIC: Buffer = STUB.subarray(0, 8)
 export const SEL_AT = 8
 const SAVED_AT = 0x10
@@ -16,33 +16,33 @@ const SLOTS_AT = 0x40
 const LINE_BYTES = 24
 export const SLOT_BYTES = 2 * LINE_BYTES
 const SLOT_COUNT = 4
-/** A rate of 1, twice the true one: rates are fixed point. */
+/** The fixed-point value of a drift rate of 1, at which the clock runs twice as fast as true time. */
 const RATE_ONE = 2 ** 32
 
-/** The clock shows true + off + (true - t0) * rate / 2^32, in ns since 1970, or since the machine's start. */
+/** A linear clock skew. The clock shows true + off + (true - t0) * rate / 2^32, in ns since 1970 or since boot. */
 export type Line = { readonly off: bigint; readonly rate: bigint; readonly t0: bigint }
 export type Slot = { readonly wall: Line; readonly monotonic: Line }
 
 export const TRUE_TIME: Line = { off: 0n, rate: 0n, t0: 0n }
 export const TRUE_TIMES: Slot = { wall: TRUE_TIME, monotonic: TRUE_TIME }
 
-/** `nowUs` and the beginnings of the skews in microseconds since 1970. */
+/** Combines the skews into one linear skew. `nowUs` and the skews' start times are in microseconds since 1970. */
 export function lineOf(skews: readonly SkewSince[], nowUs: number): Line {
   return lineFrom(BigInt(offsetAt(skews, nowUs)) * 1_000n, rateOf(skews), BigInt(nowUs) * 1_000n)
 }
 
-/** From so far off at that time on at this rate. */
+/** Returns the skew that has the offset `off` at `nowNs` and drifts at this rate from then on. */
 export function lineFrom(off: bigint, ratePpm: number, nowNs: bigint): Line {
   const rate = BigInt(Math.round((ratePpm / 1_000_000) * RATE_ONE))
   return { off, rate, t0: rate === 0n ? 0n : nowNs }
 }
 
-/** How far the clock is off at that time of it, in ns. */
+/** Returns the clock's offset in ns at the true time `nowNs`. */
 export function offsetNsOf({ off, rate, t0 }: Line, nowNs: bigint): bigint {
   return off + (((nowNs - t0) * rate) >> 32n)
 }
 
-/** The same in whole microseconds. */
+/** Returns the clock's offset in whole microseconds at the true time `nowUs`. */
 export function offsetUsOf(line: Line, nowUs: number): number {
   return Number(offsetNsOf(line, BigInt(nowUs) * 1_000n) / 1_000n)
 }
@@ -67,12 +67,12 @@ export function decodeSlot(bytes: Buffer): Slot {
   return { wall: lineAt(0), monotonic: lineAt(LINE_BYTES) }
 }
 
-/** Where the slot lies that `sel` points to. */
+/** Returns the position of the slot that `sel` points to. */
 export function slotAt(sel: number): number {
   return SLOTS_AT + sel
 }
 
-/** The slot after that, which no reader is in. */
+/** Returns the selector of the next slot, which no thread is reading. */
 export function nextSel(sel: number): number {
   return (sel + SLOT_BYTES) % (SLOT_BYTES * SLOT_COUNT)
 }
@@ -83,7 +83,7 @@ export function encodeSel(sel: number): Buffer {
   return bytes
 }
 
-/** A function's place in the image, and the 8 bytes with which it begins when nothing is changed. */
+/** A hooked function's position in the vDSO image, and its original first 8 bytes. */
 export type SavedEntry = { readonly at: number; readonly bytes: Buffer }
 
 export function writeSaved(stub: Buffer, i: number, { at, bytes }: SavedEntry): void {

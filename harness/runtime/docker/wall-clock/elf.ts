@@ -1,8 +1,7 @@
 /**
- * Reads the vDSO, the small library that the kernel maps into every process, by which it reads the clock without a system
- * call: an ELF file in memory. Found as a loader would: PT_DYNAMIC, then DT_SYMTAB, DT_STRTAB and DT_HASH (System V ABI,
- * chapter 5).
- * Pure.
+ * Parses the vDSO, the small ELF library that the kernel maps into every process so that it can read the clock without
+ * a system call. Symbols are found as a loader would: through PT_DYNAMIC, then DT_SYMTAB, DT_STRTAB and DT_HASH (System
+ * V ABI, chapter 5).
  */
 import { EnvironmentError } from '../../../core/errors.ts'
 
@@ -15,10 +14,13 @@ const DT_STRTAB = 5
 const DT_SYMTAB = 6
 const PROGRAM_HEADER_BYTES = 56
 const SYMBOL_BYTES = 24
-/** Where the padding may begin: on a cache line of its own. */
+/** The usable padding begins on a cache line of its own. */
 const ALIGNMENT = 64
 
-/** Where in the image each of its functions begins, by name. Throws EnvironmentError NO_VDSO for anything but an x86_64 one. */
+/**
+ * Returns the offset of each function in the vDSO image, by name. Throws EnvironmentError NO_VDSO unless the image is
+ * for x86_64.
+ */
 export function functionsOf(image: Buffer): ReadonlyMap<string, number> {
   if (image.length < 64 || image.readUInt32BE(0) !== ELF_MAGIC || image.readUInt16LE(18) !== MACHINE_X86_64)
     throw new EnvironmentError('NO_VDSO', 'its vDSO is none of x86_64')
@@ -27,7 +29,7 @@ export function functionsOf(image: Buffer): ReadonlyMap<string, number> {
   const strings = dynamic.get(DT_STRTAB)
   if (symbols === undefined || strings === undefined) throw new EnvironmentError('NO_VDSO', 'its vDSO has no symbols')
   const hash = dynamic.get(DT_HASH)
-  // Without that table the symbols end where their names begin.
+  // Without a hash table, the symbol table is taken to end where the string table begins.
   const count =
     hash === undefined ? Math.floor((strings - symbols) / SYMBOL_BYTES) : image.readUInt32LE(hash - bias + 4)
   const functions = new Map<string, number>()
@@ -40,7 +42,7 @@ export function functionsOf(image: Buffer): ReadonlyMap<string, number> {
   return functions
 }
 
-/** Where at least so many zero bytes behind all contents begin; undefined if there are not so many. */
+/** Returns the start of the zero padding at the end of the image, or undefined if it has fewer than `bytes` bytes. */
 export function paddingOf(image: Buffer, bytes: number): number | undefined {
   let end = image.length
   while (end > 0 && image[end - 1] === 0) end--
@@ -48,7 +50,7 @@ export function paddingOf(image: Buffer, bytes: number): number | undefined {
   return image.length - at >= bytes ? at : undefined
 }
 
-/** `bias`: what addresses in the file have more than offsets in the image. */
+/** Reads the program headers. `bias` is the difference between the addresses in the file and offsets in the image. */
 function segmentsOf(image: Buffer): { bias: number; dynamic: ReadonlyMap<number, number> } {
   const headers = u64(image, 32)
   const dynamic = new Map<number, number>()

@@ -1,26 +1,26 @@
 /**
- * The clock port on containers: the monotonic clocks of nodes run fast or slow, and jump forward. Never back: what a process
- * has gained stays when a fault ends, as in the simulator.
- * Only for systems that bear it (ContainerSystem.bearsMonotonicSkew).
+ * Implements the clock port on containers, which makes nodes' monotonic clocks run fast or slow, or jump forward. They
+ * never go back, so time that a clock has gained stays after the fault, as in the simulator. It is only for systems
+ * that tolerate this (ContainerSystem.bearsMonotonicSkew).
  */
 
 import type { Measurement, PortCheck, PortStep } from '../../../contracts/ports.ts'
 import { invariant } from '../../../core/errors.ts'
 import type { Json } from '../../../core/json.ts'
 import { ratePpmOf } from './control-block.ts'
-import { goneOn } from './monotonic-line.ts'
+import { continuedLine } from './monotonic-line.ts'
 import type { NodeClock } from './node-clock.ts'
 
 type ClockStep = Extract<PortStep, { port: 'clock' }>
 type ClockCheck = Extract<PortCheck, { port: 'clock' }>
 type Jump = { readonly askedUs: number; readonly measuredUs: { readonly [node: string]: number } }
 
-/** Between two readings of one process, which are told in whole microseconds. */
+/** The allowed error of a measured jump, since the two readings are rounded to whole microseconds. */
 const TOLERANCE_US = 10
 
 export class MonotonicClockPort {
   readonly #nodes: ReadonlyMap<string, NodeClock>
-  /** By fault. */
+  /** The requested and measured clock jumps, by fault id. */
   readonly #jumps = new Map<number, Jump>()
 
   constructor(nodes: ReadonlyMap<string, NodeClock>) {
@@ -33,7 +33,7 @@ export class MonotonicClockPort {
     else for (const name of step.nodes) change(this.#node(name), step.do === 'set' ? step.ratePpm : 0, 0)
   }
 
-  /** The detail: rates in parts per million, or how far the clocks jumped in microseconds. */
+  /** Verifies a clock fault. The detail has the rates in parts per million, or the jumps in microseconds. */
   measure(check: ClockCheck): Measurement {
     if ('jumpedBy' in check) {
       const jump = this.#jumps.get(check.jumpedBy)
@@ -57,7 +57,7 @@ export class MonotonicClockPort {
       const beforeUs = offsetUs()
       change(node, ratePpmOf(node.monotonic), jumpUs)
       const jumpedUs = offsetUs() - beforeUs
-      measuredUs[name] = Number.isFinite(jumpedUs) ? jumpedUs : 0 // a dead node has no clock to be read
+      measuredUs[name] = Number.isFinite(jumpedUs) ? jumpedUs : 0 // A dead node has no clock to read.
     }
     this.#jumps.set(fault, { askedUs: jumpUs, measuredUs })
   }
@@ -76,6 +76,6 @@ export class MonotonicClockPort {
 }
 
 function change(node: NodeClock, ratePpm: number, jumpUs: number): void {
-  node.monotonic = goneOn(node.monotonic, ratePpm, jumpUs, process.hrtime.bigint())
+  node.monotonic = continuedLine(node.monotonic, ratePpm, jumpUs, process.hrtime.bigint())
   node.set(Date.now() * 1_000)
 }

@@ -1,7 +1,6 @@
 /**
- * The clocks of one node: those of every process in its container, those that come later too. A process that the fault port
- * did not start (a restart, a child that runs a program of its own) has true time until it is found.
- * Effects.
+ * Controls the clocks of all processes in one node's container, including those that start later. A process that the
+ * fault port did not start, such as a child that executes another program, has true time until it is discovered.
  */
 import type { SkewSince } from '../../../core/faults/wall-skew.ts'
 import type { ContainerProcesses } from './container-processes.ts'
@@ -9,21 +8,21 @@ import { type Line, lineOf, offsetNsOf, offsetUsOf, ratePpmOf, type Slot, TRUE_T
 import { ProcessClock } from './process-clock.ts'
 import { isGone, refusalOf } from './refusal.ts'
 
-/** After which a process that could not be patched is tried again. */
+/** The delay before a process that could not be patched is tried again. */
 const RETRY_MS = 1_000
 
-/** How far a clock is off, and what it gains, as read from a process. */
+/** A clock's offset and drift rate, as read from a process. */
 export type Reading = { readonly offsetUs: number; readonly ratePpm: number }
 export type Readings = { readonly wall: Reading; readonly monotonic: Reading }
 type Failure = { readonly why: string; readonly atMs: number }
 
 export class NodeClock {
-  /** What is to be in force of the wall clock, by fault. */
+  /** The requested wall clock skews, by fault id. */
   readonly skews = new Map<number, SkewSince>()
-  /** What is to be in force of the monotonic clock. */
+  /** The requested skew of the monotonic clock. */
   monotonic: Line = TRUE_TIME
   readonly #processes: ContainerProcesses
-  /** By process. */
+  /** The patched clock of each process, by pid. */
   readonly #clocks = new Map<number, ProcessClock>()
   readonly #failures = new Map<number, Failure>()
 
@@ -31,12 +30,12 @@ export class NodeClock {
     this.#processes = processes
   }
 
-  /** Why processes of now could not be patched. */
+  /** The reasons why current processes could not be patched. */
   get failures(): readonly string[] {
     return [...this.#failures.values()].map(({ why }) => why)
   }
 
-  /** Patches processes that are new, and forgets those that ended. Microseconds where nothing changed. */
+  /** Patches new processes and forgets those that have exited. It takes only microseconds if nothing has changed. */
   follow(): void {
     const pids = this.#processes.pids()
     for (const [pid, clock] of this.#clocks) if (!pids.includes(pid) || !clock.isLive()) this.#forget(pid)
@@ -44,13 +43,13 @@ export class NodeClock {
     for (const pid of pids) if (!this.#clocks.has(pid)) this.#take(pid)
   }
 
-  /** Puts what is to be in force at this time, in microseconds since 1970, into every process. */
+  /** Writes the skew that is due at `nowUs`, in microseconds since 1970, into every process. */
   set(nowUs: number): void {
     const slot = this.#slot(nowUs)
     for (const [pid, clock] of this.#clocks) this.#unlessGone(pid, () => clock.set(slot))
   }
 
-  /** What each process has, read from it. */
+  /** Reads the current skews back from each process. */
   read(nowUs: number, nowNs = process.hrtime.bigint()): readonly Readings[] {
     return [...this.#clocks].flatMap(([pid, clock]) => {
       const slot = this.#unlessGone(pid, () => clock.read())
@@ -63,7 +62,10 @@ export class NodeClock {
     })
   }
 
-  /** Processes that still run read their own clocks again; not where the monotonic one would go back. */
+  /**
+   * Restores the true wall clock and removes the patch. The patch stays if the monotonic clock was skewed, since
+   * removing it could make that clock go back.
+   */
   revert(): void {
     this.skews.clear()
     this.set(Date.now() * 1_000)
@@ -89,7 +91,7 @@ export class NodeClock {
     })
   }
 
-  /** A process may end at any time, which is no failure. */
+  /** Runs an action on a process and records any error, unless the process has simply exited. */
   #unlessGone<Result>(pid: number, act: () => Result): Result | undefined {
     try {
       return act()

@@ -1,14 +1,16 @@
 /**
- * What must be written into a vDSO so that its functions go through the stub, and what undoes it.
- * Pure: from the bytes of the image alone. Nothing live is overwritten but the five bytes of a jump
- * at the beginning of each function: the stub lies in the padding behind the image.
+ * Computes the writes that redirect a vDSO's clock functions through the stub, and the writes that undo that. Only a
+ * five-byte jump at the start of each function overwrites live code. The stub goes into the padding after the image.
  */
 import { EnvironmentError } from '../../../core/errors.ts'
 import { MAGIC, readSaved, STUB, writeSaved } from './control-block.ts'
 import { functionsOf, paddingOf } from './elf.ts'
 import { JUMP_BYTES, jump, movedPrologue } from './prologue.ts'
 
-/** A function of the vDSO that reads the wall clock, its replacement in the stub, and where the stub calls the original. */
+/**
+ * A vDSO function that reads the clock, with the offsets in the stub of its replacement and of the call to the
+ * original.
+ */
 type Hook = { readonly name: string; readonly entry: number; readonly originalAt?: number }
 
 const HOOKS: readonly Hook[] = [
@@ -20,16 +22,19 @@ const ORIGINAL_BYTES = 32
 
 export type Write = { readonly at: number; readonly bytes: Buffer }
 
-/** Offsets count from the image's beginning. */
+/** The writes that patch a vDSO. Their offsets count from the start of the image. */
 export type Patch = {
   readonly stub: Write
-  /** Puts a jump at the beginning of each function. */
+  /** The writes that put a jump at the start of each function. */
   readonly hooks: readonly Write[]
-  /** Puts back what was there. */
+  /** The writes that restore the original bytes. */
   readonly undo: readonly Write[]
 }
 
-/** Throws EnvironmentError NO_VDSO where it has no room or lacks the function. */
+/**
+ * Plans the patch for a vDSO image. Throws EnvironmentError NO_VDSO if it has no room for the stub or lacks
+ * clock_gettime.
+ */
 export function planPatch(image: Buffer): Patch {
   const functions = functionsOf(image)
   const stubAt = paddingOf(image, STUB.length)
@@ -43,7 +48,7 @@ export function planPatch(image: Buffer): Patch {
   for (const [i, { at, originalAt }] of found.entries()) {
     writeSaved(stub, i, { at, bytes: image.subarray(at, at + 8) })
     if (originalAt === undefined) continue
-    // Where it cannot be moved the stub keeps its system call, which is slower.
+    // If the prologue cannot be relocated, the stub falls back to its slower system call.
     movedPrologue(image, at, stubAt + originalAt, ORIGINAL_BYTES)?.copy(stub, originalAt)
   }
   return {
@@ -53,7 +58,7 @@ export function planPatch(image: Buffer): Patch {
   }
 }
 
-/** The patch whose stub lies in this image already; undefined if there is none. */
+/** Reconstructs the patch from an image that already contains the stub. Returns undefined if it has no stub. */
 export function presentPatch(image: Buffer): Patch | undefined {
   const stubAt = image.indexOf(MAGIC)
   if (stubAt < 0) return undefined
@@ -68,7 +73,7 @@ export function presentPatch(image: Buffer): Patch | undefined {
   return { stub: { at: stubAt, bytes }, hooks, undo }
 }
 
-/** Whether a thread that stands at this offset would continue in the middle of a hook's jump. */
+/** Returns true if a thread that is stopped at this offset would resume in the middle of a hook's jump instruction. */
 export function isInsideHook({ hooks }: Patch, offset: number): boolean {
   return hooks.some(({ at }) => offset > at && offset < at + JUMP_BYTES)
 }

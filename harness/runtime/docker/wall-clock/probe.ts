@@ -1,7 +1,7 @@
 /**
- * Whether wall clocks of containers can be skewed here: the whole way is tried once, on a process of our own. So it is known
- * before a run is planned; asked only where such faults are wanted, and by `ordeal doctor`. Takes some 10 ms.
- * Effects. That the engine's processes are to be seen shows when a cluster has started.
+ * Tests whether this machine can skew containers' wall clocks, by patching a child process once. This takes about 10 ms
+ * and runs only if clock faults are requested, or for `ordeal doctor`. Whether the engine's processes are visible shows
+ * only once a cluster has started.
  */
 import { spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
@@ -9,14 +9,14 @@ import { lineOf, TRUE_TIME } from './control-block.ts'
 import { ProcessClock } from './process-clock.ts'
 import { type Machine, refusalOf, unfitMachine } from './refusal.ts'
 
-/** `tryOut` throws what stood in the way. Tests give others. */
+/** A machine to test. `tryOut` patches a clock and throws if that fails. Tests substitute their own. */
 export type ProbedMachine = Machine & { readonly tryOut: () => void }
 
 const LOAD_WAIT_MS = 2_000
 
 let known: { readonly refusal: string | undefined } | undefined
 
-/** Why they cannot, in words; undefined if they can. Tried once in a process. */
+/** Returns the reason why wall clocks cannot be skewed here, or undefined if they can. The result is cached. */
 export function wallClockRefusal(): string | undefined {
   known ??= { refusal: probe(thisMachine()) }
   return known.refusal
@@ -48,18 +48,23 @@ function effectiveCapabilities(): bigint {
     const hex = /^CapEff:\s*([0-9a-f]+)$/m.exec(readFileSync('/proc/self/status', 'latin1'))?.[1]
     return BigInt(`0x${hex ?? '0'}`)
   } catch {
-    return 0n // no Linux: refused before this counts
+    return 0n // This is not Linux, which is refused before the capabilities matter.
   }
 }
 
-/** `spawn` returns when execve has closed the child's pipes, which is before it maps the vDSO. */
+/**
+ * Waits until the child has mapped its vDSO. `spawn` returns earlier, as soon as execve has closed the child's pipes.
+ */
 function waitUntilLoaded(pid: number): void {
   const never = new Int32Array(new SharedArrayBuffer(4))
   for (let ms = 0; ms < LOAD_WAIT_MS && !readFileSync(`/proc/${pid}/maps`, 'latin1').includes('[vdso]'); ms++)
     Atomics.wait(never, 0, 0, 1)
 }
 
-/** An hour ahead, read back, and put right again. The child ends by itself if nobody ends it. */
+/**
+ * Sets a child process's clock an hour ahead, reads it back and restores it. The child exits by itself if it is not
+ * killed.
+ */
 function tryOnChild(): void {
   const child = spawn(process.execPath, ['-e', 'setTimeout(() => {}, 5_000)'], { stdio: 'ignore' })
   try {

@@ -1,6 +1,6 @@
 /**
- * The clocks of one process: skewed by a patched vDSO, set while the process runs, read back, and put right.
- * Effects; what is written is worked out in patch.ts and control-block.ts.
+ * Skews, reads back and restores the clocks of one running process by patching its vDSO. patch.ts and control-block.ts
+ * compute the bytes to write.
  */
 import { EnvironmentError } from '../../../core/errors.ts'
 import {
@@ -19,7 +19,7 @@ import { isInsideHook, type Patch, planPatch, presentPatch, type Write } from '.
 import { VdsoMemory } from './process-memory.ts'
 import { whileStopped } from './stand-still.ts'
 
-/** A thread that stood where bytes change has gone on by then. */
+/** The number of times a process is stopped in the hope that no thread is inside the bytes to be patched. */
 const TRIES = 20
 
 export class ProcessClock {
@@ -34,8 +34,9 @@ export class ProcessClock {
   }
 
   /**
-   * Patches the process if that was not done before; a fresh patch shows true time. Throws EnvironmentError NO_VDSO,
-   * PROCESS_GONE or NOT_STOPPED, and the kernel's errors: ENOENT, ESRCH (gone), EACCES, EPERM, EIO (refused).
+   * Patches the process unless it is already patched. A fresh patch shows true time. Throws EnvironmentError NO_VDSO,
+   * PROCESS_GONE or NOT_STOPPED, or a kernel error: ENOENT or ESRCH if the process is gone, and EACCES, EPERM or EIO if
+   * access is refused.
    */
   static open(pid: number): ProcessClock {
     const memory = new VdsoMemory(pid)
@@ -52,14 +53,14 @@ export class ProcessClock {
     }
   }
 
-  /** Atomic for its threads; they continue meanwhile. */
+  /** Changes the skew atomically, without stopping the process's threads. */
   set(slot: Slot): void {
     const next = nextSel(this.#sel())
     this.#memory.write(this.#patch.stub.at + slotAt(next), encodeSlot(slot))
     this.#memory.write(this.#patch.stub.at + SEL_AT, encodeSel(next))
   }
 
-  /** What its functions add now, read from the process. Throws NO_VDSO where they do not come by our stub any more. */
+  /** Reads the current skew from the process. Throws NO_VDSO if its clock functions no longer go through the stub. */
   read(): Slot {
     for (const { at, bytes } of this.#patch.hooks)
       if (!this.#memory.read(at, bytes.length).equals(bytes))
@@ -67,7 +68,7 @@ export class ProcessClock {
     return decodeSlot(this.#memory.read(this.#patch.stub.at + slotAt(this.#sel()), SLOT_BYTES))
   }
 
-  /** Whether it is still the program that was patched. */
+  /** Returns true if the process still runs the program that was patched. */
   isLive(): boolean {
     try {
       return this.#memory.read(this.#patch.stub.at, MAGIC.length).equals(MAGIC)
@@ -76,7 +77,9 @@ export class ProcessClock {
     }
   }
 
-  /** Puts back what was there. The stub stays, and shows true times: threads may be in it. */
+  /**
+   * Restores the original clock functions. The stub stays and shows true time, because threads may still be inside it.
+   */
   revert(): void {
     this.set(TRUE_TIMES)
     writeStopped(this.pid, this.#memory, this.#patch, this.#patch.undo)
@@ -95,7 +98,7 @@ function hook(pid: number, memory: VdsoMemory, patch: Patch, before: readonly Wr
   writeStopped(pid, memory, patch, [...before, ...patch.hooks])
 }
 
-/** Writes while all threads are stopped and none stands among the bytes of a hook. */
+/** Writes while all threads are stopped and none of them is inside the bytes of a hook. */
 function writeStopped(pid: number, memory: VdsoMemory, patch: Patch, writes: readonly Write[]): void {
   for (let tries = 0; tries < TRIES; tries++) {
     const isDone = whileStopped(pid, (counters) => {

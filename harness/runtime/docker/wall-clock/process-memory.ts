@@ -1,7 +1,7 @@
 /**
- * The vDSO of one process, read and written through /proc/PID/mem. A write gives the process a copy of the page of its own
- * (a forced write into a private mapping), so no other process sees it.
- * Effects only. Whose process it is was asked before (container-processes.ts).
+ * Reads and writes one process's vDSO through /proc/PID/mem. A forced write into a private mapping copies the page, so
+ * no other process is affected. The caller must have checked that the process belongs to the run
+ * (container-processes.ts).
  */
 import { closeSync, openSync, readFileSync, readSync, writeSync } from 'node:fs'
 import { EnvironmentError } from '../../../core/errors.ts'
@@ -19,7 +19,7 @@ export class VdsoMemory {
     const [begin = Number.NaN, end = Number.NaN] = (line?.split(' ')[0] ?? '')
       .split('-')
       .map((hex) => parseInt(hex, 16))
-    // Positions are numbers, not bigints: fs.writeSync takes no notice of a bigint position.
+    // Positions are numbers, because fs.writeSync ignores a bigint position.
     if (!Number.isSafeInteger(begin) || !Number.isSafeInteger(end))
       throw new EnvironmentError('PROCESS_GONE', 'it has no vDSO: it has ended')
     this.base = begin
@@ -27,7 +27,7 @@ export class VdsoMemory {
     this.#file = openSync(`/proc/${pid}/mem`, 'r+')
   }
 
-  /** The whole image. Throws PROCESS_GONE where it has ended or runs another program by now. */
+  /** Returns the whole vDSO image. Throws PROCESS_GONE if the process has exited or executed another program. */
   image(): Buffer {
     return this.read(0, this.#bytes)
   }
@@ -38,7 +38,7 @@ export class VdsoMemory {
     return buffer
   }
 
-  /** EIO: this kernel forces no writes. */
+  /** Writes into the vDSO. It fails with EIO if the kernel does not allow forced writes. */
   write(at: number, bytes: Buffer): void {
     if (writeSync(this.#file, bytes, 0, bytes.length, this.base + at) !== bytes.length) throw gone()
   }

@@ -1,28 +1,28 @@
 /**
- * Moves the first instructions of a function elsewhere, so that a jump can take their place and the function still be
- * called. Knows the few plain forms that compilers begin these functions with; of anything else it says so.
- * Pure. Source: Intel's manual, volume 2, chapter 2 (instruction format).
+ * Relocates the first instructions of a function, so that a jump can replace them while the original stays callable. It
+ * decodes only the few instruction forms with which compilers begin the vDSO's clock functions. See Intel's manual,
+ * volume 2, chapter 2 (instruction format).
  */
 
-/** Bytes of `jmp rel32`. */
+/** The length of the instruction `jmp rel32`. */
 export const JUMP_BYTES = 5
 const JUMP = 0xe9
 const ENDBR64 = 0xf30f1efa
 
-/** `displacementAt`: where a displacement relative to the instruction's end stands. */
+/** A decoded instruction. `displacementAt` is the position of its RIP-relative displacement, if it has one. */
 type Instruction = { readonly bytes: number; readonly displacementAt?: number }
 
-/** ALU operations, mov, lea, movsxd, test between registers and memory. */
+/** The supported opcodes with a ModR/M byte: ALU operations, mov, lea, movsxd and test. */
 const WITH_MODRM: ReadonlySet<number> = new Set([
   0x01, 0x03, 0x09, 0x0b, 0x21, 0x23, 0x29, 0x2b, 0x31, 0x33, 0x39, 0x3b, 0x63, 0x85, 0x89, 0x8b, 0x8d,
 ])
-/** The same with an immediate, by its size. */
+/** The supported ModR/M opcodes that also have an immediate operand, with its size in bytes. */
 const IMMEDIATE_BYTES: ReadonlyMap<number, number> = new Map([
   [0x81, 4],
   [0x83, 1],
 ])
 
-/** `jmp` from offset `from` to offset `to`. */
+/** Encodes a `jmp` from offset `from` to offset `to`. */
 export function jump(from: number, to: number): Buffer {
   const bytes = Buffer.alloc(JUMP_BYTES)
   bytes[0] = JUMP
@@ -31,8 +31,8 @@ export function jump(from: number, to: number): Buffer {
 }
 
 /**
- * The whole instructions, five bytes of them or more, that the function at `from` begins with, as they must read at `to`,
- * and a jump to the rest. Undefined where they are of other forms or take more than `room` bytes.
+ * Returns the function's first instructions (at least five bytes), relocated from `from` to `to` and followed by a jump
+ * to the rest. Returns undefined if they cannot be decoded or need more than `room` bytes.
  */
 export function movedPrologue(image: Buffer, from: number, to: number, room: number): Buffer | undefined {
   const moved: Buffer[] = []
@@ -57,13 +57,13 @@ function decode(image: Buffer, from: number): Instruction | undefined {
   const hasRex = (byte(image, at) & 0xf0) === 0x40
   if (hasRex) at++
   const code = byte(image, at++)
-  if (code >= 0x50 && code <= 0x57) return { bytes: at - from } // push
-  if (code >= 0xb8 && code <= 0xbf && !hasRex) return { bytes: at + 4 - from } // mov to a register, 32 bits
+  if (code >= 0x50 && code <= 0x57) return { bytes: at - from } // This is a push.
+  if (code >= 0xb8 && code <= 0xbf && !hasRex) return { bytes: at + 4 - from } // This is a 32-bit mov to a register.
   const immediate = IMMEDIATE_BYTES.get(code)
   if (immediate === undefined && !WITH_MODRM.has(code)) return undefined
   const modRm = byte(image, at++)
   const [mode, register] = [modRm >> 6, modRm & 7]
-  if (mode !== 3 && register === 4) return undefined // an SIB byte follows
+  if (mode !== 3 && register === 4) return undefined // An SIB byte follows, which is not supported.
   const isRelative = mode === 0 && register === 5
   const displacementAt = at - from
   at += isRelative ? 4 : ([0, 1, 4, 0][mode] ?? 0)

@@ -1,23 +1,20 @@
-/**
- * Why wall clocks cannot be skewed here, in words for a person: what refused, and what would help.
- * Pure.
- */
+/** Explains to the user why wall clocks cannot be skewed on this machine, and what would help. */
 import { EnvironmentError } from '../../../core/errors.ts'
 
 export type Machine = {
-  /** As Node names them. */
+  /** The platform and architecture have the values of Node's process.platform and process.arch. */
   readonly platform: string
   readonly architecture: string
-  /** Bits of this process's effective capabilities. */
+  /** The bit mask of this process's effective capabilities. */
   readonly capabilities: bigint
-  /** Where the engine is said to be; undefined: at its usual socket. */
+  /** The value of DOCKER_HOST, or undefined if the engine is at its usual socket. */
   readonly dockerHost: string | undefined
 }
 
-/** By number; linux/capability.h. */
+/** The required capabilities, with their bit numbers from linux/capability.h. */
 const CAPABILITIES = { CAP_DAC_OVERRIDE: 1n, CAP_KILL: 5n, CAP_SYS_PTRACE: 19n } as const
 
-/** Undefined where such a machine can do it in principle. */
+/** Returns the reason why this kind of machine cannot skew clocks, or undefined if it can in principle. */
 export function unfitMachine({ platform, architecture, capabilities, dockerHost }: Machine): string | undefined {
   if (dockerHost !== undefined && !dockerHost.startsWith('unix:'))
     return `the engine is at ${dockerHost}: its processes are not processes of this machine`
@@ -32,12 +29,12 @@ export function unfitMachine({ platform, architecture, capabilities, dockerHost 
     : `memory of other processes is not ours to write: run as root (${lacking.join(', ')})`
 }
 
-/** Whether the process ended, or became another program, while it was worked on. */
+/** Returns true if the error means that the process exited or executed another program while it was being patched. */
 export function isGone(error: unknown): boolean {
   return ['PROCESS_GONE', 'ENOENT', 'ESRCH'].includes(codeOf(error) ?? '')
 }
 
-/** What an error met on the way means. */
+/** Turns an error from patching a process into an explanation for the user. */
 export function refusalOf(error: unknown): string {
   switch (codeOf(error)) {
     case 'EIO':

@@ -1,7 +1,7 @@
 /**
- * Lets a process stand still for a moment. Stopped threads say where they stand (the last field of /proc/PID/task/ID/syscall),
- * without ptrace. A few milliseconds; the harness waits for it, so that nothing of ours happens in between.
- * Effects only.
+ * Stops a process for a few milliseconds. Stopped threads show their program counters in the last field of
+ * /proc/PID/task/ID/syscall, so ptrace is not needed. The wait is synchronous, so that the harness does nothing else
+ * meanwhile.
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { EnvironmentError } from '../../../core/errors.ts'
@@ -9,8 +9,8 @@ import { EnvironmentError } from '../../../core/errors.ts'
 const STOP_DEADLINE_MS = 500
 
 /**
- * Calls `act` with the threads' program counters while all of them are stopped. Throws EnvironmentError NOT_STOPPED where
- * that takes longer than half a second, as under the engine's pause, and the kernel's ESRCH where the process is gone.
+ * Calls `act` with the threads' program counters while all threads are stopped. Throws EnvironmentError NOT_STOPPED if
+ * stopping takes over half a second, as in a paused container, and ESRCH if the process is gone.
  */
 export function whileStopped<Result>(pid: number, act: (counters: readonly number[]) => Result): Result {
   process.kill(pid, 'SIGSTOP')
@@ -22,14 +22,14 @@ export function whileStopped<Result>(pid: number, act: (counters: readonly numbe
     }
     return act(threadsOf(pid).map((thread) => counterOf(pid, thread)))
   } finally {
-    goOn(pid)
+    resume(pid)
   }
 }
 
 function isStopped(pid: number): boolean {
   return threadsOf(pid).every((thread) => {
     const stat = readFileSync(`/proc/${pid}/task/${thread}/stat`, 'latin1')
-    // The name, in parentheses, may itself hold blanks and parentheses.
+    // The process name is in parentheses and may itself contain spaces and parentheses.
     return 'TtZX'.includes(stat.charAt(stat.lastIndexOf(')') + 2))
   })
 }
@@ -38,18 +38,18 @@ function threadsOf(pid: number): readonly string[] {
   return readdirSync(`/proc/${pid}/task`)
 }
 
-/** `NUMBER ARGUMENTS... STACK COUNTER`, in hexadecimal. */
+/** Reads a thread's program counter from its syscall file, which has the form `NUMBER ARGUMENTS... STACK COUNTER`. */
 function counterOf(pid: number, thread: string): number {
   const text = readFileSync(`/proc/${pid}/task/${thread}/syscall`, 'latin1').trim()
   if (text === 'running') throw new EnvironmentError('NOT_STOPPED', `thread ${thread} of process ${pid} runs on`)
   return Number(text.split(' ').at(-1))
 }
 
-function goOn(pid: number): void {
+function resume(pid: number): void {
   try {
     process.kill(pid, 'SIGCONT')
   } catch {
-    // it ended meanwhile
+    // The process exited meanwhile.
   }
 }
 

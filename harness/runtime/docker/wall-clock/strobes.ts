@@ -1,15 +1,14 @@
 /**
- * Calls at each end of a period, as long as a strobe lasts. By the wall clock, as the skew itself: at `sinceUs` plus a whole
- * number of periods; ends that passed while the harness was busy are left out.
- * Effects: timers.
+ * Runs the timers of strobe faults, which flip a clock's offset at `sinceUs` plus each whole number of periods, by the
+ * wall clock. Flips that were missed while the harness was busy are skipped.
  */
 import type { SkewSince } from '../../../core/faults/wall-skew.ts'
 
 export class Strobes {
-  /** By fault. */
+  /** The timer of each strobe, by fault id. */
   readonly #timers = new Map<number, NodeJS.Timeout>()
 
-  /** `turn` is told the time of the end of the period, in microseconds since 1970. */
+  /** Starts a strobe. `turn` is called at the end of each period, with that time in microseconds since 1970. */
   begin(fault: number, { sinceUs, periodUs }: SkewSince, turn: (atUs: number) => void): void {
     const next = (atUs: number): void => {
       const timer = setTimeout(

@@ -1,4 +1,4 @@
-/** The stub as assembled from stub-x86_64.S by assemble.sh, in base64: 768 bytes. Not to be edited. */
+/** The 768 bytes of the clock stub in base64. assemble.sh generates this file from stub-x86_64.S. Do not edit it. */
 export const STUB_BASE64 =
   'T1JERUFMMDEAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA' +
   'AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA' +

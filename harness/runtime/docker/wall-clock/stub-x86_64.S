@@ -1,6 +1,6 @@
-# Puts the clocks of a process off: lies in the zero padding behind its vDSO image, and the functions there that read
-# the clock jump here. Position independent; changes none but caller-saved registers. x86_64 Linux.
-# Source: our own. Assembled by assemble.sh into stub-bytes.ts; the layout is control-block.ts's:
+# Skews the clocks of a process. This stub lies in the zero padding after the vDSO image, whose clock functions
+# jump here. It is position independent, changes only caller-saved registers, and is for x86_64 Linux.
+# assemble.sh assembles it into stub-bytes.ts. Its layout must match control-block.ts:
 #   0x00 magic   0x08 sel: byte offset of the slot in use (0, 48, 96 or 144)
 #   0x10 three saved entries {u64 offset of a function in the image, its first 8 bytes}
 #   0x40 four slots of two lines {off, rate, t0}: ns, 2^-32, ns; the wall clock's, then the monotonic one's   0x100 code
@@ -103,8 +103,8 @@ put_off:                                # rax true ns, r9 a line of the first sl
         div     rcx
         ret
 
-# The way to the true time. As assembled: the system call. Where the first instructions of the original can be moved,
-# they come here with a jump to the rest of it, in place of these 32 bytes.
+# These routines read the true time, by default with a system call. If the prologue of the original function can be
+# relocated, it replaces these 32 bytes, followed by a jump to the rest of that function.
         .org 0x2c0
 true_clock_gettime:
         mov     eax, 228

@@ -1,8 +1,7 @@
 /**
- * The wall clock port on containers: shifts the clocks of nodes by faults, follows them over restarts, lets them jump to and
- * fro, and reads back from the processes what is in force.
- * From its beginning to `stop` every process of the nodes reads its clock through our stub, at first
- * with true time, so that a fault begins by one write and stops nobody.
+ * Implements the wall clock port on containers. It skews and strobes the nodes' clocks, keeps them skewed across
+ * restarts, and reads the skew back to verify it. Until `stop`, every node process reads its clock through the injected
+ * stub, at first with true time, so that a fault can begin with a single write and without stopping any process.
  */
 import { setTimeout as later } from 'node:timers/promises'
 import type { Measurement } from '../../../contracts/ports.ts'
@@ -21,16 +20,16 @@ import { MonotonicClockPort } from './monotonic-clock-port.ts'
 import { NodeClock, type Reading } from './node-clock.ts'
 import { Strobes } from './strobes.ts'
 
-/** The longest that a process which nobody announced has true time, beside what its patching takes. */
+/** The interval at which new processes are looked for. A new process has true time until it is found and patched. */
 const FOLLOW_EVERY_MS = 20
-/** What may lie between a reading and what was asked for; rates are rounded to 2^-32. */
+/** The allowed difference between a measured offset and the requested one, since rates are rounded to 2^-32. */
 const TOLERANCE_US = 1_000
 const POLL_MS = 5
-/** For what a busy machine does late: jumps of a strobe, a process that has just started. */
+/** The extra time that verification allows a busy machine for a late strobe flip or a process that has just started. */
 const PATIENCE_MS = 500
 
 export class WallClockPort {
-  /** The other clock of the same processes. */
+  /** The port for the monotonic clocks of the same processes. */
   readonly monotonic: MonotonicClockPort
   readonly #nodes: ReadonlyMap<string, NodeClock>
   readonly #strobes = new Strobes()
@@ -43,8 +42,8 @@ export class WallClockPort {
   }
 
   /**
-   * Takes hold of the running servers of this run; without a run, of containers that the user named. Throws EnvironmentError
-   * WALL_CLOCK_REFUSED.
+   * Patches the clocks of this run's servers or, without a run, of containers that the user named. Throws
+   * EnvironmentError WALL_CLOCK_REFUSED.
    */
   static async attach(
     nodes: readonly Pick<DockerNode, 'name' | 'server'>[],
@@ -63,7 +62,7 @@ export class WallClockPort {
     throw new EnvironmentError('WALL_CLOCK_REFUSED', failures.join('; '))
   }
 
-  /** Takes hold of processes that have come. */
+  /** Patches the clocks of processes that have started since the last call. */
   follow(): void {
     for (const node of this.#nodes.values()) node.follow()
   }
@@ -85,7 +84,10 @@ export class WallClockPort {
       })
   }
 
-  /** Looks for two periods and half a second at most; for a strobe until both of its sides were seen. Milliseconds. */
+  /**
+   * Verifies a clock fault, waiting at most two strobe periods plus half a second. A strobe must be seen both on and
+   * off.
+   */
   async measure(check: WallClockCheck): Promise<Measurement> {
     this.follow()
     const nodes = check.nodes.map((name) => [name, this.#node(name)] as const)
@@ -96,7 +98,7 @@ export class WallClockPort {
     }
   }
 
-  /** Ends everything, and lets processes that still run read their own clocks. Harmless when repeated. */
+  /** Ends all clock faults and gives running processes their true wall clocks back. Calling it again is harmless. */
   stop(): void {
     clearInterval(this.#following)
     this.#strobes.endAll()
@@ -110,13 +112,13 @@ export class WallClockPort {
   }
 }
 
-/** Looks again while the fault is in force and not yet seen so: jumps to and fro are a timer's, and so a little late. */
+/** Polls a node's clocks until they show the fault, since a strobe is driven by a timer and flips slightly late. */
 async function measureNode(node: NodeClock, { skew, fault }: WallClockCheck): Promise<Measurement> {
   const others = [...node.skews].filter(([other]) => other !== fault).map(([, other]) => other)
   const periodsUs = [skew, ...others].map(({ periodUs }) => periodUs)
   const endMs = performance.now() + (Math.max(...periodsUs) * 2) / 1_000 + PATIENCE_MS
   const sinceUs = node.skews.get(fault)?.sinceUs
-  // Off, and in a strobe also back at true time.
+  // The clock must be seen skewed, and for a strobe also without the skew.
   const wanted = skew.periodUs === 0 ? [true] : [true, false]
   const seen = new Map<boolean, readonly Reading[]>()
   for (;;) {
@@ -132,7 +134,9 @@ async function measureNode(node: NodeClock, { skew, fault }: WallClockCheck): Pr
   }
 }
 
-/** A node without a process has no clock that could be off. */
+/**
+ * Returns true if all readings match the skews. A node without a running process has no readings and does not match.
+ */
 function areClose(readings: readonly Reading[], skews: readonly SkewSince[], nowUs: number): boolean {
   const [offsetUs, ratePpm] = [offsetAt(skews, nowUs), rateOf(skews)]
   return (

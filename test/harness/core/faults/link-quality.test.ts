@@ -4,7 +4,7 @@ import { isAsBad, type LinkQuality, worst } from '../../../../harness/core/fault
 const GOOD: LinkQuality = { lossPpm: 0, duplicatePpm: 0, reorderPpm: 0, reorderUs: 0, delayUs: 0, clogged: false }
 
 describe('the quality of a link', () => {
-  it('is the worst of each field of several faults', () => {
+  it('takes the worst value of each field when several faults affect the link', () => {
     expect(worst([])).toBeUndefined()
     const slow = { ...GOOD, delayUs: 50_000, jitterUs: 10_000 }
     const lossy = { ...GOOD, lossPpm: 10, delayUs: 2 }
@@ -12,7 +12,7 @@ describe('the quality of a link', () => {
     expect(worst([lossy, { ...GOOD, clogged: true }])).toEqual({ ...lossy, clogged: true })
   })
 
-  it('is as bad as wanted only if no field is better, jitter included', () => {
+  it('counts as degraded enough only if no field, including jitter, is better than requested', () => {
     const wanted = { ...GOOD, delayUs: 5, jitterUs: 2 }
     expect(isAsBad(undefined, wanted)).toBe(false)
     expect(isAsBad({ ...GOOD, delayUs: 6 }, wanted)).toBe(false)

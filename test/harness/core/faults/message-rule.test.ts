@@ -21,13 +21,13 @@ function message(given: Partial<RaftMessage> = {}): RaftMessage {
 
 const doing = (rules: readonly MessageRule[], given?: Partial<RaftMessage>) => decide(rules, message(given)).action.do
 
-describe('decide', () => {
-  it('lets pass what no rule names', () => {
+describe('applying message rules', () => {
+  it('passes a message that matches no rule', () => {
     expect(decide([], message())).toEqual({ action: { do: 'pass' } })
     expect(decide([{ from: ['n3'], action: { do: 'drop' } }], message())).toEqual({ action: { do: 'pass' } })
   })
 
-  it('takes the first rule that matches, and says which', () => {
+  it('uses the first matching rule and returns its position', () => {
     const rules: readonly MessageRule[] = [
       { to: ['n3'], action: { do: 'drop' } },
       { from: ['n1'], to: ['n2'], action: { do: 'hold' } },
@@ -46,7 +46,7 @@ describe('decide', () => {
     ['a greatest term', { when: { termAtMost: 3 } }, { term: 3 }, { term: 4 }],
     ['its last entry', { when: { lastIndexAtLeast: 11 } }, {}, { entries: [] }],
     ['its index, without entries', { when: { lastIndexAtLeast: 10 } }, { entries: [] }, { entries: [], index: 9 }],
-  ])('matches by %s, and not one beside it', (_what, condition, hit, missed) => {
+  ])('matches a message by %s, but not a message that just misses that condition', (_what, condition, hit, missed) => {
     const rules: readonly MessageRule[] = [{ ...condition, action: { do: 'drop' } }]
     expect(doing(rules, hit)).toBe('drop')
     expect(doing(rules, missed)).toBe('pass')
@@ -56,19 +56,19 @@ describe('decide', () => {
 describe('onlyMayCampaign', () => {
   const rules = onlyMayCampaign(['n2'], NODES)
 
-  it('drops the requests of all others, and not the votes they give', () => {
+  it('drops the vote requests of all other nodes, but not the votes that they grant', () => {
     expect(doing(rules, { type: 'pre-vote' })).toBe('drop')
     expect(doing(rules, { type: 'vote', from: 'n3', to: 'n1' })).toBe('drop')
     expect(doing(rules, { type: 'vote-reply' })).toBe('pass')
     expect(doing(rules, { type: 'pre-vote-reply' })).toBe('pass')
   })
 
-  it('lets the candidate stand, and all other messages through', () => {
+  it('passes the candidate’s vote requests and all other kinds of message', () => {
     expect(doing(rules, { type: 'vote', from: 'n2', to: 'n1' })).toBe('pass')
     expect(doing(rules)).toBe('pass')
   })
 
-  it('has no rule where everyone may', () => {
+  it('returns no rule if every node may campaign', () => {
     expect(onlyMayCampaign(NODES, NODES)).toEqual([])
   })
 })

@@ -22,7 +22,7 @@ const KILL: Op = {
 }
 
 describe('the history builder', () => {
-  it('holds a pair that is seen again once, of each key; and never another that only looks equal', () => {
+  it('shares a repeated pair of numbers per key, and does not confuse it with a pair that only looks equal', () => {
     const pairs = [
       { key: 'a', value: [1, 0] },
       { key: 'b', value: [1, 0] },
@@ -55,7 +55,7 @@ describe('the history builder', () => {
     ])
   })
 
-  it('gives back every op as it was, with many more than its columns hold at first', () => {
+  it('returns every op unchanged after its columns have grown far beyond their initial size', () => {
     const ops = Array.from({ length: 10_000 }, (_, index) =>
       op(index, {
         time: index * 1e9,
@@ -69,7 +69,7 @@ describe('the history builder', () => {
     expect([...built(...ops).ops()]).toEqual(ops)
   })
 
-  it('takes process numbers up to 32 bits', () => {
+  it('accepts process ids up to the largest 32-bit integer', () => {
     const process = 2 ** 31 - 1
     expect([...built(op(0, { process }), op(1, { process, type: 'ok' })).operations()]).toHaveLength(1)
   })
@@ -91,7 +91,7 @@ describe('the history builder', () => {
     ],
     ['an invocation after info', [op(0), op(1, { type: 'info' }), op(2)], 'op 2: process 0 acts again after its info'],
     [
-      'a far process after its info',
+      'an op of a process with a large id after its info',
       [op(0, { process: 2e9 }), op(1, { process: 2e9, type: 'info' }), op(2, { process: 2e9 })],
       'op 2: process 2000000000 acts again after its info',
     ],
@@ -99,11 +99,11 @@ describe('the history builder', () => {
     expect(() => built(...ops)).toThrow(expect.objectContaining({ code: 'HISTORY_MALFORMED', message }))
   })
 
-  it('lets equal times and overlapping faults pass', () => {
+  it('accepts ops with equal times and overlapping faults', () => {
     expect(built(op(0, { time: 1 }), { ...KILL, time: 1 }, { ...KILL, index: 2, time: 1 }).length).toBe(3)
   })
 
-  it('names the line of a file instead of the op, if told', () => {
+  it('names the file’s line instead of the op in an error, if it is given a line number', () => {
     const builder = new HistoryBuilder()
     expect(() => builder.add(op(3), 17)).toThrow('line 17: its index is 3, the next index is 0')
   })
@@ -115,7 +115,7 @@ describe('the history builder', () => {
     expect(() => built(op(0), op(1, { type: 'ok', key: 'b' }))).toThrow(/invoked none/)
   })
 
-  it('takes a completion that names the same key, or none', () => {
+  it('accepts a completion that repeats its invocation’s key or omits the key', () => {
     expect(built(op(0, { key: 'a' }), op(1, { type: 'ok', key: 'a' })).length).toBe(2)
     expect(built(op(0, { key: 'a' }), op(1, { type: 'ok' })).length).toBe(2)
   })

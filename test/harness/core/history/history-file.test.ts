@@ -28,7 +28,7 @@ function parsed(text: string, chunkBytes = 1 << 20): ParsedHistory {
   const bytes = new TextEncoder().encode(text)
   const chunk = new Uint8Array(chunkBytes)
   for (let at = 0; at < bytes.length; at += chunkBytes) {
-    // One buffer filled anew, as a reader of files does: the parser must not keep a view of it.
+    // The same buffer is refilled, as a file reader does, so the parser must not keep a view of it.
     const length = Math.min(chunkBytes, bytes.length - at)
     chunk.set(bytes.subarray(at, at + length))
     parser.push(chunk.subarray(0, length))
@@ -50,7 +50,9 @@ function refusal(text: string): UsageError {
   throw new Error('was not refused')
 }
 
-/** A line of a history file, whose fields are those of a good invocation but for the given ones; undefined takes one out. */
+/**
+ * Returns a history line for a valid invocation, with the given fields overridden. An undefined value removes a field.
+ */
 function line(fields: Readonly<Record<string, unknown>>): string {
   return `${JSON.stringify({ index: 0, time: 0, process: 0, type: 'invoke', f: 'read', value: null, ...fields })}\n`
 }
@@ -58,7 +60,7 @@ function line(fields: Readonly<Record<string, unknown>>): string {
 describe('a history file', () => {
   const text = OPS.map(encodeOp).join('')
 
-  it('writes one op a line, its fields in one order whatever the order in memory', () => {
+  it('has one op per line, with the fields in a fixed order regardless of their order in memory', () => {
     const shuffled = {
       value: 1,
       node: 'n1',
@@ -75,7 +77,7 @@ describe('a history file', () => {
   })
 
   it.each([1, 2, 3, 7, 64, 1 << 20])(
-    'gives back the ops that were written, read in chunks of %i bytes',
+    'yields the ops that were written when it is read in chunks of %i bytes',
     (chunkBytes) => {
       const { history, tornBytes } = parsed(text, chunkBytes)
       expect([...history.ops()]).toEqual(OPS)
@@ -86,7 +88,7 @@ describe('a history file', () => {
 
   it('that is empty holds no ops', () => expect(parsed('')).toMatchObject({ history: { length: 0 }, tornBytes: 0 }))
 
-  it('cut off anywhere keeps every op before the cut and counts the torn bytes', () => {
+  it('that is cut off at any byte keeps every op before the cut and counts the torn bytes', () => {
     const bytes = new TextEncoder().encode(text)
     const wholeLines = (length: number) => bytes.subarray(0, length).filter((byte) => byte === 10).length
     for (let length = 0; length < bytes.length; length++) {
@@ -94,7 +96,7 @@ describe('a history file', () => {
       parser.push(bytes.slice(0, length))
       const { history, tornBytes } = parser.end()
       const lastNewline = bytes.subarray(0, length).lastIndexOf(10) + 1
-      // The line without its newline alone is whole: a JSON object has no proper prefix that is JSON.
+      // A line that lacks only its newline is complete, because no proper prefix of a JSON object is valid JSON.
       const complete = bytes[length] === 10
       expect([history.length, tornBytes]).toEqual(
         complete ? [wholeLines(length) + 1, 0] : [wholeLines(length), length - lastNewline],
@@ -103,14 +105,14 @@ describe('a history file', () => {
   })
 })
 
-it('whose last line a power failure filled with zeros keeps the ops before it', () => {
+it('a history file whose last line a power failure filled with zeros keeps the earlier ops', () => {
   const text = OPS.map(encodeOp).join('')
   for (const tail of ['\0\0\0', '{"index":10,"ti\0\0'])
     expect(parsed(text + tail)).toMatchObject({ history: { length: OPS.length }, tornBytes: tail.length })
 })
 
-describe('a foreign history file', () => {
-  it('may leave out index and time; the order is that of the lines', () => {
+describe('a third-party history file', () => {
+  it('may omit index and time, in which case the line order applies', () => {
     const text =
       '{"process":7,"type":"invoke","f":"read","value":null}\n{"process":7,"type":"ok","f":"read","value":3}\n'
     expect(ops(text)).toEqual([
@@ -124,18 +126,21 @@ describe('a foreign history file', () => {
     expect(ops(text)).toEqual([{ index: 0, time: 0, process: 3, type: 'invoke', f: 'read', value: null }])
   })
 
-  it.each(['nemesis', ':nemesis'])('keeps ops of the process %s as faults that were never in force', (process) => {
-    expect(ops(line({ process, type: ':info', f: ':start-partition', value: { grudge: 'majority' } }))).toEqual([
-      {
-        index: 0,
-        time: 0,
-        process: 'nemesis',
-        type: 'info',
-        f: 'start-partition',
-        value: { fault: 0, phase: 'planned', target: 'foreign', nodes: [], detail: { grudge: 'majority' } },
-      },
-    ])
-  })
+  it.each(['nemesis', ':nemesis'])(
+    'has its ops of the process %s kept as faults that were planned but never in force',
+    (process) => {
+      expect(ops(line({ process, type: ':info', f: ':start-partition', value: { grudge: 'majority' } }))).toEqual([
+        {
+          index: 0,
+          time: 0,
+          process: 'nemesis',
+          type: 'info',
+          f: 'start-partition',
+          value: { fault: 0, phase: 'planned', target: 'foreign', nodes: [], detail: { grudge: 'majority' } },
+        },
+      ])
+    },
+  )
 
   it.each([
     ['timed out', { code: 'foreign', message: 'timed out' }],
@@ -144,12 +149,12 @@ describe('a foreign history file', () => {
       { code: 'X', message: 'y', more: 1 },
       { code: 'X', message: 'y' },
     ],
-  ])('keeps the error %j as %j', (error, kept) => {
+  ])('has the error %j converted to %j', (error, kept) => {
     const [, completion] = ops(line({}) + line({ index: 1, type: 'info', error }))
     expect(completion).toMatchObject({ type: 'info', error: kept })
   })
 
-  it('may have long numbers that a double holds', () => {
+  it('may contain long numbers as long as a double holds them exactly', () => {
     const values = [2 ** 53 + 2, 0.1 + 0.2, 1e300, -1.5e-9, 1e21]
     expect(ops(line({ type: 'invoke', f: 'txn', value: values }))[0]?.value).toEqual(values)
     expect(ops(line({ value: '1e400 9007199254740993' }))[0]?.value).toBe('1e400 9007199254740993')
@@ -164,11 +169,11 @@ describe('a foreign history file', () => {
 const INVOKE = line({})
 const NATURAL = 'must be an integer from 0 to 9007199254740991'
 
-describe('a malformed history file is refused with line and reason:', () => {
+describe('the parser reports the line and reason when a history file has', () => {
   it.each<readonly [name: string, text: string, message: string]>([
-    ['not JSON', `${INVOKE}{"index":1,\n`, 'line 2: not JSON: "{\\"index\\":1,"'],
-    ['a number', '17\n', 'line 1: not a JSON object: "17"'],
-    ['an array', '[{}]\n', 'line 1: not a JSON object: "[{}]"'],
+    ['a line that is not JSON', `${INVOKE}{"index":1,\n`, 'line 2: not JSON: "{\\"index\\":1,"'],
+    ['a number instead of an object', '17\n', 'line 1: not a JSON object: "17"'],
+    ['an array instead of an object', '[{}]\n', 'line 1: not a JSON object: "[{}]"'],
     [
       'a number that would be rounded',
       line({ value: '#' }).replace('"#"', '9007199254740993'),
@@ -179,7 +184,7 @@ describe('a malformed history file is refused with line and reason:', () => {
       line({ value: '#' }).replace('"#"', '[0.10000000000000000001]'),
       'line 1: the number 0.10000000000000000001 would be rounded to 0.1',
     ],
-    ['null', 'null\n', 'line 1: not a JSON object: "null"'],
+    ['null instead of an object', 'null\n', 'line 1: not a JSON object: "null"'],
     ['a negative index', line({ index: -1 }), `line 1: field 'index' ${NATURAL}; it is -1`],
     ['an index as text', line({ index: '0' }), `line 1: field 'index' ${NATURAL}; it is "0"`],
     ['a gap in the index', INVOKE + line({ index: 2, process: 1 }), 'line 2: its index is 2, the next index is 1'],
@@ -247,7 +252,7 @@ describe('a malformed history file is refused with line and reason:', () => {
       "line 1: field 'type' must be 'info' for an op of the nemesis; it is \"invoke\"",
     ],
     [
-      'a phase of the run that is none',
+      'an unknown run phase',
       line({ process: 'nemesis', type: 'info', f: 'phase', value: { phase: 'end' } }),
       'line 1: value is no phase of \'phase\': {"phase":"end"}',
     ],
@@ -312,5 +317,7 @@ describe('a malformed history file is refused with line and reason:', () => {
   it.each([
     ['{:index 0, :process 0, :type :invoke, :f :read, :value nil}\n', /EDN/],
     ['[{"process":0}]\n', /jq/],
-  ])('with a hint for %s', (text, hint) => expect(refusal(text).hint).toMatch(hint))
+  ])('an unsupported format, and gives a conversion hint for %s', (text, hint) =>
+    expect(refusal(text).hint).toMatch(hint),
+  )
 })

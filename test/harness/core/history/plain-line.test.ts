@@ -20,7 +20,7 @@ function general(line: string): unknown {
 
 const OP: ClientOp = { index: 4, time: 1_234, process: 12, type: 'ok', f: 'read', value: [7, 8], key: 'k1', node: 'n1' }
 
-describe('the quick reader of plain lines', () => {
+describe('the fast path of the history parser', () => {
   it.each<Json>([
     null,
     true,
@@ -34,7 +34,7 @@ describe('the quick reader of plain lines', () => {
     { applied: false, seen: [3, 4] },
   ])('reads the value %j', (value) => expect(quick(encodeOp({ ...OP, value }))).toEqual({ ...OP, value }))
 
-  it('reads lines with and without key and node, and says where the next line starts', () => {
+  it('reads lines with and without key and node, and reports where the next line starts', () => {
     const { key: _key, node: _node, ...bare } = OP
     const reader = new PlainLineReader()
     const ops = [bare, { ...bare, key: 'k1' }, { ...bare, node: 'n1' }, OP]
@@ -45,7 +45,7 @@ describe('the quick reader of plain lines', () => {
     expect(read).toEqual(ops)
   })
 
-  it('reads names beyond ASCII', () => {
+  it('reads names with non-ASCII characters', () => {
     expect(quick(encodeOp({ ...OP, key: 'schlüssel-☃' }))).toEqual({ ...OP, key: 'schlüssel-☃' })
   })
 
@@ -79,9 +79,9 @@ describe('the quick reader of plain lines', () => {
     ['a further field', '{"index":0,"time":0,"process":0,"type":"ok","f":"read","value":1,"link":2}\n'],
     ['no end', '{"index":0,"time":0,"process":0,"type":"ok","f":"read","value":1'],
     ['a control character', '{"index":0,"time":0,"process":0,"type":"ok","f":"re\tad","value":1}\n'],
-  ])('leaves %s to the general way', (_why, line) => expect(quick(line)).toBeUndefined())
+  ])('leaves a line with %s to the general parser', (_why, line) => expect(quick(line)).toBeUndefined())
 
-  it('agrees with the general way on every line that it takes, and takes most of them', () => {
+  it('agrees with the general parser on every randomly damaged line that it accepts, and accepts many', () => {
     const random = Random.stream(1, 'lines')
     const values: readonly Json[] = [
       null,
@@ -106,7 +106,7 @@ describe('the quick reader of plain lines', () => {
   })
 })
 
-/** Half of the lines as they are, the others with one character taken out, doubled or changed. */
+/** Returns the line unchanged in half of the cases, and otherwise with one character removed, duplicated or changed. */
 function damaged(random: Random, line: string): string {
   const at = random.integer(0, line.length - 2)
   const [before, after] = [line.slice(0, at), line.slice(at + 1)]

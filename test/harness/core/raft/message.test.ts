@@ -18,18 +18,18 @@ function record(fate: MessageFate = 'passed', given: Partial<TraceRecord['messag
 }
 
 describe('matchesPattern', () => {
-  it('takes what reached its receiver, whole or cut, and not what was lost or waits', () => {
+  it('matches messages that reached their receiver, whole or shortened, but not lost or held ones by default', () => {
     const fates: readonly MessageFate[] = ['passed', 'delayed', 'released', 'cut', 'dropped', 'held', 'link-cut']
     expect(fates.filter((fate) => matchesPattern({ type: 'append' }, record(fate)))).toEqual(fates.slice(0, 4))
     expect(fates.map((fate) => arrived(record(fate)))).toEqual([true, true, true, true, false, false, false])
   })
 
-  it('takes other fates where they are asked for', () => {
+  it('matches only the listed fates if the pattern lists any', () => {
     expect(matchesPattern({ type: 'append', fates: ['dropped'] }, record('dropped'))).toBe(true)
     expect(matchesPattern({ type: 'append', fates: ['dropped'] }, record('passed'))).toBe(false)
   })
 
-  it('counts the entries that travelled, not those that were cut off', () => {
+  it('counts only the entries that were delivered, not those that a rule removed', () => {
     expect(matchesPattern({ type: 'append', withEntries: true }, record())).toBe(true)
     expect(matchesPattern({ type: 'append', withEntries: true }, { ...record('cut'), delivered: [] })).toBe(false)
   })
@@ -43,11 +43,11 @@ describe('matchesPattern', () => {
     ['index', { type: 'append', indexAtLeast: 11 }],
     ['commit', { type: 'append', commitAtLeast: 10 }],
     ['refusal', { type: 'append', reject: true }],
-  ] as const)('refuses another %s', (_what, pattern) => {
+  ] as const)('rejects a message whose %s does not fit the pattern', (_what, pattern) => {
     expect(matchesPattern(pattern, record())).toBe(false)
   })
 
-  it('accepts each at its bound', () => {
+  it('accepts a message that is exactly at the bound of every condition', () => {
     const pattern = {
       type: 'append',
       from: ['n1'],

@@ -4,8 +4,8 @@ import { setTimeout as later } from 'node:timers/promises'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { UndoList } from '../../../../harness/runtime/docker/cleanup.ts'
 
-describe('the undo list', () => {
-  it('undoes the latest first, each once, and continues past a failure', async () => {
+describe('the list of cleanup actions', () => {
+  it('runs each action once, latest first, and continues after a failure', async () => {
     const done: string[] = []
     const list = new UndoList()
     list.add(async () => done.push('first'))
@@ -20,7 +20,7 @@ describe('the undo list', () => {
     expect(list.left()).toEqual(['a network\n  why: stuck'])
   })
 
-  it('waits for an undo that is already running', async () => {
+  it('waits for an action that is already running', async () => {
     const list = new UndoList()
     const removing = Promise.withResolvers<void>()
     let times = 0
@@ -40,7 +40,7 @@ describe('the undo list', () => {
     expect([times, list.left()]).toEqual([1, []])
   })
 
-  it('tries again what failed, when it is asked again', async () => {
+  it('retries a failed action at the next cleanup', async () => {
     const list = new UndoList()
     let tries = 0
     const now = list.add(async () => {
@@ -64,7 +64,7 @@ describe('a signal', () => {
     const child = spawn(process.execPath, ['--input-type=module-typescript', '-e', program(undo)])
     onTestFinished(() => void child.kill('SIGKILL'))
     const output: string[] = []
-    const said = (text: string): Promise<void> =>
+    const printed = (text: string): Promise<void> =>
       new Promise((resolve) => {
         const look = (): void => (output.join('').includes(text) ? resolve() : undefined)
         child.stdout.on('data', look)
@@ -72,28 +72,28 @@ describe('a signal', () => {
       })
     child.stdout.on('data', (data) => output.push(String(data)))
     child.stderr.on('data', (data) => output.push(String(data)))
-    await said('ready')
-    return { child, output, said }
+    await printed('ready')
+    return { child, output, printed }
   }
 
   it.each([
     ['SIGINT', 130],
     ['SIGTERM', 143],
     ['SIGHUP', 129],
-  ] as const)('%s undoes everything and exits with %i', async (signal, code) => {
+  ] as const)('%s cleans everything up and exits with %i', async (signal, code) => {
     const { child, output } = await start(`async () => console.log('undone')`)
     child.kill(signal)
     expect(await once(child, 'exit')).toEqual([code, null])
     expect(output.join('')).toBe(`ready\ngot ${signal}\nundone\nleft\n`)
   })
 
-  it('decides the exit code, whoever exits meanwhile', async () => {
+  it('determines the exit code even if other code calls process.exit during the cleanup', async () => {
     const { child } = await start(`() => process.exit(0)`)
     child.kill('SIGTERM')
     expect(await once(child, 'exit')).toEqual([143, null])
   })
 
-  it('that comes twice at once, as npm and a terminal send it, cuts no removal short', async () => {
+  it('that arrives twice in quick succession, as from npm and the terminal, does not interrupt the cleanup', async () => {
     const { child, output } = await start(`async () => {
       await new Promise((resolve) => setTimeout(resolve, 300))
       console.log('undone')
@@ -105,10 +105,10 @@ describe('a signal', () => {
     expect(output.join('')).toContain('undone')
   })
 
-  it('ends the process when it comes again later, though an undo hangs, and says what is left', async () => {
-    const { child, output, said } = await start(`() => new Promise(() => console.log('hanging'))`)
+  it('that is repeated later ends the process despite a hanging cleanup, and reports what is left', async () => {
+    const { child, output, printed } = await start(`() => new Promise(() => console.log('hanging'))`)
     child.kill('SIGINT')
-    await said('hanging')
+    await printed('hanging')
     await later(600)
     child.kill('SIGINT')
     expect(await once(child, 'exit')).toEqual([130, null])

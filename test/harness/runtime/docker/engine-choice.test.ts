@@ -7,7 +7,7 @@ import { FakeEngine } from '../../../support/fake-engine.ts'
 import { temporaryFolder } from '../../../support/ordeal-command.ts'
 
 let config = ''
-/** dockerode takes this file for the local socket if it exists, so no test reaches the engine of the machine. */
+/** dockerode uses this file as the local socket if it exists, so no test reaches the machine's real engine. */
 const localSocket = () => join(config, 'run/docker.sock')
 const connect = async () => (await import('../../../../harness/runtime/docker/engine/engine.ts')).connectEngine()
 

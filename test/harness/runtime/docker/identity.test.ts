@@ -8,7 +8,7 @@ const maker = { pid: 17, start: '1000', boot: 'boot-a', host: 'host-a' }
 const machine = { boot: 'boot-a', host: 'host-a', bootedAtMs: 1_000 }
 const [BEFORE_BOOT, SINCE_BOOT] = [999, 1_001]
 
-describe('whether the maker of a thing lives', () => {
+describe('the state of the process that created a resource', () => {
   it.each([
     ['alive while the very process runs', maker, SINCE_BOOT, { start: '1000' }, 'alive'],
     ['dead when no process has its pid', maker, SINCE_BOOT, 'none', 'dead'],
@@ -22,7 +22,7 @@ describe('whether the maker of a thing lives', () => {
     expect(livenessOf(identity, madeAtMs, machine, () => seen)).toBe(liveness)
   })
 
-  it('is elsewhere for everybody where this machine cannot be identified', () => {
+  it('is always "elsewhere" if this machine cannot be identified', () => {
     const unknown = { boot: '', host: '', bootedAtMs: 1_000 }
     expect(livenessOf({ ...maker, boot: '', host: '' }, SINCE_BOOT, unknown, () => 'none')).toBe('elsewhere')
   })
@@ -44,15 +44,15 @@ describe('whether the maker of a thing lives', () => {
   })
 })
 
-describe('labels', () => {
-  it('carry the identity of the maker there and back', () => {
+describe('container labels', () => {
+  it('preserve the identity of the creating process when written and read back', () => {
     expect(makerOf(runLabels('r1', maker, '2026-01-01T00:00:00Z'))).toEqual({
       ...maker,
       startedAtMs: Date.parse('2026-01-01T00:00:00Z'),
     })
   })
 
-  it('that are not whole name no maker, so nothing is removed by them', () => {
+  it('that are incomplete identify no creating process, so nothing is removed because of them', () => {
     const labels = runLabels('r1', maker, '2026-01-01T00:00:00Z')
     for (const missing of [
       'ordeal.run',

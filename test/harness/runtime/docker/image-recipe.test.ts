@@ -23,14 +23,14 @@ function write(file: string, text: string): void {
   writeFileSync(join(folder, file), text)
 }
 
-/** The bytes of name and content together stay the same. */
+/** Replaces a file by an empty one with a longer name, so that name and content concatenate to the same bytes. */
 function move(file: string, to: string): void {
   rmSync(join(folder, file))
   write(to, '')
 }
 
 describe('the tag of an image', () => {
-  it('names recipe and version and is the same for the same content', () => {
+  it('contains the recipe’s name and version, and is the same for the same content', () => {
     expect(imageTag(recipe)).toMatch(/^ordeal\/thing:1\.2-[0-9a-f]{12}$/)
     expect(imageTag(recipe)).toBe(imageTag({ ...recipe }))
   })
@@ -63,7 +63,7 @@ describe('the package root', () => {
     expect(packageRoot(join(root, 'checkers/porcupine-ts/src'))).toBe(root)
   })
 
-  it('is an internal error where there is none', () => {
+  it('gives an internal error if no parent folder is the ordeal package', () => {
     expect(() => packageRoot('/')).toThrow(expect.objectContaining({ code: 'NO_PACKAGE_ROOT' }))
   })
 })
@@ -74,7 +74,7 @@ describe('required tools', () => {
     expect(() => requireTools([], 'a test', '')).not.toThrow()
   })
 
-  it('are named when they are missing', () => {
+  it('are named in the error when they are missing', () => {
     expect(() => requireTools(['sh', 'no-such-tool'], 'building the image x')).toThrow(
       expect.objectContaining({ code: 'TOOL_MISSING', facts: { missing: ['no-such-tool'] } }),
     )

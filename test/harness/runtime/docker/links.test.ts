@@ -12,23 +12,23 @@ import { type Counters, nftRules, parseCounters } from '../../../../harness/runt
 const NODES = ['n1', 'n2', 'n3']
 
 describe('the effective grudge', () => {
-  it('adds up the grudges of faults that overlap, each drop once', () => {
+  it('is the union of the grudges of overlapping faults, without duplicates', () => {
     const grudges = [{ n1: ['n2', 'n3'] }, { n1: ['n2'], n3: ['n1'] }]
     expect(effectiveGrudge(NODES, grudges)).toEqual({ n1: ['n2', 'n3'], n2: [], n3: ['n1'] })
   })
 
-  it('keeps what another fault still drops when one has ended', () => {
+  it('keeps a link cut when one fault ends while another still cuts it', () => {
     const before = effectiveGrudge(NODES, [{ n1: ['n2'] }, { n1: ['n2'], n2: ['n1'] }])
     const after = effectiveGrudge(NODES, [{ n1: ['n2'] }])
     expect(after).toEqual({ n1: ['n2'], n2: [], n3: [] })
     expect(changedNodes(NODES, before, after)).toEqual(['n2'])
   })
 
-  it('never has a node drop its own packets, nor those of a node outside the cluster', () => {
+  it('never makes a node drop its own packets or those of a node outside the cluster', () => {
     expect(effectiveGrudge(NODES, [{ n1: ['n1', 'n9'] }])).toEqual({ n1: [], n2: [], n3: [] })
   })
 
-  it('counts no node as changed for the order of its drops', () => {
+  it('does not treat a node as changed if only the order of its dropped peers differs', () => {
     expect(changedNodes(NODES, { n1: ['n3', 'n2'] }, { n1: ['n2', 'n3'] })).toEqual([])
   })
 })
@@ -52,7 +52,7 @@ describe('the packet rules of a node', () => {
     expect(probes).toHaveLength(2)
   })
 
-  it('are read back from what nft prints, a missing drop rule being no zero', () => {
+  it('have their counters parsed from nft’s output, with no count for a source that has no drop rule', () => {
     const rule = (comment: string, packets: number) => ({
       rule: { comment, expr: [{ match: {} }, { counter: { packets, bytes: 1 } }, { drop: null }] },
     })
@@ -86,7 +86,7 @@ describe('the state of a link', () => {
   })
 })
 
-describe('the judgement of links', () => {
+describe('the verification of a partition', () => {
   const states = (cut: readonly string[], silent: readonly string[] = []): LinkStates =>
     new Map(
       NODES.map((node) => [
@@ -100,7 +100,7 @@ describe('the judgement of links', () => {
       ]),
     )
 
-  it('holds if exactly the pairs of the grudge are cut', () => {
+  it('succeeds if exactly the links of the grudge are cut', () => {
     expect(judgeLinks(states(['n2>n1']), { n1: ['n2'] }, { n1: ['n2'] })).toEqual({
       holds: true,
       detail: { open: 5, cut: 1, silent: 0, wrong: [] },
@@ -115,19 +115,19 @@ describe('the judgement of links', () => {
     })
   })
 
-  it('lets pairs be cut that another fault in force cuts', () => {
+  it('allows links to be cut by another active fault', () => {
     const inForce = { n1: ['n2'], n3: ['n1'] }
     expect(judgeLinks(states(['n2>n1', 'n1>n3']), { n1: ['n2'] }, inForce).holds).toBe(true)
     expect(judgeLinks(states(['n2>n1', 'n1>n3']), { n1: ['n2'] }, { n1: ['n2'] }).holds).toBe(false)
   })
 
-  it('takes a silent pair neither for cut nor for open', () => {
+  it('treats a link on which nothing arrived as neither cut nor open', () => {
     expect(isDecided(states([], ['n2>n1']))).toBe(false)
     expect(judgeLinks(states([], ['n2>n1']), { n1: ['n2'] }, { n1: ['n2'] }).holds).toBe(false)
     expect(judgeLinks(states([], ['n2>n1']), {}, {}).holds).toBe(false)
   })
 
-  it('fails for a node of the grudge that was not measured', () => {
+  it('fails if a node of the grudge was not measured', () => {
     expect(judgeLinks(states([]), { n9: ['n1'] }, {}).holds).toBe(false)
   })
 })

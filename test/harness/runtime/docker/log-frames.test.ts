@@ -20,7 +20,7 @@ async function textsOf(stream: Buffer, chunkBytes: number): Promise<{ stdout: st
 describe('the frames of a container log', () => {
   const stream = Buffer.concat([frame(1, 'one\n'), frame(2, 'wrong: ü\n'), frame(1, ''), frame(1, 'two\n')])
 
-  it.each([1, 2, 3, 7, 8, 9, 1000])('come out whole from chunks of %i bytes', async (chunkBytes) => {
+  it.each([1, 2, 3, 7, 8, 9, 1000])('are reassembled correctly from chunks of %i bytes', async (chunkBytes) => {
     expect(await textsOf(stream, chunkBytes)).toEqual({ stdout: 'one\ntwo\n', stderr: 'wrong: ü\n' })
   })
 

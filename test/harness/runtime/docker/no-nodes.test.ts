@@ -1,4 +1,4 @@
-/** A fault family that measures no node at all has measured nothing. */
+/** A verification that covers no node must not confirm a fault. */
 import { expect, it } from 'vitest'
 import { CpuPort } from '../../../../harness/runtime/docker/ports/cpu-port.ts'
 import { ExecPort } from '../../../../harness/runtime/docker/ports/exec-port.ts'
@@ -10,6 +10,6 @@ it.each([
   ['exec', () => new ExecPort([]).measure({ port: 'exec', nodes: [], command: ['true'] })],
   ['cpu', () => new CpuPort([]).measure({ port: 'cpu', nodes: [], percent: 5 })],
   ['clock', async () => new MonotonicClockPort(new Map()).measure({ port: 'clock', nodes: [], ratePpm: 100 })],
-])('a check of no node by the port %s holds nothing', async (_, measure) => {
+])('the port %s does not confirm a fault for an empty list of nodes', async (_, measure) => {
   expect((await measure()).holds).toBe(false)
 })

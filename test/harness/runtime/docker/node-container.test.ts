@@ -6,7 +6,7 @@ function engine(ID: string): Docker {
   return { info: async () => ({ ID }) } as unknown as Docker
 }
 
-it('refuses to start nodes on another engine than the one that everything else uses', async () => {
+it('nodes are not started if testcontainers uses a different engine than ordeal', async () => {
   await requireSameEngine(engine('a'), async () => engine('a'))
   await expect(requireSameEngine(engine('a'), async () => engine('b'))).rejects.toMatchObject({ code: 'TWO_ENGINES' })
 })

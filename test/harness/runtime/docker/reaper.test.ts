@@ -31,14 +31,14 @@ async function connect(how?: 'unix' | 'tcp'): Promise<Docker> {
   return new Docker()
 }
 
-/** Field 22 of /proc/PID/stat. */
+/** Returns a process's start time, which is field 22 of /proc/PID/stat. */
 function startTime(pid: number): string {
   return readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ')[19] ?? ''
 }
 
 const NOW = new Date().toISOString()
 
-/** Of a cluster that `child` made, as versions without leases label it. */
+/** Returns the labels of a cluster created by `child`, in the format of ordeal versions without leases. */
 function labelsOfChild(changed: Labels = {}): Labels {
   const pid = child.pid ?? 0
   return { ...runLabels('r', { ...ownIdentity(), pid, start: startTime(pid) }, NOW), ...changed }
@@ -59,7 +59,7 @@ const NOTHING = { containers: [], networks: [], volumes: [], failures: [] }
 const WHOLE = { containers: ['ordeal-r-n1'], networks: ['ordeal-r'], volumes: ['ordeal-r-n1-data0'], failures: [] }
 
 describe('the reaper', () => {
-  it('removes what a dead process of this machine left', async () => {
+  it('removes the cluster that a dead process on this machine left', async () => {
     addCluster(labelsOfChild())
     const docker = await connect()
     expect(await reap(docker)).toMatchObject(NOTHING)
@@ -67,21 +67,24 @@ describe('the reaper', () => {
     expect(await reap(docker)).toMatchObject(WHOLE)
   })
 
-  it.each(['EACCES', 'ENOENT'])('leaves a cluster whose maker lives, though /proc hides it (%s)', async (code) => {
-    addCluster(labelsOfChild())
-    const real = vi.mocked(readFileSync).getMockImplementation() as typeof readFileSync
-    vi.mocked(readFileSync).mockImplementation(((path: string, encoding: 'utf8') => {
-      if (path === `/proc/${child.pid}/stat`) throw Object.assign(new Error(code), { code })
-      return real(path, encoding)
-    }) as typeof readFileSync)
-    try {
-      expect(await reap(await connect())).toMatchObject(NOTHING)
-    } finally {
-      vi.mocked(readFileSync).mockImplementation(real)
-    }
-  })
+  it.each(['EACCES', 'ENOENT'])(
+    'keeps a cluster whose creating process is alive but hidden in /proc (%s)',
+    async (code) => {
+      addCluster(labelsOfChild())
+      const real = vi.mocked(readFileSync).getMockImplementation() as typeof readFileSync
+      vi.mocked(readFileSync).mockImplementation(((path: string, encoding: 'utf8') => {
+        if (path === `/proc/${child.pid}/stat`) throw Object.assign(new Error(code), { code })
+        return real(path, encoding)
+      }) as typeof readFileSync)
+      try {
+        expect(await reap(await connect())).toMatchObject(NOTHING)
+      } finally {
+        vi.mocked(readFileSync).mockImplementation(real)
+      }
+    },
+  )
 
-  it('judges nobody on a remote engine, which clones of this machine may use too', async () => {
+  it('removes nothing from a remote engine, which clones of this machine may also use', async () => {
     addCluster(labelsOfChild())
     await killChild()
     expect(await reap(await connect('tcp'))).toMatchObject(NOTHING)
@@ -92,19 +95,19 @@ describe('the reaper', () => {
     ['has been running since before this machine was started', '2000-01-01T00:00:00Z', 'running'],
     ['is starting', NOW, 'exited'],
   ] as const)(
-    'leaves the cluster of a clone of this machine, behind a forwarded socket, that %s',
+    'keeps a cluster that a clone of this machine created through a forwarded socket and that %s',
     async (_, started, state) => {
       addCluster(labelsOfChild({ 'ordeal.boot': 'another boot', 'ordeal.started': started }), state)
       expect(await reap(await connect())).toMatchObject(NOTHING)
     },
   )
 
-  it('removes what was left before this machine was started anew', async () => {
+  it('removes a cluster that was left before this machine rebooted', async () => {
     addCluster(labelsOfChild({ 'ordeal.boot': 'another boot', 'ordeal.started': '2000-01-01T00:00:00Z' }), 'exited')
     expect(await reap(await connect())).toMatchObject(WHOLE)
   })
 
-  it('reports a volume or network that somebody else uses, with the reason', async () => {
+  it('reports a volume or network that it cannot remove because another container uses it', async () => {
     const labels = labelsOfChild()
     addCluster(labels)
     const [network, volume] = ['ordeal-r', 'ordeal-r-n1-data0']
@@ -121,18 +124,21 @@ describe('the reaper', () => {
     })
   })
 
-  describe('where the cluster has a lease', () => {
+  describe('for a cluster with a lease', () => {
     const leased = () => labelsOfChild({ 'ordeal.cluster': 'c', 'ordeal.lease': 'ordeal-r-lease' })
     const addLease = (state: 'created' | 'running' | 'exited'): void => {
       engine.containers.push({ name: 'ordeal-r-lease', labels: leased(), state })
     }
 
-    it.each(['created', 'exited'] as const)('removes all of it if that is lost (%s)', async (state) => {
-      addCluster(leased())
-      addLease(state)
-      await killChild()
-      expect(await reap(await connect())).toMatchObject({ ...WHOLE, containers: ['ordeal-r-lease', 'ordeal-r-n1'] })
-    })
+    it.each(['created', 'exited'] as const)(
+      'removes the whole cluster if the lease is not held (%s)',
+      async (state) => {
+        addCluster(leased())
+        addLease(state)
+        await killChild()
+        expect(await reap(await connect())).toMatchObject({ ...WHOLE, containers: ['ordeal-r-lease', 'ordeal-r-n1'] })
+      },
+    )
 
     it('waits for a lease that is about to end, and removes nothing while it is held', async () => {
       addCluster(leased())
@@ -148,7 +154,7 @@ describe('the reaper', () => {
       expect((await reap(docker)).containers).toEqual(['ordeal-r-lease', 'ordeal-r-n1'])
     })
 
-    it('leaves all of it to a maker who connects again just before the removal', async () => {
+    it('keeps the whole cluster if its creator takes the lease again just before the removal', async () => {
       addCluster(leased())
       addLease('exited')
       await killChild()

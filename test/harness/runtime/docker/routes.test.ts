@@ -1,4 +1,4 @@
-/** What is said where clients cannot reach containers; the engines are fakes, and nothing is sent. */
+/** Tests the messages shown when clients cannot reach containers. The engines are fakes. */
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
@@ -18,13 +18,13 @@ const ROOTLESS = {
 }
 const DESKTOP = { SecurityOptions: ['name=seccomp,profile=unconfined'], OperatingSystem: 'Docker Desktop' }
 const PLAIN = { SecurityOptions: ['name=seccomp,profile=builtin'], OperatingSystem: 'Debian GNU/Linux 13' }
-/** Of nobody: the range is for documentation (RFC 5737), and only bound to. */
+/** An address that no machine has, from the documentation range (RFC 5737). The tests only try to bind to it. */
 const FOREIGN = '192.0.2.1'
 
-describe('why containers cannot be reached', () => {
+describe('the reason why containers cannot be reached', () => {
   const reason = (info: object, machine: Parameters<typeof adviceFor>[1]) => adviceFor(info, machine)?.reason
 
-  it('follows from what the engine says of itself', () => {
+  it('is derived from the engine’s information, its address and the platform', () => {
     const linux = { platform: 'linux' }
     expect(reason(ROOTLESS, linux)).toMatch(/^the engine is rootless/)
     expect(reason(DESKTOP, linux)).toMatch(/^Docker Desktop runs containers in a virtual machine/)
@@ -43,7 +43,7 @@ describe('the nodes of a cluster', () => {
     ...changes,
   })
 
-  it('are refused at once where nothing of them is heard, with what to do', async () => {
+  it('are reported as unreachable, with advice, if none of them answers', async () => {
     await expect(assertReachable('198.19.0.1', nodes, questions())).rejects.toMatchObject({
       code: 'NODES_UNREACHABLE',
       exitCode: 3,
@@ -52,13 +52,13 @@ describe('the nodes of a cluster', () => {
     })
   })
 
-  it('are good where their gateway is this machine, or where somebody made a route', async () => {
+  it('count as reachable if their gateway is on this machine, or if they answer through another route', async () => {
     const unasked = () => Promise.reject(new Error('asked'))
     await assertReachable('198.19.0.1', nodes, questions({ isOwn: () => Promise.resolve(true), answers: unasked }))
     await assertReachable('198.19.0.1', nodes, questions({ answers: () => Promise.resolve(true) }))
   })
 
-  it('answer where a connection is made, and where it is refused', async () => {
+  it('count as answering both when they accept a connection and when they refuse it', async () => {
     const server = createServer()
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
     const { port } = server.address() as AddressInfo
@@ -68,7 +68,7 @@ describe('the nodes of a cluster', () => {
     expect(await answersAt(node, port)).toBe(true)
   })
 
-  it('have a gateway that is known for this machine’s own or not without a packet', async () => {
+  it('have their gateway address recognised as local or not without sending a packet', async () => {
     expect([await isOwnAddress('127.0.0.1'), await isOwnAddress(FOREIGN)]).toEqual([true, false])
   })
 })
@@ -77,7 +77,7 @@ describe('ordeal doctor', () => {
   let close = () => {}
   afterEach(() => close())
 
-  /** An engine that has no image, and one network with this gateway. */
+  /** Starts a fake engine that has no images and one network with this gateway. */
   async function engine(info: object, gateway: string): Promise<{ readonly DOCKER_HOST: string }> {
     const socket = join(temporaryFolder(), 'engine.sock')
     const networks = [{ Name: 'bridge', Driver: 'bridge', IPAM: { Config: [{ Gateway: gateway }] } }]
@@ -99,7 +99,7 @@ describe('ordeal doctor', () => {
   it.each([
     ['a rootless engine', ROOTLESS, 'the engine is rootless'],
     ['Docker Desktop', DESKTOP, 'Docker Desktop runs containers in a virtual machine'],
-  ])('says that containers of %s cannot be reached, and what to do', async (_, info, reason) => {
+  ])('reports that containers of %s cannot be reached, and what to do', async (_, info, reason) => {
     const { stdout } = await ordealHere(['doctor'], await engine(info, FOREIGN))
     expect(stdout.replaceAll(/\s+/g, ' ')).toContain(
       `✗ this machine cannot reach the addresses of containers: ${reason}`,
@@ -107,7 +107,7 @@ describe('ordeal doctor', () => {
     expect(stdout).toContain('To change that,')
   })
 
-  it('says nothing about the kind where the engine’s bridge is an interface of this machine', async () => {
+  it('reports containers as reachable, even on a rootless engine, if its bridge is an interface of this machine', async () => {
     const { stdout } = await ordealHere(['doctor'], await engine(ROOTLESS, '127.0.0.1'))
     expect(stdout).not.toContain('cannot reach')
     expect(stdout).toContain('✓ this machine can reach the addresses of containers')

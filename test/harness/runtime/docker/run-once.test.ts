@@ -4,7 +4,7 @@ import { outputOf } from '../../../../harness/runtime/docker/run-once.ts'
 const STDOUT = 1
 const STDERR = 2
 
-/** As the engine frames it: channel, three zeros, length. */
+/** Encodes a frame of the engine's stream format, whose header has the channel, three zeros and the length. */
 function frame(channel: number, bytes: Uint8Array): Uint8Array {
   const head = Buffer.alloc(8)
   head[0] = channel
@@ -19,7 +19,7 @@ async function* frames(count: number): AsyncGenerator<Uint8Array> {
   yield frame(STDERR, Buffer.from(' and last'))
 }
 
-it('keeps a mebibyte of what a command prints without end, and all of the other channel', async () => {
+it('a command’s excessive stdout is truncated to one mebibyte, while its stderr is kept whole', async () => {
   const { stdout, stderr } = await outputOf(frames(100))
   expect([stdout.length, stderr]).toEqual([1 << 20, 'first and last'])
 })

@@ -13,12 +13,12 @@ describe('free subnets', () => {
     ['the neighbour above is taken', ['198.20.0.0/24'], 256, '198.19.0.0/24'],
     ['all of it is taken', ['198.18.0.0/15'], 0, undefined],
     ['something without IPv4 is taken', ['fe80::1/64', ''], 256, '198.19.0.0/24'],
-  ] as const)('when %s', (_, taken, count, first) => {
+  ] as const)('exclude exactly the overlapping ranges when %s', (_, taken, count, first) => {
     const free = freeSubnets(taken)
     expect([free.length, free[0]]).toEqual([count, first])
   })
 
-  it('give nodes addresses beside the gateway', () => {
+  it('have the gateway at .1 and node addresses from .11, for a limited number of nodes', () => {
     expect(['198.19.7.0/24'].map((subnet) => [gatewayOf(subnet), addressIn(subnet, 0), addressIn(subnet, 6)])).toEqual([
       ['198.19.7.1', '198.19.7.11', '198.19.7.17'],
     ])

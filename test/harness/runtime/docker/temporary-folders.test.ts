@@ -17,7 +17,7 @@ beforeEach(() => {
 })
 afterEach(() => vi.unstubAllEnvs())
 
-/** Made by a process that has ended since. */
+/** Returns a temporary folder that was created by a process that has since exited. */
 async function folderOfDeadProcess(): Promise<string> {
   const module = new URL('../../../../harness/runtime/docker/temporary-folders.ts', import.meta.url).href
   const program = `import { makeTemporaryFolder } from ${JSON.stringify(module)}; console.log(await makeTemporaryFolder('image'))`
@@ -28,7 +28,7 @@ async function folderOfDeadProcess(): Promise<string> {
   return folder
 }
 
-it('removes folders of dead processes, and no others', async () => {
+it('the cleanup removes the temporary folders of dead processes, and no others', async () => {
   const living = await makeTemporaryFolder('image')
   const others = ['ordeal-image-s21dfr', 'ordeal-test-x', 'tmp.1'].map((name) => join(temporary, name))
   for (const folder of others) mkdirSync(folder)
@@ -38,7 +38,7 @@ it('removes folders of dead processes, and no others', async () => {
   expect(readdirSync(temporary).sort()).toEqual([living, ...others].map((path) => basename(path)).sort())
 })
 
-it('leaves a folder of another machine, and a file with the name of a folder', async () => {
+it('the cleanup keeps another machine’s temporary folder, and a file that is named like a temporary folder', async () => {
   const dead = basename(await folderOfDeadProcess())
   const elsewhere = dead.replace(/^(ordeal-image-)[0-9a-f]{12}/, `$1${'0'.repeat(12)}`)
   mkdirSync(join(temporary, elsewhere))
@@ -48,7 +48,7 @@ it('leaves a folder of another machine, and a file with the name of a folder', a
   expect([elsewhere, file].map((name) => existsSync(join(temporary, name)))).toEqual([true, true])
 })
 
-it('leaves a folder that was kept for a person for a week', async () => {
+it('a temporary folder that was kept for the user is removed only after a week', async () => {
   const kept = await keepTemporaryFolder(await folderOfDeadProcess())
   expect(await removeDeadFolders()).toEqual({ folders: [], failures: [] })
   const weekAgo = new Date(Date.now() - 7 * 24 * 3_600_000 - 1)

@@ -1,4 +1,4 @@
-/** A signal while the engine creates a container that is needed for a moment. */
+/** Tests a signal that arrives while the engine is creating a temporary container. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import Docker from 'dockerode'
@@ -38,20 +38,27 @@ function whenCreated(act: () => void): void {
 it.each([
   ['doctor', []],
   ['run', ['--system', 'etcd', '--nemesis', 'all', '--time', '1s']],
-])('ordeal %s removes the container that tries links', async (command, options) => {
-  const cwd = temporaryFolder()
-  const env = { ...process.env, DOCKER_HOST: address }
-  const child = spawn(process.execPath, [SHIM, command, ...options], { cwd, env, stdio: ['ignore', 'ignore', 'pipe'] })
-  onTestFinished(() => void child.kill('SIGKILL'))
-  let said = ''
-  child.stderr.on('data', (text) => (said += String(text)))
-  whenCreated(() => child.kill('SIGTERM'))
-  expect(await once(child, 'close'), said).toEqual([143, null])
-  expect(engine.containers).toEqual([])
-  expect(names).toEqual([expect.stringMatching(/^ordeal-links-\d+-command-[0-9a-f]{8}$/)])
-})
+])(
+  'ordeal %s removes its temporary link-test container if SIGTERM arrives during its creation',
+  async (command, options) => {
+    const cwd = temporaryFolder()
+    const env = { ...process.env, DOCKER_HOST: address }
+    const child = spawn(process.execPath, [SHIM, command, ...options], {
+      cwd,
+      env,
+      stdio: ['ignore', 'ignore', 'pipe'],
+    })
+    onTestFinished(() => void child.kill('SIGKILL'))
+    let output = ''
+    child.stderr.on('data', (text) => (output += String(text)))
+    whenCreated(() => child.kill('SIGTERM'))
+    expect(await once(child, 'close'), output).toEqual([143, null])
+    expect(engine.containers).toEqual([])
+    expect(names).toEqual([expect.stringMatching(/^ordeal-links-\d+-command-[0-9a-f]{8}$/)])
+  },
+)
 
-it('the container that lists the packages of an image is removed', async () => {
+it('the temporary container that lists an image’s packages is removed by a cleanup during its creation', async () => {
   vi.stubEnv('DOCKER_HOST', address)
   const left = Promise.withResolvers<number>()
   whenCreated(() => void undoAll().then(() => left.resolve(engine.containers.length)))

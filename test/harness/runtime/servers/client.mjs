@@ -1,4 +1,4 @@
-// The client of store.mjs, as docs/guide/test-your-own-system.md describes clients.
+// A client for store.mjs that follows the protocol in docs/guide/test-your-own-system.md.
 import { createInterface } from 'node:readline'
 
 for await (const line of createInterface({ input: process.stdin })) {

@@ -1,5 +1,5 @@
-// A store of one process: PUT and GET of values by key, in memory, or with FILE also on disk.
-// POST runs a transaction on lists, in memory.
+// A single-process key-value store for tests. PUT and GET work in memory, and also on disk if FILE is set. POST runs a
+// transaction on lists, in memory.
 import { appendFileSync, existsSync, readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 

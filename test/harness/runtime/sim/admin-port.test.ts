@@ -5,7 +5,7 @@ import { AdminPort, type Operator } from '../../../../harness/runtime/sim/admin-
 const ok = (value: string): Completion => ({ type: 'ok', value })
 const REFUSED: Completion = { type: 'fail', value: null }
 
-/** An operator whose leader gives these answers, one after the other, and none after that. */
+/** Returns an admin port whose fake leader gives these answers in order, and then no more. */
 function operator(...answers: readonly (Completion | undefined)[]) {
   const asked: ClientRequest[] = []
   const waiting: (() => void)[] = []
@@ -25,7 +25,7 @@ const members = (fault: number, ...nodes: string[]) => ({ port: 'admin', do: 'me
 const holds = ({ port }: ReturnType<typeof operator>, fault: number) => port.measure({ port: 'admin', fault }).holds
 
 describe('the admin port of the simulator', () => {
-  it('asks for a transfer once, and tells whether the leader took it', () => {
+  it('requests a leadership transfer once, and reports whether the leader accepted it', () => {
     const taken = operator(ok('n2'))
     taken.port.perform({ port: 'admin', do: 'transfer', fault: 1, to: 'n2' })
     taken.port.perform({ port: 'admin', do: 'transfer', fault: 1, to: 'n2' })
@@ -35,7 +35,7 @@ describe('the admin port of the simulator', () => {
     expect([refused.waits(), holds(refused, 1), holds(refused, 2)]).toEqual([0, false, false])
   })
 
-  it('continues asking for members, without a leader too, until nothing is left to do', () => {
+  it('repeats a membership request, even while there is no leader, until the change is complete', () => {
     const made = operator(undefined, REFUSED, ok('begun'), ok('unchanged'))
     made.port.perform(members(1, 'n1', 'n2'))
     expect(holds(made, 1)).toBe(false)
@@ -43,7 +43,7 @@ describe('the admin port of the simulator', () => {
     expect(made.asked).toEqual(Array(4).fill({ f: 'members', value: ['n1', 'n2'] }))
   })
 
-  it('asks for what is wanted last, and for nothing else', () => {
+  it('repeats only the most recent membership request', () => {
     const made = operator(ok('begun'), ok('begun'), ok('unchanged'))
     made.port.perform(members(1, 'n1'))
     made.port.perform({ port: 'admin', do: 'end', fault: 1 })

@@ -1,21 +1,26 @@
-/** What faults between clients and nodes do to a simulated world, and that peers notice nothing. */
+/** Tests faults between clients and simulated nodes, which must not affect the traffic between nodes. */
 import { describe, expect, it } from 'vitest'
 import type { Completion } from '../../../../harness/contracts/client.ts'
 import type { Json } from '../../../../harness/core/json.ts'
 import { createSimCluster } from '../../../../harness/runtime/sim/cluster.ts'
 import { ECHO } from './echo-system.ts'
 
-type Told = { readonly what: Json; readonly type: Completion['type']; readonly code?: string; readonly atMs: number }
+type TimedResult = {
+  readonly what: Json
+  readonly type: Completion['type']
+  readonly code?: string
+  readonly atMs: number
+}
 
 function echo() {
   const cluster = createSimCluster(ECHO, { nodes: 3, seed: 1, settings: {} })
-  const told: Told[] = []
+  const results: TimedResult[] = []
   return {
     cluster,
-    told,
+    results,
     call: (node: string, f: string, value: Json, deadlineMs = 50) =>
       cluster.invoke(node, { f, value }, deadlineMs, ({ type, error }) =>
-        told.push({ what: value, type, ...(error && { code: error.code }), atMs: cluster.nowNs() / 1e6 }),
+        results.push({ what: value, type, ...(error && { code: error.code }), atMs: cluster.nowNs() / 1e6 }),
       ),
     harm: (how: 'cut' | 'stall', fault: number, ...nodes: readonly string[]) =>
       cluster.ports.perform({ port: 'clients', do: how, fault, nodes }),
@@ -27,18 +32,18 @@ function echo() {
   }
 }
 
-const words = (told: readonly Told[]) =>
-  told.map(({ what, type, code }) => [what, type, code].filter(Boolean).join(' '))
+const summaries = (results: readonly TimedResult[]) =>
+  results.map(({ what, type, code }) => [what, type, code].filter(Boolean).join(' '))
 
 describe('a node that is cut off from clients', () => {
-  it('gets none of their requests, while its peers hear it; others are not touched', () => {
-    const { call, harm, finish, told, cluster } = echo()
+  it('receives no client requests but still talks to its peers, and other nodes are unaffected', () => {
+    const { call, harm, finish, results, cluster } = echo()
     harm('cut', 1, 'n2')
     call('n2', 'write', 'lost')
     call('n1', 'relay', 'n2')
     call('n3', 'write', 'heard')
     finish()
-    expect(words(told).sort()).toEqual(['heard ok', 'lost info deadline', 'n2 ok'])
+    expect(summaries(results).sort()).toEqual(['heard ok', 'lost info deadline', 'n2 ok'])
     expect(cluster.ports.measure({ port: 'clients', nodes: ['n2'], mishap: 'cut' })).toMatchObject({ holds: true })
     expect(cluster.ports.measure({ port: 'clients', nodes: ['n1', 'n2'], mishap: 'cut' })).toEqual({
       holds: false,
@@ -46,36 +51,36 @@ describe('a node that is cut off from clients', () => {
     })
   })
 
-  it('gets what is sent later, and never what was sent before', () => {
-    const { call, harm, restore, at, finish, told } = echo()
+  it('receives requests sent after the heal, but never those sent during the cut', () => {
+    const { call, harm, restore, at, finish, results } = echo()
     harm('cut', 1, 'n2')
     call('n2', 'write', 'lost')
     at(100, () => restore(1))
     at(101, () => call('n2', 'load', null))
     at(102, () => call('n2', 'write', 'later'))
     finish()
-    expect(words(told)).toEqual(['lost info deadline', 'ok', 'later ok'])
+    expect(summaries(results)).toEqual(['lost info deadline', 'ok', 'later ok'])
   })
 
-  it('lets an answer through that it was about to give', () => {
-    const { call, harm, at, finish, told } = echo()
+  it('still delivers the reply to a request that it received before the cut', () => {
+    const { call, harm, at, finish, results } = echo()
     call('n2', 'after', 10_000)
     at(5, () => harm('cut', 1, 'n2'))
     finish()
-    expect(words(told)).toEqual(['10000 ok'])
+    expect(summaries(results)).toEqual(['10000 ok'])
   })
 })
 
-describe('a node whose clients stall', () => {
-  it('gets their requests when the fault ends, in order, even those that nobody waits for', () => {
-    const { call, harm, restore, at, finish, told, cluster } = echo()
+describe('a node whose client connections are stalled', () => {
+  it('receives the held requests in order when the fault ends, even those that have timed out', () => {
+    const { call, harm, restore, at, finish, results, cluster } = echo()
     harm('stall', 1, 'n2')
     call('n2', 'write', 'late', 50)
     at(90, () => call('n2', 'write', 'waited for', 50))
     at(100, () => restore(1))
     finish()
-    expect(words(told)).toEqual(['late info deadline', 'waited for ok'])
-    expect(told[1]?.atMs).toBeGreaterThan(100)
+    expect(summaries(results)).toEqual(['late info deadline', 'waited for ok'])
+    expect(results[1]?.atMs).toBeGreaterThan(100)
     cluster.ports.perform({ port: 'process', do: 'kill', nodes: ['n2'] })
     cluster.ports.perform({ port: 'process', do: 'start', nodes: ['n2'] })
     const loaded: Json[] = []
@@ -84,8 +89,8 @@ describe('a node whose clients stall', () => {
     expect(loaded).toEqual([['late', 'waited for']])
   })
 
-  it('waits for the last of several faults, and loses what a cut takes', () => {
-    const { call, harm, restore, at, finish, told } = echo()
+  it('receives held requests only after the last stall ends, and loses those sent during a cut', () => {
+    const { call, harm, restore, at, finish, results } = echo()
     harm('stall', 1, 'n2')
     harm('stall', 2, 'n2')
     call('n2', 'write', 'waits', 500)
@@ -95,13 +100,13 @@ describe('a node whose clients stall', () => {
     at(200, () => restore(3))
     at(210, () => restore(2))
     finish()
-    expect(words(told)).toEqual(['cut info deadline', 'waits ok'])
-    expect(told[1]?.atMs).toBeGreaterThan(210)
+    expect(summaries(results)).toEqual(['cut info deadline', 'waits ok'])
+    expect(results[1]?.atMs).toBeGreaterThan(210)
   })
 })
 
-describe('client links that no fault bears on', () => {
-  it('draw nothing: what follows a fault that met no request is as without it', () => {
+describe('a client link fault that affects no request', () => {
+  it('leaves the rest of the simulation identical to a run without it', () => {
     const hashes = [false, true].map((isHarmed) => {
       const { call, harm, restore, at, finish, cluster } = echo()
       at(1, () => isHarmed && harm('cut', 1, 'n2'))

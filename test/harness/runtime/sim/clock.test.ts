@@ -7,7 +7,7 @@ const rate = fc.integer({ min: RATE_PPM_MIN, max: RATE_PPM_MAX })
 const span = fc.integer({ min: 0, max: 100_000_000_000 })
 
 describe('the clock of a simulated node', () => {
-  it('runs at its rate, from where it stood', () => {
+  it('continues from its current reading when its rate changes', () => {
     const clock = new NodeClock(500)
     expect(clock.at(1_000)).toBe(1_500)
     clock.set(1_000, 1_000_000, 0)
@@ -16,7 +16,7 @@ describe('the clock of a simulated node', () => {
     expect(clock.at(3_003)).toBe(5_571)
   })
 
-  it('shows what exact arithmetic says', () => {
+  it('agrees with exact integer arithmetic', () => {
     fc.assert(
       fc.property(rate, span, (ratePpm, elapsedUs) => {
         const clock = new NodeClock(0)
@@ -42,7 +42,7 @@ describe('the clock of a simulated node', () => {
     )
   })
 
-  it('names the first true time at which it shows so much', () => {
+  it('computes the first true time at which it reaches a given reading', () => {
     fc.assert(
       fc.property(rate, span, span, (ratePpm, setUs, localUs) => {
         const clock = new NodeClock(0)

@@ -1,20 +1,20 @@
 /**
- * A small system for tests of the world. What it was asked decides what it does:
+ * A small system for tests of the simulator. The function of a request decides what a node does:
  *
- * | function | does |
+ * | function | behaviour |
  * |---|---|
- * | relay | sends the request's number to the node named by its value, whose answer is the reply |
- * | many | sends eight notes to n2, which answers none |
- * | write | appends its value to the file 'log' and answers at once |
- * | store | the same, and answers when it is synced, or how the sync failed |
- * | create, remove | writes or removes the file named by its value, and answers at once |
- * | load | answers what it found on its disk at the start: values of 'log', those not whole in brackets |
- * | files | answers the names it found |
- * | clock | answers what its clock shows |
- * | after | answers after so many microseconds by its own clock |
- * | alarm | sets one timer, the same for all, which does nothing |
- * | exit | ends itself |
- * | twice, never | answers twice, or not |
+ * | relay | Sends a message to the node named by the value, and replies when that node answers. |
+ * | many | Sends eight messages to n2, which answers none. |
+ * | write | Appends the value to the file 'log' and replies at once. |
+ * | store | Appends likewise, but replies with the result of the sync. |
+ * | create, remove | Writes or removes the file named by the value, and replies at once. |
+ * | load | Returns the values that 'log' had at the node's start, with damaged ones in brackets. |
+ * | files | Returns the file names that the node found at its start. |
+ * | clock | Returns the reading of the node's monotonic clock. |
+ * | after | Replies after that many microseconds by the node's clock. |
+ * | alarm | Sets a single shared timer that does nothing. |
+ * | exit | Makes the process exit. |
+ * | twice, never | Replies twice, or not at all. |
  */
 
 import type {

@@ -14,14 +14,14 @@ function digits(...events: readonly Event[]): string {
 }
 
 describe('the event hash', () => {
-  it('is 16 hexadecimal digits, the same on every engine', () => {
+  it('is 16 hexadecimal digits, with fixed values for fixed events', () => {
     expect(digits()).toBe('85a308d3243f6a88')
     expect(digits([1, 2, 3, 4], [2 ** 40 + 5, 2, 0, -1])).toBe(digits([1, 2, 3, 4], [2 ** 40 + 5, 2, 0, -1]))
     expect(digits([1, 2, 3, 4])).toMatch(/^[0-9a-f]{16}$/)
     expect(digits([1, 2, 3, 4])).toMatchInlineSnapshot(`"73f788f113c1ea62"`)
   })
 
-  it('differs in order, time, kind, node and digest', () => {
+  it('depends on the events’ order, time, kind, node and digest', () => {
     const a: Event = [10, 1, 2, 3]
     const different: readonly (readonly Event[])[] = [
       [],
@@ -50,7 +50,7 @@ describe('the event hash', () => {
 })
 
 describe('the event hash of a run', () => {
-  /** Requests from node to node, with a kill between. */
+  /** Simulates requests relayed between nodes, with a kill and restart in the middle, and returns the event hash. */
   function run(options: Partial<SimOptions> = {}, killed = 'n2', killMs = 50): string {
     const cluster = createSimCluster(ECHO, { nodes: 3, seed: 1, settings: {}, ...options })
     for (let i = 0; i < 40; i++)
@@ -63,23 +63,23 @@ describe('the event hash of a run', () => {
     return cluster.eventHash()
   }
 
-  it('is the same for the same run, whether anybody looks on or not', () => {
+  it('is the same for the same run, with or without an observer', () => {
     expect(run()).toBe(run())
     expect(run({ observe: { step: () => {}, sent: () => {}, lost: () => {} } })).toBe(run())
   })
 
-  it('differs with the seed, with a fault a microsecond later, and with one at another node', () => {
+  it('changes with the seed, with a fault one microsecond later, and with a fault at another node', () => {
     const hashes = [run(), run({ seed: 2 }), run({}, 'n2', 50.001), run({}, 'n3')]
     expect(new Set(hashes).size).toBe(hashes.length)
   })
 
-  it('differs where a completion says something else', () => {
-    const told = (value: number) => {
+  it('changes if a client gets a different result', () => {
+    const hashFor = (value: number) => {
       const cluster = createSimCluster(ECHO, { nodes: 3, seed: 1, settings: {} })
       cluster.invoke('n1', { f: 'write', value }, 100, () => {})
       while (cluster.advance());
       return cluster.eventHash()
     }
-    expect(told(1)).not.toBe(told(2))
+    expect(hashFor(1)).not.toBe(hashFor(2))
   })
 })

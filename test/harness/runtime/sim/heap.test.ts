@@ -10,7 +10,7 @@ function drain(heap: EventHeap<string>): string[] {
 }
 
 describe('event heap', () => {
-  it('gives events of equal time back in the order of insertion', () => {
+  it('returns events with equal times in the order of insertion', () => {
     const heap = new EventHeap<string>()
     for (const [time, item] of [
       [5, 'c'],
@@ -26,7 +26,7 @@ describe('event heap', () => {
     expect(heap.pop()).toBeUndefined()
   })
 
-  it('agrees with a stable sort, pushes and pops mixed', () => {
+  it('agrees with a stable sort for any mix of pushes and pops', () => {
     const steps = fc.array(fc.oneof(fc.nat(20), fc.constant('pop' as const)), { maxLength: 500, size: 'max' })
     fc.assert(
       fc.property(steps, (sequence) => {

@@ -19,7 +19,7 @@ function arrivals(order: 'fifo' | 'any'): number[] {
   return Array.from({ length: 500 }, (_, i) => links.arrivalUs(link, i * 10))
 }
 
-/** What becomes of so many messages, one every 10 us, on a link of this quality. */
+/** Returns the arrivals of `count` messages, sent 10 us apart on a link of this quality. */
 function sent(quality: Partial<LinkQuality>, order: 'fifo' | 'any' = 'fifo', count = 2000) {
   const links = network({ order })
   const link = links.linkOf('n1', 'n2')
@@ -31,7 +31,7 @@ const isSorted = (times: readonly number[]) => times.every((time, i) => i === 0 
 const firsts = (all: ReturnType<typeof sent>) => all.flatMap(({ firstUs }) => firstUs ?? [])
 
 describe('simulated network', () => {
-  it('delivers in the order of sending on a fifo link, and out of order on a link that keeps none', () => {
+  it('delivers in the order of sending on a FIFO link, and out of order on an unordered link', () => {
     expect(isSorted(arrivals('fifo'))).toBe(true)
     expect(isSorted(arrivals('any'))).toBe(false)
   })
@@ -44,13 +44,13 @@ describe('simulated network', () => {
     expect(Math.max(...other)).toBeLessThan(late)
   })
 
-  it('gives a far link latencies of its own, that direction only', () => {
+  it('applies a link’s own latency in that direction only', () => {
     const links = network({ far: { 'n1->n2': { latencyUsMin: 50_000, latencyUsMean: 60_000 } } })
     expect(links.arrivalUs(links.linkOf('n1', 'n2'), 0)).toBeGreaterThanOrEqual(50_000)
     expect(links.arrivalUs(links.linkOf('n2', 'n1'), 0)).toBeLessThan(50_000)
   })
 
-  it('draws whole microseconds, none below the minimum, about the mean on average', () => {
+  it('draws latencies in whole microseconds, never below the minimum and close to the requested mean', () => {
     const random = Random.stream(3, 'latency')
     const draws = Array.from({ length: 20_000 }, () => drawLatencyUs(random, { latencyUsMin: 200, latencyUsMean: 600 }))
     expect(draws.every(Number.isInteger)).toBe(true)
@@ -88,15 +88,15 @@ describe('simulated network', () => {
   })
 })
 
-describe('a bad link', () => {
-  it('loses about as many messages as it should, and none where it should not', () => {
+describe('a degraded link', () => {
+  it('loses about the requested share of messages, and none if no loss was requested', () => {
     const lost = sent({ lossPpm: 300_000 }).filter(({ firstUs }) => firstUs === undefined)
     expect(lost.length).toBeGreaterThan(500)
     expect(lost.length).toBeLessThan(700)
     expect(firsts(sent({ duplicatePpm: 500_000 }))).toHaveLength(2000)
   })
 
-  it('doubles messages; the second comes by itself, against the order of a fifo link', () => {
+  it('duplicates messages, and the duplicates ignore FIFO order', () => {
     const all = sent({ duplicatePpm: 500_000 })
     const second = all.flatMap(({ secondUs }) => secondUs ?? [])
     expect(second.length).toBeGreaterThan(900)
@@ -108,7 +108,7 @@ describe('a bad link', () => {
   it('holds messages back so that later ones overtake them, even on a fifo link', () => {
     const times = firsts(sent({ reorderPpm: 100_000, reorderUs: 20_000 }))
     expect(isSorted(times)).toBe(false)
-    // About a tenth is late; the others keep their order among themselves.
+    // About a tenth of the messages are late, and the others stay in order.
     const sorted = times.filter((time, i) => times.slice(0, i).every((before) => before <= time))
     expect(sorted.length).toBeLessThan(1900)
     expect(times.every((time, i) => time <= i * 10 + 30_000)).toBe(true)
@@ -120,7 +120,7 @@ describe('a bad link', () => {
     expect(isSorted(times)).toBe(true)
   })
 
-  it('spreads its delay evenly by its jitter, out of order where the link keeps none, and never below no delay', () => {
+  it('varies its delay uniformly by the jitter, reorders only an unordered link, and never adds a negative delay', () => {
     const without = firsts(sent({}, 'any'))
     const jittered = { delayUs: 50_000, jitterUs: 10_000 }
     const added = firsts(sent(jittered, 'any')).map((us, i) => us - (without[i] ?? 0))
@@ -133,7 +133,7 @@ describe('a bad link', () => {
     expect(Math.min(...undelayed)).toBeGreaterThanOrEqual(0)
   })
 
-  it('is as bad as the worst of all faults that bear on it, field by field', () => {
+  it('takes the worst value of each field from all faults that affect it', () => {
     expect(worst([])).toBeUndefined()
     expect(
       worst([
@@ -157,7 +157,7 @@ describe('a bad link', () => {
     expect(link.quality).toBeUndefined()
   })
 
-  it('does not shift the latencies of messages that it spares', () => {
+  it('does not change the latencies of the messages that it leaves intact', () => {
     const good = network({ order: 'any' })
     const bad = network({ order: 'any' })
     const badLink = bad.linkOf('n1', 'n2')

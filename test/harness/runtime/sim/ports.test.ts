@@ -26,7 +26,7 @@ function portsWith(broken: Partial<PortTargets['links']>) {
 }
 
 describe('the links port of the simulator', () => {
-  it('measures a grudge that is in force, and its end', () => {
+  it('confirms a partition while it is in force, and open links after it ends', () => {
     const ports = portsWith({})
     expect(ports.measure({ port: 'links', grudge: GRUDGE }).holds).toBe(false)
     ports.perform({ port: 'links', do: 'drop', fault: 1, grudge: GRUDGE })
@@ -38,14 +38,14 @@ describe('the links port of the simulator', () => {
     expect(ports.measure({ port: 'links', grudge: {} }).holds).toBe(true)
   })
 
-  it('drops what arrives at the holder of the grudge, not what it sends', () => {
+  it('drops the messages that arrive at the node with the grudge, but not those that it sends', () => {
     const { targets } = world()
     createSimPorts(targets).perform({ port: 'links', do: 'drop', fault: 1, grudge: { n1: ['n2'] } })
     expect(targets.links.passes('n2', 'n1')).toBe(false)
     expect(targets.links.passes('n1', 'n2')).toBe(true)
   })
 
-  it('replaces the grudge of a fault that drops again, as containers do', () => {
+  it('replaces a fault’s grudge when the same fault is applied again, as in containers', () => {
     const ports = portsWith({})
     ports.perform({ port: 'links', do: 'drop', fault: 1, grudge: GRUDGE })
     ports.perform({ port: 'links', do: 'drop', fault: 1, grudge: { n2: ['n3'] } })
@@ -53,14 +53,14 @@ describe('the links port of the simulator', () => {
     expect(ports.measure({ port: 'links', grudge: { n2: ['n3'] } }).holds).toBe(true)
   })
 
-  it('accepts what another fault in force has cut', () => {
+  it('confirms a partition even if another active fault cuts further links', () => {
     const ports = portsWith({})
     ports.perform({ port: 'links', do: 'drop', fault: 1, grudge: GRUDGE })
     ports.perform({ port: 'links', do: 'drop', fault: 2, grudge: { n2: ['n3'] } })
     expect(ports.measure({ port: 'links', grudge: { n2: ['n3'] } }).holds).toBe(true)
   })
 
-  it('sees a drop that was forgotten', () => {
+  it('detects a cut that was requested but not carried out', () => {
     const ports = portsWith({ cut: () => {} })
     ports.perform({ port: 'links', do: 'drop', fault: 1, grudge: GRUDGE })
     expect(ports.measure({ port: 'links', grudge: GRUDGE })).toEqual({
@@ -69,7 +69,7 @@ describe('the links port of the simulator', () => {
     })
   })
 
-  it('sees a restore that was forgotten', () => {
+  it('detects a restore that was requested but not carried out', () => {
     const ports = portsWith({ restore: () => {} })
     ports.perform({ port: 'links', do: 'drop', fault: 1, grudge: GRUDGE })
     ports.perform({ port: 'links', do: 'restore', fault: 1 })
@@ -81,7 +81,7 @@ describe('the links port of the simulator', () => {
 })
 
 describe('ports of the simulator', () => {
-  it('tell a paused process from a dead and a running one', () => {
+  it('distinguish paused, dead and running processes', () => {
     const ports = createSimPorts(world().targets)
     const isIn = (state: 'dead' | 'running' | 'paused') =>
       ports.measure({ port: 'process', nodes: ['n1'], state }).holds
@@ -100,7 +100,7 @@ describe('ports of the simulator', () => {
     expect(isIn('running')).toBe(true)
   })
 
-  it('measure the quality of links as this bad, or worse by another fault', () => {
+  it('confirm a link degradation if the links are at least as bad as requested', () => {
     const ports = createSimPorts(world().targets)
     const worse = { ...QUALITY, lossPpm: 6 }
     const isAsBad = (quality: typeof QUALITY) => ports.measure({ port: 'quality', links: GRUDGE, quality }).holds
@@ -115,7 +115,7 @@ describe('ports of the simulator', () => {
     expect([isAsBad(QUALITY), isAsBad(worse)]).toEqual([true, true])
   })
 
-  it('let clocks jump once for a fault, however often that is asked for', () => {
+  it('make a clock jump only once per fault, even if the step is repeated', () => {
     const { world: made, targets } = world()
     const ports = createSimPorts(targets)
     const shows = () => made.process('n2').clock.at(0)
@@ -132,7 +132,7 @@ describe('ports of the simulator', () => {
     expect([shows() - before, hasJumped(8)]).toEqual([1000, true])
   })
 
-  it('say that a failure of a sync has come about', () => {
+  it('report whether a requested sync failure is pending or has happened', () => {
     const { world: made, targets } = world()
     const ports = createSimPorts(targets)
     ports.perform({ port: 'disk', do: 'fail-sync', fault: 4, nodes: ['n2'] })
@@ -146,7 +146,7 @@ describe('ports of the simulator', () => {
     expect(ports.measure({ port: 'disk', fault: 4, nodes: ['n1', 'n2'] }).holds).toBe(false)
   })
 
-  it('have message rules only where somebody understands the messages', () => {
+  it('offer message rules only for a system that can describe its messages', () => {
     const ports = createSimPorts(world().targets)
     expect(ports.names).not.toContain('messages')
     expect(() => ports.perform({ port: 'messages', do: 'rules', rules: [] })).toThrow(UsageError)

@@ -16,7 +16,7 @@ const loss = (keepOf4: number, seed = 1, sectorBytes = 512) => ({
 })
 const record = (value: unknown, bytes = 100) => ({ value, bytes })
 const found = (file: DiskFile) => file.records.map(({ value, whole }) => (whole ? value : [value]))
-/** Over so many draws, what was found, each once. */
+/** Returns the distinct outcomes of `draw` over this many seeds. */
 const ever = (seeds: number, draw: (seed: number) => unknown) =>
   new Set(Array.from({ length: seeds }, (_, seed) => JSON.stringify(draw(seed))))
 
@@ -27,7 +27,7 @@ function written(...writes: readonly (readonly ReturnType<typeof record>[])[]): 
 }
 
 describe('a file of a simulated disk that loses power', () => {
-  it('keeps what was synced, and of the rest nothing or something', () => {
+  it('keeps synced records, while a lost unsynced record is either missing or garbage', () => {
     const all = ever(60, (seed) => {
       const file = written([record('a'), record('b')])
       file.synced(file.end, false)
@@ -35,11 +35,11 @@ describe('a file of a simulated disk that loses power', () => {
       file.losePower(loss(NOTHING, seed))
       return found(file)
     })
-    // Unsynced, 'c' is gone, or its place is there without its meaning.
+    // The unsynced record 'c' is either gone or left as garbage.
     expect(all).toEqual(new Set(['["a","b"]', '["a","b",["c"]]']))
   })
 
-  it('keeps everything, if every sector comes through and the last write is not torn', () => {
+  it('keeps all records if every sector survives, except that the last write may be torn', () => {
     const all = ever(60, (seed) => {
       const file = written([record('a')], [record('b', 5000)], [record('c')])
       file.losePower(loss(EVERYTHING, seed))
@@ -48,7 +48,7 @@ describe('a file of a simulated disk that loses power', () => {
     expect(all).toEqual(new Set(['["a","b","c"]', '["a","b",["c"]]']))
   })
 
-  it('may lose a record and keep a later one: sectors come through by themselves', () => {
+  it('may lose a record and keep a later one, because sectors survive independently', () => {
     const all = ever(200, (seed) => {
       const file = written([record('a', 512), record('b', 512), record('c', 512)])
       file.losePower(loss(HALF, seed))
@@ -57,17 +57,17 @@ describe('a file of a simulated disk that loses power', () => {
     for (const one of ['["a","b","c"]', '["a",["b"],"c"]', '[["a"],["b"],"c"]', '[]']) expect(all).toContain(one)
   })
 
-  it('keeps of a sector any version that was written to it', () => {
+  it('may keep any version of a sector that was written several times', () => {
     const all = ever(200, (seed) => {
       const file = written([record('a')], [record('b')], [record('c')])
       file.losePower(loss(HALF, seed))
       return found(file).filter((each) => !Array.isArray(each))
     })
-    // Never a later record of the sector without an earlier one.
+    // Within one sector, a later record never survives without the earlier ones.
     expect(all).toEqual(new Set(['[]', '["a"]', '["a","b"]', '["a","b","c"]']))
   })
 
-  it('never loses a synced record, whatever is written behind it into the same sector', () => {
+  it('never loses a synced record, even if later writes go to the same sector', () => {
     fc.assert(
       fc.property(
         fc.integer(),
@@ -85,7 +85,7 @@ describe('a file of a simulated disk that loses power', () => {
     )
   })
 
-  it('continues where the loss left it, and loses nothing of that again', () => {
+  it('never loses, in a later power loss, what survived an earlier one', () => {
     fc.assert(
       fc.property(fc.integer(), fc.array(fc.integer({ min: 1, max: 700 })), (seed, sizes) => {
         const file = written(sizes.map((bytes, i) => record(i, bytes)))
@@ -102,7 +102,7 @@ describe('a file of a simulated disk that loses power', () => {
     )
   })
 
-  it('has forever in doubt what a failed sync was to cover, though later syncs succeed', () => {
+  it('may lose the data of a failed sync, even if later syncs succeed', () => {
     const all = ever(40, (seed) => {
       const file = written([record('a', 512)])
       file.synced(file.end, true)
@@ -114,7 +114,7 @@ describe('a file of a simulated disk that loses power', () => {
     expect(all).toEqual(new Set(['["a","b"]', '[["a"],"b"]']))
   })
 
-  it('loses ranges that are in order, apart, and not beyond its end', () => {
+  it('loses only byte ranges that are sorted, disjoint and within the file', () => {
     fc.assert(
       fc.property(fc.integer(), fc.nat(3000), fc.array(fc.integer({ min: 1, max: 3000 })), (seed, syncedTo, sizes) => {
         let end = syncedTo
@@ -134,7 +134,7 @@ describe('a file of a simulated disk that loses power', () => {
   })
 })
 
-describe('names on a simulated disk that loses power', () => {
+describe('files on a simulated disk that loses power', () => {
   const names = (disk: Disk) => [...disk.image().keys()].sort()
   const syncAll = (disk: Disk, files: readonly string[], withNames: boolean, failed = false) => {
     const cover = disk.cover(files, withNames)
@@ -142,7 +142,7 @@ describe('names on a simulated disk that loses power', () => {
     disk.synced(cover, failed)
   }
 
-  it('go with the file, though its data were synced', () => {
+  it('can vanish if their data was synced but their directory entry was not', () => {
     const disk = new Disk()
     disk.append('a', [record(1)])
     syncAll(disk, ['a'], false)
@@ -150,7 +150,7 @@ describe('names on a simulated disk that loses power', () => {
     expect(names(disk)).toEqual([])
   })
 
-  it('stay once they were synced, though the data go', () => {
+  it('still exist if their directory entry was synced, even though their data is lost', () => {
     const disk = new Disk()
     disk.append('a', [record(1)])
     syncAll(disk, [], true)
@@ -164,7 +164,7 @@ describe('names on a simulated disk that loses power', () => {
     ).toBe(false)
   })
 
-  it('come back where the removal was not synced, with their durable data', () => {
+  it('reappear with their durable data if their removal was not synced', () => {
     const disk = new Disk()
     disk.append('a', [record(1)])
     syncAll(disk, ['a'], true)
@@ -175,7 +175,7 @@ describe('names on a simulated disk that loses power', () => {
     expect(disk.image().get('a')).toEqual([{ value: 1, whole: true }])
   })
 
-  it('come and go apart from one another', () => {
+  it('have their unsynced creations and removals kept or lost independently', () => {
     const all = ever(60, (seed) => {
       const disk = new Disk()
       disk.append('old', [record(1)])
@@ -188,7 +188,7 @@ describe('names on a simulated disk that loses power', () => {
     expect(all).toEqual(new Set(['[]', '["new"]', '["old"]', '["new","old"]']))
   })
 
-  it('are covered by a sync only as they were when it began', () => {
+  it('are made durable only in the state that they had when the sync began', () => {
     const disk = new Disk()
     disk.append('a', [record(1)])
     const cover = disk.cover(['a'], true)
@@ -200,7 +200,7 @@ describe('names on a simulated disk that loses power', () => {
     expect(disk.image().get('a')).toEqual([{ value: 1, whole: true }])
   })
 
-  it('are in doubt forever when their sync failed, until a later change of theirs is synced', () => {
+  it('may vanish after a failed directory sync, until a later change to the same name is synced', () => {
     const disk = new Disk()
     disk.append('a', [record(1)])
     syncAll(disk, ['a'], true, true)
@@ -221,7 +221,7 @@ describe('names on a simulated disk that loses power', () => {
     expect(disk.image().get('a')).toEqual([{ value: 2, whole: true }])
   })
 
-  it('have their last durable records damaged by a flip, of the file written last first', () => {
+  it('have their last durable records corrupted by a bit flip, starting with the most recently written file', () => {
     const disk = new Disk()
     disk.append('a', [record(1), record(2)])
     disk.append('b', [record(3)])

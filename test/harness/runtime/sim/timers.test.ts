@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest'
 import { NodeClock } from '../../../../harness/runtime/sim/clock.ts'
 import { Timers } from '../../../../harness/runtime/sim/timers.ts'
 
-describe('timers', () => {
-  it('queues one event for a timer that is only ever moved later, and fires at the last time set', () => {
+describe('the timer set of a simulated node', () => {
+  it('queues only one event for a timer that is repeatedly postponed, and fires it at the last deadline', () => {
     const timers = new Timers(new NodeClock(0))
     const timer = timers.set('election', 10)
     if (timer === undefined) throw new Error('the first setting queues an event')
@@ -13,7 +13,7 @@ describe('timers', () => {
     expect(timers.eventAt(timer, 30)).toBe('due')
   })
 
-  it('queues a further event for a timer moved earlier, and lets the old event pass', () => {
+  it('queues a new event for a timer that is moved earlier, and ignores the old event', () => {
     const timers = new Timers(new NodeClock(0))
     const timer = timers.set('election', 30)
     expect(timers.set('election', 10)).toBe(timer)
@@ -24,7 +24,7 @@ describe('timers', () => {
     expect(timers.eventAt(timer, 30)).toBe('nothing')
   })
 
-  it('takes a leftover event for nothing, though the timer was set again for later', () => {
+  it('ignores an obsolete event even if the timer was set again for a later time', () => {
     const timers = new Timers(new NodeClock(0))
     const timer = timers.set('election', 30)
     timers.set('election', 10)

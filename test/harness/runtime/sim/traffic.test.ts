@@ -1,4 +1,4 @@
-/** Message rules and the trace, on small nodes whose messages are appends of a log and heartbeats. */
+/** Tests message rules and the message trace with minimal nodes that send only appends and heartbeats. */
 import { describe, expect, it } from 'vitest'
 import type { PortStep } from '../../../../harness/contracts/ports.ts'
 import type { SimEffect, SimRaft, SimSystem } from '../../../../harness/contracts/sim-system.ts'
@@ -10,7 +10,7 @@ import type { SimOptions } from '../../../../harness/runtime/sim/options.ts'
 import { recorder, type TraceEvent } from '../../../support/sim-recorder.ts'
 import { ECHO } from './echo-system.ts'
 
-/** A heartbeat where it has no entries. */
+/** An append message. Without entries, it counts as a heartbeat. */
 type Append = { readonly commit: number; readonly entries: readonly EntryId[] }
 
 const RAFT: SimRaft = {
@@ -38,8 +38,11 @@ const RAFT: SimRaft = {
   timing: () => ({ electionTimeoutUs: 1, heartbeatUs: 1, requestTimeoutUs: 1 }),
 }
 
-/** `append` sends n2 as many entries as its value says, `beat` a heartbeat with that commit index. */
-const SPEAKER: SimSystem = {
+/**
+ * A test system in which `append` sends n2 the requested number of entries, and `beat` sends a heartbeat with the
+ * requested commit index.
+ */
+const SENDER: SimSystem = {
   ...ECHO,
   raft: RAFT,
   step: (state, event, context) => {
@@ -54,13 +57,13 @@ const SPEAKER: SimSystem = {
   },
 }
 
-function speaker(options: Partial<SimOptions> = {}) {
-  const heard: TraceEvent[] = []
-  const cluster = createSimCluster(SPEAKER, { nodes: 3, seed: 1, settings: {}, observe: recorder(heard), ...options })
+function sender(options: Partial<SimOptions> = {}) {
+  const observed: TraceEvent[] = []
+  const cluster = createSimCluster(SENDER, { nodes: 3, seed: 1, settings: {}, observe: recorder(observed), ...options })
   const perform = (step: PortStep) => cluster.ports.perform(step)
   return {
     cluster,
-    heard,
+    observed,
     perform,
     rules: (...rules: readonly MessageRule[]) => perform({ port: 'messages', do: 'rules', rules }),
     append: (count: number) => cluster.invoke('n1', { f: 'append', value: count }, 1, () => {}),
@@ -69,9 +72,9 @@ function speaker(options: Partial<SimOptions> = {}) {
     finish: () => {
       while (cluster.advance());
     },
-    /** Entries of the messages that got through, and when in ms. */
+    /** Returns the arrival time in ms and the number of entries of each delivered message. */
     arrived: () =>
-      heard.flatMap((event) =>
+      observed.flatMap((event) =>
         event.type === 'deliver' ? [[event.timeUs / 1000, (event.message as Append).entries.length]] : [],
       ),
     fates: () => cluster.messages?.trace().records.map(({ fate }) => fate),
@@ -80,9 +83,9 @@ function speaker(options: Partial<SimOptions> = {}) {
 
 const TO_N2 = { to: ['n2'] } as const
 
-describe('message rules in the simulated world', () => {
-  it('hold messages until they no longer do, and let them go in order', () => {
-    const { rules, append, at, finish, arrived, fates } = speaker()
+describe('message rules in the simulator', () => {
+  it('hold messages until the rules change, and then release them in order', () => {
+    const { rules, append, at, finish, arrived, fates } = sender()
     rules({ ...TO_N2, action: { do: 'hold' } })
     for (const count of [1, 2, 3]) at(count * 10, () => append(count))
     at(100, () => rules({ ...TO_N2, when: { lastIndexAtLeast: 2 }, action: { do: 'hold' } }))
@@ -96,19 +99,19 @@ describe('message rules in the simulated world', () => {
     expect(fates()).toEqual(['held', 'held', 'held', 'released', 'released', 'released'])
   })
 
-  it('decide on arrival: what was under way when they came obeys them', () => {
-    const { cluster, heard, rules, append, finish, arrived, fates } = speaker()
+  it('apply on arrival, so they also affect messages that were already in flight', () => {
+    const { cluster, observed, rules, append, finish, arrived, fates } = sender()
     append(1)
-    while (!heard.some(({ type }) => type === 'send')) cluster.advance()
+    while (!observed.some(({ type }) => type === 'send')) cluster.advance()
     rules({ ...TO_N2, action: { do: 'drop' } })
     finish()
     expect(arrived()).toEqual([])
-    expect(heard.filter(({ type }) => type === 'lose')).toMatchObject([{ node: 'n2', lost: 'rule' }])
+    expect(observed.filter(({ type }) => type === 'lose')).toMatchObject([{ node: 'n2', lost: 'rule' }])
     expect(fates()).toEqual(['dropped'])
   })
 
-  it('delay messages; a cut that falls meanwhile takes them', () => {
-    const { rules, perform, append, at, finish, arrived, fates } = speaker()
+  it('delay messages, which are lost if a partition begins during the delay', () => {
+    const { rules, perform, append, at, finish, arrived, fates } = sender()
     rules({ ...TO_N2, action: { do: 'delay', ms: 50 } })
     append(1)
     at(100, () => append(2))
@@ -119,8 +122,8 @@ describe('message rules in the simulated world', () => {
     expect(fates()).toEqual(['delayed', 'delayed'])
   })
 
-  it('cut entries off, and the trace has what got through', () => {
-    const { cluster, rules, append, at, finish, arrived } = speaker()
+  it('remove entries from a message, and the trace records which entries were delivered', () => {
+    const { cluster, rules, append, at, finish, arrived } = sender()
     rules({ ...TO_N2, action: { do: 'cut', afterIndex: 2 } })
     append(3)
     at(10, () => append(1))
@@ -133,8 +136,8 @@ describe('message rules in the simulated world', () => {
     expect(second?.delivered).toBeUndefined()
   })
 
-  it('do not give what they held to the receiver’s next life, nor over a cut link', () => {
-    const { rules, perform, append, at, finish, arrived, fates } = speaker()
+  it('do not deliver held messages to a receiver that has restarted, or over a cut link', () => {
+    const { rules, perform, append, at, finish, arrived, fates } = sender()
     rules({ ...TO_N2, action: { do: 'hold' } })
     append(1)
     at(50, () => perform({ port: 'process', do: 'kill', nodes: ['n2'] }))
@@ -147,8 +150,8 @@ describe('message rules in the simulated world', () => {
     expect(fates()).toEqual(['held', 'held', 'dropped', 'link-cut'])
   })
 
-  it('are measured as those in force', () => {
-    const { cluster, rules } = speaker()
+  it('are confirmed only if the expected rules are the active ones', () => {
+    const { cluster, rules } = sender()
     const rule: MessageRule = { ...TO_N2, action: { do: 'drop' } }
     expect(cluster.ports.names).toContain('messages')
     rules(rule)
@@ -157,9 +160,9 @@ describe('message rules in the simulated world', () => {
   })
 })
 
-describe('the trace of the simulated world', () => {
-  it('counts heartbeats that say nothing new without keeping them', () => {
-    const { cluster, beat, at, finish } = speaker()
+describe('the simulator’s message trace', () => {
+  it('counts repeated heartbeats without recording them', () => {
+    const { cluster, beat, at, finish } = sender()
     for (const [i, commit] of [1, 1, 1, 2].entries()) at(i * 10, () => beat(commit))
     finish()
     const trace = cluster.messages?.trace()
@@ -167,8 +170,8 @@ describe('the trace of the simulated world', () => {
     expect(trace).toMatchObject({ counts: { heartbeat: 4 }, notKept: 0, unknownFrames: 0 })
   })
 
-  it('has what a partition took, and what a dead receiver did not get', () => {
-    const { perform, append, at, finish, fates } = speaker()
+  it('records messages that were lost to a partition or a dead receiver', () => {
+    const { perform, append, at, finish, fates } = sender()
     perform({ port: 'links', do: 'drop', fault: 1, grudge: { n2: ['n1'] } })
     append(1)
     at(50, () => perform({ port: 'links', do: 'restore', fault: 1 }))
@@ -178,15 +181,15 @@ describe('the trace of the simulated world', () => {
     expect(fates()).toEqual(['link-cut', 'dropped'])
   })
 
-  it('is full at its bound of records and entries together, and says so', () => {
+  it('stops growing at its size limit, and counts the records that it omitted', () => {
     const trace = new MessageTrace(RAFT, 4)
     for (let i = 0; i < 5; i++) trace.note(i, 'n1', 'n2', { commit: i, entries: [{ term: 1, index: 1 }] }, 'passed')
     expect(trace.trace(0).records.map(({ n }) => n)).toEqual([0, 1])
     expect(trace.trace(0).notKept).toBe(3)
   })
 
-  it('finds the first record for each pattern, from a record on, or nothing', () => {
-    const { cluster, append, at, finish } = speaker()
+  it('finds the first match for each pattern from a given record on, or nothing if any pattern has no match', () => {
+    const { cluster, append, at, finish } = sender()
     for (const count of [1, 2, 3]) at(count * 10, () => append(count))
     finish()
     const find = (sinceN: number, ...commits: readonly number[]) =>
@@ -202,8 +205,8 @@ describe('the trace of the simulated world', () => {
     expect(cluster.messages?.count()).toBe(3)
   })
 
-  it('is not kept where nobody wants it, and rules hold all the same', () => {
-    const { cluster, rules, append, finish, arrived } = speaker({ keepTrace: false })
+  it('can be switched off, and message rules still apply', () => {
+    const { cluster, rules, append, finish, arrived } = sender({ keepTrace: false })
     rules({ ...TO_N2, action: { do: 'drop' } })
     append(1)
     finish()
@@ -214,8 +217,8 @@ describe('the trace of the simulated world', () => {
 })
 
 describe('evidence of a simulated cluster', () => {
-  it('has every node’s log as it lies on its disk, the trace since the run’s start, and digests of nodes that run', () => {
-    const { cluster, append, finish, perform } = speaker()
+  it('has every node’s log from its disk, the message trace, and the state hashes of running nodes', () => {
+    const { cluster, append, finish, perform } = sender()
     cluster.invoke('n3', { f: 'write', value: 1 }, 100, () => {})
     append(1)
     finish()
@@ -231,8 +234,8 @@ describe('evidence of a simulated cluster', () => {
     expect(evidence?.atRest).toBe(true)
   })
 
-  it('has status of the nodes that would answer', () => {
-    const { cluster, perform } = speaker()
+  it('has a status only for nodes that are running and not paused', () => {
+    const { cluster, perform } = sender()
     perform({ port: 'process', do: 'kill', nodes: ['n1'] })
     perform({ port: 'process', do: 'pause', nodes: ['n2'] })
     expect(cluster.status?.().map(({ node }) => node)).toEqual(['n3'])
@@ -241,7 +244,7 @@ describe('evidence of a simulated cluster', () => {
   it('counts time from the moment at which the cluster was ready', () => {
     let asked = 0
     const slow: SimSystem = {
-      ...SPEAKER,
+      ...SENDER,
       ready: () => {
         asked++
         return asked > 3
@@ -249,7 +252,7 @@ describe('evidence of a simulated cluster', () => {
       step: (state, event, context) =>
         event.type === 'start' || event.type === 'timer'
           ? { state, effects: [{ type: 'set-timer', timer: 'tick', delayUs: 1000 }] }
-          : SPEAKER.step(state, event, context),
+          : SENDER.step(state, event, context),
     }
     const cluster = startSimCluster(slow, { nodes: 3, seed: 1, settings: {} })
     expect(cluster.startUs).toBeGreaterThan(0)

@@ -1,4 +1,4 @@
-/** Wall clocks of simulated nodes, as the nodes themselves read them. */
+/** Tests the wall clocks of simulated nodes as the nodes themselves read them. */
 import { describe, expect, it } from 'vitest'
 import type { SimSystem } from '../../../../harness/contracts/sim-system.ts'
 import { startSimCluster } from '../../../../harness/runtime/sim/cluster.ts'
@@ -7,8 +7,8 @@ import { ECHO } from './echo-system.ts'
 
 const MINUTE_US = 60_000_000
 
-/** Answers every request with what its wall clock shows. */
-const TELLS_TIME: SimSystem = {
+/** A test system that answers every request with the node's wall clock time. */
+const RETURNS_TIME: SimSystem = {
   ...ECHO,
   step: (state, event, context) => {
     if (event.type !== 'request') return ECHO.step(state, event, context)
@@ -37,7 +37,7 @@ describe('the wall clock of a simulated node', () => {
     expect(clock.at(5)).toBe(EPOCH_US + 5)
   })
 
-  it('keeps the beginning of a fault that is set again, and forgets one that is reset', () => {
+  it('keeps a drift’s start time if the fault is set again, and returns to true time when it is reset', () => {
     const clock = new WallClock()
     const skew = { offsetUs: 0, ratePpm: 1_000_000, periodUs: 0 }
     clock.set(10, 1, skew)
@@ -47,8 +47,8 @@ describe('the wall clock of a simulated node', () => {
     expect(clock.at(30)).toBe(EPOCH_US + 30)
   })
 
-  it('is read by the node, off by what the fault says, also after the process was started again', () => {
-    const { cluster, askedFor } = clusterOf(TELLS_TIME)
+  it('shows the node the requested offset, even after its process restarts', () => {
+    const { cluster, askedFor } = clusterOf(RETURNS_TIME)
     const skew = { offsetUs: MINUTE_US, ratePpm: 0, periodUs: 0 }
     cluster.ports.perform({ port: 'wall-clock', do: 'set', fault: 1, nodes: ['n2'], skew })
     cluster.ports.perform({ port: 'process', do: 'kill', nodes: ['n2'] })
@@ -58,7 +58,7 @@ describe('the wall clock of a simulated node', () => {
     expect(off - right).toBeLessThan(MINUTE_US + 1_000_000)
   })
 
-  it('that nobody reads changes no event', () => {
+  it('can be skewed without changing any event if the system never reads it', () => {
     const [skewed, plain] = [clusterOf(ECHO), clusterOf(ECHO)]
     const skew = { offsetUs: -MINUTE_US, ratePpm: 500_000, periodUs: 0 }
     skewed.cluster.ports.perform({ port: 'wall-clock', do: 'set', fault: 1, nodes: ['n1'], skew })

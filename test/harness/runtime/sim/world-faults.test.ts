@@ -1,4 +1,4 @@
-/** What faults do to a world of small nodes: disks, pauses, clocks, bad links, processes that end by themselves. */
+/** Tests the simulator's faults on minimal nodes: disk faults, pauses, clock skew, degraded links and process exits. */
 import { describe, expect, it } from 'vitest'
 import type { Completion } from '../../../../harness/contracts/client.ts'
 import type { PortStep } from '../../../../harness/contracts/ports.ts'
@@ -9,21 +9,21 @@ import type { SimOptions } from '../../../../harness/runtime/sim/options.ts'
 import { recorder, type TraceEvent } from '../../../support/sim-recorder.ts'
 import { ECHO } from './echo-system.ts'
 
-type Told = Completion & { readonly atMs: number }
+type TimedResult = Completion & { readonly atMs: number }
 
 const GOOD: LinkQuality = { lossPpm: 0, duplicatePpm: 0, reorderPpm: 0, reorderUs: 0, delayUs: 0, clogged: false }
 
 function echo(options: Partial<SimOptions> = {}) {
   const trace: TraceEvent[] = []
   const cluster = createSimCluster(ECHO, { nodes: 3, seed: 1, settings: {}, observe: recorder(trace), ...options })
-  const told: Told[] = []
+  const results: TimedResult[] = []
   const nowMs = () => cluster.nowNs() / 1e6
   return {
     cluster,
     trace,
-    told,
+    results,
     call: (node: string, f: string, value: Json = null, deadlineMs = 10_000) =>
-      cluster.invoke(node, { f, value }, deadlineMs, (completion) => told.push({ ...completion, atMs: nowMs() })),
+      cluster.invoke(node, { f, value }, deadlineMs, (completion) => results.push({ ...completion, atMs: nowMs() })),
     perform: (step: PortStep) => cluster.ports.perform(step),
     process: (what: 'kill' | 'power' | 'start' | 'pause' | 'resume', ...nodes: readonly string[]) =>
       cluster.ports.perform({ port: 'process', do: what, nodes }),
@@ -31,17 +31,17 @@ function echo(options: Partial<SimOptions> = {}) {
     finish: () => {
       while (cluster.advance());
     },
-    values: () => told.map(({ value }) => value),
+    values: () => results.map(({ value }) => value),
   }
 }
 
-describe('disks of the simulated world', () => {
-  it('answer a sync after a drawn latency, and keep over a loss of power what it covered', () => {
-    const { call, process, finish, values, told } = echo()
+describe('simulated disks', () => {
+  it('finish a sync after a random latency, and keep the synced data through a power loss', () => {
+    const { call, process, finish, values, results } = echo()
     call('n1', 'store', 'synced')
     finish()
-    expect(told[0]?.atMs).toBeGreaterThan(0.3)
-    expect(told[0]?.atMs).toBeLessThan(6)
+    expect(results[0]?.atMs).toBeGreaterThan(0.3)
+    expect(results[0]?.atMs).toBeLessThan(6)
     process('power', 'n1')
     process('start', 'n1')
     call('n1', 'load')
@@ -49,7 +49,7 @@ describe('disks of the simulated world', () => {
     expect(values()).toEqual(['synced', ['synced']])
   })
 
-  it('lose in some worlds what was not synced, and keep it in others', () => {
+  it('lose unsynced data in a power loss for some seeds, and keep it for others', () => {
     const loads = Array.from({ length: 20 }, (_, seed) => {
       const { call, process, finish, values } = echo({ seed })
       call('n1', 'write', 'a')
@@ -64,7 +64,7 @@ describe('disks of the simulated world', () => {
     expect(loads).toContain('["a"]')
   })
 
-  it('may or may not end a sync that is under way when its process is killed', () => {
+  it('may or may not finish a sync that is pending when its process is killed', () => {
     const outcomes = Array.from({ length: 30 }, (_, seed) => {
       const { at, call, process, finish, values } = echo({
         seed,
@@ -79,12 +79,12 @@ describe('disks of the simulated world', () => {
       finish()
       return JSON.stringify(values().at(-1))
     })
-    // Durable if the kernel ended it; else as any unsynced write.
+    // The write is durable if the kernel finished the sync, and otherwise behaves like any unsynced write.
     expect(outcomes.filter((one) => one === '["a"]').length).toBeGreaterThan(15)
     expect(outcomes).toContain('[]')
   })
 
-  it('end syncs of a node in the order in which they were asked for', () => {
+  it('finish a node’s syncs in the order in which they were requested', () => {
     const { call, trace, finish } = echo()
     for (let i = 0; i < 50; i++) call('n1', 'store', i)
     finish()
@@ -93,19 +93,19 @@ describe('disks of the simulated world', () => {
     expect(synced).toEqual(asked)
   })
 
-  it('are slower by what the worst fault says, until it is reset', () => {
-    const { call, perform, finish, told } = echo()
+  it('delay syncs by the largest delay among the active faults', () => {
+    const { call, perform, finish, results } = echo()
     const slow = (fault: number, delayUs: number) =>
       perform({ port: 'disk', do: 'slow', fault, nodes: ['n1'], delayUs })
     slow(1, 50_000)
     slow(2, 200_000)
     call('n1', 'store', 1)
     finish()
-    expect(told[0]?.atMs).toBeGreaterThan(200)
+    expect(results[0]?.atMs).toBeGreaterThan(200)
     perform({ port: 'disk', do: 'reset', fault: 2 })
     call('n1', 'store', 2)
     finish()
-    const tookMs = (told[1]?.atMs ?? 0) - (told[0]?.atMs ?? 0)
+    const tookMs = (results[1]?.atMs ?? 0) - (results[0]?.atMs ?? 0)
     expect(tookMs).toBeGreaterThan(50)
     expect(tookMs).toBeLessThan(60)
   })
@@ -120,7 +120,7 @@ describe('disks of the simulated world', () => {
     expect(values()).toEqual(['EIO', 'synced'])
   })
 
-  it('that lie answer at once and make nothing durable; a later sync that is honest does', () => {
+  it('that ignore fsync acknowledge it without persisting anything, until a later real sync persists the data', () => {
     const { call, perform, process, finish, values } = echo({ seed: 4 })
     perform({ port: 'disk', do: 'lie', fault: 1, nodes: ['n1'] })
     call('n1', 'store', 'lost')
@@ -142,15 +142,15 @@ describe('disks of the simulated world', () => {
     expect(values().at(-1)).toEqual(['kept', 'honest'])
   })
 
-  it('refuse a sync or a removal of a file that is not there', () => {
+  it('treat the removal of a missing file as a breach of the system’s contract', () => {
     const { call, finish } = echo()
     call('n1', 'remove', 'nothing')
     expect(finish).toThrow(expect.objectContaining({ code: 'SIM_SYSTEM_CONTRACT' }))
   })
 })
 
-describe('a node that stands still', () => {
-  it('takes what came meanwhile when it is resumed, in order, its timers too', () => {
+describe('a paused simulated node', () => {
+  it('handles its waiting messages, requests and timers in order when it resumes', () => {
     const { call, at, process, trace, finish } = echo()
     call('n1', 'after', 50_000)
     at(10, () => process('pause', 'n1'))
@@ -168,7 +168,7 @@ describe('a node that stands still', () => {
     ])
   })
 
-  it('does not fire a timer that it moves when it is resumed, before the timer’s turn', () => {
+  it('does not fire an overdue timer that an earlier waiting request postpones on resume', () => {
     const { cluster, process, trace, finish } = echo()
     cluster.invoke('n1', { f: 'alarm', value: 50_000 }, 10_000, () => {})
     cluster.wakeAt(10e6, () => process('pause', 'n1'))
@@ -178,29 +178,29 @@ describe('a node that stands still', () => {
     expect(trace.filter(({ type }) => type === 'timer').map(({ timeUs }) => timeUs)).toEqual([230_000])
   })
 
-  it('keeps its clients waiting no longer than their deadlines', () => {
-    const { call, process, at, finish, told } = echo()
+  it('lets its clients time out at their deadlines', () => {
+    const { call, process, at, finish, results } = echo()
     process('pause', 'n1')
     call('n1', 'write', 1, 30)
     at(100, () => process('resume', 'n1'))
     finish()
-    expect(told).toMatchObject([{ type: 'info', error: { code: 'deadline' }, atMs: 30 }])
+    expect(results).toMatchObject([{ type: 'info', error: { code: 'deadline' }, atMs: 30 }])
   })
 
-  it('killed, tells the clients whose requests wait at it that the outcome is unknown, and takes nothing of it later', () => {
-    const { call, process, at, finish, told, trace } = echo()
+  it('that is killed gives its waiting clients an unknown outcome, and never handles their requests', () => {
+    const { call, process, at, finish, results, trace } = echo()
     process('pause', 'n1')
     call('n1', 'write', 1)
     call('n3', 'relay', 'n1', 100)
     at(50, () => process('kill', 'n1'))
     at(60, () => process('start', 'n1'))
     finish()
-    expect(told.map(({ error }) => error?.code)).toEqual(['connection-lost', 'deadline'])
+    expect(results.map(({ error }) => error?.code)).toEqual(['connection-lost', 'deadline'])
     expect(trace.filter(({ type }) => type === 'lose')).toMatchObject([{ node: 'n1', lost: 'dead' }])
     expect(trace.some(({ type, node }) => type === 'request' && node === 'n1')).toBe(false)
   })
 
-  it('is asked for nothing: it is neither ready nor the leader', () => {
+  it('keeps its state, but makes the cluster count as not ready', () => {
     const { cluster, process } = echo()
     expect(cluster.ready()).toBe(true)
     process('pause', 'n2')
@@ -209,11 +209,11 @@ describe('a node that stands still', () => {
   })
 })
 
-describe('clocks of the simulated world', () => {
+describe('simulated monotonic clocks', () => {
   const rate = (ratePpm: number): PortStep => ({ port: 'clock', do: 'set', nodes: ['n1'], ratePpm })
   const jump = (jumpUs: number): PortStep => ({ port: 'clock', do: 'jump', fault: 1, nodes: ['n1'], jumpUs })
 
-  it('show different times at different nodes, and continue while their process is dead', () => {
+  it('show different times at different nodes, and keep running while their process is dead', () => {
     const { call, at, process, finish, values } = echo()
     call('n1', 'clock')
     at(100, () => call('n2', 'clock'))
@@ -233,8 +233,8 @@ describe('clocks of the simulated world', () => {
     ['after a jump that is not enough', 0, 30_000, 60_000],
     ['after a jump beyond it', 0, 500_000, 10_000],
     ['slow after a jump', -500_000, 30_000, 110_000],
-  ])('fire a timer set before when the node’s clock gets there: %s', (_, ratePpm, jumpUs, firesUs) => {
-    // Set at about 0 for 90 ms, changed at 10 ms.
+  ])('fire an existing timer when the skewed clock reaches its deadline: %s', (_, ratePpm, jumpUs, firesUs) => {
+    // The timer is set at about time 0 for 90 ms, and the clock is changed at 10 ms.
     const { cluster, trace, at, perform, finish } = echo({ clients: { latencyUsMin: 1, latencyUsMean: 1 } })
     cluster.invoke('n1', { f: 'after', value: 90_000 }, 10_000, () => {})
     at(10, () => perform(rate(ratePpm)))
@@ -244,7 +244,7 @@ describe('clocks of the simulated world', () => {
     expect(Math.abs((fired?.timeUs ?? 0) - firesUs)).toBeLessThan(5)
   })
 
-  it('that run right again fire what is set by the true rate', () => {
+  it('that return to the normal rate run the rest of a pending timer at that rate', () => {
     const { cluster, trace, at, perform, finish } = echo({ clients: { latencyUsMin: 1, latencyUsMean: 1 } })
     perform(rate(1_000_000))
     cluster.invoke('n1', { f: 'after', value: 90_000 }, 10_000, () => {})
@@ -255,7 +255,7 @@ describe('clocks of the simulated world', () => {
   })
 })
 
-describe('bad links of the simulated world', () => {
+describe('degraded simulated links', () => {
   const worsen = (quality: Partial<LinkQuality>): PortStep => ({
     port: 'quality',
     do: 'set',
@@ -265,7 +265,7 @@ describe('bad links of the simulated world', () => {
   })
   const reset: PortStep = { port: 'quality', do: 'reset', fault: 1 }
 
-  it('let nothing move while they are clogged, and then everything in order', () => {
+  it('deliver nothing while they are clogged, and then everything in order', () => {
     const { call, at, perform, trace, finish } = echo()
     perform(worsen({ clogged: true }))
     call('n1', 'many')
@@ -276,7 +276,7 @@ describe('bad links of the simulated world', () => {
     expect(trace.some(({ type }) => type === 'lose')).toBe(false)
   })
 
-  it('lose a message that they let go only after a cut has fallen', () => {
+  it('lose a clogged message if a partition has begun by the time the clog ends', () => {
     const { call, at, perform, trace, finish } = echo()
     perform(worsen({ clogged: true }))
     call('n1', 'relay', 'n2', 600)
@@ -286,7 +286,7 @@ describe('bad links of the simulated world', () => {
     expect(trace.filter(({ type }) => type === 'lose')).toMatchObject([{ lost: 'cut', timeUs: 500_000 }])
   })
 
-  it('lose every message, deliver it twice, or late', () => {
+  it('lose or duplicate every message when the probability is 100 percent', () => {
     const { call, perform, trace, finish } = echo()
     perform(worsen({ lossPpm: 1_000_000 }))
     call('n1', 'relay', 'n2', 50)
@@ -300,37 +300,40 @@ describe('bad links of the simulated world', () => {
   })
 })
 
-describe('a process that ends itself', () => {
-  it('is started again after a while, on its disk', () => {
-    const { call, trace, finish, told } = echo()
+describe('a simulated process that exits by itself', () => {
+  it('is restarted after one second', () => {
+    const { call, trace, finish, results } = echo()
     call('n1', 'exit')
     finish()
-    expect(told).toMatchObject([{ type: 'info', error: { code: 'connection-lost' } }])
+    expect(results).toMatchObject([{ type: 'info', error: { code: 'connection-lost' } }])
     const [ended, started] = trace.filter(({ node, timeUs }) => node === 'n1' && timeUs > 0).slice(1)
     expect([ended, started?.type]).toMatchObject([{ type: 'end', how: 'exit', reason: 'asked to' }, 'completion'])
     const restart = trace.find((event) => event.type === 'start' && event.life === 2)
     expect((restart?.timeUs ?? 0) - (ended?.timeUs ?? 0)).toBe(1_000_000)
   })
 
-  it('stays dead where nobody supervises it', () => {
+  it('stays dead if restarts are disabled', () => {
     const { cluster, call, finish } = echo({ restartAfterExitUs: 'never' })
     call('n1', 'exit')
     finish()
     expect(cluster.ports.measure({ port: 'process', nodes: ['n1'], state: 'dead' }).holds).toBe(true)
   })
 
-  it.each(['kill', 'power'] as const)('stays dead after a %s, until that is healed', (what) => {
-    const { cluster, call, at, process, trace, finish } = echo()
-    call('n1', 'exit')
-    at(500, () => process(what, 'n1'))
-    finish()
-    expect(cluster.ports.measure({ port: 'process', nodes: ['n1'], state: 'dead' }).holds).toBe(true)
-    process('start', 'n1')
-    finish()
-    expect(trace.filter(({ type, node }) => type === 'start' && node === 'n1')).toHaveLength(2)
-  })
+  it.each(['kill', 'power'] as const)(
+    'stays dead if a %s fault hits before its restart, until that fault is healed',
+    (what) => {
+      const { cluster, call, at, process, trace, finish } = echo()
+      call('n1', 'exit')
+      at(500, () => process(what, 'n1'))
+      finish()
+      expect(cluster.ports.measure({ port: 'process', nodes: ['n1'], state: 'dead' }).holds).toBe(true)
+      process('start', 'n1')
+      finish()
+      expect(trace.filter(({ type, node }) => type === 'start' && node === 'n1')).toHaveLength(2)
+    },
+  )
 
-  it('is not started twice where a fault has started it before its supervisor', () => {
+  it('is not restarted automatically if a fault has already started and killed it again', () => {
     const { call, at, process, trace, finish } = echo()
     call('n1', 'exit')
     at(500, () => process('start', 'n1'))

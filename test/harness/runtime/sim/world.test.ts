@@ -7,28 +7,28 @@ import { createSimCluster, startSimCluster, tryToStart } from '../../../../harne
 import { recorder, type TraceEvent } from '../../../support/sim-recorder.ts'
 import { ECHO } from './echo-system.ts'
 
-type Told = Completion & { readonly atMs: number }
+type TimedResult = Completion & { readonly atMs: number }
 
 function echo(seed = 1) {
   const trace: TraceEvent[] = []
   const cluster = createSimCluster(ECHO, { nodes: 3, seed, settings: {}, observe: recorder(trace) })
-  const told: Told[] = []
+  const results: TimedResult[] = []
   const call = (node: string, f: string, value: Json, deadlineMs = 1000) =>
     cluster.invoke(node, { f, value }, deadlineMs, (completion) =>
-      told.push({ ...completion, atMs: cluster.nowNs() / 1e6 }),
+      results.push({ ...completion, atMs: cluster.nowNs() / 1e6 }),
     )
   const at = (timeMs: number, act: () => void) => cluster.wakeAt(timeMs * 1e6, act)
   const finish = () => {
     while (cluster.advance());
   }
-  return { cluster, trace, told, call, at, finish }
+  return { cluster, trace, results, call, at, finish }
 }
 
 const drop = (grudge: Record<string, string[]>) => ({ port: 'links', do: 'drop', fault: 1, grudge }) as const
 const kill = (node: string) => ({ port: 'process', do: 'kill', nodes: [node] }) as const
 const start = (node: string) => ({ port: 'process', do: 'start', nodes: [node] }) as const
 
-describe('a node whose own code throws', () => {
+describe('a failure in a simulated system’s own code', () => {
   const broken: SimSystem = {
     ...ECHO,
     step: (state, event, context) => {
@@ -37,15 +37,15 @@ describe('a node whose own code throws', () => {
     },
   }
 
-  it('ends as a process does, is started again, and is told as a failure of the system', () => {
+  it('crashes the node that threw, which is restarted and reported as a failure of the system', () => {
     const cluster = createSimCluster(broken, { nodes: 3, seed: 1, settings: {} })
-    const told: Completion[] = []
-    const call = (f: string) => cluster.invoke('n1', { f, value: 'n2' }, 1000, (completion) => told.push(completion))
+    const results: Completion[] = []
+    const call = (f: string) => cluster.invoke('n1', { f, value: 'n2' }, 1000, (completion) => results.push(completion))
     call('crash')
     cluster.wakeAt(500e6, () => call('relay'))
     cluster.wakeAt(2000e6, () => call('relay'))
     while (cluster.advance());
-    expect(told).toMatchObject([
+    expect(results).toMatchObject([
       { type: 'info', error: { code: 'connection-lost' } },
       { type: 'fail', error: { code: 'refused' } },
       { type: 'ok', value: 'n2' },
@@ -61,7 +61,7 @@ describe('a node whose own code throws', () => {
     ])
   })
 
-  it('does not keep the others from being told of what was never ready', () => {
+  it('is reported as "never-ready" if the cluster does not become ready', () => {
     const never = { ...ECHO, ready: () => false }
     const options = { nodes: 3, seed: 1, settings: {} }
     expect(tryToStart(never, options).failures()).toMatchObject([{ name: 'never-ready' }])
@@ -70,7 +70,7 @@ describe('a node whose own code throws', () => {
     )
   })
 
-  it('is no crash of a node, but a mistake of the definition, where that is asked about its nodes', () => {
+  it('is a plugin error rather than a node crash if the system’s leader() function throws', () => {
     const leader = () => {
       throw new RangeError('no such node')
     }
@@ -84,47 +84,47 @@ describe('a node whose own code throws', () => {
   })
 })
 
-describe('simulated world: clients', () => {
-  it('answers a request over two nodes within a few milliseconds', () => {
-    const { told, call, finish } = echo()
+describe('the simulator (clients)', () => {
+  it('answers a request that is relayed over two nodes within a few milliseconds', () => {
+    const { results, call, finish } = echo()
     call('n1', 'relay', 'n2')
     finish()
-    expect(told).toMatchObject([{ type: 'ok', value: 'n2' }])
-    expect(told[0]?.atMs).toBeGreaterThan(0.5)
-    expect(told[0]?.atMs).toBeLessThan(20)
+    expect(results).toMatchObject([{ type: 'ok', value: 'n2' }])
+    expect(results[0]?.atMs).toBeGreaterThan(0.5)
+    expect(results[0]?.atMs).toBeLessThan(20)
   })
 
-  it('tells a client of a dead node that it is refused, which is definite', () => {
-    const { cluster, told, call, finish } = echo()
+  it('returns a definite failure for a request to a dead node', () => {
+    const { cluster, results, call, finish } = echo()
     cluster.ports.perform(kill('n1'))
     call('n1', 'relay', 'n2')
     finish()
-    expect(told).toMatchObject([{ type: 'fail', value: 'n2', error: { code: 'refused' } }])
+    expect(results).toMatchObject([{ type: 'fail', value: 'n2', error: { code: 'refused' } }])
   })
 
-  it('tells a client whose node is killed over its request that the outcome is unknown', () => {
-    const { cluster, told, call, at, finish } = echo()
+  it('returns an unknown outcome for a request whose node is killed while handling it', () => {
+    const { cluster, results, call, at, finish } = echo()
     call('n1', 'never', 7)
     at(100, () => cluster.ports.perform(kill('n1')))
     finish()
-    expect(told).toMatchObject([{ type: 'info', value: 7, error: { code: 'connection-lost' } }])
-    expect(told[0]?.atMs).toBeGreaterThan(100)
-    expect(told[0]?.atMs).toBeLessThan(110)
+    expect(results).toMatchObject([{ type: 'info', value: 7, error: { code: 'connection-lost' } }])
+    expect(results[0]?.atMs).toBeGreaterThan(100)
+    expect(results[0]?.atMs).toBeLessThan(110)
   })
 
-  it('gives up at the deadline, and ignores the answer that comes later', () => {
-    const { told, call, finish } = echo()
+  it('times a request out at its deadline, and ignores the late answer', () => {
+    const { results, call, finish } = echo()
     call('n1', 'after', 50_000, 20)
     finish()
-    expect(told).toMatchObject([{ type: 'info', value: 50_000, error: { code: 'deadline' }, atMs: 20 }])
+    expect(results).toMatchObject([{ type: 'info', value: 50_000, error: { code: 'deadline' }, atMs: 20 }])
   })
 
-  it('never cuts clients off by a grudge between nodes', () => {
-    const { cluster, told, call, finish } = echo()
+  it('never cuts clients off through a partition between nodes', () => {
+    const { cluster, results, call, finish } = echo()
     cluster.ports.perform(drop({ n1: ['n2', 'n3'], n2: ['n1'], n3: ['n1'] }))
     call('n1', 'store', 5)
     finish()
-    expect(told).toMatchObject([{ type: 'ok', value: 'synced' }])
+    expect(results).toMatchObject([{ type: 'ok', value: 'synced' }])
   })
 
   it('refuses a system that answers a request twice', () => {
@@ -134,15 +134,15 @@ describe('simulated world: clients', () => {
   })
 })
 
-describe('simulated world: links', () => {
-  it('loses what arrives on a cut link, in that direction only', () => {
-    const { cluster, told, call, trace, finish } = echo()
+describe('the simulator (links)', () => {
+  it('loses messages that arrive on a cut link, in that direction only', () => {
+    const { cluster, results, call, trace, finish } = echo()
     cluster.ports.perform(drop({ n2: ['n1'] }))
     call('n1', 'relay', 'n2', 50)
     finish()
     call('n3', 'relay', 'n2', 50)
     finish()
-    expect(told).toMatchObject([{ type: 'info' }, { type: 'ok' }])
+    expect(results).toMatchObject([{ type: 'info' }, { type: 'ok' }])
     expect(trace.filter(({ type }) => type === 'lose')).toMatchObject([{ node: 'n2', from: 'n1', lost: 'cut' }])
   })
 
@@ -155,7 +155,7 @@ describe('simulated world: links', () => {
     expect(trace.filter(({ type }) => type === 'lose')).toMatchObject([{ node: 'n1', from: 'n2' }])
   })
 
-  it('drops on arrival: a message under way when the cut falls is lost', () => {
+  it('loses a message that is in flight when the partition begins', () => {
     const { cluster, call, trace, finish } = echo()
     call('n1', 'relay', 'n2', 50)
     while (!trace.some(({ type }) => type === 'request')) cluster.advance()
@@ -174,7 +174,7 @@ describe('simulated world: links', () => {
     expect(trace.filter(({ type }) => type === 'lose')).toMatchObject([{ node: 'n1', lost: 'dead' }])
   })
 
-  it('does not deliver to a new life what was sent to the old one', () => {
+  it('does not deliver a message to a node that has restarted since it was sent', () => {
     const { cluster, call, trace, finish } = echo()
     call('n1', 'relay', 'n2', 50)
     while (!trace.some(({ type }) => type === 'request')) cluster.advance()
@@ -185,9 +185,9 @@ describe('simulated world: links', () => {
   })
 })
 
-describe('simulated world: processes and time', () => {
-  it('keeps over a kill what was written, synced or not', () => {
-    const { cluster, told, call, finish } = echo()
+describe('the simulator (processes and time)', () => {
+  it('keeps written data through a kill, even if it was not synced', () => {
+    const { cluster, results, call, finish } = echo()
     call('n1', 'write', 'kept')
     finish()
     cluster.ports.perform(kill('n1'))
@@ -195,20 +195,20 @@ describe('simulated world: processes and time', () => {
     call('n1', 'load', null)
     call('n2', 'load', null)
     finish()
-    expect(told.map(({ value }) => value)).toEqual(['kept', ['kept'], []])
+    expect(results.map(({ value }) => value)).toEqual(['kept', ['kept'], []])
   })
 
-  it('cancels the timers of a killed node, also when it is started before they are due', () => {
-    const { cluster, told, call, at, trace, finish } = echo()
+  it('cancels the timers of a killed node, even if it restarts before they are due', () => {
+    const { cluster, results, call, at, trace, finish } = echo()
     call('n1', 'after', 50_000, 200)
     at(20, () => cluster.ports.perform(kill('n1')))
     at(30, () => cluster.ports.perform(start('n1')))
     finish()
-    expect(told).toMatchObject([{ type: 'info', error: { code: 'connection-lost' } }])
+    expect(results).toMatchObject([{ type: 'info', error: { code: 'connection-lost' } }])
     expect(trace.some(({ type }) => type === 'timer')).toBe(false)
   })
 
-  it('does nothing on a start of a running node or a kill of a dead one', () => {
+  it('does nothing when a running node is started or a dead one is killed', () => {
     const { cluster, trace } = echo()
     const begun = trace.length
     cluster.ports.perform(start('n1'))
@@ -218,7 +218,7 @@ describe('simulated world: processes and time', () => {
     expect(trace.length).toBe(begun + 1)
   })
 
-  it('wakes in order of time, and at once for a time that has passed', () => {
+  it('runs scheduled callbacks in order of time, and at once for a time that has passed', () => {
     const { cluster, at, finish } = echo()
     const woken: [string, number][] = []
     at(2, () => {
@@ -236,7 +236,7 @@ describe('simulated world: processes and time', () => {
     ])
   })
 
-  it('is not moved by leftovers: a deadline of an answered request is no event', () => {
+  it('does not advance its clock to the deadline of a request that was already answered', () => {
     const { cluster, call, finish } = echo()
     call('n1', 'store', 1, 60_000)
     finish()
@@ -244,7 +244,7 @@ describe('simulated world: processes and time', () => {
     expect(cluster.advance()).toBe(false)
   })
 
-  it('refuses a cluster of a size that the system cannot have, and a full event queue', () => {
+  it('throws for a node count that the system does not support, and for a full event queue', () => {
     expect(() => createSimCluster(ECHO, { nodes: 0, seed: 1, settings: {} })).toThrow(UsageError)
     expect(() => createSimCluster(ECHO, { nodes: 6, seed: 1, settings: {} })).toThrow(UsageError)
     const tiny = createSimCluster(ECHO, { nodes: 1, seed: 1, settings: {}, eventQueueMax: 1 })
@@ -252,7 +252,7 @@ describe('simulated world: processes and time', () => {
     expect(() => tiny.wakeAt(1, () => {})).toThrow(InternalError)
   })
 
-  it('does the same for the same seed, and something else for another', () => {
+  it('produces the same events for the same seed, and different events for another seed', () => {
     const run = (seed: number) => {
       const { trace, call, finish } = echo(seed)
       for (let i = 0; i < 20; i++) call(`n${(i % 3) + 1}`, 'relay', `n${((i + 1) % 3) + 1}`)

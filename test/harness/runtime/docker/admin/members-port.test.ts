@@ -55,21 +55,24 @@ function rig() {
   return { port, state, log, without }
 }
 
-it.each([false, true])('changes one member at a time, each once (replies lost: %s)', async (losesReplies) => {
-  const { port, state, log, without } = rig()
-  state.losesReplies = losesReplies
-  expect(await without('n1', 'n2')).toEqual({
-    holds: true,
-    detail: { members: ['n3', 'n4', 'n5'], changes: ['removed n1', 'removed n2'] },
-  })
-  await without()
-  expect(await port.settle(LONG_MS)).toBeUndefined()
-  expect(log.join(', ')).toBe(
-    'remove n1, remove n2, kill n1, add n1, start n1 of 4, promote n1, kill n2, add n2, start n2 of 5, promote n2',
-  )
-})
+it.each([false, true])(
+  'a membership fault changes one member at a time and repeats no change (replies lost: %s)',
+  async (losesReplies) => {
+    const { port, state, log, without } = rig()
+    state.losesReplies = losesReplies
+    expect(await without('n1', 'n2')).toEqual({
+      holds: true,
+      detail: { members: ['n3', 'n4', 'n5'], changes: ['removed n1', 'removed n2'] },
+    })
+    await without()
+    expect(await port.settle(LONG_MS)).toBeUndefined()
+    expect(log.join(', ')).toBe(
+      'remove n1, remove n2, kill n1, add n1, start n1 of 4, promote n1, kill n2, add n2, start n2 of 5, promote n2',
+    )
+  },
+)
 
-it('does not confirm what the cluster refuses', async () => {
+it('a membership change or leadership transfer that the cluster refuses is not confirmed', async () => {
   const { port, state, without } = rig()
   Object.assign(state, { refuses: true, patienceMs: 10 })
   expect(await without('n1')).toMatchObject({ holds: false, detail: { error: 'unhealthy cluster' } })
@@ -77,7 +80,7 @@ it('does not confirm what the cluster refuses', async () => {
   expect(port.measure({ port: 'admin', fault: 9 })).toEqual({ holds: false, detail: 'unhealthy cluster' })
 })
 
-it('leaves a killed node alone, and removes no other before that has joined', async () => {
+it('a membership fault does not restart a killed node, and removes no other node until that one has rejoined', async () => {
   const { port, state, log, without } = rig()
   await without('n1')
   Object.assign(state, { down: 'n1', patienceMs: 10 })
@@ -89,7 +92,7 @@ it('leaves a killed node alone, and removes no other before that has joined', as
   expect(log.slice(-2)).toEqual(['promote n1', 'remove n2'])
 })
 
-it('restarts a learner with its data, and erases that only for a new member', async () => {
+it('a learner that fails to start is restarted with its data, which is erased only when it is added as a new member', async () => {
   const { port, state, log, without } = rig()
   await without('n1')
   state.failingStarts = 3

@@ -27,21 +27,21 @@ async function steps(count: number, changed: Partial<Versioning & Servers> = {})
   for (let fault = 0; fault < count; fault++) {
     const step = { port: 'version', do: 'next', fault, nodes: NODES } as const
     await port.perform(step)
-    await port.perform(step) // the same as once
+    await port.perform(step) // Repeating a step must have no further effect.
     if (port.measure({ port: 'version', fault }).holds) confirmed++
   }
   return { log: log.join(', '), confirmed }
 }
 
-it('upgrades one node after the other, then takes them back', async () => {
+it('a rolling upgrade upgrades the nodes one by one, and then downgrades them again', async () => {
   expect(await steps(4)).toEqual({ log: 'prepare new, n1 new, n2 new, prepare old, n1 old, n2 old', confirmed: 4 })
 })
 
-it('does not begin while a node is down or the cluster is not prepared', async () => {
+it('a rolling upgrade does not begin while a node is down or the cluster is not prepared', async () => {
   expect(await steps(1, { isDown: (node) => node === 'n2' })).toEqual({ log: '', confirmed: 0 })
   expect(await steps(1, { prepare: () => Promise.reject(new Error('not yet')) })).toEqual({ log: '', confirmed: 0 })
 })
 
-it('stops at a node that does not report the new version', async () => {
+it('a rolling upgrade stops at a node that does not report the new version', async () => {
   expect(await steps(2, { versionOf: async () => 'old' })).toEqual({ log: 'prepare new, n1 new', confirmed: 0 })
 })

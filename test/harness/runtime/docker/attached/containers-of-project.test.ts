@@ -26,7 +26,7 @@ const LISTED = [
   listed('blog', 'web', 1),
 ]
 
-it('containers have the role of their service, or of their own name', async () => {
+it('a container’s role is its compose service, or else its name without the trailing number', async () => {
   const docker = { listContainers: async () => LISTED } as unknown as Docker
   expect(await rolesOfContainers(docker, ['shop-db-10', 'blog-web-1', 'image-worker-2', 'cache'])).toEqual([
     'db',
@@ -37,26 +37,29 @@ it('containers have the role of their service, or of their own name', async () =
 })
 
 describe('the containers of a compose service', () => {
-  it('are in the order of their numbers, without those of `compose run`', () => {
+  it('are ordered by replica number and exclude one-off containers from `compose run`', () => {
     const containers = ['shop-db-1', 'shop-db-2', 'shop-db-10']
     expect(chooseContainers(LISTED, 'shop:db')).toEqual(containers)
     expect(chooseContainers(LISTED, 'db')).toEqual(containers)
   })
 
-  it('are of the project that was named', () => {
+  it('are taken only from the project that was named', () => {
     expect(chooseContainers(LISTED, 'blog:web')).toEqual(['blog-web-1'])
   })
 
-  it('are refused where several projects have the service', () => {
+  it('are refused as ambiguous if several projects have the service', () => {
     expect(() => chooseContainers(LISTED, 'web')).toThrow(
       expect.objectContaining({ code: 'WHICH_PROJECT', hint: 'Name one of: blog:web, shop:web' }),
     )
   })
 
-  it.each(['blog:db', 'cache', 'shop:', ''])('are refused where there are none: %j', (wanted) => {
-    expect(() => chooseContainers(LISTED, wanted)).toThrow(
-      expect.objectContaining({ code: 'NO_SERVICE', hint: 'There are: blog:web, shop:db, shop:web' }),
-    )
-    expect(() => chooseContainers([], wanted)).toThrow(expect.objectContaining({ code: 'NO_SERVICE' }))
-  })
+  it.each(['blog:db', 'cache', 'shop:', ''])(
+    'cannot be found for %j, which is reported with the existing services',
+    (wanted) => {
+      expect(() => chooseContainers(LISTED, wanted)).toThrow(
+        expect.objectContaining({ code: 'NO_SERVICE', hint: 'There are: blog:web, shop:db, shop:web' }),
+      )
+      expect(() => chooseContainers([], wanted)).toThrow(expect.objectContaining({ code: 'NO_SERVICE' }))
+    },
+  )
 })

@@ -9,7 +9,7 @@ type Changes = {
   readonly ipv6?: string
 }
 
-/** A container that runs on the network `apps`, but for the changes. */
+/** Returns the inspection data of a running container on the network `apps`, with the given changes. */
 function container(name: string, changes: Changes = {}): Inspected {
   const endpoint = (network: string) => ({
     NetworkID: `id-of-${network}`,
@@ -31,8 +31,8 @@ function container(name: string, changes: Changes = {}): Inspected {
 
 const DEMANDS = { kills: true, joined: new Map<string, readonly string[]>() }
 
-describe('the examination of containers that a user named', () => {
-  it('takes those that run on one common network', () => {
+describe('the check of a user’s containers before attaching', () => {
+  it('accepts running containers that share a network', () => {
     const db2 = container('db-2', { host: { NanoCpus: 5e8 }, networks: ['apps', 'other'] })
     expect(examine([container('db1'), db2], DEMANDS)).toEqual({
       containers: [
@@ -56,15 +56,25 @@ describe('the examination of containers that a user named', () => {
     ['is dead', { state: { Status: 'exited', Running: false } }, 'b does not run (it is exited)', 'docker start b'],
     ['is restarting', { state: { Status: 'restarting' } }, 'b does not run (it is restarting)', 'docker start b'],
     ['is paused', { state: { Status: 'paused', Paused: true } }, 'b is paused', 'docker unpause b'],
-    ['is on the host', { host: { NetworkMode: 'host' } }, 'b uses the network of the host', 'no --network host'],
+    ['uses the host network', { host: { NetworkMode: 'host' } }, 'b uses the network of the host', 'no --network host'],
     ['has no network', { host: { NetworkMode: 'none' } }, 'b has no network', 'no --network none'],
-    ['shares a’s', { host: { NetworkMode: 'container:id-of-a' } }, 'b shares the network of a,', 'no network_mode'],
-    ['shares one', { host: { NetworkMode: 'container:x' } }, 'b shares the network of another', 'no network_mode'],
+    [
+      'shares the network of another node',
+      { host: { NetworkMode: 'container:id-of-a' } },
+      'b shares the network of a,',
+      'no network_mode',
+    ],
+    [
+      'shares the network of an unrelated container',
+      { host: { NetworkMode: 'container:x' } },
+      'b shares the network of another',
+      'no network_mode',
+    ],
     ['is removed by a kill', { host: { AutoRemove: true } }, 'remove b when it is killed', 'without --rm'],
-    ['is of ordeal', { labels: { 'ordeal.run': 'r' } }, 'b was made by ordeal', 'that you started yourself'],
-    ['is elsewhere', { networks: ['other'] }, 'a is on apps, b is on other', 'docker network connect'],
+    ['was created by ordeal', { labels: { 'ordeal.run': 'r' } }, 'b was made by ordeal', 'that you started yourself'],
+    ['is on a different network', { networks: ['other'] }, 'a is on apps, b is on other', 'docker network connect'],
     ['has IPv6', { ipv6: '2001:db8::1' }, 'the network apps has IPv6', 'without IPv6'],
-  ])('refuses one that %s, and says what to do', (_, changes, why, advice) => {
+  ])('refuses a container that %s, and advises what to do', (_, changes, why, advice) => {
     expect(() => examine([container('a'), container('b', changes)], DEMANDS)).toThrow(
       expect.objectContaining({
         code: 'CANNOT_ATTACH',
@@ -74,19 +84,19 @@ describe('the examination of containers that a user named', () => {
     )
   })
 
-  it('refuses what only a kill would harm only if there are kills', () => {
+  it('refuses containers that a kill would harm only if kill faults are requested', () => {
     const removed = container('a', { host: { AutoRemove: true } })
     const joined = new Map([['id-of-a', ['sidecar']]])
     expect(() => examine([removed], { kills: true, joined })).toThrow(/remove a .*; sidecar shares the network of a/)
     expect(examine([removed], { kills: false, joined }).containers).toHaveLength(1)
   })
 
-  it('refuses none at all, and one twice', () => {
+  it('refuses an empty list of containers, and a container that is named twice', () => {
     expect(() => examine([], DEMANDS)).toThrow(/no container was named/)
     expect(() => examine([container('a'), container('a')], DEMANDS)).toThrow(/a was named twice/)
   })
 
-  it('gives every reason at once', () => {
+  it('reports all reasons for a refusal together', () => {
     const [a, b] = [container('a', { state: { Paused: true } }), container('b', { host: { NetworkMode: 'host' } })]
     expect(() => examine([a, b], DEMANDS)).toThrow(/a is paused; b uses/)
   })

@@ -2,7 +2,7 @@ import type Docker from 'dockerode'
 import { expect, it } from 'vitest'
 import { examineContainers } from '../../../../../harness/runtime/docker/attached/examine-containers.ts'
 
-/** An engine with one container, on a network that is no gateway to it. */
+/** Returns a fake engine with one container, on an internal network for which the container reports no gateway. */
 function engineWith(ipam: readonly { readonly Subnet: string; readonly Gateway?: string }[]): Docker {
   const endpoint = { NetworkID: 'n', IPAddress: '198.18.0.2', Gateway: '', GlobalIPv6Address: '' }
   const inspected = {
@@ -20,7 +20,7 @@ function engineWith(ipam: readonly { readonly Subnet: string; readonly Gateway?:
   } as unknown as Docker
 }
 
-it('clients come from the address that the host has on a network without a way out', async () => {
+it('on an internal network, the host’s address in the network’s configuration is used as the clients’ address', async () => {
   const engine = engineWith([{ Subnet: '198.18.0.0/24', Gateway: '198.18.0.1' }])
   expect((await examineContainers(engine, ['db'], true)).gateway).toBe('198.18.0.1')
 })

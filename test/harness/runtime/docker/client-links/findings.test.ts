@@ -2,10 +2,10 @@ import { expect, it } from 'vitest'
 import { type Finding, objections } from '../../../../../harness/runtime/docker/client-links/findings.ts'
 
 const STALLED: Finding = { newConnection: 'connected', oldConnection: 'open', packetsMet: 36, unheard: [] }
-/** As a node of RabbitMQ was found that had been killed and started 8 s before. */
+/** These values were measured on a RabbitMQ node 8 s after it was killed and restarted. */
 const STARTING: Finding = { newConnection: 'refused', oldConnection: 'none', packetsMet: 0, unheard: [] }
 
-it('a stall is in force where the servers that take connections are stalled', () => {
+it('a stall of client connections is confirmed if all servers that accept connections are stalled', () => {
   expect(objections('stall', [['n2', STALLED]])).toEqual([])
   expect(
     objections('stall', [
@@ -23,7 +23,7 @@ it('a stall is in force where the servers that take connections are stalled', ()
   ).toEqual(['n1: the rule met no packet'])
 })
 
-it('a cut is in force at a server that does not take connections only if nothing answers', () => {
+it('a cut between clients and a starting server is confirmed only if connection attempts get no reply', () => {
   expect(objections('cut', [['n1', { ...STARTING, newConnection: 'silent', packetsMet: 3 }]])).toEqual([])
   expect(objections('cut', [['n1', STARTING]])).toContain('n1: a new connection from the host is refused')
 })

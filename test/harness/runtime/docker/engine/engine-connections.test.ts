@@ -1,4 +1,4 @@
-/** Calls to an engine that answers, hangs, or goes away, as a server of the test does. */
+/** Tests the timeouts of engine calls against a fake engine that answers, hangs or stops responding. */
 import { once } from 'node:events'
 import { createServer, type ServerResponse } from 'node:http'
 import { join } from 'node:path'
@@ -13,7 +13,10 @@ import { temporaryFolder } from '../../../../support/ordeal-command.ts'
 const PATIENCE = { pingMs: 150, callMs: 600, buildMs: 600 }
 const SILENT = { code: 'ENGINE_SILENT', exitCode: 3 }
 
-/** `answer` gets what is asked, without its query; a ping is answered unless the engine is `dead`. */
+/**
+ * Starts a fake engine. `answer` gets each request's path without its query. Pings are answered unless the engine is
+ * `dead`.
+ */
 async function engine(answer: (path: string, response: ServerResponse) => void, { dead = false } = {}) {
   const socketPath = join(temporaryFolder(), 'engine.sock')
   const server = createServer((request, response) => {
@@ -33,14 +36,14 @@ async function engine(answer: (path: string, response: ServerResponse) => void, 
 const hang = () => {}
 const frame = (text: string) => Buffer.concat([Buffer.from([1, 0, 0, 0, 0, 0, 0, text.length]), Buffer.from(text)])
 
-it('a call fails soon when the engine answers nothing at all', async () => {
+it('an engine call fails early if the engine does not even answer pings', async () => {
   const docker = await engine(hang, { dead: true })
   const began = performance.now()
   await expect(docker.listContainers()).rejects.toMatchObject({ ...SILENT, message: /GET \/containers\/json/ })
   expect(performance.now() - began).toBeLessThan(PATIENCE.callMs)
 })
 
-it('a call that takes longer succeeds as long as the engine answers others, up to a limit', async () => {
+it('a slow engine call may continue while the engine answers pings, up to a time limit', async () => {
   const docker = await engine((path, response) => {
     if (path === '/volumes') setTimeout(() => response.end('{"Volumes":[]}'), 4 * PATIENCE.pingMs)
   })
@@ -48,12 +51,12 @@ it('a call that takes longer succeeds as long as the engine answers others, up t
   await expect(docker.listNetworks()).rejects.toMatchObject(SILENT)
 })
 
-it('an answer that stops halfway is none', async () => {
+it('an engine call fails if its response stops halfway', async () => {
   const docker = await engine((_, response) => response.write('[{'))
   await expect(docker.listContainers()).rejects.toMatchObject(SILENT)
 })
 
-it('a log may take longer than a call if it continues, and breaks when it stops', async () => {
+it('a log stream may outlast the call timeout while data flows, and fails when it stalls', async () => {
   const lines = 2 * (PATIENCE.callMs / PATIENCE.pingMs)
   const docker = await engine(async (path, response) => {
     for (let i = 1; i <= lines; i++) {
@@ -66,7 +69,7 @@ it('a log may take longer than a call if it continues, and breaks when it stops'
   await expect(lastLogLines(docker.getContainer('cut'), 100)).rejects.toMatchObject(SILENT)
 })
 
-it('the output of a command breaks when it stops; the end of a container may be waited for as long as it takes', async () => {
+it('a command’s output stream fails when it stalls, but waiting for a container’s exit has no time limit', async () => {
   const docker = await engine((path, response) => {
     if (path.endsWith('/exec')) response.writeHead(201).end('{"Id":"x"}')
     else if (path.endsWith('/start')) response.writeHead(200).write(frame('begun\n'))
@@ -76,14 +79,14 @@ it('the output of a command breaks when it stops; the end of a container may be 
   expect(await docker.getContainer('n1').wait()).toEqual({ StatusCode: 7 })
 })
 
-it('a connection with an open stdin may be silent forever', async () => {
+it('an engine connection with an open stdin may stay idle indefinitely', async () => {
   const docker = await engine((_, response) => response.writeHead(200).flushHeaders(), { dead: true })
   const stream = await docker.getContainer('n1').attach({ stream: true, stdin: true, stdout: true })
   await later(3 * PATIENCE.callMs)
   expect(stream.writable).toBe(true)
 })
 
-it('work of another client is given up when the engine is dead', async () => {
+it('work that uses a different engine client is abandoned when the engine stops answering pings', async () => {
   const docker = await engine(hang, { dead: true })
   const work = whileAnswering(docker, 'start n1', new Promise(() => {}), PATIENCE)
   await expect(work).rejects.toMatchObject({ ...SILENT, message: /start n1/ })

@@ -22,7 +22,7 @@ function configWith(Host: string): string {
 afterEach(() => vi.unstubAllEnvs())
 
 describe('a docker context', () => {
-  it('names the engine and its certificates, unless a variable names another', () => {
+  it('selects the engine and its certificates, unless an environment variable selects another engine', () => {
     const DOCKER_CONFIG = configWith('tcp://127.0.0.1:2376')
     const DOCKER_CERT_PATH = join(DOCKER_CONFIG, 'contexts/tls', ID, 'docker')
     mkdirSync(DOCKER_CERT_PATH, { recursive: true })
@@ -36,7 +36,7 @@ describe('a docker context', () => {
     expect(() => contextVariables({ DOCKER_CONFIG, DOCKER_CONTEXT: 'other' })).toThrow("the docker context 'other'")
   })
 
-  it('that DOCKER_CONTEXT misspells fails a test, and does not skip it', async () => {
+  it('that is misspelt in DOCKER_CONTEXT makes a container test fail instead of being skipped', async () => {
     const variables = {
       DOCKER_HOST: '',
       DOCKER_CONTEXT: 'typo',
@@ -47,7 +47,7 @@ describe('a docker context', () => {
     await expect(skipWithoutEngine(systemNamed('etcd'), () => {})).rejects.toMatchObject({ code: 'BAD_CONTEXT' })
   })
 
-  it('with ssh connects through that program, and shows its error', async () => {
+  it('with an ssh address connects through the ssh program, and reports that program’s error', async () => {
     const folder = configWith('ssh://me@127.0.0.1:9/run/e.sock')
     writeFileSync(join(folder, 'ssh'), '#!/bin/sh\necho "$@" >&2\nexit 255\n', { mode: 0o755 })
     const variables = {

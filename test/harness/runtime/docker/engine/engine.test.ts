@@ -4,7 +4,7 @@ import { connectEngine } from '../../../../../harness/runtime/docker/engine/engi
 afterEach(() => vi.unstubAllEnvs())
 
 it.each(['unix:///no/such/docker.sock', 'tcp://127.0.0.1:1'])(
-  'no engine at %s is an error that says how to get one in two lines',
+  'a missing engine at %s gives an error with a two-line hint on how to get one',
   async (dockerHost) => {
     vi.stubEnv('DOCKER_HOST', dockerHost)
     const error = await connectEngine().catch((reason: unknown) => reason)

@@ -1,4 +1,4 @@
-/** A signal while the files of an image are being made on this machine. */
+/** Tests a signal that arrives while an image's prepare script is running. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
@@ -12,7 +12,7 @@ import { temporaryFolder } from '../../../../support/ordeal-command.ts'
 const sourceOf = (file: string) =>
   JSON.stringify(new URL(`../../../../harness/runtime/docker/${file}`, import.meta.url).href)
 
-it('ends the script and all that it started, and removes its folder', async () => {
+it('SIGTERM during an image build ends the prepare script and its children, and removes the temporary folder', async () => {
   const folder = temporaryFolder()
   const [recipe, temporary, pids] = ['recipe', 'temporary', 'pids'].map((name) => join(folder, name)) as [
     string,
@@ -21,7 +21,7 @@ it('ends the script and all that it started, and removes its folder', async () =
   ]
   mkdirSync(recipe)
   mkdirSync(temporary)
-  // What it started continues writing, as a compiler or a download does.
+  // The script's child keeps writing files, as a compiler or a download does.
   const writes = `while true; do mkdir -p "$2/more"; date > "$2/more/file"; done`
   writeFileSync(join(recipe, 'prepare'), `(${writes}) & echo $! > ${pids}; echo $$ >> ${pids}; echo begun; wait`)
   const socketPath = join(folder, 'engine.sock')
@@ -42,16 +42,16 @@ it('ends the script and all that it started, and removes its folder', async () =
       prepare: { script: 'prepare', tools: [] },
     }
     await buildImage(docker, recipe, { onProgress: (line) => console.log(line) })`
-  const words = ['--conditions=ordeal-source', '--input-type=module-typescript', '-e', program]
-  const child = spawn(process.execPath, words, { cwd: packageRoot(), env: { ...process.env, TMPDIR: temporary } })
+  const args = ['--conditions=ordeal-source', '--input-type=module-typescript', '-e', program]
+  const child = spawn(process.execPath, args, { cwd: packageRoot(), env: { ...process.env, TMPDIR: temporary } })
   onTestFinished(() => void child.kill('SIGKILL'))
-  let said = ''
-  for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (said += String(text)))
-  await expect.poll(() => said, { timeout: 30_000 }).toContain('begun')
+  let output = ''
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (output += String(text)))
+  await expect.poll(() => output, { timeout: 30_000 }).toContain('begun')
   const running = readFileSync(pids, 'utf8').trim().split('\n').map(Number)
   expect(running.map((pid) => lookAt(pid) !== 'none')).toEqual([true, true])
   child.kill('SIGTERM')
-  expect(await once(child, 'exit'), said).toEqual([143, null])
+  expect(await once(child, 'exit'), output).toEqual([143, null])
   expect(running.map(lookAt)).toEqual(['none', 'none'])
   expect(existsSync(temporary) && readdirSync(temporary)).toEqual([])
 })

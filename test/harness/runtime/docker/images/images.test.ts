@@ -6,7 +6,7 @@ import { LINKS_IMAGE } from '../../../../../harness/runtime/docker/images/links-
 import { etcd } from '../../../../../systems/etcd/system.ts'
 import { rabbitmq } from '../../../../../systems/rabbitmq/system.ts'
 
-/** An engine that holds no image. */
+/** A fake engine that has no images. */
 const EMPTY = {
   getImage: () => ({ inspect: () => Promise.reject(Object.assign(new Error('no such image'), { statusCode: 404 })) }),
 } as unknown as Docker
@@ -18,6 +18,6 @@ it.each([
   ['ordeal/etcd:none', 'build it first: ordeal images build etcd'],
   ['mine:1', 'get it first: docker pull mine:1'],
   ['sha256:0123', 'somebody removed it just after it was built: run the command again'],
-])('a missing image %s comes with the command that gets this very one', async (tag, hint) => {
+])('the error for the missing image %s gives the command that gets exactly that image', async (tag, hint) => {
   await expect(requireImage(EMPTY, tag)).rejects.toMatchObject({ code: 'IMAGE_MISSING', hint })
 })

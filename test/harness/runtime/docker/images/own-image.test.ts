@@ -7,7 +7,10 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import { ownImage } from '../../../../../harness/runtime/docker/images/own-image.ts'
 import { temporaryFolder } from '../../../../support/ordeal-command.ts'
 
-/** An engine that builds: the id of an image is made from the code in it, and each tag names the newest. */
+/**
+ * Starts a fake engine that builds images. An image's id derives from its content, and each tag points to the newest
+ * build.
+ */
 async function buildingEngine() {
   const ids = new Map<string, string>()
   const archives: string[] = []
@@ -38,7 +41,7 @@ function branch(name: string): string {
   return join(folder, 'Dockerfile')
 }
 
-it('gives each of two branches the image that was built from it, though both have one tag', async () => {
+it('two branches that share an image tag each get the image that was built from their own code', async () => {
   const { ids, archives } = await buildingEngine()
   const build = (name: string) => ownImage({ name: 'mykv', ownImage: { dockerfile: branch(name) } }, () => {})
   const [a, b] = [await build('a'), await build('b')]
@@ -50,7 +53,7 @@ it('gives each of two branches the image that was built from it, though both hav
   expect(archives[0]).toContain('FROM scratch\nLABEL ordeal.image=mykv\nLABEL code="branch a"\n')
 })
 
-it('sends a link to a folder, and not what is below it', async () => {
+it('a build context includes a symlink to a folder, but not the files below the symlink', async () => {
   const { archives } = await buildingEngine()
   const dockerfile = branch('a')
   const runs = join(dirname(dockerfile), 'runs')

@@ -3,7 +3,7 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import { findUnusedImages, labelStages } from '../../../../../harness/runtime/docker/images/unused-images.ts'
 import { FakeEngine } from '../../../../support/fake-engine.ts'
 
-it('labels every stage of a Dockerfile, so that what a build leaves is known as ours', () => {
+it('every stage of a Dockerfile is labelled, so that leftover build stages are recognised as ordeal’s', () => {
   const dockerfile = [
     'ARG BASE',
     'FROM ${BASE} AS build',
@@ -27,11 +27,11 @@ it.each([
   ['FROM a \\\n# why\n  AS b\nRUN c', 'FROM a \\\n# why\n  AS b\nLABEL ordeal.image=x\nRUN c'],
   ['RUN a \\\n# why\nFROM b', 'RUN a \\\n# why\nFROM b'],
   ['# escape=`\nRUN a `\nFROM b', '# escape=`\nRUN a `\nFROM b'],
-])('labels no line within an instruction: %j', (dockerfile, labelled) => {
+])('no label is inserted inside a multi-line Dockerfile instruction: %j', (dockerfile, labelled) => {
   expect(labelStages(dockerfile, 'x')).toBe(labelled)
 })
 
-it('finds what was built from a Dockerfile of the user, also after a newer build took the tag', async () => {
+it('unused images built from a user’s Dockerfile are found even after a newer build took their tag', async () => {
   const engine = new FakeEngine()
   const labels = { 'ordeal.image': 'mykv' }
   engine.images = [

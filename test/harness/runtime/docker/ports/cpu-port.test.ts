@@ -6,8 +6,8 @@ const counted = (total_usage: number, throttled_periods: number) => ({
   throttling_data: { throttled_periods },
 })
 
-describe('what a server used of a processor', () => {
-  it('is what it used between the two counts of the engine', () => {
+describe('a server’s CPU usage', () => {
+  it('is computed from the difference between the engine’s two samples', () => {
     const stats = {
       preread: '2026-01-01T00:00:00.000Z',
       read: '2026-01-01T00:00:01.000Z',
@@ -17,7 +17,7 @@ describe('what a server used of a processor', () => {
     expect(usage(stats)).toEqual({ usedPercent: 5.2, throttledPeriods: 9 })
   })
 
-  it('cannot be counted where it does not run, or was started between', () => {
+  it('cannot be measured if the server is not running or restarted between the samples', () => {
     const dead = { preread: '0001-01-01T00:00:00Z', read: '0001-01-01T00:00:00Z', precpu_stats: {}, cpu_stats: {} }
     expect(usage(dead)).toEqual({ usedPercent: 'not counted', throttledPeriods: 0 })
     const started = { ...dead, preread: '2026-01-01T00:00:00Z', read: '2026-01-01T00:00:01Z' }
@@ -27,7 +27,7 @@ describe('what a server used of a processor', () => {
     })
   })
 
-  it('speaks against a squeeze if it is more than that, or may be', () => {
+  it('leaves a CPU limit unconfirmed if the usage or the quota exceeds it, or the usage is unknown', () => {
     expect(objections({ allowedPercent: 5, usedPercent: 5.4, throttledPeriods: 9 }, 5)).toEqual([])
     expect(objections({ allowedPercent: 5, usedPercent: 0, throttledPeriods: 0 }, 10)).toEqual([])
     expect(objections({ allowedPercent: 10, usedPercent: 9, throttledPeriods: 9 }, 5)).toHaveLength(2)

@@ -18,24 +18,24 @@ const stateOf = (before: Partial<LinkCount>, after: Partial<LinkCount>) =>
     .get('n2')
     ?.get('n1')
 
-describe('what the proxy’s counters say of a link', () => {
-  it('is open where a probe got through, cut where it was dropped, silent where none came', () => {
+describe('a link’s state according to the proxy’s counters', () => {
+  it('is open if a probe got through, cut if it was dropped, and silent if none came', () => {
     expect(stateOf({}, { probesDelivered: 1 })).toBe('open')
     expect(stateOf({}, { probesCut: 1 })).toBe('cut')
     expect(stateOf({}, {})).toBe('silent')
   })
 
-  it('counts only what came since', () => {
+  it('depends only on probes since the previous reading', () => {
     expect(stateOf({ probesDelivered: 5, probesCut: 2 }, { probesDelivered: 5, probesCut: 3 })).toBe('cut')
     expect(stateOf({ probesDelivered: 5 }, { probesDelivered: 5 })).toBe('silent')
   })
 
-  it('is not cut while messages get through, whatever became of the probe', () => {
+  it('is not cut while real messages get through, even if the probe was dropped', () => {
     expect(stateOf({ delivered: 7 }, { delivered: 8, probesCut: 1 })).toBe('open')
     expect(stateOf({ delivered: 7 }, { delivered: 7, probesCut: 1 })).toBe('cut')
   })
 
-  it('judged as packets are: the cut pair and no other', () => {
+  it('confirms a partition only if exactly the requested direction is cut', () => {
     const states = statesSince(
       NAMES,
       [],

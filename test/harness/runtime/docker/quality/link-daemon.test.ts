@@ -2,7 +2,7 @@ import { Duplex } from 'node:stream'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { type DaemonNode, LinkDaemon } from '../../../../../harness/runtime/docker/quality/link-daemon.ts'
 
-/** The engine's frame of stdout. */
+/** Encodes text as a stdout frame of the engine's stream format. */
 function frame(text: string): Buffer {
   const header = Buffer.alloc(8)
   header[0] = 1
@@ -10,17 +10,17 @@ function frame(text: string): Buffer {
   return Buffer.concat([header, Buffer.from(text)])
 }
 
-/** Its streams are made by `open`, one a start. */
+/** Returns a link daemon whose stream comes from `open`, which is called at each start. */
 function daemonOver(open: () => Duplex): LinkDaemon {
   const helper = { exec: async () => ({ start: async () => open() }) }
   return new LinkDaemon({ name: 'n1', address: '198.19.0.11', helper } as unknown as DaemonNode)
 }
 
-function streamThat(hears: (line: string, stream: Duplex) => void): Duplex {
+function streamThat(onLine: (line: string, stream: Duplex) => void): Duplex {
   const stream: Duplex = new Duplex({
     read() {},
     write(line, _, done) {
-      hears(String(line), stream)
+      onLine(String(line), stream)
       done()
     },
   })
@@ -32,7 +32,7 @@ afterEach(() => {
 })
 
 describe('a link daemon', () => {
-  it('answers line by line, and is started anew after it ended', async () => {
+  it('answers commands in order, and is restarted after it has exited', async () => {
     let started = 0
     const daemon = daemonOver(() => {
       started++
@@ -47,7 +47,7 @@ describe('a link daemon', () => {
     expect(started).toBe(2)
   })
 
-  it('that says nothing is given up, and who waits is told', async () => {
+  it('that does not answer times out, and the waiting caller gets an error', async () => {
     vi.useFakeTimers()
     const daemon = daemonOver(() => streamThat(() => {}))
     const refused = expect(daemon.ask('counters')).rejects.toThrow("n1: it did not answer 'counters' in 20 s")

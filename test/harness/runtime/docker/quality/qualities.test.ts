@@ -6,8 +6,8 @@ import { everyPair, qualityLine, qualityOf } from '../../../../../harness/runtim
 
 const GOOD: LinkQuality = { lossPpm: 0, duplicatePpm: 0, reorderPpm: 0, reorderUs: 0, delayUs: 0, clogged: false }
 
-describe('qualities in force', () => {
-  it('are those of all faults that name the pair in this direction', () => {
+describe('link degradations', () => {
+  it('combine all faults that name the link in that direction', () => {
     const slow = { links: { n1: ['n2'] }, quality: { ...GOOD, delayUs: 100 } }
     const lossy = { links: { n1: ['n2', 'n3'] }, quality: { ...GOOD, lossPpm: 7 } }
     expect(qualityOf([slow, lossy], { from: 'n2', to: 'n1' })).toEqual({ ...GOOD, delayUs: 100, lossPpm: 7 })
@@ -15,7 +15,7 @@ describe('qualities in force', () => {
     expect(qualityOf([slow, lossy], { from: 'n1', to: 'n2' })).toBeUndefined()
   })
 
-  it('are told to the receiver by the address of the sender', () => {
+  it('are sent to the receiver’s daemon as a command with the sender’s address', () => {
     const quality = { ...GOOD, reorderPpm: 1, reorderUs: 2, delayUs: 3, jitterUs: 4, clogged: true }
     expect(qualityLine('198.19.0.12', quality)).toBe(
       'set 198.19.0.12 loss=0 duplicate=0 reorder=1 reorder_us=2 delay_us=3 jitter_us=4 clogged=1',
@@ -23,12 +23,12 @@ describe('qualities in force', () => {
     expect(qualityLine('198.19.0.12', undefined)).toBe('reset 198.19.0.12')
   })
 
-  it('concern every directed pair of different nodes', () => {
+  it('apply to every directed pair of different nodes', () => {
     expect(everyPair(['a', 'b', 'c'])).toHaveLength(6)
     expect(everyPair(['a'])).toEqual([])
   })
 
-  it('are probed by as many datagrams to each peer as it takes to see them', () => {
+  it('are measured with a probe command that has a separate count for each peer', () => {
     const sending = { port: 10, intervalUs: 200, bytes: 64 }
     const to = [
       { address: '198.19.0.12', count: 50 },
@@ -38,12 +38,12 @@ describe('qualities in force', () => {
   })
 })
 
-describe('what the kernel lacks', () => {
-  it('is nothing where both were made', () => {
+describe('the test of kernel support for link faults', () => {
+  it('reports no problem if both the packet queue and the traffic class could be created', () => {
     expect(readRefusals('{}\n{"tc":0}\n')).toEqual({})
   })
 
-  it('is told apart, and unknown where nothing was tried', () => {
+  it('reports a missing packet queue and a missing traffic class separately, and nothing if it did not run', () => {
     expect(readRefusals('{"error":"no queue"}\n{"tc":0}\n')).toEqual({ quality: expect.stringContaining('no queue') })
     expect(readRefusals('{}\n{"tc":2}\n')).toEqual({ rate: expect.stringContaining('sch_htb') })
     expect(readRefusals('')).toEqual({})

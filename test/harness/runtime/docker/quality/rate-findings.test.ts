@@ -4,7 +4,7 @@ import { rateFigures, rateObjections } from '../../../../../harness/runtime/dock
 
 const MBIT = 1_000_000
 const FRAME_BITS = 9_936
-/** 81 probes at 1 Mbit/s, of which each waits a little longer than the one before. */
+/** The arrivals of 81 probes at 1 Mbit/s, each of which waited a little longer than the previous one. */
 const PACED: Arrivals = {
   received: 81,
   duplicates: 0,
@@ -22,21 +22,21 @@ function found(arrivals: Arrivals | undefined, heldBack = 100) {
   return rateObjections(figures, MBIT)
 }
 
-describe('a limited link', () => {
-  it('is in force where probes arrive no faster, and impugned where they do', () => {
+describe('a bandwidth limit', () => {
+  it('is confirmed if probes arrive no faster than the limit, and not confirmed if they do', () => {
     expect(found(PACED)).toEqual([])
     expect(found({ ...PACED, spanUs: 400_000, maxUs: 100 })).toEqual(['n1 -> n2 carries 1987101 bit/s'])
   })
 
-  it('is in force where a busy receiver read the first half late and all at once', () => {
+  it('is confirmed even if a busy receiver read the first half of the probes late and all at once', () => {
     expect(found({ ...PACED, spanUs: 400_000, maxUs: 400_100 })).toEqual([])
   })
 
-  it('is in force where another fault keeps back all that the limit lets through', () => {
+  it('is confirmed even if another fault holds back all probes that passed the limit', () => {
     expect(found(undefined)).toEqual([])
   })
 
-  it('is impugned where its class held nothing back, or is not there', () => {
+  it('is not confirmed if its traffic class held nothing back or does not exist', () => {
     expect(found(PACED, 0)).toEqual(['n1 -> n2 held nothing back'])
     const without = { link: 'n1 -> n2', before: undefined, after: undefined, arrivals: PACED }
     expect(rateObjections(rateFigures(without, FRAME_BITS), MBIT)).toEqual(['n1 -> n2 held nothing back'])

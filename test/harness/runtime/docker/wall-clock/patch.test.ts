@@ -1,4 +1,4 @@
-/** Patches planned for an image made up here, and for the vDSO that this machine's kernel gives every process. */
+/** Tests the planning of clock patches on a synthetic vDSO image. */
 import { describe, expect, it } from 'vitest'
 import { STUB } from '../../../../../harness/runtime/docker/wall-clock/control-block.ts'
 import { functionsOf, paddingOf } from '../../../../../harness/runtime/docker/wall-clock/elf.ts'
@@ -19,18 +19,18 @@ function written(image: Buffer, writes: readonly Write[]): Buffer {
 }
 
 describe('the functions of a vDSO', () => {
-  it.each([true, false])('are found by name; with a hash table: %s', (hash) => {
+  it.each([true, false])('are found by name (with a hash table: %s)', (hash) => {
     expect(Object.fromEntries(functionsOf(sampleVdso({ hash })))).toMatchObject(SAMPLE_FUNCTIONS)
   })
 
-  it('are looked for in x86_64 images alone', () => {
+  it('are read only from x86_64 ELF images', () => {
     const image = sampleVdso()
     image.writeUInt16LE(183, 18)
     expect(() => functionsOf(image)).toThrow(expect.objectContaining({ code: 'NO_VDSO' }))
     expect(() => functionsOf(Buffer.alloc(4096))).toThrow(expect.objectContaining({ code: 'NO_VDSO' }))
   })
 
-  it('leave room behind them, on a line of its own', () => {
+  it('are followed by usable padding that starts on a cache line boundary', () => {
     const image = Buffer.alloc(1024)
     image[70] = 1
     expect(paddingOf(image, 896)).toBe(128)
@@ -38,8 +38,8 @@ describe('the functions of a vDSO', () => {
   })
 })
 
-describe('a patch', () => {
-  it('puts the stub behind the image and a jump to it at each function, and nothing else', () => {
+describe('a vDSO patch', () => {
+  it('changes only the padding, where the stub goes, and a jump at the start of each clock function', () => {
     const image = sampleVdso()
     const { stub, hooks } = planPatch(image)
     expect(hooks.map(({ at }) => at)).toEqual(Object.values(SAMPLE_FUNCTIONS))
@@ -52,7 +52,7 @@ describe('a patch', () => {
     expect(CLOCK_AT + 5 + after.readInt32LE(CLOCK_AT + 1)).toBe(stub.at + 0x100)
   })
 
-  it('is found again in what was patched, and undone', () => {
+  it('can be recognised in a patched image and undone', () => {
     const image = sampleVdso()
     const patch = planPatch(image)
     expect(presentPatch(image)).toBeUndefined()
@@ -61,21 +61,22 @@ describe('a patch', () => {
     expect(written(image, found?.undo ?? [])).toEqual(image)
   })
 
-  it('calls the original where it can be moved, else the kernel', () => {
+  it('calls the original function if its prologue can be relocated, and otherwise makes a system call', () => {
     const { stub } = planPatch(sampleVdso())
     const moved = stub.bytes.subarray(0x2c0, 0x2e0)
     expect(moved.subarray(0, 6).toString('hex')).toBe('554889e54154')
-    // gettimeofday of the sample begins with a call, which is not moved: mov eax, 96; syscall; ret.
+    // The sample's gettimeofday begins with a call, which cannot be relocated. So the stub keeps "mov eax, 96; syscall;
+    // ret".
     expect(stub.bytes.subarray(0x2e0, 0x2e8).toString('hex')).toBe('b8600000000f05c3')
   })
 
-  it('knows where no thread may stand while it is written', () => {
+  it('identifies the offsets at which a stopped thread would be inside a hook’s jump', () => {
     const patch = planPatch(sampleVdso())
     const inside = [0, 1, 4, 5].map((ahead) => isInsideHook(patch, CLOCK_AT + ahead))
     expect(inside).toEqual([false, true, true, false])
   })
 
-  it('is refused where there is no room, or no clock to read', () => {
+  it('is refused if the image has no room for the stub or no clock function', () => {
     expect(() => planPatch(sampleVdso().subarray(0, 0x780))).toThrow(expect.objectContaining({ code: 'NO_VDSO' }))
     const without = sampleVdso({ functions: { __vdso_getcpu: 0x400 } })
     expect(() => planPatch(without)).toThrow(expect.objectContaining({ code: 'NO_VDSO' }))

@@ -1,4 +1,4 @@
-/** A running process of our own, whose wall clock is skewed: what it reads itself is what counts. */
+/** Skews the wall clock of a real child process, and checks the time that the child itself reads. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
@@ -11,9 +11,9 @@ const refusal = wallClockRefusal()
 const describeWhere = refusal === undefined ? describe : describe.skip
 const because = refusal === undefined ? '' : ` (skipped: ${refusal})`
 
-/** Answers every line with its wall clock and its monotonic clock, in milliseconds. */
+/** The child answers each input line with its wall clock and its monotonic clock, in milliseconds. */
 const PROGRAM = 'process.stdin.on("data", () => console.log(`${Date.now()} ${performance.now()}`))'
-/** Between the child's reading and ours. */
+/** The tolerance for the delay between the child's clock reading and the test's own. */
 const MEANWHILE_MS = 2_000
 const HOUR_MS = 3_600_000
 
@@ -31,7 +31,7 @@ describeWhere(`the wall clock of a process${because}`, () => {
       return line.split(' ').map(Number)
     }
     await readings()
-    /** How far its clocks are from ours, in milliseconds. */
+    /** Returns how far the child's wall clock is ahead of the test's, in milliseconds. */
     const aheadMs = async () => ((await readings())[0] ?? Number.NaN) - Date.now()
     return { pid: started.pid ?? 0, child: started, readings, aheadMs }
   }
@@ -46,7 +46,7 @@ describeWhere(`the wall clock of a process${because}`, () => {
   const expectAbout = (foundMs: number, wantedMs: number) =>
     expect(Math.abs(foundMs - wantedMs)).toBeLessThan(MEANWHILE_MS)
 
-  it('shows true time once it is patched, what it is set to at once, and true time again in the end', async () => {
+  it('shows true time after patching, each new offset immediately, and true time again after reverting', async () => {
     const { pid, aheadMs } = await start()
     const clock = ProcessClock.open(pid)
     expectAbout(await aheadMs(), 0)
@@ -61,7 +61,7 @@ describeWhere(`the wall clock of a process${because}`, () => {
     clock.close()
   })
 
-  it('runs fast by a rate, counted from when it began', async () => {
+  it('drifts at the requested rate, counted from when the drift began', async () => {
     const { pid, aheadMs } = await start()
     const clock = ProcessClock.open(pid)
     const nowUs = Date.now() * 1_000
@@ -71,7 +71,7 @@ describeWhere(`the wall clock of a process${because}`, () => {
     clock.close()
   })
 
-  it('is left alone where the monotonic clock is skewed', async () => {
+  it('is unaffected when only the monotonic clock is skewed', async () => {
     const { pid, readings, aheadMs } = await start()
     const [, before = 0] = await readings()
     const clock = ProcessClock.open(pid)
@@ -82,7 +82,7 @@ describeWhere(`the wall clock of a process${because}`, () => {
     clock.close()
   })
 
-  it('leaves the monotonic clock alone', async () => {
+  it('can be skewed without affecting the monotonic clock', async () => {
     const { pid, readings } = await start()
     const [, before = 0] = await readings()
     const clock = ProcessClock.open(pid)
@@ -93,7 +93,7 @@ describeWhere(`the wall clock of a process${because}`, () => {
     clock.close()
   })
 
-  it('is taken over where it was skewed before, by a harness that died', async () => {
+  it('can be taken over and restored after a harness that skewed it has died', async () => {
     const { pid, aheadMs } = await start()
     const first = ProcessClock.open(pid)
     set(first, HOUR_MS)
@@ -108,7 +108,7 @@ describeWhere(`the wall clock of a process${because}`, () => {
     third.close()
   })
 
-  it('is that of this process alone', async () => {
+  it('is skewed without affecting other processes', async () => {
     const [one, other] = [await start(), await start()]
     const clock = ProcessClock.open(one.pid)
     set(clock, HOUR_MS)
@@ -119,7 +119,7 @@ describeWhere(`the wall clock of a process${because}`, () => {
     one.child.kill('SIGKILL')
   })
 
-  it('ends with it', async () => {
+  it('is reported as gone once the process has exited', async () => {
     const started = await start()
     const clock = ProcessClock.open(started.pid)
     expect(clock.isLive()).toBe(true)

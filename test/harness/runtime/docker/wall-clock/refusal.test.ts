@@ -1,4 +1,4 @@
-/** What a person is told where wall clocks cannot be skewed. */
+/** Tests the explanation that the user gets when wall clocks cannot be skewed. */
 import { describe, expect, it } from 'vitest'
 import { EnvironmentError } from '../../../../../harness/core/errors.ts'
 import { type ProbedMachine, probe } from '../../../../../harness/runtime/docker/wall-clock/probe.ts'
@@ -15,22 +15,22 @@ const failing = (code: string) => () => {
   throw Object.assign(new Error(`${code}: refused`), { code })
 }
 
-describe('a machine where wall clocks', () => {
-  it('can be skewed', () => {
+describe('the test of whether this machine can skew wall clocks', () => {
+  it('passes on x86_64 Linux with a local engine and the required capabilities', () => {
     expect(probe(ABLE)).toBeUndefined()
     expect(probe({ ...ABLE, dockerHost: 'unix:///run/docker.sock' })).toBeUndefined()
   })
 
   it.each<[string, Partial<ProbedMachine>, RegExp]>([
-    ['run elsewhere', { platform: 'darwin' }, /Linux alone.*darwin/],
-    ['are read by other instructions', { architecture: 'arm64' }, /x86_64 alone.*arm64/],
-    ['are those of another machine', { dockerHost: 'tcp://engine:2376' }, /the engine is at tcp:\/\/engine:2376/],
-    ['are not ours to write', { capabilities: 1n << 1n }, /run as root \(CAP_KILL, CAP_SYS_PTRACE\)/],
-    ['are kept by the kernel', { tryOut: failing('EIO') }, /the kernel refuses.*proc_mem\.force_override/],
-    ['are kept by a security module', { tryOut: failing('EACCES') }, /not ours to write: run as root/],
-    ['are kept by a user namespace', { tryOut: failing('EPERM') }, /not ours to write: run as root/],
+    ['the platform is not Linux', { platform: 'darwin' }, /Linux alone.*darwin/],
+    ['the architecture is not x86_64', { architecture: 'arm64' }, /x86_64 alone.*arm64/],
+    ['the engine is remote', { dockerHost: 'tcp://engine:2376' }, /the engine is at tcp:\/\/engine:2376/],
+    ['capabilities are missing', { capabilities: 1n << 1n }, /run as root \(CAP_KILL, CAP_SYS_PTRACE\)/],
+    ['the kernel forbids the write', { tryOut: failing('EIO') }, /the kernel refuses.*proc_mem\.force_override/],
+    ['a security module forbids the write', { tryOut: failing('EACCES') }, /not ours to write: run as root/],
+    ['a user namespace forbids the write', { tryOut: failing('EPERM') }, /not ours to write: run as root/],
     [
-      'have no room for a stub',
+      'the vDSO has no room for the stub',
       {
         tryOut: () => {
           throw new EnvironmentError('NO_VDSO', 'its vDSO has no room left behind it')
@@ -38,7 +38,7 @@ describe('a machine where wall clocks', () => {
       },
       /no room/,
     ],
-  ])('%s', (_, part, words) => {
-    expect(probe({ ...ABLE, ...part })).toMatch(words)
+  ])('explains the refusal if %s', (_, part, message) => {
+    expect(probe({ ...ABLE, ...part })).toMatch(message)
   })
 })

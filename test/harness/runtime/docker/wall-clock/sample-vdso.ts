@@ -1,4 +1,4 @@
-/** A vDSO made up for tests: an ELF image with dynamic symbols, functions that do little, and zeros behind them. */
+/** Builds a synthetic vDSO for tests: an ELF image with dynamic symbols, trivial functions and zero padding. */
 
 export const SAMPLE_FUNCTIONS = { __vdso_clock_gettime: 0x400, __vdso_gettimeofday: 0x440, __vdso_time: 0x480 } as const
 
@@ -25,8 +25,8 @@ export function sampleVdso({ hash = true, functions = SAMPLE_FUNCTIONS }: Sample
   image.writeUInt16LE(62, 18)
   u64(32, HEADERS_AT)
   image.writeUInt16LE(2, 56)
-  image.writeUInt32LE(1, HEADERS_AT) // PT_LOAD
-  image.writeUInt32LE(2, HEADERS_AT + 56) // PT_DYNAMIC
+  image.writeUInt32LE(1, HEADERS_AT) // This is the segment type PT_LOAD.
+  image.writeUInt32LE(2, HEADERS_AT + 56) // This is the segment type PT_DYNAMIC.
   u64(HEADERS_AT + 56 + 8, DYNAMIC_AT)
   const names = Object.entries(functions)
   u64(DYNAMIC_AT, 5, STRINGS_AT, 6, SYMBOLS_AT, ...(hash ? [4, HASH_AT] : []), 0, 0)

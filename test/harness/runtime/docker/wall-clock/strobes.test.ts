@@ -3,11 +3,11 @@ import { Strobes } from '../../../../../harness/runtime/docker/wall-clock/strobe
 
 const STROBE = { offsetUs: 1_000, ratePpm: 0, periodUs: 20_000, sinceUs: 5_000_000 }
 
-describe('a strobe', () => {
+describe('a clock strobe', () => {
   beforeEach(() => vi.useFakeTimers({ now: 5_000 }))
   afterEach(() => vi.useRealTimers())
 
-  it('turns at each end of a period, until it ends', () => {
+  it('flips at the end of each period until it is ended', () => {
     const turns: number[] = []
     const strobes = new Strobes()
     strobes.begin(1, STROBE, (atUs) => turns.push(atUs))
@@ -18,7 +18,7 @@ describe('a strobe', () => {
     expect(turns).toHaveLength(3)
   })
 
-  it('leaves out ends that passed while the harness was busy, and keeps its beat', () => {
+  it('skips the flips that it missed while the harness was busy, and stays on its schedule', () => {
     const turns: number[] = []
     const strobes = new Strobes()
     strobes.begin(1, STROBE, (atUs) => {
