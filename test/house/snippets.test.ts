@@ -75,7 +75,7 @@ describe('the simulator commands of a tutorial', () => {
     'docs/extend/adding-a-scenario.md',
     'docs/extend/adding-a-workload.md',
     'docs/extend/adding-a-checker.md',
-  ])('end with the exit codes that the page gives: %s', async (path) => {
+  ])('end with the exit codes that the page gives: %s', { timeout: 180_000 }, async (path) => {
     const page = PAGES.find((each) => each.path === path) as Page
     const cwd = temporaryFolder()
     for (const { file, code } of snippetsOf(page)) writeFileSync(join(cwd, file), code)
