@@ -1,6 +1,6 @@
 /**
- * `npm run docs`: writes docs/generated/, pages scriptCase from the registries, and removes pages that are no more.
- * Reads the sources as harness/cli/ordeal.js does, so it needs no build.
+ * `npm run docs` writes the pages of docs/generated/ and removes obsolete ones. Like harness/cli/ordeal.js, it loads
+ * the sources directly, so it needs no build.
  */
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { registerHooks } from 'node:module'

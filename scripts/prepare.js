@@ -1,11 +1,13 @@
 /**
- * Makes this folder ready: packages, a container engine, and with --images the images of clusters and a browser. Runs before
- * `npm start` and `npm test`; each step is left out when its result is there. Plain JavaScript that any Node from 18 on
- * reads, with built-in modules alone, since it runs before anything is installed.
+ * Prepares a clone before `npm start` and `npm test`. It installs the packages and finds a container engine. With
+ * --images it also builds the cluster images and installs a browser. Steps that are already done are skipped. The
+ * script runs before anything is installed, so it is plain JavaScript for Node 18 or later and imports only built-in
+ * modules.
  *
- * Without an engine it says so and continues: the simulator needs none. With ORDEAL_CONTAINERS=required it then ends with 3.
- * Outside of this folder it changes the machine only as root and having output so: scripts/engine provides an engine where there
- * is none, unless ORDEAL_HOST_CHANGES=no. Chromium is installed only with ORDEAL_HOST_CHANGES=yes, as in .ci/run.
+ * Without an engine it prints a note and continues, because the simulator needs none. With ORDEAL_CONTAINERS=required
+ * it exits with 3 instead. It changes the machine outside the clone only as root, and announces each change first.
+ * scripts/engine provides a missing engine unless ORDEAL_HOST_CHANGES=no. Chromium is installed only with
+ * ORDEAL_HOST_CHANGES=yes, which .ci/run sets.
  */
 import { spawnSync } from 'node:child_process'
 import { existsSync, statSync } from 'node:fs'
@@ -21,12 +23,12 @@ installPackages()
 if (findEngine() && process.argv.includes('--images')) buildImages()
 if (process.argv.includes('--images')) installBrowser()
 
-/** npm writes node_modules/.package-lock.json last, so a cut-off install is done again. */
+/** npm writes node_modules/.package-lock.json last, so an interrupted installation is repeated. */
 function installPackages() {
   const installedMs = modifiedMs(join(ROOT, 'node_modules', '.package-lock.json'))
   if (installedMs !== undefined && installedMs >= modifiedMs(join(ROOT, 'package-lock.json'))) return
   log('installing packages (npm ci)')
-  // Errors only: npm itself may run on an old Node, and warns of it once for each package.
+  // Only errors are shown, because npm on an old Node would print a warning for every package.
   run('npm', ['ci', '--no-fund', '--no-audit', '--loglevel=error'])
 }
 
@@ -50,8 +52,8 @@ function buildImages() {
 }
 
 /**
- * Chromium for the tests of pages, as root on Debian. Never more than a comfort: where it cannot be had those tests are
- * skipped, and say so. Only the download is cut off after a while, never the installing.
+ * Installs Chromium for the tests of HTML reports, as root on Debian. If that fails, those tests are skipped with a
+ * note. Only the download has a timeout, so that an installation is never interrupted halfway.
  */
 function installBrowser() {
   if (isOnPath('chromium') || process.getuid?.() !== 0 || !isOnPath('apt-get')) return
@@ -68,7 +70,10 @@ function installBrowser() {
   if (!isThere || !aptGet([...install, 'chromium'])) log('no chromium: tests of reports in a browser are skipped')
 }
 
-/** Only the tests of reports need a browser, so it takes a clear yes, in the args that scripts/engine takes. */
+/**
+ * Only the tests of reports need a browser, so installing one requires an explicit yes. scripts/engine accepts the same
+ * values.
+ */
 function mayChangeHost() {
   return /^(yes|true|on|1)$/i.test(process.env.ORDEAL_HOST_CHANGES ?? '')
 }

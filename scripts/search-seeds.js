@@ -1,7 +1,7 @@
 /**
- * Searches the first failing seed of each deliberate defect anew, and writes systems/raft-kv/bugs/first-failing-seeds.ts. Run it
- * when `ordeal bugs` no longer finds what it knows: whatever changes a draw or the simulated world changes the seeds.
- * Usage: npm run seeds   (some minutes on two cores)
+ * `npm run seeds` searches for the first failing seed of each deliberate defect, and rewrites
+ * systems/raft-kv/bugs/first-failing-seeds.ts. Any change to the random draws or to the simulated world changes these
+ * seeds, so run it when `ordeal bugs` fails with the stored ones. It takes some minutes on two cores.
  */
 import { spawnSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'

@@ -1,7 +1,7 @@
 /**
- * `npm start`: the main jobs from one command. On the simulator first, in seconds: a campaign that must be clean, then a
- * deliberate defect that must be found, made as small as it gets, and shown. Then, where an engine answers, a run on each real
- * cluster: etcd, RabbitMQ, Kafka. Prints where the reports are. Exit 0 if and only if everything is as it must be.
+ * `npm start` demonstrates the main uses. On the simulator, it runs a campaign that must be valid, then finds a
+ * deliberate defect and shrinks the failing case. If a container engine is available, it then runs etcd, RabbitMQ and
+ * Kafka once each. It exits with 0 only if every step gives the expected result.
  */
 import { spawnSync } from 'node:child_process'
 import { dirname, join } from 'node:path'
@@ -42,7 +42,7 @@ else {
 
 process.exitCode = failed
 
-/** Runs `ordeal` here; its exit code, the first that is not 0 being that of all. */
+/** Runs `ordeal` and returns its exit code. The first non-zero code becomes the exit code of this script. */
 function ordeal(...args) {
   const shim = join(ROOT, 'harness', 'cli', 'ordeal.js')
   const code = spawnSync(process.execPath, [shim, ...args], { cwd: ROOT, stdio: 'inherit' }).status ?? 1

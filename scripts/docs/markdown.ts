@@ -1,15 +1,12 @@
-/**
- * Markdown for the pages that are printed from the registries.
- * Pure.
- */
+/** Markdown helpers for the pages in docs/generated/. */
 
-/** A table; cells are plain text, made safe here, or made by `code`. */
+/** Returns a Markdown table. The caller must escape each cell with `plain` or `code`. */
 export function markdownTable(head: readonly string[], rows: readonly (readonly string[])[]): string {
   const line = (cells: readonly string[]) => `| ${cells.join(' | ')} |\n`
   return [line(head), `${'|---'.repeat(head.length)}|\n`, ...rows.map(line)].join('')
 }
 
-/** Text as it is: what a table or HTML would take for its own is escaped. */
+/** Escapes the characters that a Markdown table or HTML would interpret. */
 export function plain(text: string): string {
   return text
     .replaceAll('\n', ' ')
@@ -17,7 +14,7 @@ export function plain(text: string): string {
     .replaceAll('<', '&lt;')
 }
 
-/** In the type of code; within a table a bar must be escaped even there. */
+/** Formats the text as inline code. Inside a table, a vertical bar must be escaped even in code. */
 export function code(text: string): string {
   const fence = text.includes('`') ? '``' : '`'
   return `${fence}${text.replaceAll('|', '\\|')}${fence}`

@@ -1,7 +1,6 @@
 /**
- * The pages of docs/generated/, printed from the registries themselves, so that they cannot say what the code does not.
- * `npm run docs` writes them; a house test compares.
- * Pure.
+ * Generates the pages of docs/generated/ from the registries, so that they cannot disagree with the code. `npm run
+ * docs` writes the pages, and a house test checks that they are up to date.
  */
 
 import type { Command } from 'commander'
@@ -29,7 +28,7 @@ import { settingsTable, systemsPage } from './systems-page.ts'
 
 const NOTE = '<!-- Printed from the registries by `npm run docs`; changes here are overwritten. -->\n\n'
 
-/** By file name in docs/generated/. */
+/** Returns the text of each page by its file name in docs/generated/. */
 export function referencePages(): ReadonlyMap<string, string> {
   const pages = Object.entries({
     'bugs.md': bugsPage(),
@@ -156,10 +155,7 @@ function bugsPage(): string {
 
 const COLUMNS = 100
 
-/**
- * The page of commands in docs/generated/: the help of each, as the program itself says it.
- * Runs nothing.
- */
+/** Returns the page that shows the `--help` text of every command. */
 function commandsPage(): string {
   const program = createProgram(() => {})
   const sections = [program, ...commandsIn(program)].map(
@@ -168,7 +164,7 @@ function commandsPage(): string {
   return `# Commands\n\n${sections.join('\n')}`
 }
 
-/** Depth first, in the order of the help; a command that only groups others is left out. */
+/** Lists the commands depth first, in the order of the help. A command that only groups other commands is left out. */
 function commandsIn(command: Command): readonly Command[] {
   return command.commands.flatMap((child) => (child.commands.length > 0 ? commandsIn(child) : [child]))
 }
@@ -177,7 +173,7 @@ function pathOf(command: Command): string {
   return command.parent === null ? command.name() : `${pathOf(command.parent)} ${command.name()}`
 }
 
-/** Of a fixed width, whatever the terminal. */
+/** Returns the command's help at a fixed width, so that the page does not depend on the terminal. */
 function helpOf(command: Command): string {
   const help = command.createHelp()
   help.prepareContext({ helpWidth: COLUMNS })
@@ -191,7 +187,7 @@ function indented(text: string): string {
     .concat('\n')
 }
 
-/** How families take turns, as a section of the page of fault families. Printed from nemesis/intensity.ts. */
+/** Returns the section that describes how fault families are rotated. The figures come from nemesis/intensity.ts. */
 function rotationSection(): string {
   const rows = Object.entries(STYLES).map(([name, { pace, atOnce, outagePercent, isTolerable }]) => [
     code(name),

@@ -1,4 +1,7 @@
-/** The page of rights in docs/generated/: what each kind of container may do and why, and how much of the machine it may take. */
+/**
+ * Generates the page that lists the privileges of each kind of container, the reasons for them, and its resource
+ * limits.
+ */
 import type { ContainerRights, ContainerSpec, ContainerSystem } from '../../harness/contracts/container-system.ts'
 import { resolveSettings } from '../../harness/contracts/options.ts'
 import { isLocal, type System } from '../../harness/contracts/system.ts'
@@ -68,7 +71,7 @@ export function rightsPage(systems: readonly System[]): string {
   ].join('')
 }
 
-/** As started with the default settings. */
+/** Returns the specification of a node's container under the system's default settings. */
 function specOf(system: ContainerSystem): ContainerSpec {
   const node = { name: 'n1', address: '198.19.0.11' }
   return system.container({ run: 'any', nodes: [node], settings: resolveSettings(system.options, {}) }, node)

@@ -1,7 +1,4 @@
-/**
- * The page of systems in docs/generated/: settings, promises with their sources, outcomes with theirs.
- * Pure.
- */
+/** Generates the page that lists each system's settings, guarantees and outcomes, with their sources. */
 import type { OptionTable } from '../../harness/contracts/options.ts'
 import type { System } from '../../harness/contracts/system.ts'
 import { code, codes, markdownTable, plain } from './markdown.ts'

@@ -1,3 +1,3 @@
 #!/bin/sh
-# Stands before the real invoke-rc.d on the PATH of packages that scripts/engine installs, so that they start no service.
+# scripts/engine puts this script before the real invoke-rc.d on the PATH, so that the packages it installs start no service.
 exit 0

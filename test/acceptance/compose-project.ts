@@ -1,7 +1,7 @@
 /**
- * A store of three nodes in a compose project, tested from an empty folder by a client in Python: what
- * docs/guide/test-your-own-system.md promises, with compose itself, built from its Go module. The store is wrong on purpose; with
- * QUORUM=yes it is right. Needs Go, Python and a container engine.
+ * Follows docs/guide/test-your-own-system.md from an empty folder: a Python client tests a three-node store that runs
+ * in a real compose project. The store serves stale reads on purpose, unless QUORUM=yes is set. The cases need Go,
+ * Python and a container engine.
  */
 
 import { execFileSync, spawnSync } from 'node:child_process'
@@ -17,7 +17,7 @@ const EXAMPLE = join(ROOT, 'docs/examples/kv')
 const IMAGE = 'ordeal-acceptance/kv:latest'
 const FIVE_MINUTES_S = 300
 
-/** In the range for tests, beside the networks of ordeal. */
+/** Like ordeal's own networks, the subnet lies in the range that is reserved for benchmarks. */
 const PROJECT = `services:
   kv:
     image: ${IMAGE}
@@ -27,7 +27,7 @@ networks:
   default: { ipam: { config: [{ subnet: 198.19.253.0/24 }] } }
 `
 
-/** The program, built once and kept in Go's own cache folder. */
+/** Returns the path of docker-compose, which is built from its Go module once and then cached under ~/.cache. */
 function composeProgram() {
   const folder = join(homedir(), '.cache', 'ordeal-acceptance', COMPOSE.version)
   const program = join(folder, 'docker-compose')
@@ -40,7 +40,7 @@ function composeProgram() {
   return program
 }
 
-/** The client of the page, word for word. */
+/** Returns the Python client exactly as the guide prints it. */
 function clientOfPage() {
   const page = readFileSync(join(ROOT, 'docs/guide/test-your-own-system.md'), 'utf8')
   return /^```py\n(.*?)^```$/ms.exec(page)[1]

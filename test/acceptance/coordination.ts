@@ -1,4 +1,7 @@
-/** ZooKeeper's reads and ZOOKEEPER-4925, and the writes of a paused leader on ZooKeeper and the Kinesis Client Library. */
+/**
+ * Cases for ZooKeeper's reads, for the bug ZOOKEEPER-4925, and for stale writes by a paused leader in ZooKeeper and in
+ * the Kinesis Client Library.
+ */
 
 import { loadavg } from 'node:os'
 import { ordeal } from './support/ordeal.ts'
@@ -7,7 +10,10 @@ import { anomalyNames, recorded, resultOf, systemArgs } from './support/records.
 const REGISTER = '--workload register --rate 100'
 const PAUSED_LEADER = '--workload leadership --nemesis pause:leader --rate 40'
 
-/** `expected` is `valid`, or the name of an anomaly. In no run may a stale write pass the resource that checks tokens. */
+/**
+ * `expected` is `valid` or the name of an anomaly. In every run, the resource that checks fencing tokens must reject
+ * all stale writes.
+ */
 function runs(image, args, expected, times, least = times) {
   return (out) => {
     const command = `run ${systemArgs(image, out)} ${args}`
@@ -54,7 +60,8 @@ const ZOOKEEPER = 'zookeeper:3.9.5'
 export const CASES = {
   'zookeeper-4925': laggingNodeLeads('zookeeper:3.9.3', 'violated', 8),
   'zookeeper-4925-control': laggingNodeLeads('zookeeper:3.9.4', 'held', 10),
-  // A node behind bad links lags and still answers. One that is cut off soon blocks all its workers in writes.
+  // Degraded links make a follower lag while it still answers reads. A partition would soon block all of its workers in
+  // writes.
   'zookeeper-stale-read': runs(
     ZOOKEEPER,
     '--workload register --set reads=local --nemesis packet:follower --time 40s',

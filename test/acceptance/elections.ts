@@ -1,4 +1,4 @@
-/** Elections: the six simulated algorithms, five real tools, and the locks and leases of etcd. */
+/** Cases for leader election: six simulated algorithms, five real tools, and the locks and leases of etcd. */
 
 import { copyFileSync } from 'node:fs'
 import { loadavg } from 'node:os'
@@ -10,7 +10,7 @@ const TOOLS = ['etcd', 'zookeeper', 'dynamodb', 'kcl', 'patroni']
 const EARLY = 'lease-ended-early'
 const WITHOUT_QUORUM = ['bully', 'ring', 'store-lease']
 
-/** Keeps the table beside the results. */
+/** Runs `ordeal elections`, and copies the Markdown table that it writes into the folder of results. */
 function tableOf(args, name, out) {
   const { status: exit, record, seconds } = recorded(`elections ${args}`, out)
   copyFileSync(join(out, 'runs', 'elections.md'), join(RESULTS, `elections-${name}.md`))
@@ -34,12 +34,15 @@ function real(tools, name, out) {
   const { record, figures } = tableOf(`${tools.join(' ')} --time 60s`, name, out)
   const measured = figures.rows.filter(({ unknown, elections }) => unknown === 0 && elections > 0)
   const violations = record.rows.flatMap((row) => row.violations.map(({ name }) => `${row.system} ${name}`))
-  // etcd's own defect, which the case etcd-leases-paused-leader measures.
+  // Leases that end early are a known bug of etcd, which the case etcd-leases-paused-leader measures.
   const areKnown = violations.every((violation) => violation === `etcd ${EARLY}`)
   return { figures: { ...figures, violations }, met: measured.length === 3 * tools.length && areKnown }
 }
 
-/** Ten runs with one pause each, half with Lock and half with Campaign. In each a stale write must reach the resource. */
+/**
+ * Returns a case of ten runs that each pause the leader once. Five use etcd's Lock and five its Campaign. In every run,
+ * a stale write must reach the resource.
+ */
 function staleHolder(fencing) {
   return (out) => {
     const runs = Array.from({ length: 10 }, (_, i) => {
@@ -50,7 +53,7 @@ function staleHolder(fencing) {
     })
     const arrived = runs.filter(({ stats }) => stats.staleEffectsUnfenced > 0).length
     const accepted = runs.filter(({ anomalies }) => anomalies.some(({ name }) => name === 'stale-effect')).length
-    // etcd's own defect, which the case etcd-leases-paused-leader measures.
+    // Leases that end early are a known bug of etcd, which the case etcd-leases-paused-leader measures.
     const endedEarly = runs.filter(({ anomalies }) => anomalies.map(({ name }) => name).join() === EARLY).length
     const valid = runs.filter(({ verdict }) => verdict === 'valid').length
     return {
@@ -60,7 +63,7 @@ function staleHolder(fencing) {
   }
 }
 
-/** Without `pause`, under which etcd has the defect of the next case. */
+/** This run leaves out the pause fault, because etcd ends leases early when its leader is paused. */
 function leases(out) {
   const { record } = recorded('run --system etcd --workload lease --nemesis kill,partition --time 120s --seed 1', out)
   const { stats } = resultOf(record, 'lease-expiry')

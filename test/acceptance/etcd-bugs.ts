@@ -1,4 +1,7 @@
-/** The table of docs/findings/etcd-bugs.md: each scenario ten times on a release that has its bug, and ten times on one that has the fix. */
+/**
+ * Measures the table of docs/findings/etcd-bugs.md. Each scenario runs ten times on a release with the bug and ten
+ * times on a release with the fix.
+ */
 import { median, rounded } from '../bench/numbers.ts'
 import { ordeal } from './support/ordeal.ts'
 import { buildImages } from './support/records.ts'
@@ -8,7 +11,10 @@ const FOUND_MIN = 8
 const SECONDS_MAX = 60
 const FIXED = '3.5.36'
 
-/** By upstream number. `signs`: the anomalies or refuted facts that identify the bug; a run must show all of them. */
+/**
+ * The keys are etcd's issue numbers. `signs` lists the anomalies or refuted facts that identify the bug, and a run must
+ * show all of them.
+ */
 const BUGS = {
   13766: { scenario: 'crash-during-apply', bad: '3.5.2', signs: ['acknowledged-writes-survive'] },
   14685: { scenario: 'crash-after-defragmentation', bad: '3.5.5', signs: ['revision-continues'] },
@@ -26,7 +32,7 @@ const BUGS = {
   },
 }
 
-/** Seconds are those of the whole command, without the build of its image. */
+/** The measured times cover the whole command, but not the build of the image. */
 function measure({ scenario, signs }, version, out) {
   buildImages([`etcd:${version}`], out)
   const runs = Array.from({ length: RUNS }, () => ordeal(`guarantees ${scenario} --version ${version} --json`, out))

@@ -1,9 +1,12 @@
-/** etcd's two stale linearizable reads, membership changes under faults, and rolling upgrades under faults. */
+/**
+ * Cases for two bugs of etcd that make linearizable reads stale, and for membership changes and rolling upgrades under
+ * faults.
+ */
 
 import { ordeal } from './support/ordeal.ts'
 import { buildImages, faultsIn, recorded } from './support/records.ts'
 
-/** Each run is a command of its own, so its time includes the cluster's start and every further try. */
+/** Each run is a separate command, so its time includes the start of the cluster and every further attempt. */
 function staleRead(scenario, version, outcome, runs = 10) {
   return (out) => {
     buildImages([`etcd:${version}`], out)
@@ -26,7 +29,10 @@ function staleRead(scenario, version, outcome, runs = 10) {
   }
 }
 
-/** Runs the family with kills and partitions. `details`: the measurements of its faults that were in force. */
+/**
+ * Runs the fault family together with kills and partitions. The returned `details` are the measurements of that
+ * family's verified faults.
+ */
 function underFaults(family, args, out) {
   const { record, seconds } = recorded(`run --system etcd --nemesis ${family},kill,partition --rate 200 ${args}`, out)
   const { verdict, results, counts, faults } = record
@@ -44,7 +50,7 @@ function members(seed) {
     const [removed, added, promoted] = ['removed', 'added', 'promoted'].map(
       (kind) => changes.filter((change) => change.startsWith(kind)).length,
     )
-    // Only changes of the voters count.
+    // Only removals and promotions count towards the target, because adding a learner does not change the voters.
     return {
       figures: { ...figures, removed, added, promoted },
       met: figures.verdict === 'valid' && removed + promoted >= 10,
@@ -52,7 +58,7 @@ function members(seed) {
   }
 }
 
-/** All three nodes are upgraded, and all are downgraded again. */
+/** Returns a case in which all three nodes must be upgraded and then downgraded again. */
 function upgrade(from, to) {
   return (out) => {
     buildImages([`etcd:${from}`, `etcd:${to}`], out)

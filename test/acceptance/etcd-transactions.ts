@@ -1,4 +1,6 @@
-/** etcd's transactions over several keys are strictly serializable under all faults. Each seed has another workload. */
+/**
+ * etcd's multi-key transactions must be strictly serializable under all faults. Each case uses a different workload.
+ */
 import { faultsIn, recorded, resultOf } from './support/records.ts'
 
 function underAllFaults(workload, seed) {

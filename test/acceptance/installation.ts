@@ -1,7 +1,7 @@
 /**
- * The package as its users get it: from a tarball or a git URL, in an empty folder outside the project, on each Node that we
- * support. What docs/guide/using-vitest.md and docs/extend/adding-a-nemesis.md tell a reader to do is done, line by line. Needs an engine and npm's
- * registry, from which each Node comes, too.
+ * Installs the package as a user does, from a tarball or a git URL, in an empty folder and on each supported Node. The
+ * cases then follow docs/extend/adding-a-nemesis.md and docs/guide/using-vitest.md line by line. They need a container
+ * engine and npm's registry, which also provides each Node.
  */
 
 import { spawnSync } from 'node:child_process'
@@ -12,7 +12,7 @@ import { currentCommit, ROOT } from './support/ordeal.ts'
 import { faultsIn } from './support/records.ts'
 import { tarball } from './support/tarball.ts'
 
-/** Shown by the simulator in seconds, so that a test must fail with the witness as its message. */
+/** The simulator finds this bug within seconds, so the test must fail with the witness in its message. */
 const BROKEN = `import { scenario } from 'ordeal/vitest'
 const settings = { bug: 'leader-local-read', 'check-quorum': 'off' }
 scenario('breaks', { settings, nemesis: 'partition:leader', nodes: 5, workload: 'set', rate: 200, time: '20s', seed: 3 })
@@ -22,7 +22,7 @@ function onNode(major, packageFor) {
   return (out) => {
     const started = performance.now()
     const source = packageFor(out)
-    const bin = installNode(major, out) // to be the first of PATH
+    const bin = installNode(major, out) // This folder goes first on PATH.
     const folder = join(out, 'app')
     mkdirSync(folder)
     const steps = []
@@ -51,11 +51,14 @@ function gitUrl() {
   return `git+file://${ROOT}#${currentCommit()}`
 }
 
-/** Types a line; `# exit N` says how it must end. Where it installs ordeal, `source` is what npm gets; npx installs nothing. */
+/**
+ * Runs one shell line of a tutorial. A trailing `# exit N` gives the expected exit code. The tutorial's placeholder URL
+ * is replaced by `source`, and npx may not install anything.
+ */
 function type(line, { folder, bin, source, steps }) {
   const wanted = Number(/# exit (\d+)$/.exec(line)?.[1] ?? 0)
   const typed = line.replace('git+file:///path/to/ordeal', source).replace(/^npx /, 'npx --no -- ')
-  // Not what npm told this script about our own project.
+  // The npm_* variables describe ordeal's own project, and must not reach the user's.
   const inherited = Object.entries(process.env).filter(([name]) => !name.startsWith('npm_'))
   const env = { ...Object.fromEntries(inherited), NO_COLOR: '1', PATH: [bin, process.env.PATH].join(delimiter) }
   const options = { cwd: folder, env, encoding: 'utf8', maxBuffer: 1 << 26 }
@@ -64,13 +67,16 @@ function type(line, { folder, bin, source, steps }) {
   return stdout
 }
 
-/** The fences of a page, in order. */
+/** Returns the fenced code blocks of a page in docs/, in order. */
 function blocksOf(page) {
   const text = readFileSync(join(ROOT, 'docs', page), 'utf8')
   return [...text.matchAll(/^```(\w*)\n(.*?)^```$/gms)].map(([, language, code]) => ({ language, code }))
 }
 
-/** One run with the family in force, and one with a family that only seems to be. */
+/**
+ * Follows the tutorial on adding a fault family. Its first run must verify the faults, and its second must notice a
+ * family that has no effect.
+ */
 function followNemesis(reader) {
   const records = []
   for (const { language, code } of blocksOf('extend/adding-a-nemesis.md')) {
@@ -99,11 +105,14 @@ function recordOf(folder) {
   try {
     return JSON.parse(readFileSync(join(folder, 'runs', 'latest', 'record.json'), 'utf8'))
   } catch {
-    return undefined // the line that should have made it is among the failed
+    return undefined // The command that should have written the record is reported as a failed step.
   }
 }
 
-/** The page's scenarios and its history pass; a scenario of a broken system fails with its witness, in at most 15 lines. */
+/**
+ * The tutorial's scenarios and its history must pass. A scenario on a broken system must fail with its witness, in at
+ * most 15 lines.
+ */
 function useVitest(reader) {
   const { version } = JSON.parse(readFileSync(join(ROOT, 'node_modules', 'vitest', 'package.json'), 'utf8'))
   type(`npm install --save-dev vitest@${version}`, reader)
@@ -129,7 +138,7 @@ function useVitest(reader) {
   }
 }
 
-/** What vitest itself reports of each test in these files. */
+/** Runs vitest on the files, and returns the result of each test from vitest's JSON report. */
 function testsOf(files, exit, reader) {
   const report = join(reader.folder, 'tests.json')
   rmSync(report, { force: true })

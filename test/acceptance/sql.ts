@@ -1,7 +1,8 @@
 /**
- * SQL systems: three ways in which PostgreSQL's SERIALIZABLE is not serializable, each with a control of the same length, and
- * the anomalies that weaker levels allow. 18.4 and 18.6 need micromamba. Cases that need many commits run local processes:
- * on a busy host a whole container gets only as much CPU time as one process.
+ * Cases for SQL systems. They reproduce three violations of serializability in PostgreSQL's SERIALIZABLE level, each
+ * with a control of the same length, and the anomalies that weaker levels allow. Versions 18.4 and 18.6 need
+ * micromamba. Cases that need many commits use local processes, because on a busy host a whole container gets only as
+ * much CPU time as one process.
  */
 
 import { loadavg } from 'node:os'
@@ -23,7 +24,10 @@ function runOnce(command, seed, out) {
   return { outcome, seconds, committed: record?.counts.all.ok ?? 0, server: record?.versions.server }
 }
 
-/** `expected`: a verdict, and names of anomalies; beside `valid` they are those that the level allows. */
+/**
+ * `expected` lists a verdict and names of anomalies. With the verdict `valid`, they are anomalies that the isolation
+ * level allows.
+ */
 function runs(image, args, expected, { times = 10, least = times, withinSeconds = Infinity } = {}) {
   return (out) => {
     const command = `run ${systemArgs(image, out)} ${args}`

@@ -1,4 +1,7 @@
-/** etcd's watches are valid under all faults and are checked quickly; the planted watch defects of raft-kv are found. */
+/**
+ * etcd's watches must be valid under all faults, and checking them must be quick. One case reproduces a race in the
+ * creation of a watch.
+ */
 
 import { loadavg } from 'node:os'
 import { ordeal } from './support/ordeal.ts'

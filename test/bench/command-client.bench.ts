@@ -1,6 +1,6 @@
 /**
- * Client commands that answer at once, asked by twelve workers: at least 10 000 operations a second on two cores, on a machine
- * that does nothing else. CPU time, which depends less on other work, is scriptCase beside it.
+ * Measures twelve client commands that answer immediately. The target is 10 000 operations a second on two idle cores.
+ * CPU time is printed too, because it depends less on other load.
  */
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
@@ -10,27 +10,31 @@ const CLIENTS = 12
 const OPERATIONS = 100_000
 const DEADLINE_MS = 60_000
 
-/** The client's own time counts, too, so it does as little as a client in Node can. */
+/** This client does as little as possible, because its own time is part of the measurement. */
 const AT_ONCE = `
   require('node:readline').createInterface({ input: process.stdin }).on('line', (line) => {
     process.stdout.write(JSON.stringify({ id: JSON.parse(line).id, type: 'ok' }) + '\\n')
   })`
 
-/** CPU time of all child processes that have ended. Linux counts it in hundredths of a second (proc_pid_stat(5), from field 16 on). */
+/**
+ * Returns the CPU time of all child processes that have ended. Linux counts it in hundredths of a second, in fields 16
+ * and 17 of proc_pid_stat(5).
+ */
 function childrenCpuMs(): number {
   const fields = readFileSync('/proc/self/stat', 'utf8')
     .replace(/^.*\) /, '')
-    .split(' ') // from field 3 on
+    .split(' ') // The array begins with field 3.
   return 10 * (Number(fields[13]) + Number(fields[14]))
 }
 
-test('command clients', { timeout: 120_000 }, async () => {
+test('measures the operations per second of twelve client commands', { timeout: 120_000 }, async () => {
   const clients = Array.from(
     { length: CLIENTS },
     () => new CommandClient([process.execPath, '-e', AT_ONCE], process.env, '127.0.0.1:1'),
   )
   const ask = (client: CommandClient, value: number) => client.invoke({ f: 'write', key: 'k1', value }, DEADLINE_MS)
-  for (const answer of await Promise.all(clients.map(ask))) expect(answer.type).toBe('ok') // all have started
+  // This waits until all clients have started.
+  for (const answer of await Promise.all(clients.map(ask))) expect(answer.type).toBe('ok')
   const [began, used] = [performance.now(), process.cpuUsage()]
   let asked = 0
   await Promise.all(

@@ -1,6 +1,6 @@
 /**
- * Recorder and conductor alone: a client that answers at once, the register workload without pace, ops written to a file.
- * The peer in the same run only encodes and writes ops like these. At least 50 000 operations a second on one core.
+ * Measures the conductor and the recorder with an unthrottled register workload and a client that answers immediately.
+ * The baseline only encodes and writes the same ops. The target is 50 000 operations a second on one core.
  */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -37,7 +37,7 @@ const SCENARIO: Scenario = {
   seed: 1,
 }
 
-/** Correct registers in memory. */
+/** Returns a function that answers requests from correct in-memory registers. */
 function answering(): (request: ClientRequest) => Completion {
   const registers = new Map<string, readonly [number, number | null]>()
   let revision = 0
@@ -88,7 +88,9 @@ async function runOnce(directory: string): Promise<readonly Op[]> {
   return ops
 }
 
-test('recorder and conductor alone', { timeout: 120_000 }, async ({ bench }) => {
+test('times the conductor and recorder against only writing the same history', { timeout: 120_000 }, async ({
+  bench,
+}) => {
   const directory = mkdtempSync(join(tmpdir(), 'ordeal-bench-'))
   try {
     const ops = await runOnce(directory)

@@ -1,4 +1,4 @@
-/** The checker of logs on a million records, half of them sent and half polled: at most 3 s. */
+/** The log checker must handle a million records, half of them sent and half polled, within 3 s. */
 import { expect, test } from 'vitest'
 import { logChecker } from '../../checkers/log/log.ts'
 import { DEFAULT_BUDGET } from '../../harness/contracts/checker.ts'
@@ -30,7 +30,7 @@ function history(): History {
   return builder.finish()
 }
 
-test('log', () => {
+test('the log checker checks a million records within 3 s', () => {
   const judged = history()
   const began = performance.now()
   const run = { schema: LOG_SCHEMA, requestedFaults: [], expectsFinalPhase: false }

@@ -1,4 +1,4 @@
-/** The checkers of queues on half a million messages published and delivered, a million records: at most 3 s each. */
+/** Each queue checker must handle half a million published and delivered messages within 3 s. */
 import { expect, test } from 'vitest'
 import { pubsub } from '../../checkers/pubsub/pubsub.ts'
 import { queueOrder } from '../../checkers/total-queue/queue-order.ts'
@@ -26,7 +26,10 @@ class Recording {
     this.#builder.add({ ...at(), ...common, type: 'ok', value: ok })
   }
 
-  /** Everything that is left, and nothing after it. */
+  /**
+   * Records the final drain of a queue: the first node delivers the remaining messages, and the other nodes deliver
+   * none.
+   */
   drain(key: string, messages: readonly number[]): void {
     for (const [i, node] of NODES.entries())
       this.add('drain', PROCESSES, key, node, null, { ...received(i === 0 ? messages : []), ready: 0, held: 0 })
@@ -55,7 +58,7 @@ function ofQueue(): History {
   return recording.finish()
 }
 
-/** Every event reaches one or two of the five bindings' queues. */
+/** Returns a publish/subscribe history in which every event reaches one or two of the subscribed queues. */
 function ofSubscribers(): History {
   const recording = new Recording()
   for (const { queue, exchange, pattern } of SUBSCRIPTIONS)
@@ -86,7 +89,7 @@ test.each([
   [totalQueue, ofQueue],
   [queueOrder, ofQueue],
   [pubsub, ofSubscribers],
-] as const)('$name', (checker, made) => {
+] as const)('the checker $name checks half a million messages within 3 s', (checker, made) => {
   const history = made()
   const startedMs = performance.now()
   const { verdict } = checker.check(history, RUN, DEFAULT_BUDGET)

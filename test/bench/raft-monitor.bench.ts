@@ -1,6 +1,6 @@
 /**
- * Raft monitors alone, calls again what a simulated cluster of five did in about 20 simulated seconds with 2 000 writes. At
- * most 1 us an event on average, and 0.3 us for steps that change nothing: a campaign looks at each.
+ * Measures the Raft monitors by replaying the events of a simulated five-node cluster with 2 000 writes. A campaign
+ * passes every event to them, so the targets are 1 µs for an average event and 0.3 µs for a step that changes nothing.
  */
 import { expect, test } from 'vitest'
 import type { RaftMonitor } from '../../checkers/raft/monitor/monitor.ts'
@@ -54,7 +54,7 @@ function recorded(): readonly MonitorCall[] {
   return calls
 }
 
-test('monitors alone', { timeout: 120_000 }, async ({ bench }) => {
+test('times the Raft monitors on recorded events, without the simulator', { timeout: 120_000 }, async ({ bench }) => {
   const calls = recorded()
   const replay = (): RaftMonitor => {
     const monitor = createRaftMonitor()

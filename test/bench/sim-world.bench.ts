@@ -1,6 +1,6 @@
 /**
- * The simulated world alone: five nodes that think nothing. One sends to all others, they write, sync and answer, and move
- * their timers. At most 20 ms for 40 000 events on one core.
+ * Measures the simulator itself, with five trivial nodes. One node sends to all others, which write, sync, answer and
+ * reset their timers. The target is 20 ms for 40 000 events on one core.
  */
 import { expect, test } from 'vitest'
 import type { SimEffect, SimEvent, SimSystem } from '../../harness/contracts/sim-system.ts'
@@ -36,7 +36,7 @@ const TRIVIAL: SimSystem = {
   step: (state, event, { node }) => ({ state, effects: node === 'n1' ? leads(event) : follows(event) }),
 }
 
-test('the simulated world alone', { timeout: 120_000 }, async ({ bench }) => {
+test('times the simulator on trivial nodes against a bare event heap', { timeout: 120_000 }, async ({ bench }) => {
   const run = (): string => {
     const cluster = createSimCluster(TRIVIAL, { nodes: NODES.length, seed: 1, settings: {} })
     for (let i = 0; i < EVENTS; i++) cluster.advance()

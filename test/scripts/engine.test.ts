@@ -1,6 +1,6 @@
 /**
- * scripts/engine on a machine made of files: a folder stands for /, and its commands are small scripts that write down how
- * they were called. The engine of the machine that runs the tests is never asked.
+ * Tests scripts/engine on a fake machine. A temporary folder stands for the root directory, and its commands are small
+ * scripts that log their calls. The real machine's engine is never contacted.
  */
 import { spawn } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
@@ -10,13 +10,13 @@ import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { temporaryFolder } from '../support/ordeal-command.ts'
 import { ROOT } from '../support/source-files.ts'
 
-/** Of the machine that runs the tests; they change nothing outside of what they are told. */
+/** These tools are taken from the real machine. They change only the files that they are given. */
 const REAL_TOOLS = ['sh', 'cat', 'chmod', 'dirname', 'grep', 'mkdir', 'rm', 'sed', 'sleep', 'tail', 'setsid']
 
 const LISTEN = `require('node:http').createServer((_, answer) => answer.end('OK')).listen(process.argv[1])
 setTimeout(() => process.exit(), 30_000)`
 
-/** What each command does, beside writing down its args. */
+/** Each fake command logs its arguments and then runs this shell code. */
 const COMMANDS = {
   id: 'case $1 in -un) echo root ;; *) echo 0 ;; esac',
   mount: '',
@@ -26,7 +26,7 @@ const COMMANDS = {
   apparmor_parser: '',
   dockerd: `echo $$ >>"$MACHINE/started"; exec node -e "$LISTEN" "$MACHINE/var/run/docker.sock"`,
   systemctl: 'for word; do case $word in --property=*) cat "$MACHINE/unit/${word#--property=}" ;; esac; done',
-  // As dpkg does: packages find their commands on the path that apt gives.
+  // Like dpkg, the fake lets packages find their commands on the path that apt passes to it.
   'apt-get': `case " $* " in *" install "*) ;; *) exit 0 ;; esac
 for word; do case $word in DPkg::Path=*) path=\${word#DPkg::Path=} ;; esac; done
 echo "invoke-rc.d is $(PATH=$path; command -v invoke-rc.d)" >>"$MACHINE/calls"
@@ -43,7 +43,10 @@ const CALLS_OF_NO_INTEREST = /^(id|systemctl show|iptables|nft) ?/
 class Machine {
   readonly root = temporaryFolder()
 
-  /** Debian without an engine that runs; `files` and their content come on top, `without` are commands that are missing. */
+  /**
+   * Creates a Debian machine on which no engine runs. `files` are added to it, and the commands in `without` are
+   * missing.
+   */
   constructor(files: { readonly [path: string]: string } = {}, without: readonly Command[] = []) {
     const base = {
       'etc/debian_version': '12.11',
@@ -70,13 +73,13 @@ class Machine {
     writeFileSync(join(this.root, path), text, { mode })
   }
 
-  /** What was called to change something. */
+  /** Returns the logged calls that would change the machine. */
   calls(): readonly string[] {
     const lines = readFileSync(join(this.root, 'calls'), 'utf8').split('\n')
     return lines.map((line) => line.trim()).filter((line) => line !== '' && !CALLS_OF_NO_INTEREST.test(line))
   }
 
-  /** Its files, but those that the commands write about themselves. */
+  /** Lists the machine's files, except for the list of started processes that the fake dockerd writes. */
   files(): readonly string[] {
     const all = readdirSync(this.root, { recursive: true, withFileTypes: true })
     return all
@@ -114,7 +117,7 @@ class Machine {
       try {
         process.kill(Number(pid))
       } catch {
-        // has ended
+        // The process has already ended.
       }
     }
   }
@@ -150,7 +153,7 @@ function unit(load: string, active: string, enabled: string): { readonly [path: 
 }
 
 describe('scripts/engine', () => {
-  it('uses an engine that answers, and changes nothing', async () => {
+  it('uses an engine that already answers, and changes nothing', async () => {
     const machine = machineWith()
     expect((await machine.run()).exitCode).toBe(0)
     const calls = machine.calls()
@@ -158,7 +161,7 @@ describe('scripts/engine', () => {
     expect(machine.calls()).toEqual(calls)
   })
 
-  it('starts an installed dockerd that no service manager looks after, on its own networks, having output so', async () => {
+  it('announces and starts an installed dockerd that has no service manager, with networks in the benchmark range', async () => {
     const machine = machineWith({ 'proc/mounts': '' })
     const { exitCode, output } = await machine.run()
     expect(exitCode).toBe(0)
@@ -179,16 +182,19 @@ describe('scripts/engine', () => {
       'systemctl unmask docker.service && systemctl start docker.service',
     ],
     ['not to be asked for', { 'run/systemd/system/x': '' }, 'systemctl start docker.service'],
-  ])('leaves a service alone that systemd shows as %s, and names the command', async (_, files, command) => {
-    const machine = machineWith(files)
-    const { exitCode, output } = await machine.run()
-    expect(exitCode).toBe(3)
-    expect(machine.calls()).toEqual([])
-    expect(output).toContain('ordeal starts no service that was stopped')
-    expect(output).toContain(`as root: ${command}\n`)
-  })
+  ])(
+    'does not start a service that systemd shows as %s, and prints the command that would',
+    async (_, files, command) => {
+      const machine = machineWith(files)
+      const { exitCode, output } = await machine.run()
+      expect(exitCode).toBe(3)
+      expect(machine.calls()).toEqual([])
+      expect(output).toContain('ordeal starts no service that was stopped')
+      expect(output).toContain(`as root: ${command}\n`)
+    },
+  )
 
-  it('does not ask at a socket on which systemd waits to start the service', async () => {
+  it('does not connect to a socket through which systemd would start the stopped service', async () => {
     const machine = machineWith({ ...unit('loaded', 'inactive', 'enabled'), 'unit/SubState': 'SubState=listening' })
     let asked = 0
     const server = createServer((_, answer) => {
@@ -208,7 +214,7 @@ describe('scripts/engine', () => {
     expect(machine.calls()).toEqual([])
   })
 
-  it('leaves the service of another service manager alone', async () => {
+  it('does not start a service that belongs to a service manager other than systemd', async () => {
     const machine = machineWith({ 'run/openrc/softlevel': 'default' })
     machine.write('etc/init.d/docker', '', 0o755)
     const { exitCode, output } = await machine.run()
@@ -216,7 +222,7 @@ describe('scripts/engine', () => {
     expect(output).toContain('/etc/init.d/docker start')
   })
 
-  it('waits for a service that is just starting', async () => {
+  it('waits for a service that is still starting', async () => {
     const machine = machineWith(unit('loaded', 'activating', 'enabled'))
     const { ended } = machine.start()
     await vi.waitFor(() => expect(readFileSync(join(machine.root, 'calls'), 'utf8')).toContain('systemctl'))
@@ -230,7 +236,7 @@ describe('scripts/engine', () => {
 describe('scripts/engine where no engine is installed', () => {
   const missing: readonly Command[] = ['dockerd', 'mmdebstrap']
 
-  it('installs one whose package starts no service, and starts it', async () => {
+  it('installs the engine without letting its package start a service, and then starts dockerd', async () => {
     const machine = machineWith({}, missing)
     const { exitCode, output } = await machine.run()
     expect([exitCode, output]).toEqual([0, expect.stringContaining('install packages by apt-get')])
@@ -241,7 +247,7 @@ describe('scripts/engine where no engine is installed', () => {
     expect(calls[3]).toMatch(/^dockerd --bip/)
   })
 
-  it('lets systemd start it, its networks configured before', async () => {
+  it('configures the engine’s networks before systemd starts it', async () => {
     const machine = machineWith(unit('not-found', 'inactive', ''), missing)
     const { exitCode } = await machine.run()
     expect(exitCode).toBe(0)
@@ -251,7 +257,7 @@ describe('scripts/engine where no engine is installed', () => {
     expect(machine.calls().filter((call) => /^(systemctl|dockerd)/.test(call))).toEqual(['dockerd'])
   })
 
-  it('says what it will do before it does it, and leaves no file behind when it is killed', async () => {
+  it('announces the installation first, and leaves no file behind when it is killed', async () => {
     const policy = { 'usr/sbin/policy-rc.d': 'of the owner' }
     const machine = machineWith({ slow: '', ...policy }, missing)
     const before = machine.files()
@@ -274,17 +280,20 @@ describe('ORDEAL_HOST_CHANGES', () => {
     Object.entries(cases).flatMap(([where, without]) =>
       ['no', 'NO', 'false', '0', 'never'].map((value) => [value, where, without] as const),
     ),
-  )('%s forbids every change where %s, and the commands are shown', async (value, _, without) => {
-    const machine = machineWith({ 'proc/mounts': '' }, without)
-    const before = machine.files()
-    const { exitCode, output } = await machine.run({ ORDEAL_HOST_CHANGES: value })
-    expect([exitCode, machine.calls(), machine.files()]).toEqual([3, [], before])
-    expect(output).toContain('mount -t cgroup2 cgroup2 /sys/fs/cgroup\n')
-    expect(output).toContain('dockerd --bip=198.18.0.1/24')
-    if (without.length > 0) expect(output).toContain('apt-get install docker.io mmdebstrap')
-  })
+  )(
+    'set to %s, forbids every change to the host where %s, and the commands are printed instead',
+    async (value, _, without) => {
+      const machine = machineWith({ 'proc/mounts': '' }, without)
+      const before = machine.files()
+      const { exitCode, output } = await machine.run({ ORDEAL_HOST_CHANGES: value })
+      expect([exitCode, machine.calls(), machine.files()]).toEqual([3, [], before])
+      expect(output).toContain('mount -t cgroup2 cgroup2 /sys/fs/cgroup\n')
+      expect(output).toContain('dockerd --bip=198.18.0.1/24')
+      if (without.length > 0) expect(output).toContain('apt-get install docker.io mmdebstrap')
+    },
+  )
 
-  /** Of a machine whose engine runs already; it is asked for nothing but whether it answers. */
+  /** Starts a fake engine that answers only pings, and returns its address. */
   async function engineOf(machine: Machine): Promise<string> {
     const path = join(machine.root, 'engine.sock')
     const server = createServer(({ url }, answer) => answer.writeHead(url === '/_ping' ? 200 : 500).end())
@@ -297,7 +306,7 @@ describe('ORDEAL_HOST_CHANGES', () => {
     ['unset', {}, 0],
     ['no', { ORDEAL_HOST_CHANGES: 'no' }, 0],
     ['yes', { ORDEAL_HOST_CHANGES: 'yes' }, 1],
-  ])('%s: mmdebstrap beside an engine that answers', async (_, env, installs) => {
+  ])('installs mmdebstrap on a host with a running engine only when it is yes (here: %s)', async (_, env, installs) => {
     const machine = machineWith({}, ['mmdebstrap'])
     const { exitCode, output } = await machine.run({ DOCKER_HOST: await engineOf(machine), ...env })
     expect(exitCode).toBe(0)
@@ -310,23 +319,26 @@ describe('ORDEAL_HOST_CHANGES', () => {
     ['unset', {}, 0],
     ['no', { ORDEAL_HOST_CHANGES: 'no' }, 0],
     ['yes', { ORDEAL_HOST_CHANGES: 'yes' }, 1],
-  ])('%s: a browser for npm test beside an engine that answers', async (_, env, installs) => {
-    const machine = machineWith()
-    machine.write('bin/npm', '#!/bin/sh\n', 0o755)
-    const prepare = [process.execPath, join(ROOT, 'scripts/prepare.js'), '--images']
-    const { exitCode, output } = await machine.run({ DOCKER_HOST: await engineOf(machine), ...env }, prepare)
-    expect(exitCode).toBe(0)
-    expect(
-      machine.calls().filter((call) => /^apt-get install (?!.*--download-only).* chromium$/.test(call)),
-    ).toHaveLength(installs)
-    if (installs === 0)
-      expect([machine.calls(), output]).toEqual([[], expect.stringContaining('apt-get install chromium')])
-  })
+  ])(
+    'lets npm test install a browser on a host with a running engine only when it is yes (here: %s)',
+    async (_, env, installs) => {
+      const machine = machineWith()
+      machine.write('bin/npm', '#!/bin/sh\n', 0o755)
+      const prepare = [process.execPath, join(ROOT, 'scripts/prepare.js'), '--images']
+      const { exitCode, output } = await machine.run({ DOCKER_HOST: await engineOf(machine), ...env }, prepare)
+      expect(exitCode).toBe(0)
+      expect(
+        machine.calls().filter((call) => /^apt-get install (?!.*--download-only).* chromium$/.test(call)),
+      ).toHaveLength(installs)
+      if (installs === 0)
+        expect([machine.calls(), output]).toEqual([[], expect.stringContaining('apt-get install chromium')])
+    },
+  )
 
   it.each([
     ['yes', {}],
     ['no', { ORDEAL_HOST_CHANGES: 'no' }],
-  ])('is %s for npm test in .ci/run with %j', async (value, env) => {
+  ])('is passed as %s to npm test when .ci/run starts with the environment %j', async (value, env) => {
     const machine = machineWith()
     for (const tool of ['bash', 'mktemp', 'tee']) symlinkSync(realPath(tool), join(machine.root, 'bin', tool))
     machine.write(

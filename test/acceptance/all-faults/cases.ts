@@ -1,6 +1,6 @@
 /**
- * Every fault in turn, on a real cluster and on the simulated one, with nothing left behind on the machine; and a set that
- * grows to thousands of elements meanwhile.
+ * Runs with `--nemesis all` on etcd and on the simulator must be valid and must leave nothing behind on the machine.
+ * One further run grows a set to thousands of elements under the same faults.
  */
 
 import { withListings } from '../support/left-behind.ts'
@@ -22,7 +22,9 @@ function allFaults(system, seed) {
   }
 }
 
-/** By family how many of its faults were measured in force, of how many. */
+/**
+ * Counts, for each fault family, how many of its faults were measured to be in force and how many were not confirmed.
+ */
 function coverageOf(record) {
   const { scenario, leftOut } = record
   const requested = [...new Set(scenario.nemeses.map(({ family }) => family))].sort()
@@ -59,8 +61,8 @@ function outcome({ status, record, stderr, seconds }) {
 }
 
 /**
- * Adds compare and set the whole list, so clients that add at once refuse one another: few clients get more done. Counted
- * as the checker counts.
+ * Each add is a compare-and-set of the whole list, so concurrent adds make each other fail. The run therefore uses few
+ * clients. The counts are those of the set-full checker.
  */
 function largeSet(out) {
   const faults = '--nemesis all --time 180s'

@@ -1,9 +1,9 @@
 /**
- * What is not a bad link, at each node of a three-node etcd: killed, paused, cut off, cut off from clients, short of processor
- * time, its wall clock put off. Each is done once, measured as in a run, and undone; a row says by which mechanism, what was
- * measured, how long undoing it took, and how long until all of etcd answered again. Prints one line of JSON. The rows of
- * bad links come from measure-links.js.
- * Usage: node --conditions=ordeal-source test/acceptance/all-faults/measure-faults.ts
+ * Applies each fault once to each node of a three-node etcd: kill, pause, partition, client faults, CPU limit and clock
+ * skew. Each fault is measured as in a run, and then healed. A row gives the mechanism, the measurement, the time to
+ * heal, and the time until all nodes answered again. Prints one line of JSON. Link faults are measured by
+ * link-faults/measure-links.ts.
+ * Usage: node --conditions=ordeal-source measure-faults.ts
  */
 
 import { CONTAINER_PORTS } from '../../../harness/runtime/docker/port-names.ts'
@@ -16,7 +16,7 @@ const skew = (offsetMs) => ({ offsetUs: offsetMs * 1_000, ratePpm: 0, periodUs: 
 const FILTER = "nft at the receiver, in the node's network namespace"
 const MEMORY = 'vDSO patched through /proc/PID/mem'
 
-/** Of a node and the others: how it is done, measured and undone. A reset is over when the next connection is made. */
+/** Each entry holds the port requests that begin, measure and end one fault. */
 const FAULTS = {
   kill: {
     mechanism: 'SIGKILL to the server',
@@ -66,7 +66,9 @@ try {
   await cluster.stop()
 }
 
-/** `writers`: so many clients of the node write meanwhile, since an idle server misses no processor. */
+/**
+ * `writers` is the number of clients that write during the fault. An idle server would not be affected by a CPU limit.
+ */
 async function row(node, { mechanism, begin, check, end, grudge, writers = 0 }) {
   const others = cluster.nodes.filter((other) => other !== node)
   const hit = { nodes: [node], fault: 1, ...(grudge && { grudge: grudge(node, others) }) }
@@ -80,7 +82,7 @@ async function row(node, { mechanism, begin, check, end, grudge, writers = 0 }) 
   return { leader, mechanism, holds, measured: detail, setMs, healMs, answersAfterMs }
 }
 
-/** One put after another of each client, whatever becomes of it, until the answer is called. */
+/** Starts clients that write continuously and ignore the outcomes. Returns a function that stops them. */
 function write(node, writers) {
   let isOver = false
   const writing = Array.from({ length: writers }, async (_, i) => {

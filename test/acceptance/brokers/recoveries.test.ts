@@ -1,9 +1,12 @@
-/** How long it took after a kill until everything was served again, from the ops of a run. */
+/** Tests how the time from a kill to full recovery is computed from a history. */
 import { expect, it } from 'vitest'
 import type { Op } from '../../../harness/core/history/op.ts'
 import { recoveries } from './runs.ts'
 
-/** 'kill @5' or 'send k0 1-2 ok': times in seconds. Each operation has a process of its own. */
+/**
+ * Builds a history from lines such as 'kill @5' or 'send k0 1-2 ok', with times in seconds. Each operation has its own
+ * process.
+ */
 function ops(...lines: readonly string[]): readonly Op[] {
   const all = lines.flatMap((line, process): object[] => {
     const [f, key = '', span = '', type] = line.split(' ')
@@ -21,7 +24,7 @@ function ops(...lines: readonly string[]): readonly Op[] {
   return all.sort((a, b) => a.time - b.time) as unknown as readonly Op[]
 }
 
-it('ends when every key has answered an operation that began after the kill', () => {
+it('the recovery time ends when every key has served an operation that began after the kill', () => {
   const run = ops(
     'send k0 1-2 ok',
     'send k1 1-2 ok',
@@ -35,7 +38,7 @@ it('ends when every key has answered an operation that began after the kill', ()
   expect(recoveries(run, 'send')).toEqual([4])
 })
 
-it('leaves out a kill that was followed by the next before all was served', () => {
+it('a kill has no recovery time if the next kill comes before all keys are served again', () => {
   const run = ops('send k0 1-2 ok', 'kill @3', 'kill @5', 'send k0 5.5-6.5 ok')
   expect(recoveries(run, 'send')).toEqual([1.5])
 })

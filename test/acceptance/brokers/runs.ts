@@ -1,16 +1,14 @@
 /**
- * What the suites of brokers (kafka, rabbitmq) have in common. Their lines have the same fields, so that one table can be made
- * of both (brokers-table.js):
+ * Kinds of cases that the suites kafka and rabbitmq share. The field `shows` of a result names its kind, so that
+ * tables/brokers.ts can compare both brokers:
  *
- *   shows: 'safe'       { settings, workload, verdict, acknowledged, leaderChanges, found: { NAME: count } } of one run
- *   shows: 'harmless'     the same, of one that does what a control does, but for what harms
- *   shows: 'control'    { settings, what, caught, of, anomalies: { NAME: runs } } of many runs that must be invalid
- *   shows: 'survives'   { repeats, reached, held }                               (brokers-repeats.js)
- *   shows: 'start'      { starts, medianSeconds, maxSeconds }  until all nodes are ready   (brokers-repeats.js)
- *   shows: 'recovery'   { kills, medianSeconds, maxSeconds, until }  from the kill of the leader until `until`
- *   shows: 'wall-clock' { verdict, offsetsMs, loggedOffsetsMs, servedLeast, longestGapSeconds }   (brokers-clocks.js)
- *   shows: 'bindings'   { verdict, acknowledged, perhapsNotRouted, planted: { event, found } }
- *   shows: 'all'        { version, workload, verdict, families, notInForce: [NAME] }  of --nemesis all
+ * - safe: one run with safe settings under faults
+ * - control: many runs with an unsafe setting, which must be found invalid
+ * - harmless: one run like a control, but without the harmful setting or fault
+ * - recovery: the time from the kill of a leader until service resumes
+ * - survives, real-bug, start: directed scenarios (directed.ts)
+ * - wall-clock: a run with skewed clocks (wall-clocks.ts)
+ * - bindings, all: runs of RabbitMQ with lagging bindings, and with `--nemesis all`
  */
 
 import { join } from 'node:path'
@@ -18,12 +16,12 @@ import { median, rounded } from '../../bench/numbers.ts'
 import { ordeal } from '../support/ordeal.ts'
 import { anomalyNames, faultsIn, operationCount, readJsonLines, recorded } from '../support/records.ts'
 
-/** The file of a fault family that only these suites use. */
+/** Returns the path of a fault family in nemeses/, for use with `--nemesis`. */
 export function family(name) {
   return join(import.meta.dirname, 'nemeses', `${name}.ts`)
 }
 
-/** Many runs that must be invalid by one of these anomalies, seeds from 1. Seeds that were not caught are named. */
+/** Returns a case that runs seeds 1 to `of`. At least `least` runs must be invalid with one of the given anomalies. */
 export function caught({ args, settings, what, anomalies, of = 10, least = 9 }) {
   return (out) => {
     const seen = {}
@@ -47,7 +45,10 @@ export function caught({ args, settings, what, anomalies, of = 10, least = 9 }) 
   }
 }
 
-/** One run that must be valid, under faults. `figures`: of its record, `acknowledged`, `found`, and more. */
+/**
+ * Returns a case in which one run under faults must be valid. `figures` derives `acknowledged`, `found` and more from
+ * the record.
+ */
 export function safe({ args, settings, workload, acknowledgedLeast, figures: figuresOf }) {
   return (out) => {
     const run = recorded(`run ${args}`, out)
@@ -57,7 +58,10 @@ export function safe({ args, settings, workload, acknowledgedLeast, figures: fig
   }
 }
 
-/** One run in which nothing is found. `verdicts`: what else than valid it may be, where too little is known. */
+/**
+ * Returns a case in which one run must show no anomaly. `verdicts` lists the acceptable verdicts, which may include
+ * unknown.
+ */
 export function harmless({ args, settings, figures: figuresOf, verdicts = ['valid'] }) {
   return (out) => {
     const run = recorded(`run ${args} --seed 1`, out)
@@ -73,7 +77,10 @@ function ofRun({ status, record, seconds }, figuresOf) {
   return { exit: status, verdict, reasons, ...figuresOf(record), operations, inForce, leaderChanges, seconds }
 }
 
-/** Leaders killed one after another in one run: from each kill until everything of `f` was served again. */
+/**
+ * Returns a case that kills the leader repeatedly, and measures each time how long operations of function `f` take to
+ * succeed again.
+ */
 export function recovery({ args, f, kills, until }) {
   return (out) => {
     const { verdict } = recorded(`run ${args}`, out).record
@@ -86,12 +93,12 @@ export function recovery({ args, f, kills, until }) {
 }
 
 /**
- * For each kill in force, the seconds until an operation of `f` that began after it had been answered ok on every key that was
- * ever served. Kills after which that did not come before the next one are left out.
+ * Returns, for each kill, the seconds until every key has served an operation of function `f` that began after the
+ * kill. Keys that were never served do not count. A kill is left out if the next kill comes before that recovery.
  */
 export function recoveries(ops, f) {
   const invoked = new Map()
-  const served = [] // [key, began, ended] of operations that were ok
+  const served = [] // Each entry is [key, began, ended] of a successful operation.
   for (const { process, type, time, key, f: name } of ops) {
     if (process === 'nemesis' || name !== f) continue
     if (type === 'invoke') invoked.set(process, time)

@@ -1,4 +1,4 @@
-/** Suites, shards on other machines, annotations in vitest, bisect, and clients beside the nodes. */
+/** Cases for the features that CI uses: suite files, shards on Swarm and Kubernetes, `bisect`, and `beside`. */
 
 import { execFileSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
@@ -60,7 +60,7 @@ function matrix(out) {
   }
 }
 
-/** 3.5.28 has the first fix. 3.5.30 is the next version that ordeal builds. */
+/** etcd fixed the first of the two bugs in 3.5.28, but 3.5.30 is the next version that ordeal builds. */
 function bisect(out) {
   const versions = ['3.5.16', '3.5.30', '3.5.35', '3.5.36']
   buildImages(
@@ -84,7 +84,10 @@ function bisect(out) {
   }
 }
 
-/** On the first engine from the host, and by a docker context on the second one, whose nodes the host cannot reach. */
+/**
+ * Compares runs from the host on the local engine with runs of `ordeal beside` on a second engine, whose nodes the host
+ * cannot reach.
+ */
 function beside(out) {
   return withSecondMachine(out, ({ host }) => {
     const context = { DOCKER_HOST: '', DOCKER_CONFIG: join(out, 'docker'), DOCKER_CONTEXT: 'second' }
@@ -101,7 +104,7 @@ function beside(out) {
       serializable: exitsOf(`${faulty} --set reads=serializable`),
       proxied: exitsOf('guarantees leader-crash-after-commit:full'),
     }
-    // A rate that no client reaches, so that the clients are the limit.
+    // No client can reach this rate, so the runs measure the clients' maximum throughput.
     const rounds = [1, 2, 3].map((seed) =>
       both(`run --system etcd --nemesis none --time 5s --rate 100000 --seed ${seed}`).map(({ record }) =>
         Math.round(record.counts.all.ok / 5),

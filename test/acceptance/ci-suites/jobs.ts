@@ -1,4 +1,4 @@
-/** The files of docs/examples/ci, unchanged, on a real Swarm and a real Kubernetes. */
+/** Runs the example files of docs/examples/ci, unchanged, on a real Docker Swarm and a real Kubernetes. */
 import { execFileSync } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { homedir } from 'node:os'
@@ -39,7 +39,7 @@ export async function swarm(out) {
     docker('network create --subnet 198.18.129.0/24 docker_gwbridge')
     docker('swarm init --advertise-addr 198.18.128.1 --default-addr-pool 198.18.208.0/20')
     docker('stack deploy --detach --resolve-image never --compose-file swarm.yaml ordeal')
-    // Slot 2 is shard 3. It is killed each time that Swarm starts it.
+    // The task in slot 2 runs shard 3. This loop kills it each time that Swarm starts it.
     let kills = 0
     await until('three shards to complete', () => {
       const victim = docker('ps --quiet --filter name=ordeal_shard\\.2\\.')

@@ -1,4 +1,7 @@
-/** A second engine whose containers this machine cannot reach; machine/start says how it is separated. Needs root. */
+/**
+ * Provides a second container engine whose containers the host cannot reach. machine/start describes the isolation. It
+ * needs root.
+ */
 
 import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -16,7 +19,10 @@ export const MACHINE_SCRIPTS = join(import.meta.dirname, 'machine')
 
 const WAIT_MS = 600_000
 
-/** Calls `use` with a machine that has the images of etcd and of the runner. Its logs stay in `out`. */
+/**
+ * Calls `use` with a second machine that has the images of etcd and of the runner. The machine's logs stay in the
+ * folder `out`.
+ */
 export async function withSecondMachine(out, use) {
   buildImages(['etcd', 'runner'], out)
   const images = [LINKS_IMAGE, ETCD.image(ETCD.versions[0]), runnerImage()].map((recipe) => imageTag(recipe))
@@ -53,7 +59,7 @@ export async function withSecondMachine(out, use) {
   }
 }
 
-/** Resolves with the first result of `ask` that is truthy. */
+/** Polls `ask` every second and resolves with its first truthy result. Throws after ten minutes. */
 export async function until(what, ask) {
   console.error(`waiting for ${what}`)
   let why = ''

@@ -1,4 +1,4 @@
-/** That isolation-ts is exact, and how fast it is. */
+/** Cases for the exactness and the speed of isolation-ts. */
 import { OBJECTS } from '../../checkers/isolation-ts/random-history.ts'
 import { scriptCase } from '../support/script-case.ts'
 

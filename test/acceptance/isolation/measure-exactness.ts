@@ -1,6 +1,7 @@
 /**
- * Compares isolation-ts with enumeration on random histories of 2 to 8 transactions, at every level.
- * Usage: node --conditions=ordeal-source test/acceptance/isolation/measure-exactness.ts OBJECT HISTORIES
+ * Compares isolation-ts with brute-force enumeration on random histories of 2 to 8 transactions, at every isolation
+ * level.
+ * Usage: node --conditions=ordeal-source measure-exactness.ts OBJECT HISTORIES
  */
 import { LEVELS } from 'isolation-ts'
 import { crossCheck } from '../../checkers/isolation-ts/cross-check.ts'

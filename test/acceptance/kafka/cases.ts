@@ -1,6 +1,7 @@
 /**
- * Kafka: safe settings hold under faults and skewed clocks, unsafe ones are caught, an acknowledged record survives its leader;
- * how long starts and elections take; what is output of bad input.
+ * Cases for Kafka. Safe settings must hold under faults and skewed clocks, unsafe settings must be caught, and an
+ * acknowledged record must survive the crash of its leader. Two cases time the start of a cluster and the recovery
+ * after a kill.
  */
 
 import { globSync, readFileSync } from 'node:fs'
@@ -13,7 +14,7 @@ import { bySeed, resultOf } from '../support/records.ts'
 const ACKNOWLEDGED = 15_000
 const LOG = '--system kafka --workload log'
 
-/** Safe settings, three kinds of faults that take turns for two minutes. */
+/** Returns a case that runs safe settings for two minutes under kills, pauses and partitions. */
 function faults(seed) {
   return safe({
     args: `${LOG} --nemesis kill,pause,partition --time 120s --seed ${seed}`,
@@ -24,7 +25,7 @@ function faults(seed) {
   })
 }
 
-/** By the checker's names: what it counts. */
+/** Returns the counts of the log checker. */
 function logFigures(record) {
   const { stats } = resultOf(record, 'log')
   const { acknowledged, anomalies, unread, recovered, polls, recordsPolled } = stats
@@ -52,7 +53,7 @@ const CONTROLS = {
   }),
 }
 
-/** The same fault as the control's, and no duplicate: sequence numbers see to that. */
+/** An idempotent producer must write no duplicate under the fault that makes a non-idempotent one write duplicates. */
 const IDEMPOTENT = harmless({
   args: `${LOG} --set retries=on --set idempotent=on --nemesis ${family('replies-lost')}:leader --time 20s`,
   settings: 'retries=on, idempotent=on',
@@ -68,8 +69,9 @@ function skewed(seed) {
 }
 
 /**
- * Furthest off by the nodes' own logs, ahead and behind; absent where a node wrote no line meanwhile. Each line has the
- * milliseconds since the node's start by its wall clock, and the engine's time beside them.
+ * Returns the smallest and the largest clock offset that the nodes' own logs show, or an empty list if no node logged
+ * during a fault. Each log line has the engine's timestamp and the milliseconds since the node's start according to the
+ * node's wall clock.
  */
 function loggedOffsets(out) {
   const offMs = globSync('runs/latest/nodes/*/server.log', { cwd: out }).flatMap((file) => {

@@ -1,6 +1,7 @@
 /**
- * Measures how fast a history of a million operations (two million lines) is read, and how much memory that takes.
- * Prints one line of JSON. Usage: node test/acceptance/large-runs/measure-history.ts [OPERATIONS] [FILE]; with FILE it reads that one.
+ * Measures the time and memory that it takes to read a history of a million operations (two million lines). Prints one
+ * line of JSON. If FILE is given, it is read instead of a generated history.
+ * Usage: node --conditions=ordeal-source measure-history.ts [OPERATIONS] [FILE]
  */
 import { spawnSync } from 'node:child_process'
 import { closeSync, mkdtempSync, openSync, rmSync, statSync, writeSync } from 'node:fs'
@@ -9,7 +10,7 @@ import { join } from 'node:path'
 
 const WORKERS = 10
 
-/** Writes operations of a register workload as a recorder would: 1 in 50 ends info. */
+/** Writes a history of the register workload, in which one operation in 50 ends with `info`. */
 async function generate(path, operations) {
   const { Random } = await import('../../../harness/core/random.ts')
   const { encodeOp } = await import('../../../harness/core/history/history-file.ts')
@@ -66,7 +67,7 @@ else {
   const folder = mkdtempSync(join(tmpdir(), 'ordeal-measure-'))
   try {
     await generate(join(folder, 'history.jsonl'), Number(operations))
-    // A process of its own: the writer's memory must not count.
+    // The history is read in a new process, so that the memory used to write it is not measured.
     const { status } = spawnSync(process.execPath, [import.meta.filename, operations, join(folder, 'history.jsonl')], {
       stdio: 'inherit',
     })

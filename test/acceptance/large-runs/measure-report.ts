@@ -1,7 +1,8 @@
 /**
- * Measures the page of a run of many operations: how long it takes to make, its bytes, its first paint in a browser, and how
- * long a redraw takes while zooming, with the machine's load since it tells in wall time. Prints one line of JSON. Usage: node test/acceptance/large-runs/measure-report.ts [OPERATIONS]
- * The run is made up (test/support/sample-run.ts), with a thousand faults and a witness. Needs Chromium.
+ * Measures the HTML report of a large synthetic run with a thousand faults and a witness: the time to build it, its
+ * size, its first paint in Chromium, and the time of a redraw while zooming. Prints one line of JSON, which includes
+ * the machine's load because load affects these times.
+ * Usage: node --conditions=ordeal-source measure-report.ts [OPERATIONS]
  */
 
 import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs'
@@ -40,14 +41,14 @@ async function measure(operations) {
       bytes: statSync(file).size,
       madeMs: Math.round(madeMs),
       firstPaintMs: { least: Math.round(at(paints, 0)), median: Math.round(median(paints)) },
-      // Of the page's main thread: the same on a busy machine. From navigation past the first paint.
+      // This is the CPU time of the page's main thread while it loads, which hardly depends on other load.
       openCpuMs: Math.round(median(opened)),
       redrawMs: {
         least: rounded(at(redraws, 0), 1),
         median: rounded(median(redraws), 1),
         p95: rounded(at(redraws, 0.95), 1),
       },
-      // Likewise, for one redraw with all around it.
+      // This is the CPU time of the page's main thread for one redraw, including the handling of the event.
       redrawCpuMs: rounded(cpuMs, 1),
       load: Math.round(loadavg()[0] * 10) / 10,
     }
@@ -57,7 +58,7 @@ async function measure(operations) {
   }
 }
 
-/** From the start of navigation, as the browser tells it. */
+/** Measures the time from the start of navigation to the first contentful paint, as the browser reports it. */
 async function firstPaint(browser, file) {
   const page = await browser.newPage({ viewport: { width: 1280, height: 900 } })
   const session = await page.context().newCDPSession(page)
@@ -76,7 +77,7 @@ async function firstPaint(browser, file) {
   return { ms, cpuMs }
 }
 
-/** Zooms in and out by the wheel, and times what the page does in the frame that follows. */
+/** Zooms in and out with the mouse wheel, and times the frame that follows each step. */
 async function redrawsOf(browser, file) {
   const page = await browser.newPage({ viewport: { width: 1280, height: 900 } })
   await page.addInitScript(() => {
@@ -86,7 +87,7 @@ async function redrawsOf(browser, file) {
       frame((time) => {
         const begun = performance.now()
         draw(time)
-        // Reading a pixel waits until what was drawn is drawn.
+        // Reading a pixel forces the browser to finish the pending drawing.
         document.getElementById('charts-canvas')?.getContext('2d').getImageData(0, 0, 1, 1)
         window.redraws.push(performance.now() - begun)
       })
@@ -111,13 +112,13 @@ async function redrawsOf(browser, file) {
   return { redraws, cpuMs: cpuMs / redraws.length }
 }
 
-/** What the page's main thread has worked so far. */
+/** Returns how many milliseconds the page's main thread has been busy so far. */
 async function busyMs(session) {
   const { metrics } = await session.send('Performance.getMetrics')
   return metrics.find(({ name }) => name === 'TaskDuration').value * 1000
 }
 
-/** The nearest rank. */
+/** Returns the percentile `share` (0 to 1) of the numbers, by the nearest-rank method. */
 function at(numbers, share) {
   const sorted = [...numbers].sort((a, b) => a - b)
   return sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)]

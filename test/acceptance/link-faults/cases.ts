@@ -1,6 +1,7 @@
 /**
- * Bad links between containers: as bad as asked, in the one direction asked for; bulk transfer in spite of a delay; every link
- * fault on every node of etcd; runs under them; and what the helpers cost while no fault is in force.
+ * Cases for link faults between containers. A fault must have the requested strength, and only in the requested
+ * direction. Further cases measure bulk transfer over a delayed link, apply every link fault at every etcd node, run
+ * etcd under link faults, and measure the cost of idle fault helpers.
  */
 
 import { ordeal } from '../support/ordeal.ts'
@@ -9,7 +10,7 @@ import { scriptCase } from '../support/script-case.ts'
 
 const isNear = (value, wanted, by) => Math.abs(value - wanted) <= by
 
-/** Three seeds: valid, every family verified at least once, nothing impugned. */
+/** Returns a case of three runs, each of which must be valid and have all of its faults verified. */
 function underFaults(family) {
   return (out) => {
     const runs = [1, 2, 3].map((seed) => {

@@ -1,11 +1,12 @@
 /**
- * What the helpers of faults cost while no fault is in force. Clusters of etcd are started one after another, by turns as they
- * start without faults, and with what every fault needs attached: patched clocks, link daemons running, queues, limits and
- * rules made once and taken away again. Each takes the same puts. An attached one is compared with the mean of the bare ones before and
- * after it, and so is a bare one with its bare neighbours: that tells what the machine's noise makes of two that are alike.
- * Prints one line of JSON: the time of 2000 puts by 16 clients, the median time of a put of one client, and the processor
- * time of all containers of a cluster for a put, which other work hardly changes; of each the median ratio and all ratios.
- * Usage: node --conditions=ordeal-source test/acceptance/link-faults/measure-helpers.ts [PAIRS [ROUNDS]]
+ * Measures what the fault helpers cost while no fault is in force. It starts etcd clusters one after another,
+ * alternating between bare clusters and clusters with all helpers attached, and sends the same puts to each. An
+ * attached cluster is compared with the mean of the bare clusters before and after it. Bare clusters are compared with
+ * their bare neighbours in the same way, which shows the machine's noise.
+ *
+ * Prints one line of JSON with three figures: `together` is the time of 2 000 puts by 16 clients, `one` is the median
+ * time of a single client's put, and `cpu` is the containers' CPU time per put.
+ * Usage: node --conditions=ordeal-source measure-helpers.ts [PAIRS [ROUNDS]]
  */
 
 import { loadavg } from 'node:os'
@@ -28,7 +29,7 @@ const WHAT = ['together', 'one', 'cpu']
 const { docker } = await connectEngine()
 const bare = []
 const attached = []
-await measured('warm-up', []) // of this process and the machine; counts nowhere
+await measured('warm-up', []) // The first cluster only warms up this process and the machine.
 bare.push(await measured('bare', []))
 for (let pair = 0; pair < PAIRS; pair++) {
   attached.push(await measured('attached', PORTS))
@@ -58,12 +59,11 @@ console.log(
   }),
 )
 
-/** Of each figure. */
 function byWhat(of) {
   return Object.fromEntries(WHAT.map((what) => [what, of(what)]))
 }
 
-/** One cluster from start to end: the median round of each figure. */
+/** Starts a cluster, measures several rounds, stops the cluster, and returns the median of each figure. */
 async function measured(name, ports) {
   const cluster = await startNodes(etcd, `measure-${name}-${process.pid}`, { ports })
   try {
@@ -71,7 +71,7 @@ async function measured(name, ports) {
     const rounds = []
     for (let round = 0; round <= ROUNDS; round++) {
       const figures = await roundOf(cluster, name)
-      if (round > 0) rounds.push(figures) // the first warms it up
+      if (round > 0) rounds.push(figures) // Round 0 is a warm-up.
     }
     return byWhat((what) => median(rounds.map((each) => each[what])))
   } finally {
@@ -91,7 +91,10 @@ async function roundOf(cluster, name) {
   return { one: median(one), together, cpu: cpu / TOGETHER }
 }
 
-/** Every port used once and undone: from then on the daemons run, and the rules and queues that stay are there. */
+/**
+ * Applies and heals one fault through each port, so that the helper daemons run and their permanent rules and queues
+ * exist.
+ */
 async function attach({ nodes, ports }) {
   const links = Object.fromEntries(nodes.map((node) => [node, nodes.filter((other) => other !== node)]))
   const fault = 1
@@ -111,7 +114,7 @@ async function attach({ nodes, ports }) {
   await ports.perform({ port: 'process', do: 'resume', nodes })
 }
 
-/** Of all containers of the cluster since they started, by the engine's count. */
+/** Returns the total CPU time of the cluster's containers since they started, as the engine reports it. */
 async function cpuMs(name) {
   const filters = { label: [`ordeal.run=measure-${name}-${process.pid}`] }
   const all = await docker.listContainers({ filters })

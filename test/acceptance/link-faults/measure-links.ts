@@ -1,13 +1,13 @@
 /**
- * Bad links between three nodes of etcd, measured by programs that know nothing of how they are made: perl in the nodes'
- * helpers. Prints one line of JSON.
+ * Measures link faults between three etcd nodes with Perl programs that are independent of the fault mechanism. Prints
+ * one line of JSON for one of these modes:
  *
- *     delay   100 ms on n2 -> n1: round trips of TCP, and one-way times by the port's own probes
- *     loss    10 % on n2 -> n1: numbered datagrams counted at n1
- *     bulk    10 ms on n2 -> n1, on n1 -> n2, and on both: what one TCP connection from n2 to n1 carries
- *     table   each fault on the links of each node, both ways: what was measured, and how long until etcd is well again
+ * - delay: TCP round trips and the port's own one-way probes, with 100 ms of delay from n2 to n1
+ * - loss: the datagrams that arrive with 10 % loss from n2 to n1
+ * - bulk: the throughput of one TCP connection with 10 ms of delay in either direction or both
+ * - table: each link fault at each node, with its measurement and the time until etcd answers again
  *
- * Usage: node --conditions=ordeal-source test/acceptance/link-faults/measure-links.ts delay|loss|bulk|table
+ * Usage: node --conditions=ordeal-source measure-links.ts delay|loss|bulk|table
  */
 
 import { setTimeout as later } from 'node:timers/promises'
@@ -27,7 +27,7 @@ const FAULTS = {
   clog: { clogged: true },
   'rate 1 Mbit/s': { bitsPerSecond: 1_000_000 },
 }
-/** Seconds by the monotonic clock; Debian's perl-base has no module for it. */
+/** This Perl code reads the monotonic clock by system call, because Debian's perl-base has no module for it. */
 const CLOCK = `use POSIX (); my $call = (POSIX::uname)[4] eq 'aarch64' ? 113 : 228;
 sub now { my $t = pack('qq', 0, 0); syscall($call, 1, $t); my ($s, $ns) = unpack('qq', $t); $s + $ns / 1e9 }`
 const RTT_PORT = 7100
@@ -120,7 +120,7 @@ async function row(links, what) {
   return { leader, mechanism, holds, measured: detail.links, setMs, healMs, answersAfterMs }
 }
 
-/** While the links are so, and measured to be. */
+/** Runs the action while the links have the given quality. The action receives the measurement of the fault. */
 async function during(links, quality, action) {
   if (Object.keys(links).length === 0) return action()
   const { check } = stepOf(links, quality)
@@ -137,7 +137,7 @@ function stepOf(links, { bitsPerSecond, ...quality }) {
   return { port: 'quality', check: { port: 'quality', links, quality: { ...GOOD, ...quality } } }
 }
 
-/** Medians of each pair of nodes, in ms. */
+/** Returns the median round-trip time between each pair of nodes, in milliseconds. */
 async function roundTrips() {
   const pairs = [
     ['n1', 'n2'],
@@ -190,7 +190,7 @@ my $s = IO::Socket::INET->new(Proto => 'udp', PeerAddr => '${address}', PeerPort
 for (1 .. ${count}) { $s->send($_); select(undef, undef, undef, 0.0001) }`
 }
 
-/** Prints Mbit/s from the first byte to the last. */
+/** Returns a Perl program that accepts one connection and prints its throughput in Mbit/s. */
 function receiveBulk(port) {
   return `use IO::Socket::INET; ${CLOCK}
 my $s = IO::Socket::INET->new(Listen => 1, LocalPort => ${port}, ReuseAddr => 1) or die $!; my $c = $s->accept;

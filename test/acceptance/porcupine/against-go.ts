@@ -1,6 +1,7 @@
 /**
- * porcupine-ts beside Porcupine (Go) on Porcupine's own test data: etcd's 102 logs and the kv files. Both from one run of
- * scripts/bench-porcupine, which takes the two by turns in warm processes, the best of 50. Needs Go and its module proxy.
+ * Compares porcupine-ts with Porcupine (Go) on Porcupine's own test data and on generated histories. All cases share
+ * one run of test/bench/porcupine, which alternates between two warm processes and keeps the best of 50 times. It needs
+ * Go and its module proxy.
  */
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
@@ -9,13 +10,17 @@ import { ROOT } from '../support/ordeal.ts'
 
 const RUNS = 50
 const LOGS = { all: 102, legal: 23 }
-/** How many times as fast over all logs, and the most that one log may take. */
+/**
+ * Over all etcd logs, porcupine-ts must be RATIO times as fast as Porcupine, and no log may take more than WORST_MS.
+ */
 const RATIO = 20
 const WORST_MS = 2
 
 let benched
 
-/** The rows of the one run, and on what they were taken. A wrong verdict is judged here and not by the exit code. */
+/**
+ * Runs the benchmark on the first call only. Its exit code is ignored, because the cases check the verdicts themselves.
+ */
 function bench() {
   if (benched !== undefined) return benched
   const script = join(ROOT, 'test/bench/porcupine/main.ts')
@@ -54,7 +59,7 @@ function etcdLogs() {
   return { figures, met: isRight && isFast && sums.muchSlower === 0 && sums.short.ours <= sums.short.go }
 }
 
-/** Both stop at the first illegal key. */
+/** Compares both checkers on the key-value histories. Both stop at the first key that is not linearizable. */
 function kvLogs() {
   const { rows, about } = bench()
   const files = rows.filter(({ group }) => group === 'kv')
@@ -70,7 +75,10 @@ function kvLogs() {
   }
 }
 
-/** Beside the bars: generated registers, where Porcupine's time grows fastest. */
+/**
+ * Compares both checkers on generated register histories, where Porcupine's time grows fastest. Only the verdicts have
+ * a target.
+ */
 function generatedLogs() {
   const { rows, about } = bench()
   const generated = rows.filter(({ group }) => group === 'generated')

@@ -1,6 +1,6 @@
 /**
- * porcupine-ts, what it claims of speed, memory, right verdicts and explanations. Times are of warm processes, each case says
- * of how many the best; a machine at other work makes them worthless. Those on Porcupine's data need Go and its module proxy.
+ * Cases for the speed and memory of porcupine-ts. Times are the best of several runs in a warm process, and are
+ * meaningless on a busy machine. The cases that use Porcupine's test data need Go and its module proxy.
  */
 
 import { scriptCase } from '../support/script-case.ts'
@@ -8,18 +8,26 @@ import { CASES as againstGo } from './against-go.ts'
 import { CASES as correctness } from './correctness.ts'
 
 const UNPARTITIONED_MS = 1_000
-/** By operations and clients, in ms; and what may be resident, of the longest, too. */
+/**
+ * These are the time limits in milliseconds, by 'OPERATIONS CLIENTS'. RESIDENT_MB is the memory limit for all of them.
+ */
 const REGISTER_MS = new Map([
   ['100000 5', 100],
   ['1000000 5', 2_000],
   ['10000 20', 50],
 ])
 const RESIDENT_MB = 600
-/** For ten times the operations. */
+/** Ten times as many operations may take at most this many times as many steps. */
 const STEPS_TIMES = 10.5
-/** Where half of 3 000 operations have an unknown outcome. A search is given 10 s, and looks at the clock now and then. */
+/**
+ * These time limits apply to 3 000 operations of which half have an unknown outcome. The search may overrun its 10 s
+ * deadline slightly, because it reads the clock only periodically.
+ */
 const UNKNOWN_MS = { decider: 100, search: 10_100 }
-/** For a million operations of 20 clients, with crashes; what the others take is stated. */
+/**
+ * This time limit applies to a million operations of 20 clients, for the models in DECIDED. Other models are only
+ * reported.
+ */
 const DECIDED_MS = 1_000
 const DECIDED = ['register', 'cas-register', 'versioned-register', 'fifo-queue', 'owner-mutex', 'counter']
 

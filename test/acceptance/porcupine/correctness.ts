@@ -1,16 +1,18 @@
 /**
- * That what porcupine-ts says is right, by what shares nothing with it: deciders against search, the search against its twins, every
- * shipped model against enumeration and on histories that are legal or illegal by construction,
- * explanations of etcd's logs against both, planted errors against the tests; and that the package stands alone.
+ * Cases that check the verdicts and explanations of porcupine-ts against independent implementations, and against
+ * histories that are legal or illegal by construction.
  */
 import { scriptCase } from '../support/script-case.ts'
 
-/** Random histories: of each decider, and of the search in all. */
+/**
+ * DECIDED is the number of random histories for each decider. SEARCHED is the minimum number that the search must be
+ * compared on.
+ */
 const DECIDED = 1_000_000
 const SEARCHED = 100_000
-/** Of each shipped model, small ones and long ones. */
+/** Each shipped model is checked on this many small histories and this many long ones. */
 const SHIPPED = 10_000
-/** Operations that are open at once. */
+/** At least one history must have this many concurrent operations. */
 const WIDEST = 64
 const ETCD = { legal: 23, illegal: 79 }
 const EXPLAINED_MS = 1_000
@@ -26,7 +28,7 @@ export const CASES = {
     [],
     ({ compared, wrong, widest }) => wrong === 0 && compared >= SEARCHED && widest >= WIDEST,
   ),
-  // Where values are repeated most objects are NP-hard; how many of those are undecided is stated.
+  // With repeated values most models are NP-hard to check, so undecided histories of that kind do not miss the target.
   'shipped-histories': scriptCase(
     'porcupine/measure-shipped.ts',
     [`${SHIPPED}`],

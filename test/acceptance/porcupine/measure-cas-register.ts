@@ -1,9 +1,12 @@
 /**
- * One compare-and-set register of five values, long legal histories: `time`, with memory, or how the steps of a check `grow`
- * with the length. Each history in a process of its own; the time is from operations in memory to the verdict, the memory all
- * that the process ever held, the history included. Prints one line of JSON. At 20 clients a history of 10 000 operations may take
- * half of the steps or twice as many as another one: `mean-growth` is of many histories.
- * Usage: node --conditions=ordeal-source test/acceptance/porcupine/measure-cas-register.ts time|growth|mean-growth [RUNS]
+ * Measures porcupine-ts on long legal histories of one compare-and-set register with five values. Prints one line of
+ * JSON for one of these modes:
+ *
+ * - time: the time from operations in memory to the verdict, and the peak memory including the history
+ * - growth: how the number of steps grows with the length, for single histories
+ * - mean-growth: the same for the mean of many histories, because with 20 clients the steps vary by a factor of two
+ *
+ * Usage: node --conditions=ordeal-source measure-cas-register.ts time|growth|mean-growth [RUNS]
  */
 
 import { execFileSync } from 'node:child_process'
@@ -16,16 +19,16 @@ const TIMED = [
   { operations: 1_000_000, clients: 5 },
   { operations: 10_000, clients: 20 },
 ]
-/** By the number of clients; each ten times as long as the one before. */
+/** These are the lengths of the histories, by the number of clients. Each length is ten times the previous one. */
 const LENGTHS = new Map([
   [5, [1_000, 10_000, 100_000, 1_000_000]],
   [20, [10_000, 100_000]],
 ])
 const SEEDS = [1, 2, 3]
-/** For the mean at each length: so many operations in all, but so many histories at least. */
+/** The mean at each length covers this many operations in total, but at least HISTORIES_OF_MEAN histories. */
 const OPERATIONS_OF_MEAN = 4_000_000
 const HISTORIES_OF_MEAN = 60
-/** Many longer ones would take too long. */
+/** Longer histories are left out of the mean, because checking many of them would take too long. */
 const LONGEST_OF_MEAN = 100_000
 
 const [what, runs = '10', shape] = process.argv.slice(2)
@@ -46,7 +49,10 @@ function times(runs) {
   return { timed: `warm, best of ${runs}`, wrong: sum(rows.map((row) => row.wrong)), rows }
 }
 
-/** Of each seed, and with the steps of all seeds added up, since one short history may happen to be easy. */
+/**
+ * Reports the growth for each seed and for the sum over all seeds, because a single short history may happen to be
+ * easy.
+ */
 function growths() {
   const rows = [...LENGTHS].flatMap(([clients, lengths]) => {
     const checked = lengths.map((operations) => SEEDS.map((seed) => inProcess({ operations, clients, seed }, 1)))
@@ -80,7 +86,7 @@ function meanGrowths() {
   return { wrong, most: Math.max(...rows.map(({ times }) => times)), rows }
 }
 
-/** `error`: the standard error of the mean. */
+/** The returned `error` is the standard error of the mean. */
 function meanSteps(operations, clients) {
   const histories = Math.max(HISTORIES_OF_MEAN, OPERATIONS_OF_MEAN / operations)
   const checked = Array.from({ length: histories }, (_, i) => check({ operations, clients, seed: i + 1 }, 1))
@@ -95,7 +101,10 @@ function inProcess(shape, runs) {
   return JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' }))
 }
 
-/** Peaks of memory in MiB with the history there, after the first run and after all. */
+/**
+ * Checks one history `runs` times. Reports the peak memory in MiB before the first run, after the first run, and after
+ * the last.
+ */
 function check(shape, runs) {
   const { model } = modelOf('cas-register')
   const operations = generatedOperations(shape)

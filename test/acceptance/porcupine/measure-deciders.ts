@@ -1,7 +1,7 @@
 /**
- * Each decider against the search on random histories that meet its preconditions, as the tests do it at length in
- * `npm run test:nightly`: verdicts compared, legal orders replayed. Prints one line of JSON.
- * Usage: node --conditions=ordeal-source test/acceptance/porcupine/measure-deciders.ts [HISTORIES a decider]
+ * Compares each decider with the general search on random histories that meet its preconditions, and replays each legal
+ * order. Prints one line of JSON.
+ * Usage: node --conditions=ordeal-source measure-deciders.ts [HISTORIES_PER_DECIDER]
  */
 import { DECIDERS, deciderDisagreement } from '../../checkers/support/decider-battery.ts'
 

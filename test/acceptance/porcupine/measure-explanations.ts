@@ -1,9 +1,8 @@
 /**
- * What porcupine-ts says beside the verdict of etcd's logs, held against what shares nothing with its search. Of each illegal log
- * the failing return: the prefix through it is illegal to a twin, the one before it has an order that is replayed. And the core: made
- * by sound steps, illegal to a twin, legal after any single step more, by an order that is replayed. Of each legal log the order
- * is replayed. Prints one line of JSON.
- * Usage: node --conditions=ordeal-source test/acceptance/porcupine/measure-explanations.ts [RUNS]
+ * Verifies the explanations of porcupine-ts on Porcupine's etcd logs with independent checkers. For a legal log, the
+ * reported order must replay. For an illegal log, the reported prefix must be the shortest illegal one. The reported
+ * core must be illegal, and must become legal after any further reduction step. Prints one line of JSON.
+ * Usage: node --conditions=ordeal-source measure-explanations.ts [RUNS]
  */
 
 import { checkOperations, explainViolation, modelOf, replayProblem } from 'porcupine-ts'
@@ -19,10 +18,13 @@ import { wingGongLowe } from '../../checkers/support/wing-gong-lowe.ts'
 const RECHECK_STEPS = 2_000_000
 const runs = Number(process.argv[2] ?? 3)
 
-/** Which twin output what of the question, and how often neither did. */
+/** This counts how each question of legality was settled. `unsure` counts the questions that no method could settle. */
 const asked = { replayed: 0, plain: 0, justInTime: 0, unsure: 0 }
 
-/** True if an order of the search is replayed, false if a twin finds none. */
+/**
+ * Returns true if the search finds an order that replays, false if an independent checker finds no order, and otherwise
+ * undefined.
+ */
 function isLegal(model, operations) {
   const outcome = checkOperations(model, operations)
   if (outcome.type === 'linearizable' && replayProblem(model, operations, outcome.order) === undefined) {
@@ -38,7 +40,10 @@ function isLegal(model, operations) {
   return false
 }
 
-/** The time of the explanation alone is the best of the runs. */
+/**
+ * Verifies the explanation of one violation. The reported time covers only the explanation, and is the best of the
+ * runs.
+ */
 function explained(name, model, operations, outcome) {
   const end = operations[outcome.failed].return
   const isShortest =
@@ -65,7 +70,7 @@ const wrong = []
 const legal = []
 const illegal = []
 for (const { name, text } of porcupineFiles('jepsen')) {
-  if (text === '') continue // 095: that cluster did not start
+  if (text === '') continue // Log 095 is empty, because its cluster did not start.
   const { model, operations } = readOperations(readEvents(text, 'jepsen-log'), modelOf('cas-register'))
   const outcome = checkOperations(model, operations)
   if ((outcome.type === 'linearizable') !== verdicts.get(Number(/\d+/.exec(name)[0]))) wrong.push(name)

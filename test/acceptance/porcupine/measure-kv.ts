@@ -1,7 +1,8 @@
 /**
- * The kv files of Porcupine's tests: every key of one decided by itself, or files as one object, without a split. A legal
- * order is replayed, a core of a violation shown illegal by the other decider of the project. Prints one line of JSON.
- * Usage: node --conditions=ordeal-source test/acceptance/porcupine/measure-kv.ts keys|whole FILE... [--runs N]
+ * Times porcupine-ts on Porcupine's key-value histories. The mode `keys` checks each key separately, and `whole` checks
+ * a file as one object. Each legal order is replayed, and each violation's core is rechecked by an independent checker.
+ * Prints one line of JSON.
+ * Usage: node --conditions=ordeal-source measure-kv.ts keys|whole FILE... [--runs N]
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -20,7 +21,10 @@ const {
 } = parseArgs({ allowPositionals: true, options: { runs: { type: 'string', default: '5' } } })
 const folder = join(porcupineFolder(join(import.meta.dirname, '../../bench/porcupine/timer')), 'test_data', 'kv')
 
-/** Best of the runs: a fresh model each time, so that nothing is remembered of the run before. */
+/**
+ * Returns the best time of the runs. Each run gets a new model, so that it cannot reuse anything cached by the previous
+ * run.
+ */
 function timed(modelFor, operations) {
   let ms = Number.POSITIVE_INFINITY
   let outcome
@@ -33,7 +37,10 @@ function timed(modelFor, operations) {
   return { outcome, ms: Number(ms.toFixed(2)) }
 }
 
-/** What says that the verdict is right, and how many operations the core has; `shown` is undefined if nothing does. */
+/**
+ * Confirms a verdict independently. The returned `shown` names the confirmation, and is absent if the verdict could not
+ * be confirmed.
+ */
 function evidence(model, operations, outcome) {
   if (outcome.type === 'undecided') return {}
   if (outcome.type === 'linearizable')
@@ -44,8 +51,9 @@ function evidence(model, operations, outcome) {
 }
 
 /**
- * One key with all strings that are of no more use as one: what no get of the history has for a beginning, only a put mends.
- * The twin has no look-ahead and would come to no end otherwise.
+ * Returns a model of one key that merges into one state all strings that are not a prefix of any value that a get
+ * returned. Only a put can leave that state. The independent checker has no look-ahead, and would not finish without
+ * this reduction.
  */
 function usefulOnly(operations) {
   const USELESS = '\u0000'

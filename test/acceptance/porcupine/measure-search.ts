@@ -1,8 +1,8 @@
 /**
- * The search against its twins on random histories of many objects, crashed operations and false answers among them: the plain
- * search, and for small histories every order one by one. Verdicts are compared, shortest prefixes, too, and legal orders replayed.
- * Prints one line of JSON.
- * Usage: node --conditions=ordeal-source test/acceptance/porcupine/measure-search.ts [HISTORIES of an object [SMALL ones]]
+ * Compares the search of porcupine-ts with a plain search, and on small histories with brute force. The random
+ * histories include crashed operations and false results. Verdicts and shortest illegal prefixes must agree, and legal
+ * orders must replay. Prints one line of JSON.
+ * Usage: node --conditions=ordeal-source measure-search.ts [HISTORIES_PER_OBJECT [SMALL_HISTORIES]]
  */
 import * as porcupine from 'porcupine-ts'
 import { Random } from '../../../harness/core/random.ts'
@@ -11,11 +11,11 @@ import { objectHistory } from '../../checkers/support/object-histories.ts'
 import { disagreement, OBJECTS } from '../../checkers/support/search-battery.ts'
 
 const [histories, small] = [process.argv[2] ?? 17_000, process.argv[3] ?? 3_000].map(Number)
-/** Another one than that of the tests. */
+/** The seed differs from that of the unit tests, so that other histories are covered. */
 const SEED = 2
 /**
- * What the plain search decides in its few steps must be decided, too; a search of a legal history may be unlucky, and is then
- * given more.
+ * The search must decide within STEPS every history that the plain search decides. On a legal history it may be
+ * unlucky, and then it is repeated with STEPS_AGAIN.
  */
 const STEPS = 200_000
 const STEPS_AGAIN = 5_000_000

@@ -1,14 +1,16 @@
 /**
- * Every shipped model on random histories with crashed operations, refusals and empty answers: small ones against plain enumeration;
- * long ones that are legal, or illegal, by construction, whose values are used once or repeated. How many verdicts are wrong, and how
- * many histories take more than a second of CPU time. Prints one line of JSON.
- * Usage: node --conditions=ordeal-source test/acceptance/porcupine/measure-shipped.ts [HISTORIES of a model [MODEL...]]
+ * Checks every shipped model on random histories with crashed, refused and empty operations. Small histories are
+ * compared with enumeration. Long histories are legal or illegal by construction, and have unique or repeated values.
+ * Prints one line of JSON that counts the wrong verdicts and the histories that need more than a second of CPU time.
+ * Usage: node --conditions=ordeal-source measure-shipped.ts [HISTORIES_PER_MODEL [MODEL...]]
  */
 import { judged, longCases, smallCases } from '../../checkers/support/shipped-battery.ts'
 import { SHIPPED } from '../../checkers/support/shipped-objects.ts'
 
 const DEADLINE_MS = 1_000
-/** One in so many has values that are repeated: those may take the whole second. */
+/**
+ * Histories with repeated values are this many times fewer than the others, because each may take the whole deadline.
+ */
 const REPEATED = 10
 
 const [histories = '10000', ...models] = process.argv.slice(2)

@@ -1,8 +1,9 @@
 /**
- * Histories of 3 000 operations of which half have an unknown outcome. By `decider`: values that are written once, so that none
- * is searched. By `search`: the same without deciders, and a compare-and-set register of five values. Each legal by construction,
- * and with one answer near its end falsified. A legal order is replayed. Prints one line of JSON.
- * Usage: node --conditions=ordeal-source test/acceptance/porcupine/measure-unknown.ts decider|search [RUNS]
+ * Times porcupine-ts on histories of 3 000 operations of which half have an unknown outcome. In the mode `decider`,
+ * each value is written once, so no search is needed. The mode `search` turns the deciders off, and adds a register
+ * with only five values. Each history is checked as it is, which is legal, and with one late result falsified. Prints
+ * one line of JSON.
+ * Usage: node --conditions=ordeal-source measure-unknown.ts decider|search [RUNS]
  */
 import { checkOperations, modelOf, replayProblem } from 'porcupine-ts'
 import { decidedHistory } from '../../bench/porcupine/decider-histories.ts'
@@ -10,15 +11,15 @@ import { generatedOperations } from '../../bench/porcupine/histories.ts'
 
 const OPERATIONS = 3_000
 const HALF = 1 / 2
-/** Drawn with repetition, so that about half of the operations are drawn. */
+/** Crashed operations are drawn with replacement, so this many draws hit about half of the operations. */
 const DRAWN = Math.round(OPERATIONS * Math.LN2)
 const MODELS = ['register', 'cas-register', 'fifo-queue', 'counter']
 const CLIENTS = [5, 20]
 const SEEDS = [1, 2, 3]
 const DEADLINE_MS = 10_000
-/** For the search beside a decider. */
+/** This is the deadline of the search that rechecks a decider's verdict. */
 const BESIDE_MS = 1_000
-/** So many operations lie between what one read saw and the other that is made to see it. */
+/** A falsified read returns the result of a read at least this many operations earlier. */
 const LONG_BEFORE = 100
 const NEVER = 1_000_000
 
@@ -46,8 +47,8 @@ function histories() {
 }
 
 /**
- * The last read but one, or what else takes no argument, sees what one saw long before, which crashed operations may still
- * explain, or what was never there.
+ * Falsifies the second to last completed operation that has no argument. A `stale` lie gives it a much older result,
+ * which crashed operations may still explain. A `never` lie gives it a value that was never written.
  */
 function falsified(history, lie) {
   const saw = history.flatMap(({ input: { value }, return: end }, i) =>
@@ -111,7 +112,7 @@ console.log(
     declined: rows.filter(({ declined }) => declined).length,
     wrong: rows.filter(({ isWrong }) => isWrong).length,
     msMost: most('ms'),
-    // By model, how often values are written, clients and lie: verdict of each seed, most steps, most ms.
+    // Each row holds the verdict for each seed, the maximum steps, and the maximum time in milliseconds.
     rows: Object.fromEntries(
       [...alike].map(([name, group]) => [
         name,

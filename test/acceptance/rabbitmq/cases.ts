@@ -1,8 +1,7 @@
 /**
- * RabbitMQ: safe settings under faults, three seeds of each workload; bindings that lag, and every family of faults in turn, on both
- * versions; unsafe settings that must be caught, and the same without what harms them, which must not; a confirmed message that
- * survives its leader; a real bug; wall clocks of leaders; how long a queue is without a leader and a cluster takes to start; and
- * input that is refused.
+ * Cases for RabbitMQ. Safe settings must hold under faults, skewed clocks and lagging bindings. Unsafe settings must be
+ * caught, but only when the harmful fault is present. Directed scenarios show that a confirmed message survives its
+ * leader, and reproduce a real bug. Two cases time the start of a cluster and the recovery after a kill.
  */
 import { sum } from '../../bench/numbers.ts'
 import { realBug, repeated, start, survives } from '../brokers/directed.ts'
@@ -20,7 +19,10 @@ const QUEUE = `${RABBITMQ} queue`
 const SAFE_SETTINGS = 'queue-type=quorum, confirms=on, ack=manual'
 const TRANSIENT = '--set queue-type=classic --set messages=transient'
 
-/** By the checker of the workload, and by all of them what was found, which is told up to ten times of each queue. */
+/**
+ * Returns the counts of the workload's checker, and the anomalies of all checkers by name. A checker reports at most
+ * ten anomalies for each queue.
+ */
 function queueFigures({ results, availability }) {
   const stats = results.find(({ checker }) => checker === 'total-queue' || checker === 'pubsub')?.stats ?? {}
   const names = results.flatMap(({ anomalies }) => anomalies.map(({ name }) => name))
@@ -34,7 +36,10 @@ function queueFigures({ results, availability }) {
   }
 }
 
-/** Of each kind of fault the share of operations that were ok while it was in force, and the longest time without any, in ms. */
+/**
+ * Returns, for each type of fault, the share of operations that succeeded during it and the longest time without a
+ * success.
+ */
 function served(availability) {
   const rows = Object.groupBy(availability, ({ type }) => type)
   const count = (faults, what) =>
@@ -50,7 +55,10 @@ function served(availability) {
   )
 }
 
-/** Safe settings, three kinds of faults for two minutes. `metadata`: undefined for the default. */
+/**
+ * Returns a case that runs safe settings for two minutes under kills, pauses and partitions. `metadata` optionally
+ * selects the metadata store.
+ */
 function faults(workload, seed, metadata) {
   const [set, added] = metadata === undefined ? ['', ''] : [` --set metadata=${metadata}`, `, metadata=${metadata}`]
   return safe({
@@ -62,7 +70,10 @@ function faults(workload, seed, metadata) {
   })
 }
 
-/** 4.3 keeps bindings in Khepri, so an event that is published through a node that was paused need not be routed yet. */
+/**
+ * RabbitMQ 4.3 keeps bindings in Khepri, so a node that was paused may not yet route an event to a new binding. The run
+ * must be valid nevertheless, and a planted loss must still be found.
+ */
 function lateBindings(seed) {
   return (out) => {
     const run = recorded(`run ${RABBITMQ} pubsub --version 4.3.6 --nemesis pause --time 120s --seed ${seed}`, out)
@@ -115,7 +126,7 @@ const CONTROLS = {
     what: 'the link to clients is cut',
     anomalies: ['lost-sent'],
   }),
-  // Without confirms no publish is known to have happened, which alone makes a run unknown.
+  // Without confirms no publish is known to have succeeded, so the verdict may be unknown.
   'no-confirms-no-cut': harmless({
     args: `${QUEUE} --set confirms=off --nemesis none --time 10s`,
     settings: 'confirms=off',
@@ -128,7 +139,7 @@ const CONTROLS = {
     what: 'the leader is killed',
     anomalies: ['lost'],
   }),
-  // Dropped, as documented, once it was delivered so often; as dead letters they stay.
+  // As documented, RabbitMQ drops a message that exceeds the delivery limit, unless dead-lettering is on.
   'delivery-limit': caught({
     args: `${QUEUE} --set delivery-limit=2 --nemesis none --time 40s`,
     settings: 'delivery-limit=2',
@@ -148,7 +159,10 @@ const CONTROLS = {
   }),
 }
 
-/** The operating system's clock, as the node says it, is off by the offset and by nothing after it; it takes publishes all the while. */
+/**
+ * The node must report the offset in its operating system's clock during the fault and no offset afterwards, and it
+ * must accept a publish during the fault.
+ */
 function isReadBack({ holds, before, during, after, published }, offsetMs) {
   const isNear = (ms, wanted) => Math.abs(ms - wanted) < 5_000
   return holds && published === 'ok' && isNear(during.osMs - before.osMs, offsetMs) && isNear(after.osMs, before.osMs)
@@ -170,7 +184,7 @@ export const CASES = {
   ...Object.fromEntries(Object.entries(CONTROLS).map(([name, run]) => [`rabbitmq-${name}`, run])),
   'rabbitmq-confirmed-message-survives': survives(SURVIVAL, termsOf),
   'rabbitmq-start': start(SURVIVAL, { nodes: 3, medianMost: 15 }),
-  // rabbitmq/ra#508. Now and then the leader had stored how far it had applied, and then nothing is wrong.
+  // This is the bug rabbitmq/ra#508. It does not show when the leader happened to have stored its applied index.
   'rabbitmq-ra-508': realBug(deposed(), { least: 3, more: lost }),
   'rabbitmq-ra-508-fixed': survives(deposed(' --version 4.3.6'), termsOf),
   ...bySeed('rabbitmq-wall-clock', skewed),

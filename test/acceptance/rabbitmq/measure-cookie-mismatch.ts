@@ -1,7 +1,7 @@
 /**
- * Starts a RabbitMQ of two nodes with different cookies, which must not get ready. Prints one line of JSON: the error's code,
- * whether it shows a node's own word on it, and what was left running.
- * Usage: node --conditions=ordeal-source test/acceptance/rabbitmq/measure-cookie-mismatch.ts
+ * Starts two RabbitMQ nodes with different Erlang cookies, which must fail. Prints one line of JSON with the error's
+ * code, the node's log line about the cookie that the error quotes, and the containers that were left behind.
+ * Usage: node --conditions=ordeal-source measure-cookie-mismatch.ts
  */
 
 import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'

@@ -1,8 +1,8 @@
 /**
- * The wall clock of the node that leads a queue of RabbitMQ, skewed and read back from the node itself: what its process
- * holds, and how far os:system_time() (the operating system's) and erlang:system_time() (the virtual machine's own, which follows
- * slowly) are off the machine's, as the node says. Prints one line of JSON, in ms.
- * Usage: node --conditions=ordeal-source test/acceptance/rabbitmq/measure-wall-clock.ts OFFSET_MS
+ * Skews the wall clock of a queue's leader, and asks the node for its time before, during and after the fault. Prints
+ * one line of JSON with the offsets in milliseconds of os:system_time(), and of erlang:system_time(), which follows a
+ * jump only slowly.
+ * Usage: node --conditions=ordeal-source measure-wall-clock.ts OFFSET_MS
  */
 
 import { execFileSync } from 'node:child_process'
@@ -34,7 +34,10 @@ try {
   await cluster.stop()
 }
 
-/** Each is as wrong as the question takes, some seconds. */
+/**
+ * Returns the offsets of the node's two clocks from the host's. Their error is at most the duration of the query, which
+ * can be seconds.
+ */
 function readBack(node) {
   const question = '{os:system_time(millisecond), erlang:system_time(millisecond)}.'
   const answer = execFileSync('docker', ['exec', `ordeal-${run}-${node}`, CONTROL, 'eval', question], {

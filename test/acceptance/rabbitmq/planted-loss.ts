@@ -1,6 +1,6 @@
 /**
- * A lost event, planted in the history of a run that was valid: the last event that reached the queue `everything` is taken out of all
- * that its consumers received. `ordeal check` must find it.
+ * Plants a lost event in the history of a valid run, to show that `ordeal check` would notice one. The last event that
+ * reached the queue `everything` is removed from the deliveries of that queue.
  */
 
 import { cpSync, realpathSync, writeFileSync } from 'node:fs'
@@ -10,7 +10,10 @@ import { readJsonLines } from '../support/records.ts'
 
 const QUEUE = 'everything'
 
-/** Of the newest run below `out`; the event, and whether it was found to be missed. */
+/**
+ * Plants the loss in a copy of the newest run under `out`. Returns the event, and whether the checker reported it as
+ * missed.
+ */
 export function plantedLoss(out) {
   const planted = join(out, 'planted')
   cpSync(realpathSync(join(out, 'runs', 'latest')), planted, { recursive: true })

@@ -1,7 +1,7 @@
 /**
- * The Raft guarantees on an unmodified etcd: every scenario and form ten times, the log reader and the peer proxy measured.
- * And on the simulated Raft KV: every form a thousand times,
- * and the deliberate bugs that a scenario must call violated.
+ * Cases for the directed scenarios of Raft. Each form runs ten times on an unmodified etcd and a thousand times on the
+ * simulator, where the scenarios must also expose deliberate bugs. Further cases measure the reader of etcd's
+ * write-ahead log and the peer proxy.
  */
 
 import { globSync } from 'node:fs'
@@ -12,7 +12,7 @@ import { runScript, scriptCase } from '../support/script-case.ts'
 
 const REPEAT = 10
 
-/** One form, repeated ten times: what was reached, at which try, what held, how long a play took. */
+/** Runs one form ten times on etcd, and summarises the outcomes, the number of attempts and the durations. */
 function repeated(args, out) {
   const run = recorded(`guarantees ${args} --system etcd --repeat ${REPEAT}`, out)
   const repeats = run.record
@@ -33,7 +33,7 @@ function repeated(args, out) {
   }
 }
 
-/** Reached and held every time, at most one retry each. */
+/** Returns a case in which the form must be reached and must hold in every repeat, with at most one retry each. */
 function byMessages(form, secondsAtMost) {
   return (out) => {
     const figures = repeated(form, out)
@@ -53,7 +53,7 @@ function byPackets(form) {
   }
 }
 
-/** Every form a thousand times on raft-kv: reached at the first try and held, all in a minute. */
+/** Every form must be reached and must hold in a thousand repeats on raft-kv, within one minute in total. */
 function simulated(out) {
   const repeat = 1000
   const run = recorded(`guarantees --system raft-kv --seed 1 --repeat ${repeat}`, out)
@@ -70,7 +70,10 @@ function simulated(out) {
   return { figures, met: figures.heldLeast === repeat && figures.reachedLeast === repeat && run.seconds < 60 }
 }
 
-/** A bug of raft-kv that is about a guarantee: violated in nearly every play; a read may come a moment too late to show it. */
+/**
+ * Returns a case in which a deliberate bug must violate the form in 95 of 100 repeats. In the others, a read may come
+ * just too late to show the bug.
+ */
 function simulatedBug(bug, form) {
   return (out) => {
     const repeats = 100
@@ -83,7 +86,7 @@ function simulatedBug(bug, form) {
   }
 }
 
-/** By bug the form that shows it. */
+/** This maps each deliberate bug to the form that exposes it. */
 const BUGS = {
   'commit-old-term-by-count': 'old-term-entry-overwritten:figure-8d',
   'vote-without-log-check': 'leader-crash-after-commit:full',
@@ -93,7 +96,10 @@ const BUGS = {
   'apply-uncommitted': 'minority-write-rolled-back:client-deadline',
 }
 
-/** Logs of both versions, with overwritten entries among them, read as etcd's own tool reads them. */
+/**
+ * ordeal's reader and etcd's own tool must read the same entries from the logs of two etcd versions, which include
+ * overwritten entries.
+ */
 function sameAsEtcd(out) {
   const args = [
     'old-term-entry-overwritten --version 3.7.3',

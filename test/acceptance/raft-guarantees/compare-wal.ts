@@ -1,7 +1,8 @@
 /**
- * Holds the reader of WALs against etcd's own tool, etcd-dump-logs 3.5.16, which is built for it from the Go proxy. For each
- * folder of segments: the entries of the log as it stands at the end, by term, index, kind and, for puts, key and value.
- * Prints one line of JSON a folder. Usage: node --conditions=ordeal-source test/acceptance/raft-guarantees/compare-wal.ts FOLDER...
+ * Compares ordeal's reader of write-ahead logs with etcd-dump-logs 3.5.16, which is built from its Go module. For each
+ * folder of segments, it compares the term, index and kind of the final entries, and the key and value of puts. Prints
+ * one line of JSON for each folder.
+ * Usage: node --conditions=ordeal-source compare-wal.ts FOLDER...
  */
 import { execFileSync } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
@@ -29,7 +30,10 @@ try {
   rmSync(work, { recursive: true, force: true })
 }
 
-/** `go install MODULE@VERSION` refuses a module with replace directives: a module of our own requires it. */
+/**
+ * Builds the tool inside a temporary module, because `go install MODULE@VERSION` refuses a module with replace
+ * directives.
+ */
 function built(directory) {
   const environment = { ...process.env, GOFLAGS: '-buildvcs=false -mod=mod', GOWORK: 'off', CGO_ENABLED: '0' }
   const go = (...args) =>
@@ -55,7 +59,10 @@ function dumped(tool, folder, directory) {
   })
 }
 
-/** The put of a request as the tool prints it: Go's quoting. */
+/**
+ * Extracts `key=value` from a put request in the tool's output, where both are quoted as in Go. Returns null for other
+ * requests.
+ */
 function putIn(text) {
   const match = / put:<key:("(?:[^"\\]|\\.)*") value:("(?:[^"\\]|\\.)*")/.exec(text)
   return match === null ? null : `${JSON.parse(match[1])}=${JSON.parse(match[2])}`

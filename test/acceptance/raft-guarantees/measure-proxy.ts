@@ -1,10 +1,12 @@
 /**
- * What the peer proxy costs: two clusters of etcd on this machine, one with the proxy between its members, take the same
- * puts in turns. Prints one line of JSON: the median time of a put of one client, and the time of 3000 puts by 16 clients,
- * once by clients of etcd's JSON gateway, which keep a core busy by themselves, and once by gRPC clients that keep the
- * whole machine busy: then what the proxy takes of the processors, the members lack. A ratio is the median of those of
- * each round, in which both clusters take their turn; the quartiles beside it say how far the rounds agree.
- * Usage: node --conditions=ordeal-source test/acceptance/raft-guarantees/measure-proxy.ts
+ * Measures the cost of the peer proxy. Two etcd clusters, one with the proxy between its members, take turns to serve
+ * the same puts. Prints one line of JSON with the median time of a single client's put, and the time of 3 000 puts by
+ * 16 clients.
+ *
+ * The 3 000 puts are sent once through etcd's JSON gateway and once through gRPC. The gRPC clients saturate the
+ * machine, so any CPU time that the proxy uses is taken from the members. Each ratio is the median over the rounds, and
+ * its quartiles show how well the rounds agree.
+ * Usage: node --conditions=ordeal-source measure-proxy.ts
  */
 
 import { etcd } from '../../../systems/etcd/system.ts'
@@ -41,7 +43,7 @@ try {
       const gateway = await elapsedMs(() => together(puts.gateway))
       const grpc = await elapsedMs(() => together(puts.grpc))
       await Promise.all(clients.map((client) => client.close()))
-      if (round < 0) continue // the first warms both up
+      if (round < 0) continue // Round -1 only warms up both clusters.
       taken[peers].one.push(median(one))
       taken[peers].gateway.push(gateway)
       taken[peers].grpc.push(grpc)

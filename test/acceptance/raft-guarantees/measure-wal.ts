@@ -1,7 +1,7 @@
 /**
- * Reads a WAL of 1 GB, made for it in a temporary folder, in a process of its own, and prints one line of JSON: its bytes,
- * the events read, seconds, and the peak of resident memory.
- * Usage: node test/acceptance/raft-guarantees/measure-wal.ts
+ * Generates an etcd write-ahead log of 1 GB in a temporary folder, and reads it in a new process. Prints one line of
+ * JSON with the size, the number of events, the time and the peak memory.
+ * Usage: node --conditions=ordeal-source measure-wal.ts
  */
 import { spawnSync } from 'node:child_process'
 import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs'
@@ -61,7 +61,10 @@ function field(number, bytes) {
   return Buffer.concat([Buffer.from([...varint(number * 8 + 2), ...varint(bytes.length)]), bytes])
 }
 
-/** Puts of a key each, a hard state after each, in segments as etcd cuts them. Returns the bytes written. */
+/**
+ * Writes segments of etcd's size, in which each put has a new key and is followed by a hard state. Returns the number
+ * of bytes written.
+ */
 function write(directory) {
   let crc = 0
   let total = 0

@@ -1,6 +1,7 @@
 /**
- * A host that others use, too: whatever ends a run, nothing of it stays and nobody else's cluster is touched; and two runs
- * side by side do not disturb each other. Needs root, for the listings and for another host's name.
+ * Cases for a host that several users share. However a run ends, it must leave nothing behind and must not touch
+ * another user's cluster. Two concurrent runs must not disturb each other. The cases need root to list the host's
+ * resources and to change the host name.
  */
 
 import { spawn } from 'node:child_process'
@@ -16,7 +17,10 @@ import { faultsIn, readJsonLines } from '../support/records.ts'
 import { RESULTS } from '../support/results.ts'
 import { changesWithoutCause, mayChange, nodesOf, stateOf } from './node-states.ts'
 
-/** The rows measured so far. The file exists only while the case is unfinished, so that it can resume. */
+/**
+ * This file holds the rows measured so far, so that an interrupted case can resume. It is removed when the case
+ * finishes.
+ */
 const ROWS = join(RESULTS, 'fifty-signals.partial')
 const COUNT = 50
 const SEED = 18
@@ -28,7 +32,7 @@ const AFTER_ITS_END = 'after its end'
 
 const running = new Set()
 
-/** When this script is ended, the command is, too: each removes what it made. */
+/** Forwards SIGINT and SIGTERM to the child, so that it cleans up when this script is interrupted. */
 function endWithUs(child) {
   if (running.size === 0) for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, endAll)
   running.add(child)
@@ -43,7 +47,9 @@ function endAll(signal) {
   process.exit(1)
 }
 
-/** The command, while the caller does other things. `ended` resolves with its exit code, or the signal that ended it. */
+/**
+ * Starts ordeal in the background. The returned `ended` resolves with its exit code, or with the signal that ended it.
+ */
 function start(args, out, { environment = {}, before = [] } = {}) {
   const [program, ...rest] = [...before, process.execPath, SHIM, ...args.split(' ')]
   const child = spawn(program, rest, { cwd: out, env: { ...process.env, ...environment } })
@@ -55,8 +61,8 @@ function start(args, out, { environment = {}, before = [] } = {}) {
 }
 
 /**
- * Ends a run by a signal, 50 times, at a random moment between its first message and its end. Where the run was faster and had
- * ended before the signal, another moment is drawn. Each row is kept when it is known, and those of this commit are not done again.
+ * Ends a run with a signal 50 times, each at a random moment between its first message and its expected end. If the run
+ * finishes before the signal, another moment is drawn. Rows that were already measured at this commit are not repeated.
  */
 async function fiftySignals(out) {
   const commit = currentCommit()
@@ -108,7 +114,7 @@ async function endAt(signal, atMs, wholeMs, out, other) {
     const during = wasOver ? AFTER_ITS_END : phaseOf(join(out, 'runs', 'latest'))
     child.kill(signal)
     const exit = await ended
-    // A handler removes everything; after a SIGKILL the next start does, or this.
+    // After a catchable signal the run cleans up itself. After SIGKILL the next run or `ordeal clean` has to do it.
     if (signal === 'SIGKILL') await start('clean', out, { environment }).ended
     return { exit, during, wasOver }
   })
@@ -126,7 +132,10 @@ function phaseOf(folder) {
   return statSync(join(folder, 'history.jsonl'), { throwIfNoEntry: false })?.size > 0 ? 'running' : 'starting'
 }
 
-/** The run of another user, by the labels of another host, for as long as the case takes. */
+/**
+ * Starts a long run that stands for another user's cluster. It runs under a different host name, so its containers have
+ * another host's labels.
+ */
 async function startOther(out) {
   const before = ['unshare', '--uts', 'sh', '-c', 'hostname another-host && exec "$@"', 'sh']
   const folder = join(out, 'other')
@@ -151,10 +160,10 @@ const BOTH = 'run --system etcd --nodes 3 --nemesis all --time 60s --json'
 const SAMPLE_MS = 1_000
 
 /**
- * Two runs at once. Every second all that faults change is listed for each node of both, from outside: whether its server
- * runs, since when and with how much of a processor, and the rules and queues of its network. While no fault of its own run that could
- * change one of these is being made, in force or being healed, by the run's record, it must stay as it is; that says something where a
- * fault of the other run began or ended meanwhile. Clocks cannot be listed from outside.
+ * Runs two clusters with all faults at the same time. Every second, the state of each node is sampled from outside: its
+ * server process, its CPU limit, and its firewall rules and queues. That state must not change unless the node's own
+ * run has a fault that explains the change. The case also requires that faults of the other run began or ended during
+ * such quiet periods. Clocks are not covered, because they cannot be read from outside.
  */
 async function sideBySide(out) {
   const runs = [1, 2].map((seed) => start(`${BOTH} --seed ${seed} --out ${join(out, `run${seed}`)}`, out))

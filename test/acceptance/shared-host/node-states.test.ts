@@ -7,7 +7,7 @@ const record = (...faults: readonly (readonly [number, number])[]) => ({
   durationNs: 30e9,
   faults: faults.map(([planned, healed]) => ({ phases: { planned: planned * 1e9, healed: healed * 1e9 } })),
 })
-/** One a second; `states` by the second from which they hold. */
+/** Returns one sample for each second. `states` maps a second to the state that holds from then on. */
 const listings = (states: Readonly<Record<number, string>>) =>
   Array.from({ length: 30 }, (_, second) => ({
     fromMs: ZERO + second * 1_000,
@@ -15,7 +15,7 @@ const listings = (states: Readonly<Record<number, string>>) =>
     state: Object.entries(states).findLast(([from]) => Number(from) <= second)?.[1] ?? '',
   }))
 
-it('a change of a node while only the other run had a fault is found', () => {
+it('a node that changes while only the other run has a fault is reported as changed without cause', () => {
   const found = changesWithoutCause(
     record([5, 8]),
     record([15.5, 18.5]),
@@ -27,12 +27,12 @@ it('a change of a node while only the other run had a fault is found', () => {
   })
 })
 
-it('what a run does to its own nodes is none', () => {
+it('a node that changes during a fault of its own run is not reported', () => {
   const found = changesWithoutCause(record([5, 8]), record([15.5, 18.5]), listings({ 0: 'well', 5: 'dead', 8: 'well' }))
   expect(found).toMatchObject({ duringOtherFault: 2, changed: [] })
 })
 
-it('a fault is no cause for what it does not touch', () => {
+it('a fault can explain changes only in the nodes and parts that it affects', () => {
   const pause = { type: 'pause', nodes: ['n1'] }
   expect(mayChange(pause, 'n1', 'server')).toBe(true)
   expect([mayChange(pause, 'n2', 'server'), mayChange(pause, 'n1', 'network')]).toEqual([false, false])

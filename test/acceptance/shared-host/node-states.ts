@@ -1,12 +1,17 @@
-/** What faults change about the nodes of a run, listed from outside by the engine and by the kernel. */
+/**
+ * Samples the state of a run's nodes from outside, through the engine and the kernel, to see what faults have changed.
+ */
 import { spawnSync } from 'node:child_process'
 
 const STATE =
   '{{.State.Running}} {{.State.Paused}} {{.State.StartedAt}} {{.HostConfig.CpuQuota}} {{.HostConfig.NanoCpus}}'
-/** Without counters. */
+/** This command lists a node's firewall rules and queues. It omits packet counters, which change without any fault. */
 const NETWORK = `nft --stateless list ruleset; iptables-save | grep -v '^[#:]'; tc qdisc show; tc class show dev eth0 | cut -d ' ' -f 1-12`
 
-/** Names of the containers of a run that has output so much on stderr. */
+/**
+ * Returns the container names of the three nodes that the ordeal process with this pid runs, or an empty list while it
+ * has no network.
+ */
 export function nodesOf(pid) {
   const network = stdoutOf('docker', ['network', 'ls', '--filter', `label=ordeal.pid=${pid}`, '--format', '{{.Name}}'])
   return network === '' ? [] : ['n1', 'n2', 'n3'].map((node) => `${network}-${node}`)
@@ -28,19 +33,22 @@ function stdoutOf(command, args) {
 
 const OF_SERVERS = ['kill', 'pause', 'restart-storm', 'rolling-restart', 'cpu']
 
-/** Whether this fault could change the `server` or the `network` of the node. Cuts are rules at all nodes that they concern. */
+/**
+ * Returns true if the fault could change this part (`server` or `network`) of the node. A network fault may add rules
+ * at any node.
+ */
 export function mayChange({ type, nodes }, node, part) {
   if (OF_SERVERS.includes(type)) return part === 'server' && nodes.includes(node)
   return part === 'network' && !/clock|^wall-/.test(type)
 }
 
-/** Between a step and when its run says it was done. */
+/** A fault may take effect this much earlier or later than its run's record says. */
 const MARGIN_MS = 1_500
 
 /**
- * Listings of a run's nodes in their order, two by two, of which the first began and the second ended while the run itself
- * changed nothing, by its record: how many pairs there were (`quiet`), between how many of them a fault of the `other` run began
- * or ended (`duringOtherFault`), and where the nodes were not the same (`changed`).
+ * Looks for changes of a node that its own run does not explain. It considers each pair of consecutive samples during
+ * which the run had no fault. `quiet` counts these pairs, `duringOtherFault` counts those in which a fault of the other
+ * run began or ended, and `changed` lists those whose states differ.
  */
 export function changesWithoutCause(record, other, listings) {
   const zeroMs = Date.parse(record.zeroAt)
@@ -60,7 +68,7 @@ export function changesWithoutCause(record, other, listings) {
   return result
 }
 
-/** When each fault of a run was begun and when it was healed, by the wall clock. */
+/** Returns the wall-clock times at which each fault of a run was planned and healed. */
 function timesOf({ zeroAt, durationNs, faults }) {
   const at = (timeNs) => Date.parse(zeroAt) + timeNs / 1e6
   return faults.map(({ phases }) => ({ fromMs: at(phases.planned), toMs: at(phases.healed ?? durationNs) }))

@@ -1,6 +1,6 @@
 /**
- * The simulator: determinism over processes and versions of Node, every deliberate defect caught, clean seeds, speed, and how
- * small a failing run gets. Needs no container engine; the other Node comes from npm.
+ * Cases for the simulator: its determinism, its speed, the absence of false alarms, finding the deliberate defects, and
+ * shrinking. They need no container engine. A second version of Node is installed from npm.
  */
 
 import { execFileSync, spawnSync } from 'node:child_process'
@@ -12,7 +12,7 @@ import { recorded } from '../support/records.ts'
 import { scriptCase } from '../support/script-case.ts'
 
 const OTHER_NODE = 22
-/** Six that lie far apart: elections, disks, replication, leases, reads, retries. */
+/** These six defects cover different parts of Raft, such as elections, disks, replication, reads and retries. */
 const SHRUNK = [
   'forget-vote-on-restart',
   'log-before-fsync',
@@ -22,7 +22,9 @@ const SHRUNK = [
   'retry-applied-twice',
 ]
 
-/** The hash over all events of 200 seeds, in three processes, of which one on another Node. */
+/**
+ * The hash of all events of 200 seeds must be the same in three processes, one of which runs another version of Node.
+ */
 function determinism(out) {
   const args = 'explore --system raft-kv --seeds 200 --json'
   const [first, second] = [ordeal(args, out), ordeal(`${args} --workers 1`, out)]
@@ -33,7 +35,10 @@ function determinism(out) {
   return { figures: { seeds: 200, hashes, otherNode: version }, met: new Set(hashes).size === 1 }
 }
 
-/** Known seeds and scripts, as `npm test` repeats them; or with `search` the seeds are looked for anew. */
+/**
+ * Every deliberate defect must be exposed by its script and by a fresh search of seeds, and the seed must be valid
+ * without the defect.
+ */
 function bugsSearched(out) {
   const { record, seconds, status } = recorded('bugs --search', out)
   const rows = record.map(({ bug, script, seed, searched }) => ({
@@ -59,7 +64,10 @@ function clean(out) {
   return { figures, met: verdicts.valid === 10_000 && never.length === 0 }
 }
 
-/** From the first failing seed of a random search to the smallest run that shows the same anomaly. */
+/**
+ * Returns a case that searches for the first failing seed of a defect and shrinks it. The result must be small and
+ * still invalid.
+ */
 function shrunk(bug) {
   return (out) => {
     recorded(`explore --bug ${bug} --seeds 5000 --until-failure`, out)

@@ -1,7 +1,8 @@
 /**
- * How fast simulated runs are: 5 nodes, 60 simulated seconds, 2 000 operations, faults on, monitors on, checked; on one thread,
- * and by two processes at once, by turns: medians of five rounds, and each of them. Prints one line of JSON.
- * Usage: node --conditions=ordeal-source test/acceptance/simulator/measure-speed.ts [RUNS]
+ * Measures the speed of simulated runs with 5 nodes, 60 simulated seconds and 2 000 operations, including faults,
+ * monitors and checkers. Each of five rounds times one process alone and then two processes at once. Prints one line of
+ * JSON with the medians and the rounds.
+ * Usage: node --conditions=ordeal-source measure-speed.ts [RUNS]
  */
 
 import { execFile } from 'node:child_process'
@@ -64,13 +65,13 @@ function caseOf(seed) {
   }
 }
 
-/** Runs a second, all of them valid. */
+/** Measures the runs per second in this process, and counts the runs that were not valid. */
 function measured(firstSeed) {
   const parts = partsOf(caseOf(firstSeed))
   let seconds = 0
   let operations = 0
   let invalid = 0
-  // One case at a time, as a campaign has them: a heap full of cases to come would be measured too.
+  // Cases are drawn one at a time, as in a campaign. Drawing them all first would fill the heap and slow the runs.
   for (let i = 0; i < WARM_UP + RUNS; i++) {
     const planned = caseOf(firstSeed + i)
     const started = performance.now()

@@ -1,28 +1,31 @@
 /**
- * What a run leaves behind on this machine: whatever it may make is listed before and after, and the difference told. Rules
- * that faults make lie in the nodes' own network namespaces and go with them, so an interface or a mount that stays tells of
- * those, too. Needs root and the tools of nftables, iptables and iproute2: what cannot be listed ends the case.
+ * Finds what a run leaves behind on the machine, by listing the host's resources before and after it. The firewall
+ * rules of faults live in the nodes' network namespaces, so leaked rules show up as a leaked interface or mount. This
+ * needs root, nftables, iptables and iproute2. If a resource cannot be listed, the case fails.
  */
 import { execFileSync } from 'node:child_process'
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { setTimeout as later } from 'node:timers/promises'
 
-/** In the environment of the command, and so of all that it starts in turn on the host. */
+/** This environment variable marks the command, and thereby every process that the command starts on the host. */
 const MARK = 'ORDEAL_ACCEPTANCE'
-/** The engine takes away the last interface some time after it has answered. */
+/**
+ * The listing is repeated for up to this long, because the engine removes the last interface some time after it has
+ * answered.
+ */
 const SETTLE_MS = 15_000
-/** Of a kind so many things are told one by one. */
+/** At most this many leftovers of one kind are listed by name. */
 const SHOWN_MAX = 10
-/** Of the engine, one a container or a published port. */
+/** The engine runs one of these processes for each container or published port. */
 const ENGINE_PARTS = /^(containerd-shim|docker-proxy|runc)/
 
-/** By kind how it is listed, one line a thing, without what counts by itself. */
+/** Each function lists one kind of resource, one line for each, without counters that change by themselves. */
 const LISTED = {
   containers: () => lines('docker', ['ps', '--all', '--format', '{{.ID}} {{.Names}}']),
   networks: () => lines('docker', ['network', 'ls', '--format', '{{.ID}} {{.Name}}']),
   volumes: () => lines('docker', ['volume', 'ls', '--format', '{{.Name}}']),
   nft: () => rules('nft', ['--stateless', 'list', 'ruleset']),
-  // Every table that there is: raw, mangle, nat, filter.
+  // iptables-save covers all tables: raw, mangle, nat and filter.
   iptables: () => rules('iptables-save', []),
   ip6tables: () => rules('ip6tables-save', []),
   qdiscs: () => lines('tc', ['qdisc', 'show']),
@@ -31,8 +34,9 @@ const LISTED = {
 }
 
 /**
- * Runs the action, which is given variables for the environment of what it starts. Returns what it answers, by kind how many
- * things there were before, those `left` behind, and how many are `gone` (other work on the machine may have ended).
+ * Runs the action between two listings. The action receives environment variables that it must pass to the processes
+ * that it starts. Returns the action's `answer` and, by kind, the number of resources before, the resources `left`
+ * behind, and the number that are `gone` because other work on the machine ended.
  */
 export async function withListings(action) {
   const mark = `${process.pid}-${Date.now()}`
@@ -53,7 +57,10 @@ const counted = (things) => things.length
 const shortened = (things) =>
   things.length <= SHOWN_MAX ? things : [...things.slice(0, SHOWN_MAX), `and ${things.length - SHOWN_MAX}`]
 
-/** By kind, only where there are any: what is there now and was not, and the other way round. Of equal lines each counts. */
+/**
+ * Returns, by kind, the lines that are new in `after` and those that are gone from `before`. Duplicate lines are
+ * counted separately.
+ */
 export function differenceOf(before, after) {
   const more = (these, than) =>
     Object.fromEntries(
@@ -84,14 +91,20 @@ function lines(command, args) {
   return text.split('\n').filter((line) => line !== '')
 }
 
-/** Without comments, and the counters of iptables: `:INPUT ACCEPT [12:345]`. */
+/**
+ * Lists firewall rules without comments and without the counters of iptables, such as `[12:345]` in `:INPUT ACCEPT
+ * [12:345]`.
+ */
 function rules(command, args) {
   return lines(command, args)
     .filter((line) => !line.startsWith('#'))
     .map((line) => line.replace(/ \[\d+:\d+\]$/, ''))
 }
 
-/** 'PID COMMAND' of those that carry the mark, and of all in containers and for them. */
+/**
+ * Returns 'PID COMMAND' for each process that carries the mark, runs in a container, or is an engine process that
+ * serves a container.
+ */
 function processesOf(mark) {
   const own = readlinkSync('/proc/self/ns/pid')
   return readdirSync('/proc')
@@ -105,7 +118,7 @@ function processesOf(mark) {
           ENGINE_PARTS.test(read('comm'))
         return isOfRun ? [`${pid} ${read('cmdline').replaceAll('\0', ' ').trim().slice(0, 120)}`] : []
       } catch {
-        return [] // it has ended
+        return [] // The process ended while it was being read.
       }
     })
 }

@@ -1,4 +1,3 @@
-/** The table RabbitMQ against Kafka, from lines of both suites. */
 import { expect, it } from 'vitest'
 import { brokersTable } from './brokers.ts'
 
@@ -41,7 +40,7 @@ const cells = (text: string, beginning: string) =>
     .find((line) => line.startsWith(`| ${beginning}`))
     ?.split(' | ')
 
-it('adds up the newest lines of each case, and says what was not measured', () => {
+it('the table of brokers adds up the results of all cases, and marks a broker without results as not measured', () => {
   const text = brokersTable({ kafka: KAFKA })
   expect(cells(text, '**delivery**')).toEqual([
     '| **delivery**: lost, of those acknowledged',
@@ -55,7 +54,7 @@ it('adds up the newest lines of each case, and says what was not measured', () =
   expect(text).toContain('Kafka: abc1234, 2026-08-05')
 })
 
-it('puts RabbitMQ beside Kafka', () => {
+it('the table of brokers shows RabbitMQ’s results in the first column of figures', () => {
   const rabbitmq = [
     { ...SAFE, case: 'rabbitmq-queue-1', workload: 'queue', settings: 'confirms=on', found: {} },
     { ...COMMON, case: 'rabbitmq-confirmed-message-survives', shows: 'survives', repeats: 10, reached: 10, held: 10 },
@@ -68,6 +67,6 @@ it('puts RabbitMQ beside Kafka', () => {
   expect(cells(text, 'leaders’ wall clocks')?.[1]).toBe('1 of 1 valid; 0.07 s at most without any answer')
 })
 
-it('says how to measure where there is nothing', () => {
+it('the table of brokers names the command that measures it when there are no results', () => {
   expect(brokersTable({})).toContain('`npm run acceptance rabbitmq kafka` measures it.')
 })

@@ -1,6 +1,6 @@
 /**
- * RabbitMQ against Kafka as the checks saw them, from the results line of each case of both suites (the fields: brokers.js). Pure but
- * for its last lines: `node test/acceptance/tables/brokers.ts` prints it as Markdown; with --write it becomes results/brokers.md.
+ * Builds the table that compares RabbitMQ with Kafka from their stored results. brokers/runs.ts lists the kinds of
+ * results.
  */
 
 import { sum } from '../../bench/numbers.ts'
@@ -12,13 +12,13 @@ const BROKERS = [
 ]
 const NOT_MEASURED = 'not measured yet'
 
-/** By what each counts, the names that the checkers of both have. */
+/** These lists group the anomaly names of both brokers' checkers by the row that counts them. */
 const LOST = ['lost', 'lost-write']
 const TWICE = ['duplicate', 'duplicated']
 const MISORDERED = ['out-of-order', 'inconsistent-offsets', 'nonmonotonic-poll', 'nonmonotonic-send', 'poll-skip']
 const INVENTED = ['unexpected', 'garbage-read', 'aborted-read', 'delivered-though-failed']
 
-/** `lines`: by broker the parsed lines of its suite, oldest first. */
+/** `lines` holds the stored results by suite. */
 export function brokersTable(lines) {
   const results = Object.fromEntries(BROKERS.map(([name]) => [name, lines[name] ?? []]))
   const row = (what, cell) => [what, ...BROKERS.map(([name]) => cell(results[name], name) ?? NOT_MEASURED)]
@@ -74,7 +74,10 @@ function counted(all, names) {
   return `${found} of ${sum(runs.map(({ acknowledged }) => acknowledged ?? 0))}`
 }
 
-/** A log is read again from any offset; what a queue has given out and heard acknowledged is gone. */
+/**
+ * A Kafka log can be read again from any offset, whereas a RabbitMQ queue deletes a message once a consumer
+ * acknowledges it.
+ */
 function replay(all, broker) {
   const runs = safeRuns(all)
   if (runs.length === 0) return undefined

@@ -14,7 +14,7 @@ const KILL = {
 const LINE = { case: 'faults-by-node', commit: 'abc', date: '2026-01-02', rows: [KILL] }
 
 describe('the table of faults by node', () => {
-  it('has a row for each, with the newest line of each case', () => {
+  it('has one row for each fault and node, and names the commits of its results', () => {
     const newer = { ...LINE, commit: 'def', rows: [KILL, { ...KILL, node: 'n2', holds: false }] }
     const links = { ...LINE, case: 'link-faults-by-node', rows: [{ ...KILL, fault: 'clog', measured: [] }] }
     const text = faultTable([links, newer])
@@ -29,7 +29,7 @@ describe('the table of faults by node', () => {
     expect(text.split('\n')).toHaveLength(7)
   })
 
-  it('says how to measure where nothing is', () => {
+  it('names the command that measures it when there are no results', () => {
     expect(faultTable([])).toContain('npm run acceptance faults-by-node')
   })
 })
@@ -51,6 +51,6 @@ it.each([
     'new connections: silent; the old one: none; 3 packets met',
   ],
   [{ open: 2, cut: 4, silent: 0, wrong: [] }, 'of the directed links between nodes 4 cut, 2 open'],
-])('the effect of %j', (measured, args) => {
-  expect(effectOf({ node: 'n1', measured })).toBe(args)
+])('the table of faults by node describes the measurement %j in plain text', (measured, text) => {
+  expect(effectOf({ node: 'n1', measured })).toBe(text)
 })

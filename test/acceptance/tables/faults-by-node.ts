@@ -1,15 +1,11 @@
-/**
- * The table 'fault x node', from the results lines of the cases that try each fault at each node of etcd
- * (`link-faults-by-node`, `faults-by-node`). Pure but for its last lines: `node test/acceptance/tables/faults-by-node.ts` prints it as Markdown; with
- * --write it becomes results/faults-by-node.md.
- */
+/** Builds the table of each fault at each etcd node from the results of `faults-by-node` and `link-faults-by-node`. */
 
 import { sum } from '../../bench/numbers.ts'
 import { table } from './markdown.ts'
 
 const CASES = ['faults-by-node', 'link-faults-by-node']
 
-/** `lines`: the parsed lines of both suites, oldest first. A case without a line has no rows. */
+/** `lines` holds stored results of any suites. A case without a result contributes no rows. */
 export function faultTable(lines) {
   const results = CASES.flatMap((name) => lines.filter((line) => line.case === name))
   const rows = results.flatMap((line) => line.rows ?? [])
@@ -28,7 +24,7 @@ export function faultTable(lines) {
   return [`From ${from}.`, '', table(head, cells)].join('\n')
 }
 
-/** What the port found, in args with units. */
+/** Describes a fault's measurement as text with units. */
 export function effectOf({ node, measured }) {
   if (Array.isArray(measured)) return linksEffect(measured)
   const own = measured[node]
@@ -45,7 +41,7 @@ export function effectOf({ node, measured }) {
   return JSON.stringify(measured)
 }
 
-/** Of all links: the span of what was found on each. */
+/** Summarises the measurements of all affected links as ranges and totals. */
 function linksEffect(links) {
   const total = (what) => sum(links.map((link) => link[what] ?? 0))
   if (links.every(({ clogged }) => clogged)) return `none of ${total('sent')} datagrams came through`

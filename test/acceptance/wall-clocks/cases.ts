@@ -1,6 +1,6 @@
 /**
- * Wall clocks: skewed in the leader of an etcd and read back from etcd itself, and etcd linearizable while its leader's clock
- * is off, by what the family draws and by an hour in every fault.
+ * Cases for wall-clock faults on etcd. etcd's own log must show the skew of its leader's clock, and etcd must stay
+ * linearizable while that clock is off by a random amount or by an hour.
  */
 
 import { writeFileSync } from 'node:fs'
@@ -11,7 +11,10 @@ import { scriptCase } from '../support/script-case.ts'
 const SEEDS = [1, 2, 3, 4, 5]
 const HOUR_MS = 3_600_000
 
-/** Etcd's own word on its leader's clock, as a duration of Go such as '59.999s' or '-5.0001s', must be within half a second. */
+/**
+ * Returns a case in which etcd's own drift warning and its log timestamps must both match the offset to within half a
+ * second.
+ */
 function readBack(offsetMs) {
   return scriptCase(
     'wall-clocks/measure-wall-clock.ts',
@@ -29,7 +32,7 @@ function durationMs(text) {
   return (sign === '-' ? -1 : 1) * ((Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds)) * 1_000
 }
 
-/** A family of a user's own, by which every fault is an hour. */
+/** This is the source of a fault family that always skews the clock by exactly one hour. */
 const AN_HOUR = `
 const skew = ({ parameters }) => ({ offsetUs: 1000 * parameters.offsetMs, ratePpm: 0, periodUs: 0 })
 export default {
@@ -56,7 +59,7 @@ function linearizable(nemesis, seed, out) {
     operations: operationCount(record),
     inForce: number('verified'),
     impugned: number('impugned'),
-    skipped: number('skipped'), // nobody led, or nobody could say, when its time had come
+    skipped: number('skipped'), // A fault is skipped if no leader was known when it was due.
     offsetsMs: clockOffsetsMs(record),
     leaderChanges,
     seconds,

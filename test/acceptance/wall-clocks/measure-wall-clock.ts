@@ -1,9 +1,8 @@
 /**
- * The wall clock of the leader of a three-node etcd, skewed and read back from etcd itself. Prints one line of JSON: what
- * its process holds, the drift that etcd warns of (members compare clocks while they probe one another, and whoever is
- * ahead of another by more than a second says so), how far the timestamps of the leader's log are from the engine's, and
- * how long it takes to put the clock off and to put it right.
- * Usage: node --conditions=ordeal-source test/acceptance/wall-clocks/measure-wall-clock.ts OFFSET_MS
+ * Skews the wall clock of the leader of a three-node etcd, and reads the skew back from etcd itself. Prints one line of
+ * JSON with the offset in the process, the drift that etcd warns about, the offset of the leader's log timestamps, and
+ * the times to apply and heal the fault. etcd warns when its members' clocks differ by more than a second.
+ * Usage: node --conditions=ordeal-source measure-wall-clock.ts OFFSET_MS
  */
 
 import { setTimeout as later } from 'node:timers/promises'
@@ -12,7 +11,7 @@ import { etcd } from '../../../systems/etcd/system.ts'
 import { elapsedMs, rounded } from '../../bench/numbers.ts'
 import { startNodes } from '../support/cluster.ts'
 
-/** Members look at one another's clocks every half a minute; the first look after the fault may come that late. */
+/** Members compare their clocks only every 30 seconds, so the first warning may come long after the fault. */
 const WARNED_DEADLINE_MS = 75_000
 const offsetMs = Number(process.argv[2])
 if (!Number.isInteger(offsetMs) || offsetMs === 0) throw new Error('usage: measure-wall-clock.ts OFFSET_MS')
@@ -55,7 +54,10 @@ try {
   await cluster.stop()
 }
 
-/** Warnings of drift that any node wrote since then, once there is one. */
+/**
+ * Waits until a node has logged a clock drift warning after `since`, or until the deadline, and returns all such
+ * warnings.
+ */
 async function drifts(since) {
   for (;;) {
     const lines = await Promise.all(cluster.nodes.map((node) => linesOf(node, since)))
@@ -66,7 +68,10 @@ async function drifts(since) {
   }
 }
 
-/** How far the timestamps of the node's own log are from the engine's, by the last line; a compaction makes it write some. */
+/**
+ * Returns how far the timestamp of the node's last log line is ahead of the engine's. A compaction first makes the node
+ * log something.
+ */
 async function loggedAheadMs(node, since) {
   const client = cluster.open(node)
   for (let value = 0; value < 3; value++) await client.invoke({ f: 'write', key: 'k', value }, 2_000)

@@ -1,8 +1,9 @@
 /**
- * CPU time and memory of the built isolation-ts on valid histories. Each figure is the median of three new processes, so it includes the
- * work of the compiler and of the garbage collector. Time includes reading the transactions and replaying the witness. Memory is
- * the peak of the process, with Node and the history. The peer writes the same history as JSON and parses it again.
- * `warmSeconds` is the same check repeated in that process, after Node has compiled the code.
+ * Measures the CPU time and memory of the built isolation-ts on valid histories. Each figure is the median of three new
+ * processes, so it includes JIT compilation and garbage collection. The time includes reading the transactions and
+ * replaying the witness. The memory is the peak of the process, including Node and the history. `timesJson` compares
+ * the time with a JSON round trip of the same history, and `warmSeconds` is the time of a repeated check in the same
+ * process.
  * Usage: npm run bench:isolation -- [CASE...]
  */
 
@@ -18,7 +19,10 @@ const LONG = { transactions: 100_000, sessions: 50, keys: 10_000, ops: 20, objec
 const LISTS = { transactions: 1_000_000, sessions: 10, keys: 10, ops: 3, object: 'list', times: true }
 const WEAK = ['read-uncommitted', 'read-committed', 'monotonic-read-committed', 'read-atomic', 'causal']
 
-/** `bar`: the most seconds, megabytes, and times the seconds of a tenth of the transactions. */
+/**
+ * `bar` holds the upper limits of a case. Its `growth` limits the ratio of the times for ten times as many
+ * transactions.
+ */
 const CASES = {
   serializable: { shape: BLIND, level: 'serializable', bar: { seconds: 1, megabytes: 150 } },
   'snapshot-isolation': { shape: BLIND, level: 'snapshot-isolation', bar: { seconds: 1, megabytes: 150 } },
@@ -47,7 +51,7 @@ if (args.every((name) => name in CASES)) {
 function row(name) {
   const { shape, bar } = CASES[name]
   const whole = measure(name, shape.transactions)
-  // A tenth of the small history would measure only the compiler.
+  // The small history is compared with a larger one, because a tenth of it would measure only the JIT compiler.
   const other = measure(name, shape.blind ? shape.transactions * 10 : shape.transactions / 10)
   const growth = shape.blind ? other.seconds / whole.seconds : whole.seconds / other.seconds
   const figures = { name, ...whole, growth: rounded(growth, 2) }

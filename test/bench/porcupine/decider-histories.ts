@@ -1,17 +1,24 @@
 /**
- * Long histories that deciders decide: clients of a real object, each operation with a moment of its own between its call and
- * its return, one in a thousand without return if nothing else is asked for, of which half took effect. Legal by construction.
+ * Generates long histories that the deciders can decide. They are legal by construction, because each operation takes
+ * effect on a real object between its call and its return. By default one operation in a thousand crashes, and half of
+ * those take effect.
  */
 import { Random } from '../../../harness/core/random.ts'
 import { HELD_VALUE_OBJECTS } from './held-value-objects.ts'
 
 const CRASHES = 1 / 1000
-/** A set holds so many elements before they are removed, so that a read can hardly last from an add to the remove. */
+/**
+ * Elements are removed only when the set holds this many, so that a read rarely overlaps both the add and the remove of
+ * an element.
+ */
 const LIVE = 200
-/** A log is read from at most so far from its end. */
+/** A read of the log begins at most this many entries before its end. */
 const TAIL = 5
 
-/** `nextOperation(client)`: what it asks, what is answered now, and how that changes the object; undefined where it has to wait. */
+/**
+ * Each entry creates an object and returns `nextOperation(client)`. That function returns an input, its output, and
+ * `take`, which applies the operation. It returns undefined if the client has to wait.
+ */
 const OBJECTS = {
   ...HELD_VALUE_OBJECTS,
   register: (random) => registerOperations(random, ['read', 'write']),
@@ -51,7 +58,7 @@ const OBJECTS = {
         holder = f === 'acquire' ? owner : undefined
         last.set(owner, f)
       }
-      // Whoever holds it is not let crash, or nobody else would ever get it.
+      // Lock operations never crash once they take effect, because a crashed holder would block all other clients.
       return { input: { f, value: null, owner }, output: true, take, isSafe: true }
     }
   },
@@ -82,7 +89,7 @@ const OBJECTS = {
   },
   set(random) {
     const live = new Set()
-    /** Added for certain, the oldest first; crashed adds that a read may have seen in the meantime. */
+    /** `settled` holds the completed adds, oldest first. `doubtful` holds crashed adds that took effect. */
     const settled = []
     const doubtful = []
     let [oldest, fresh] = [0, 0]
@@ -119,7 +126,7 @@ function registerOperations(random, functions) {
   }
 }
 
-/** Operations of `clients` clients, in order of call. `crashes`: the share of those without return. */
+/** Returns the operations in the order of their calls. `crashes` is the share of operations that never return. */
 export function decidedHistory(model, { operations, clients, seed = 1, crashes = CRASHES }) {
   const random = Random.stream(seed, `decided ${model}`)
   const nextOperation = OBJECTS[model](random)
@@ -141,7 +148,8 @@ export function decidedHistory(model, { operations, clients, seed = 1, crashes =
       const next = nextOperation(client)
       if (next === undefined) {
         operation.input ??= { f: 'acquire', value: null, owner: client }
-        // When all have been called, nobody else will let it continue.
+        // A blocked acquire keeps waiting, unless it crashes. After the last call nobody will release the lock, so it
+        // always crashes.
         if (history.length < operations && random.fraction() >= crashes) continue
         open.splice(place, 1)
         idle.push(names++)

@@ -1,7 +1,7 @@
 /**
- * `npm run bench:deciders`: how long a check takes that a decider answers, from operations in memory to the verdict, and the
- * most memory that the process held by then, the history included. A process of its own for each model, the best of some runs;
- * CPU time is that of all threads, the garbage collector's included.
+ * Measures, for each model with a decider, the time from operations in memory to the verdict, and the peak memory
+ * including the history. Each model has its own process, and the best of several runs counts. CPU time covers all
+ * threads, including the garbage collector's.
  * Usage: npm run bench:deciders -- [--operations N] [--clients N] [--runs N] [--only MODEL] [--json]
  */
 
@@ -22,7 +22,7 @@ const { values: options } = parseArgs({
   },
 })
 
-/** Times in ms, memory in MiB. Throws if the decider did not decide, or not rightly. */
+/** Returns times in milliseconds and memory in MiB. Throws if the decider declines the history or finds it illegal. */
 function measured(model) {
   const history = decidedHistory(model, { operations: Number(options.operations), clients: Number(options.clients) })
   const crashed = history.filter(({ return: end }) => end === undefined).length

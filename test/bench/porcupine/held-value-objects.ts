@@ -1,12 +1,12 @@
 /**
- * A stack and a priority queue for decider-histories.js. What takes a value out does not crash: of unknown answer it may have
- * taken any, and the deciders decline.
+ * Provides a stack and a priority queue for decider-histories.ts. Their removals never crash, because the deciders
+ * decline a history in which a removal with unknown result could have taken any value.
  */
 import { MinHeap } from '../../../checkers/porcupine-ts/src/deciders/min-heap.ts'
 
-/** Priorities are drawn from so many; each value has a priority of its own all the same. */
+/** Priorities are drawn from this many classes. A serial number then makes each value's priority unique. */
 const PRIORITIES = 1000
-/** How many values a history can have. */
+/** A history can contain at most this many values. */
 const VALUES_MAX = 1 << 23
 
 export const HELD_VALUE_OBJECTS = {
@@ -21,7 +21,7 @@ export const HELD_VALUE_OBJECTS = {
       return { input: { f: 'pop', value: null }, output: items.at(-1), take: () => items.pop(), isSafe: true }
     }
   },
-  /** The greatest first. */
+  /** This queue returns the greatest value first. */
   'priority-queue'(random) {
     const keys = new Float64Array(VALUES_MAX)
     const held = new MinHeap(keys)

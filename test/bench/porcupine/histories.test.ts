@@ -1,6 +1,4 @@
-/**
- * What `npm run bench:porcupine` times and prints; Porcupine itself is not run here.
- */
+/** Tests the histories and the tables of `npm run bench:porcupine`, without running Porcupine. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -22,7 +20,7 @@ function check(shape: Parameters<typeof generated>[1]) {
 }
 
 describe('a generated history', () => {
-  it('is legal, and the same for the same seed', () => {
+  it('is legal, and is the same for the same seed', () => {
     const shape = { operations: 500, clients: 5, crashes: 10 }
     const { text, expected, checked } = check(shape)
     expect(expected).toBe('Ok')
@@ -32,20 +30,20 @@ describe('a generated history', () => {
     expect(check({ ...shape, seed: 2 }).text).not.toBe(text)
   })
 
-  it('is the same as operations in memory', () => {
+  it('has the same operations whether it is read from its file or generated in memory', () => {
     const shape = { operations: 300, clients: 5, crashes: 10, seed: 3 }
     const { operations } = readOperations(readEvents(check(shape).text, 'jsonl'), modelOf('cas-register'))
     expect(generatedOperations(shape)).toEqual(operations)
   })
 
-  it('has no known verdict once reads are falsified, and mostly is illegal then', () => {
+  it('has no expected verdict once reads are falsified, and is then illegal for some seed', () => {
     const lied = [1, 2, 3].map((seed) => check({ operations: 150, clients: 5, lies: 3, seed }))
     expect(lied.map(({ expected }) => expected)).toEqual([undefined, undefined, undefined])
     expect(lied.some(({ checked }) => checked.verdict === 'violation')).toBe(true)
   })
 })
 
-it('is told by ratios, with the machine, the versions and the commit', () => {
+it('the benchmark’s tables show the speed ratios, the machine, the versions and the commit', () => {
   const about = { machine: '2 x CPU', node: 'v24', go: 'go1.26', porcupine: 'v1.3.1', commit: 'abc', runs: 50 }
   const row = (name: string, group: string, go: number, ours: number) => ({
     name,

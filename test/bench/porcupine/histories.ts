@@ -1,6 +1,6 @@
 /**
- * The histories that are timed: Porcupine's test data, read from its module's folder and never kept, and generated ones, the
- * same for the same name. Each is written as events, one JSON object a line, for both sides to read.
+ * Provides the histories of the benchmark: Porcupine's test data, which is read from its Go module, and reproducible
+ * generated ones. Each is written to a file with one JSON event per line, which both checkers read.
  */
 import { execFileSync } from 'node:child_process'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
@@ -8,10 +8,12 @@ import { join } from 'node:path'
 import { readEvents } from '../../../checkers/porcupine-ts/src/formats/index.ts'
 import { Random } from '../../../harness/core/random.ts'
 
-/** That a generated register holds. */
+/** A generated register holds one of this many values. */
 const VALUES = 5
 
-/** `expected` is what the history is known to be: Porcupine's tests say so, or it was made so; absent if nobody knows. */
+/**
+ * Converts Porcupine's test data. The `expected` verdict of each history is the one that Porcupine's own tests assert.
+ */
 export function testData(folder, out) {
   const [etcd, kv] = ['jepsen', 'kv'].map((name) => join(folder, 'test_data', name))
   const tests = readFileSync(join(folder, 'porcupine_test.go'), 'utf8')
@@ -44,7 +46,10 @@ function file(out, name, events) {
   return { path }
 }
 
-/** One compare-and-set register with values 0 to 4, as in etcd's logs: reads, writes and a quarter compare-and-sets. */
+/**
+ * Writes a history of one compare-and-set register with values 0 to 4, like etcd's logs. Half of the operations are
+ * reads, a quarter writes, and a quarter compare-and-sets.
+ */
 export function generated(out, { operations, clients, crashes = 0, lies = 0, seed = 1 }) {
   const name = `${operations} ops, ${clients} clients${crashes === 0 ? '' : `, ${crashes} crashed`}${lies === 0 ? '' : `, ${lies} reads falsified (${seed})`}`
   const random = Random.stream(seed, 'bench')
@@ -61,8 +66,8 @@ export function generated(out, { operations, clients, crashes = 0, lies = 0, see
 }
 
 /**
- * The same without lies, as operations and not in a file: no event is kept, so that the memory of a process that checks them is
- * that of the operations and the check.
+ * Returns the same history as `generated` without falsified reads, as operations in memory. No events are kept, so that
+ * they do not add to the measured memory.
  */
 export function generatedOperations({ operations, clients, crashes = 0, seed = 1 }) {
   const history = []
@@ -85,7 +90,7 @@ export function generatedOperations({ operations, clients, crashes = 0, seed = 1
   return history
 }
 
-/** Each operation takes effect at a moment of its own between its events, so the history is legal. */
+/** Each operation takes effect at one moment between its invocation and its completion, so the history is legal. */
 function* registerEvents({ operations, clients, crashes, random }) {
   const idle = Array.from({ length: clients }, (_, process) => process)
   const open = []
@@ -108,7 +113,7 @@ function* registerEvents({ operations, clients, crashes, random }) {
     const { number, process, f, value, answer } = operation
     const crashes = crashing.has(number)
     if (answer === undefined) {
-      // A crashed one takes effect half of the time.
+      // A crashed operation takes effect half of the time.
       if (crashes && upTo(2) === 0) operation.answer = null
       else [operation.answer, state] = effect(operation, state)
       continue
@@ -130,7 +135,7 @@ function effect({ f, value }, state) {
   return state === value[0] ? [{ value }, value[1]] : [{ value: { applied: false } }, state]
 }
 
-/** The folder of the module that timer/go.mod names, downloaded if need be. */
+/** Returns the folder of the Porcupine module that timer/go.mod requires, and downloads the module if necessary. */
 export function porcupineFolder(timer) {
   const json = execFileSync('go', ['mod', 'download', '-json', 'github.com/anishathalye/porcupine'], {
     cwd: timer,

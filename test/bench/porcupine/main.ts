@@ -1,6 +1,6 @@
 /**
- * `npm run bench:porcupine`: Porcupine (Go) and porcupine-ts over the same histories, in one run, by turns, the best time of
- * each. Prints a table and the ratios; exits with 1 if a verdict is wrong. Needs Go and, once, its module proxy.
+ * Times Porcupine (Go) and porcupine-ts alternately on the same histories, and prints the best time of each with their
+ * ratio. Exits with 1 if a verdict of porcupine-ts is wrong. It needs Go, and Go's module proxy on the first run.
  * Usage: npm run bench:porcupine -- [--runs N] [--large] [--only etcd|kv|generated] [--json]
  */
 import { execFileSync } from 'node:child_process'
@@ -16,17 +16,20 @@ import { tables } from './tables.ts'
 
 const HERE = dirname(fileURLToPath(import.meta.url))
 const TIMER = join(HERE, 'timer')
-/** Longer than this neither side is given for one check. */
+/** Each checker gives up on a history after this many seconds. */
 const GIVE_UP_SECONDS = 20
-/** Each side is warmed for so long before it is timed: a small history has too little work for a JIT in its runs. */
+/**
+ * Each checker is warmed up for this long before it is timed, because the timed runs of a small history are too short
+ * for the JIT compiler.
+ */
 const WARM_MS = 200
 /**
- * Before each check that is timed it is rehearsed for so long, unless one takes longer than REHEARSED_NS, so that neither side
- * pays for what the other left in the caches.
+ * Each timed check is preceded by untimed checks for this long, so that the other checker's use of the CPU caches does
+ * not affect it. Histories that take longer than REHEARSED_NS are not rehearsed.
  */
 const REHEARSE_MS = 3
 const REHEARSED_NS = 20e6
-/** A check that takes longer than this is not repeated as often. */
+/** A check that takes longer than this is timed only RUNS_IF_SLOW times. */
 const SLOW_NS = 200e6
 const RUNS_IF_SLOW = 3
 
@@ -43,7 +46,7 @@ function sides(binary) {
   return { go: new Side(binary, []), ours: ourSide() }
 }
 
-/** How long the quickest check took, in ns; one is made at least. */
+/** Runs warm-up checks, at least one, and returns the time of the fastest in nanoseconds. */
 async function warm(side) {
   const end = performance.now() + WARM_MS
   let best = Number.POSITIVE_INFINITY
@@ -52,7 +55,7 @@ async function warm(side) {
   return best
 }
 
-/** Both sides over one history, by turns. */
+/** Times both checkers alternately on one history. */
 async function measure(history, pair) {
   const { path: load, model, name, group, expected } = history
   for (const side of Object.values(pair)) await side.ask({ load, model })
@@ -100,7 +103,7 @@ async function main() {
     execFileSync('go', ['build', '-o', binary, '.'], { cwd: TIMER, stdio: 'inherit' })
     const wanted = ({ group }) => options.only === undefined || options.only === group
     const rows = []
-    // Processes of their own for each model, as whoever checks histories has.
+    // Each model gets new processes, as it would in real use.
     for (const group of ['etcd', 'kv'].filter((each) => wanted({ group: each }))) {
       const pair = sides(binary)
       for (const history of testData(folder, out).filter((each) => each.group === group))
@@ -109,7 +112,7 @@ async function main() {
     }
     if (wanted({ group: 'generated' }))
       for (const history of generatedHistories(out)) {
-        // Processes of their own, so that the peak of memory is that of one history.
+        // Each history gets new processes, so that the peak memory belongs to that history alone.
         const pair = sides(binary)
         const row = await measure(history, pair)
         for (const [side, process] of Object.entries(pair)) {

@@ -1,6 +1,6 @@
 /**
- * Times porcupine-ts: the same requests and answers as timer/main.go. The time is from operations in memory to the verdict,
- * as there from events. `steps` are transitions looked at; there calls of Step.
+ * Times porcupine-ts, using the same protocol as timer/main.go. The time runs from operations in memory to the verdict.
+ * `steps` counts the transitions that were examined, which corresponds to calls of Step in Porcupine.
  */
 import { createReadStream } from 'node:fs'
 import { createInterface } from 'node:readline'
@@ -11,7 +11,7 @@ const VERDICTS = { linearizable: 'Ok', violation: 'Illegal', undecided: 'Unknown
 
 let history
 
-/** Line by line, and no event is kept, so that the peak of memory is that of the check. */
+/** Reads the file line by line and discards the events afterwards, so that loading adds little to the peak memory. */
 async function load(file, name) {
   const events = []
   for await (const line of createInterface({ input: createReadStream(file) }))

@@ -1,4 +1,4 @@
-/** A measured process, timer/main.go or ours.js: one request a line, one answer a line. */
+/** Talks to a measured process (timer/main.go or ours.ts), which answers each line of JSON with one line of JSON. */
 import { spawn } from 'node:child_process'
 import { dirname, join } from 'node:path'
 import { createInterface } from 'node:readline'
@@ -6,7 +6,6 @@ import { fileURLToPath } from 'node:url'
 
 const OURS = join(dirname(fileURLToPath(import.meta.url)), 'ours.ts')
 
-/** `ask` resolves with the answer. */
 export class Side {
   #child
   #answers

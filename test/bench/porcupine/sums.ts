@@ -1,9 +1,15 @@
-/** What etcd's logs, most of them small, come to together: rows of main.js as sums. */
+/**
+ * Computes totals over the rows that main.ts measures for etcd's logs, most of which are too small to compare one by
+ * one.
+ */
 
-/** Below this a check is set-up cost on both sides. */
+/** A check that is shorter than this consists mostly of set-up in both checkers. */
 const SHORT_NS = 100_000
 
-/** Times in ns. `short`: the logs that take Go less than SHORT_NS; `muchSlower`: slower than Go by more than that. */
+/**
+ * Times are in nanoseconds. `short` covers the logs that take Go less than SHORT_NS. `muchSlower` counts the logs on
+ * which porcupine-ts is slower than Go by more than SHORT_NS.
+ */
 export function sumsOf(rows) {
   const total = (side, of = rows) => of.reduce((sum, row) => sum + row[side].ns, 0)
   const steps = (side) => rows.reduce((sum, row) => sum + (row[side].steps ?? 0), 0)
@@ -23,7 +29,7 @@ export function sumsOf(rows) {
   }
 }
 
-/** Those of known verdict on which ours output anything else, at least once. */
+/** Returns the rows with a known verdict for which porcupine-ts returned a different verdict at least once. */
 export function wrongOf(rows) {
   return rows.filter(({ expected, ours }) => expected !== undefined && ours.verdicts.join() !== expected)
 }

@@ -1,5 +1,6 @@
 /**
- * The measured rows as tables in Markdown: one a group, and for etcd's logs their sums, as the many logs are small.
+ * Formats the measured rows as one Markdown table for each group. For etcd's logs it shows only the slowest ones,
+ * followed by totals.
  */
 import { sumsOf } from './sums.ts'
 
@@ -54,7 +55,7 @@ function ratio(go, ours) {
   return figures(go / ours)
 }
 
-/** Three figures, without an exponent. */
+/** Formats the number with three significant digits. */
 function figures(number) {
   return String(Number(number.toPrecision(3)))
 }

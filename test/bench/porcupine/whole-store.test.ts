@@ -1,4 +1,3 @@
-/** A store of many keys as one object: the same verdicts as key by key, and states that are told apart. */
 import { checkOperations, type KvInput, type KvOutput, kv, type Operation, replayProblem } from 'porcupine-ts'
 import { expect, it } from 'vitest'
 import { Random } from '../../../harness/core/random.ts'
@@ -9,7 +8,7 @@ import { wholeStore } from './whole-store.ts'
 const KEYS = ['a', 'b', 'c']
 type Keyed = KvInput & { readonly key: string }
 
-/** Histories of each key side by side, as clients of a whole store would have made them. */
+/** Interleaves a random history of each key into one history of the whole store. */
 function historyOf(random: Random): readonly Operation<Keyed, KvOutput>[] {
   return KEYS.flatMap((key, i) => {
     const shape = { operations: 7, clients: 2, values: 3, crashRate: 0.1, lieRate: random.pick([0, 0.5]) }
@@ -23,7 +22,7 @@ function historyOf(random: Random): readonly Operation<Keyed, KvOutput>[] {
   })
 }
 
-it('has the verdict of its keys', () => {
+it('checking a key-value store as one object gives the same verdict as checking it key by key', () => {
   const random = Random.stream(1, 'whole store')
   const counts = { linearizable: 0, violation: 0, undecided: 0 }
   for (let i = 0; i < 200; i++) {
@@ -39,7 +38,7 @@ it('has the verdict of its keys', () => {
   expect(counts.violation).toBeGreaterThan(30)
 })
 
-it('tells states apart by what each key holds, however they came about', () => {
+it('two states of the whole store are equal exactly when every key holds the same value, whatever the order of writes', () => {
   const { init, step, equals, hash } = wholeStore(kv)
   const after = (...inputs: readonly Keyed[]) =>
     inputs.reduce((state, input) => step(state, input, null) as typeof init, init)

@@ -1,12 +1,13 @@
 /**
- * A store of many keys as one object, without a split: each key holds what `model` would hold of it alone. For the kv files as
- * Porcupine's tests have them without partition; whoever can split should, as every key multiplies the states.
+ * Models a key-value store as one object instead of one object for each key. It exists to match Porcupine's
+ * unpartitioned tests. Real checks should split by key, because every key multiplies the number of states.
  */
 import { ILLEGAL } from 'porcupine-ts'
 
 /**
- * Inputs have a `key`; the states of `model` are strings. A state of the store is the cells of the keys, numbered as they appear, with a
- * hash that each change updates (Zobrist 1970). Equal cells are one object, so that states are compared by identity.
+ * Inputs must have a `key`, and the states of `model` must be strings. A state of the store has one cell for each key,
+ * and a hash that each change updates incrementally (Zobrist 1970). Equal cells are the same object, so cells are
+ * compared by identity.
  */
 export function wholeStore(model) {
   const places = new Map()
@@ -58,7 +59,7 @@ function numbered(known, name, make) {
   return made
 }
 
-/** Numbers that look random, each for one count. */
+/** Returns a pseudo-random number that depends only on `count`. */
 function codeOf(count) {
   let code = Math.imul(count + 1, 0x9e3779b1)
   code = Math.imul(code ^ (code >>> 16), 0x85ebca6b)

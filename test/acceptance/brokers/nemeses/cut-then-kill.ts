@@ -1,6 +1,6 @@
 /**
- * Cuts the leader off from its peers, lets its clients continue with it for a while, kills it, and leaves it dead until the others
- * have a leader: what it alone had acknowledged is gone. A user's own family: `--nemesis ./cut-then-kill.mjs`.
+ * This fault family cuts the leader off from its peers, lets it serve its clients for a while, and then kills it. The
+ * leader stays dead until the others have elected a new one, so writes that it acknowledged alone are lost.
  */
 const ALONE_MS = 1_500
 const OTHERS_LEAD_MS = 5_000

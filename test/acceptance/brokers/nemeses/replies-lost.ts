@@ -1,10 +1,10 @@
 /**
- * Loses what brokers answer to clients, while all they are asked arrives and is done: packets with content from the clients' port
- * to the clients, who live at the network's gateway. Rules are flushed and the chain stays, since to take a hook away drops
- * what is held in the namespace. A user's own family: `--nemesis ./replies-lost.mjs`.
+ * This fault family drops Kafka's replies to clients, while their requests still arrive and take effect. It drops
+ * packets with a payload that go from the client port to the network's gateway, where the clients are. Healing flushes
+ * the rules but keeps the chain, because removing a hook would drop the packets that are queued in the namespace.
  */
 const PORT = 9092
-/** Of bytes: a bare acknowledgement has 52, the answer to a SYN 60. */
+/** Longer packets carry a payload: a bare TCP acknowledgement has 52 bytes, and a SYN-ACK has 60. */
 const BARE = 60
 
 const bash = (script) => ['bash', '-c', script]
@@ -17,7 +17,7 @@ nft 'add chain ${CHAIN} { type filter hook output priority 0; }'
 nft flush chain ${CHAIN}
 nft add rule ${CHAIN} ip daddr $gateway tcp sport ${PORT} ip length '>' ${BARE} counter drop`
 
-/** Prints the counter, and succeeds if an answer was lost. */
+/** This script prints the number of dropped replies, and succeeds if at least one was dropped. */
 const IS_LOSING = `
 for i in $(seq 20); do
   lost=$(nft list chain ${CHAIN} | sed -n 's/.*counter packets \\([0-9]*\\).*/\\1/p')

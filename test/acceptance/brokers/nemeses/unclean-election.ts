@@ -1,8 +1,8 @@
 /**
- * Leaves a log with two replicas nobody but one that was not in sync: kills a follower, lets the leader shrink the replicas in
- * sync to itself and acknowledge alone, kills it, and starts the follower again. Of three nodes one is no replica, and a fault
- * that kills that one instead does no harm; which other node dies alternates by the number of the fault (0, 1, 1), so that of
- * three in a row one finds the follower. A user's own family: `--nemesis ./unclean-election.mjs`.
+ * This fault family forces an unclean election in a log with two replicas. It kills the follower, waits until the
+ * leader acknowledges writes alone, kills the leader, and restarts the follower. One of the three nodes is not a
+ * replica, and killing that node has no effect. The victim therefore alternates with the fault's number, so that at
+ * least one of three consecutive faults hits the follower.
  */
 const SHRUNK_MS = 3_500
 const ELECTED_MS = 6_000

@@ -1,4 +1,4 @@
-/** Sets the wall clock of the leader up to half an hour ahead or back. A user's own family: `--nemesis ./wall-half-hour.mjs`. */
+/** This fault family sets the leader's wall clock up to half an hour ahead or back. */
 const OFFSETS_MS = [1_800_000, -1_800_000, 60_000, -60_000]
 
 const skew = ({ parameters }) => ({ offsetUs: 1_000 * parameters.offsetMs, ratePpm: 0, periodUs: 0 })

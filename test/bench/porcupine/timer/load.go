@@ -9,8 +9,8 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// One event of a history, a JSON object a line, as porcupine-ts reads them from any format. Info is an operation of
-// unknown outcome; goesOn says that it ended there all the same.
+// An event is one JSON line of a history, in the form into which porcupine-ts converts every format. The type info marks
+// an unknown outcome. With goesOn, the operation is nevertheless known to have ended at that event.
 type event struct {
 	Process int
 	Type    string
@@ -52,7 +52,7 @@ func load(path, model string) (porcupine.Model, []porcupine.Event) {
 		history = append(history, porcupine.Event{ClientId: read.Process, Kind: porcupine.ReturnEvent, Value: answerOf(read), Id: id})
 	}
 	check(lines.Err())
-	// Porcupine knows no crashed operations: they return at the very end, with an answer that may be any.
+	// Porcupine has no crashed operations, so they return at the very end with a result that matches anything.
 	for id := range calls {
 		if pending[id] {
 			history = append(history, porcupine.Event{ClientId: owners[id], Kind: porcupine.ReturnEvent, Value: answered{unknown: true}, Id: id})

@@ -1,11 +1,11 @@
-// Times Porcupine (github.com/anishathalye/porcupine) beside porcupine-ts: reads one request a line, answers each with one
-// line of JSON. ours.js speaks the same; main.js asks both by turns.
+// Times Porcupine (github.com/anishathalye/porcupine) for the comparison with porcupine-ts. It answers each request with one
+// line of JSON. ours.ts uses the same protocol, and main.ts alternates between the two.
 //
 //	{"load": FILE, "model": "cas-register" | "kv"}  -> {"operations": N}
-//	{"run": SECONDS}   checks once, giving up after so long -> {"ns": N, "verdict": "Ok" | "Illegal" | "Unknown", "bytes": N}
-//	                   with "rehearse": MS for so long before it is timed, so that its caches are warm
+//	{"run": SECONDS}   checks once, giving up after SECONDS -> {"ns": N, "verdict": "Ok" | "Illegal" | "Unknown", "bytes": N}
+//	                   "rehearse": MS first runs untimed checks for that long, to warm the caches
 //	{"steps": SECONDS} the same with every step counted     -> {"steps": N, "verdict": ...}
-//	{"peak": true}                                          -> {"kilobytes": N}, the most this process ever had resident
+//	{"peak": true}                                          -> {"kilobytes": N}, the peak resident memory of this process
 package main
 
 import (
@@ -71,7 +71,7 @@ func run(model porcupine.Model, history []porcupine.Event, seconds float64, rehe
 	return answer{"ns": ns, "verdict": verdict, "bytes": after.TotalAlloc - before.TotalAlloc}
 }
 
-// The peak of resident memory, as the kernel keeps it.
+// Returns the peak resident memory of this process, as the kernel reports it.
 func peak() int {
 	status, err := os.ReadFile("/proc/self/status")
 	check(err)

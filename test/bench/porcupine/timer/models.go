@@ -7,7 +7,7 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// What was asked of the register or of the string under a key. None is a register that was never written.
+// This is the input of an operation on a register or on the string under a key. None stands for a register that was never written.
 type asked struct {
 	f        string
 	key      string
@@ -15,7 +15,7 @@ type asked struct {
 	text     string
 }
 
-// What was answered; nothing is known if it is unknown.
+// This is the output of an operation. Its other fields mean nothing if the outcome is unknown.
 type answered struct {
 	unknown bool
 	refused bool
@@ -27,8 +27,8 @@ const none = -1
 
 var seed = maphash.MakeSeed()
 
-// A compare-and-set register as porcupine-ts has it. Of an operation of unknown outcome Porcupine wants every step to be
-// legal, so a compare-and-set that does not fit leaves the register as it is.
+// This model matches the compare-and-set register of porcupine-ts. Porcupine requires every step of an operation with unknown
+// outcome to be legal, so such a compare-and-set leaves the register unchanged if its comparison fails.
 var casRegister = porcupine.Model{
 	Init: func() any { return none },
 	Step: func(state, input, output any) (bool, any) {
@@ -52,7 +52,7 @@ var casRegister = porcupine.Model{
 	Hash: func(state any) uint64 { return uint64(state.(int)) },
 }
 
-// Strings by key, split by key.
+// This model holds one string for each key, and its histories are partitioned by key.
 var kv = porcupine.Model{
 	PartitionEvent: func(history []porcupine.Event) [][]porcupine.Event {
 		byKey := map[string][]porcupine.Event{}
@@ -84,7 +84,7 @@ var kv = porcupine.Model{
 	Hash: func(state any) uint64 { return maphash.String(seed, state.(string)) },
 }
 
-// The same model, and what tells how often its Step was called.
+// Returns a copy of the model that counts the calls of Step, together with access to that count.
 func counting(model porcupine.Model) (porcupine.Model, func() int64) {
 	var steps atomic.Int64
 	step := model.Step
