@@ -1,6 +1,6 @@
 /**
- * `import ... from 'ordeal/conformance'`: the laws that ordeal's own checkers, fault families and systems keep, as tests for those of a user.
- * Needs vitest, a peer dependency.
+ * The entry point `ordeal/conformance`. It offers the laws that ordeal's own checkers, fault families and systems obey,
+ * as vitest tests for a user's plugins. It needs vitest, which is a peer dependency.
  */
 export { type CheckerLaw, checkerLaws, type Sample } from './conformance/checker-laws.ts'
 export { type FaultRig, faultFamilyLaws } from './conformance/fault-family-laws.ts'

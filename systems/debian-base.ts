@@ -1,6 +1,6 @@
 /**
- * The base of images made from Debian's packages: a recipe's `base`, so that its Dockerfile can say `FROM ${BASE}`.
- * A value only; its prepare script chooses between mmdebstrap and a pulled image.
+ * The recipe of the Debian base image. Another recipe names it as its `base`, and its Dockerfile starts with `FROM
+ * ${BASE}`. The prepare script either builds the base with mmdebstrap or uses a pulled image.
  */
 import type { ImageRecipe } from '../harness/contracts/container-system.ts'
 

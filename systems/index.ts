@@ -1,4 +1,4 @@
-/** The registry of systems: one line each. */
+/** The registry of systems. A new system needs one entry here. */
 
 import type { System } from '../harness/contracts/system.ts'
 import { unknownName } from '../harness/core/nearest.ts'
@@ -36,10 +36,10 @@ export const SYSTEMS: readonly System[] = [
   patroni,
 ]
 
-/** Throws UsageError UNKNOWN_SYSTEM with the legal names. */
+/** Finds a system by name. Throws UsageError UNKNOWN_SYSTEM, which lists the valid names. */
 export function systemNamed(name: string, systems: readonly System[] = SYSTEMS): System {
   const system = systems.find((candidate) => candidate.name === name)
   if (system !== undefined) return system
-  const legal = systems.map((candidate) => candidate.name)
-  throw unknownName('UNKNOWN_SYSTEM', 'system', name, legal)
+  const valid = systems.map((candidate) => candidate.name)
+  throw unknownName('UNKNOWN_SYSTEM', 'system', name, valid)
 }

@@ -1,7 +1,10 @@
-/** What the statements of a transaction do to the value of a key, for systems that compute it themselves. */
+/**
+ * Computes the effect of a transaction's statements on a key's value, for systems whose adapter or simulation must
+ * compute it.
+ */
 import type { Statement } from '../harness/core/isolation.ts'
 
-/** Null: nobody has written the key. */
+/** The value of a key, which is null if the key has never been written. */
 export type Value = Statement[2]
 export type Write = Exclude<Statement, { readonly 0: 'r' }>
 

@@ -1,5 +1,6 @@
 /**
- * What every checker must keep to, whatever it judges. The laws run on the samples that it declares, and on histories of the caller.
+ * The laws that every checker must obey. They run on the samples that the checker declares, and on the caller's
+ * histories.
  *
  *     checkerLaws(linearizability, [{ name: 'healthy', history, facts }])
  */
@@ -18,29 +19,29 @@ export type CheckerLaw = {
   readonly holds: (checker: Checker, sample: Sample) => void
 }
 
-/** From nothing to more than any of the samples needs. */
+/** The step budgets to try, from zero to more than any sample needs. */
 const STEPS = [0, 1, 10, 100, 1_000, 10_000, 100_000]
 const BYTES = [0, 1, 1_000, 100_000]
-/** Prefixes of a history that are judged. */
+/** The number of prefixes of each history that are checked. */
 const CUTS = 12
 
 export const CHECKER_LAWS: readonly CheckerLaw[] = [
   {
     name: 'finds the same in the same history, and in its copy from a file',
     holds: (checker, sample) => {
-      const first = judged(checker, sample)
-      expect(judged(checker, sample)).toEqual(first)
+      const first = resultOf(checker, sample)
+      expect(resultOf(checker, sample)).toEqual(first)
       const lines = opsOf(sample.history).map(encodeOp).join('')
       const parser = new HistoryParser()
       parser.push(Buffer.from(lines))
-      expect(judged(checker, { ...sample, history: parser.end().history })).toEqual(first)
+      expect(resultOf(checker, { ...sample, history: parser.end().history })).toEqual(first)
     },
   },
   {
     name: 'gives a result that is plain JSON under its own name',
     holds: (checker, sample) => {
       for (const each of [sample, ...degenerate(sample)]) {
-        const result = judged(checker, each)
+        const result = resultOf(checker, each)
         expect(JSON.parse(JSON.stringify(result))).toStrictEqual(result)
         expect(result.checker).toBe(checker.name)
       }
@@ -49,14 +50,14 @@ export const CHECKER_LAWS: readonly CheckerLaw[] = [
   {
     name: 'throws at no history that is empty, has faults alone, or has open invocations alone, and calls each unknown',
     holds: (checker, sample) => {
-      for (const each of degenerate(sample)) expect(judged(checker, each).verdict, each.name).toBe('unknown')
+      for (const each of degenerate(sample)) expect(resultOf(checker, each).verdict, each.name).toBe('unknown')
     },
   },
   {
     name: 'says why where it cannot say more, and names anomalies where it says invalid, and only there',
     holds: (checker, sample) => {
       for (const each of [sample, ...degenerate(sample)]) {
-        const { verdict, reason, anomalies } = judged(checker, each)
+        const { verdict, reason, anomalies } = resultOf(checker, each)
         if (verdict === 'unknown') expect(reason).toMatch(/\S/)
         expect(anomalies.length > 0).toBe(verdict === 'invalid')
       }
@@ -65,7 +66,7 @@ export const CHECKER_LAWS: readonly CheckerLaw[] = [
   {
     name: 'gives anomalies with a name, a sentence, and ops of the history in order, each once',
     holds: (checker, sample) => {
-      for (const { name, sentence, ops } of judged(checker, sample).anomalies) {
+      for (const { name, sentence, ops } of resultOf(checker, sample).anomalies) {
         expect(name).toMatch(/^[a-z]+(-[a-z]+)*$/)
         expect(sentence).toMatch(/\S+ \S+/)
         expect(ops.length).toBeGreaterThan(0)
@@ -79,18 +80,18 @@ export const CHECKER_LAWS: readonly CheckerLaw[] = [
     name: 'reports only the anomalies that it declares, if it declares any',
     holds: (checker, sample) => {
       if (checker.anomalies === undefined) return
-      for (const { name } of judged(checker, sample).anomalies) expect(Object.keys(checker.anomalies)).toContain(name)
+      for (const { name } of resultOf(checker, sample).anomalies) expect(Object.keys(checker.anomalies)).toContain(name)
     },
   },
   {
     name: 'within a smaller budget finds the same or nothing, and never the contrary',
     holds: (checker, sample) => {
-      const { verdict } = judged(checker, sample)
+      const { verdict } = resultOf(checker, sample)
       const budgets = [
         ...STEPS.map((steps) => ({ ...DEFAULT_BUDGET, steps })),
         ...BYTES.map((bytes) => ({ ...DEFAULT_BUDGET, bytes })),
       ]
-      for (const budget of budgets) expect([verdict, 'unknown']).toContain(judged(checker, sample, budget).verdict)
+      for (const budget of budgets) expect([verdict, 'unknown']).toContain(resultOf(checker, sample, budget).verdict)
     },
   },
   {
@@ -100,7 +101,7 @@ export const CHECKER_LAWS: readonly CheckerLaw[] = [
       let before = 'valid'
       for (let cut = 1; cut <= CUTS; cut++) {
         const length = Math.floor((ops.length * cut) / CUTS)
-        const { verdict } = judged(checker, { ...sample, history: historyOf(ops.slice(0, length)) })
+        const { verdict } = resultOf(checker, { ...sample, history: historyOf(ops.slice(0, length)) })
         if (before === 'invalid') expect(verdict).toBe('invalid')
         before = verdict
       }
@@ -108,7 +109,7 @@ export const CHECKER_LAWS: readonly CheckerLaw[] = [
   },
 ]
 
-/** Runs every law on each sample; `applies` must be true of each. */
+/** Defines tests that run every law on each sample. The checker must apply to every sample. */
 export function checkerLaws(checker: Checker, samples: readonly Sample[] = []): void {
   const declared = declaredSamples(checker)
   it(`${checker.name} has samples`, () => expect(declared.length + samples.length).toBeGreaterThan(0))
@@ -123,7 +124,7 @@ export function checkerLaws(checker: Checker, samples: readonly Sample[] = []): 
 }
 
 export function expectAsDeclared(checker: Checker, sample: DeclaredSample): void {
-  const { verdict, reason, anomalies } = judged(checker, sample)
+  const { verdict, reason, anomalies } = resultOf(checker, sample)
   expect(verdict, reason).toBe(sample.verdict)
   if (verdict === 'valid') return
   expect(anomalies.map(({ name }) => name)).toContain(sample.anomaly)
@@ -135,12 +136,12 @@ export function expectAsDeclared(checker: Checker, sample: DeclaredSample): void
     ).toContain(sample.anomaly)
 }
 
-function judged(checker: Checker, { history, facts }: Sample, budget: Budget = DEFAULT_BUDGET): CheckResult {
+function resultOf(checker: Checker, { history, facts }: Sample, budget: Budget = DEFAULT_BUDGET): CheckResult {
   expect(checker.applies(facts)).toBe(true)
   return checker.check(history, facts, budget)
 }
 
-/** Legal histories in which nothing was observed, made from what was recorded. */
+/** Derives well-formed histories without any completed operation from a sample. */
 function degenerate(sample: Sample): readonly Sample[] {
   const ops = opsOf(sample.history)
   const faults = ops.filter((op) => !isClientOp(op))
@@ -160,7 +161,7 @@ function opsOf(history: History): Op[] {
   return [...history.ops()]
 }
 
-/** Numbers the ops anew. */
+/** Builds a history from the ops, and renumbers them from 0. */
 function historyOf(ops: readonly Op[]): History {
   const builder = new HistoryBuilder()
   for (const [index, op] of ops.entries()) builder.add({ ...op, index } as Op)

@@ -1,4 +1,4 @@
-/** Makes histories of the samples that a checker declares. */
+/** Builds histories from the samples that a checker declares. */
 import * as v from 'valibot'
 import type { Checker, RunFacts, SampleHistory } from '../contracts/checker.ts'
 import type { History } from '../core/history/history.ts'
@@ -11,7 +11,9 @@ export type DeclaredSample = {
   readonly verdict: 'invalid' | 'valid'
   readonly history: History
   readonly facts: RunFacts
-  /** The evidence decides its verdict, so laws that change the history do not apply. */
+  /**
+   * The verdict of a white-box sample depends on its evidence, so the laws that change the history do not apply to it.
+   */
   readonly isWhiteBox: boolean
 }
 

@@ -1,7 +1,8 @@
 /**
- * What every fault family must keep to, on every runtime: one body, run against the model, the simulator and containers.
+ * The laws that every fault family must obey. The same laws run against a model, the simulator and containers.
  *
- *     faultFamilyLaws('the simulator', FAULT_FAMILIES, { ports: names, nodes: 3 }, () => ({ nodes, ports, picture, close }))
+ *     faultFamilyLaws('the simulator', FAULT_FAMILIES, { ports: names, nodes: 3 }, () => ({ nodes, ports, picture,
+ *     close }))
  */
 import { describe, expect, it } from 'vitest'
 import { resolveTarget } from '../../nemesis/targets.ts'
@@ -15,14 +16,17 @@ import { Random } from '../core/random.ts'
 export type FaultRig = {
   readonly nodes: readonly string[]
   readonly ports: SimPorts | AsyncPorts
-  /** What can be seen of processes, links, ..., and nothing that changes by itself: equal iff no fault makes a difference. */
+  /**
+   * Returns a snapshot of the state that faults can change, such as processes and links. It must contain nothing that
+   * changes by itself, so that two snapshots differ exactly when a fault has made a difference.
+   */
   picture(): Json | Promise<Json>
   close?(): void | Promise<void>
 }
 
 type MakeRig = () => FaultRig | Promise<FaultRig>
 
-/** Throws at a family or a runtime that breaks it; must leave the rig healed. */
+/** A law whose `check` throws if the family or the runtime breaks it. The check must leave the rig healed. */
 export type FaultLaw = {
   readonly name: string
   readonly check: (family: FaultFamily, applied: AppliedFault, rig: FaultRig) => Promise<void>
@@ -82,7 +86,8 @@ export const FAULT_LAWS: readonly FaultLaw[] = [
   {
     name: 'leaves another fault of its kind in force when it is healed',
     async check(family, applied, rig) {
-      // Of one kind at the same nodes there are never two at a time where only the nodes tell them apart.
+      // The law applies only if every step carries the fault's id. Other families never have two faults on the same
+      // nodes at once.
       const other = { ...applied, id: applied.id + 100 }
       if (
         !family
@@ -104,15 +109,21 @@ export const FAULT_LAWS: readonly FaultLaw[] = [
 
 export type RigFacts = {
   readonly ports: readonly PortName[]
-  /** How many of them each rig has. */
+  /** The number of nodes in each rig. */
   readonly nodes: number
-  /** Most faults of a family and target that each law is checked for, where doing them takes long. Default: all planned. */
+  /**
+   * The most faults per family and target that each law is checked with, for slow rigs. By default all planned faults
+   * are used.
+   */
   readonly faultsMax?: number
-  /** Where it takes long: the laws are checked for the first of these that a family can hit. Default: for all it can hit. */
+  /**
+   * For slow rigs, this limits each family to the first of these targets that it can hit. By default all its targets
+   * are used.
+   */
   readonly firstOf?: readonly Target[]
 }
 
-/** The families that such a rig can do, at each of their targets; each law makes a rig of its own. */
+/** Defines tests of the laws for each target of each family that the rig supports. Each test creates its own rig. */
 export function faultFamilyLaws(
   runtime: string,
   families: readonly FaultFamily[],
@@ -126,7 +137,7 @@ export function faultFamilyLaws(
     )
 
   describe.each(cases)(`$name on ${runtime}`, ({ family, target }) => {
-    it('is planned by its stream alone, as data of its own kind and target', () => {
+    it('is planned deterministically from its random stream, as JSON with the right type and target', () => {
       planLaw(family, target)
     })
 
@@ -147,7 +158,7 @@ export function planLaw(family: FaultFamily, target: Target): void {
   }
 }
 
-/** Checks the law for each different fault that was planned, on one rig. */
+/** Checks the law with each distinct fault that the family plans, all on one rig. */
 export async function checkLaw(
   law: FaultLaw,
   family: FaultFamily,
@@ -168,13 +179,13 @@ export async function checkLaw(
   }
 }
 
-/** Enough draws to see every choice that a family makes. */
+/** Plans twelve faults, which is enough to see the different choices that a family makes. */
 function plans(family: FaultFamily, target: Target): Fault[] {
   const random = Random.stream(1, 'laws')
   return Array.from({ length: 12 }, () => family.plan(random, target))
 }
 
-/** Gaps are left out: what they are for is the drivers' business. What a fault measures on the way must hold. */
+/** Performs the steps without their waits, which only matter in a real run. Each intermediate measurement must hold. */
 async function perform(rig: FaultRig, steps: readonly FaultStep[]): Promise<void> {
   for (const step of steps) {
     if ('port' in step) await rig.ports.perform(step)
@@ -182,7 +193,7 @@ async function perform(rig: FaultRig, steps: readonly FaultStep[]): Promise<void
   }
 }
 
-/** What of a step goes to a port. */
+/** Returns the port step or the check in a fault's step, or nothing for a wait. */
 function portPart(step: FaultStep): readonly (PortStep | PortCheck)[] {
   if ('port' in step) return [step]
   return step.do === 'measure' ? [step.check] : []

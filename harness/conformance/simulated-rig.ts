@@ -1,6 +1,6 @@
 /**
- * A simulated cluster for the laws of fault families: small nodes, each with a few records on its disk. The picture is the
- * world's own word, asked past the ports under test.
+ * A simulated cluster for the laws of fault families. Its nodes are trivial, and each has a record on its disk. Its
+ * picture reads the simulated world directly, bypassing the ports under test.
  */
 
 import type { SimEffect, SimSystem } from '../contracts/sim-system.ts'
@@ -8,7 +8,7 @@ import { createSimPorts, type PortTargets, pictureOf, portTargets } from '../run
 import { World } from '../runtime/sim/world.ts'
 import type { FaultRig } from './fault-family-laws.ts'
 
-/** Stores what it is given on its disk. n1 leads, and agrees to whatever an operator asks for. */
+/** A system that writes each value to its disk. n1 is always the leader, and accepts every administrative request. */
 const STORE: SimSystem = {
   name: 'store',
   summary: 'for the laws of fault families',
@@ -43,10 +43,13 @@ function answer(request: number, value: string): SimEffect {
   return { type: 'reply', request, completion: { type: 'ok', value } }
 }
 
-/** Numbers of faults that a law may use. */
+/** The fault ids that the laws may use. */
 const FAULTS = Array.from({ length: 12 }, (_, i) => [i, i + 100]).flat()
 
-/** `broken`: what the ports take hold of in place of the world. */
+/**
+ * Creates a rig of `count` nodes. `broken` replaces some of the operations that the ports use, to show that the laws
+ * notice a broken port.
+ */
 export function simulatedRig(
   count: number,
   broken: (targets: PortTargets) => Partial<PortTargets> = () => ({}),

@@ -1,4 +1,4 @@
-/** What a system keeps to while nodes are killed and cut off, and afterwards: see system-laws.ts. */
+/** The laws that a system must obey while nodes are killed or cut off, and afterwards. system-laws.ts runs them. */
 import { expect } from 'vitest'
 import type { Completion } from '../contracts/client.ts'
 import type { Json } from '../core/json.ts'
@@ -22,7 +22,7 @@ export const LAWS_UNDER_FAULTS: readonly SystemLaw[] = [
         await session.kill(victim)
         expect((await outcomesAt(session, victim, key)).map(({ type }) => type)).not.toContain('ok')
         await session.heal()
-        // Nothing of what was asked of a dead node can have taken effect.
+        // No request that was sent to the dead node can have taken effect.
         expect(await session.open(victim).read(key)).toEqual(written)
         const again = await client.write(session.freshKey(), 1)
         expect(again[0]).toBeGreaterThan(0)
@@ -35,7 +35,8 @@ export const LAWS_UNDER_FAULTS: readonly SystemLaw[] = [
       const victim = at(await leaderAndFollower(session), 0)
       const keys = Array.from({ length: 8 }, () => session.freshKey())
       const underWay = keys.map((key) => session.open(victim).invoke('write', key, 1, session.rig.deadlineMs))
-      await Promise.race(underWay) // so that the node has received some, and answered one
+      // Waiting for the first answer ensures that the node has received some of the writes.
+      await Promise.race(underWay)
       await session.kill(victim)
       const ended = await Promise.all(underWay)
       await session.heal()
@@ -114,7 +115,7 @@ export const LAWS_UNDER_FAULTS: readonly SystemLaw[] = [
   },
 ]
 
-/** Two nodes that ought to behave alike; where there are no leaders, any two. */
+/** Returns the leader and one follower, or any two nodes if the system has no leader. */
 async function leaderAndFollower(session: Session): Promise<readonly string[]> {
   const leader = (await session.leaderOtherThan()) ?? at(session.rig.nodes, 0)
   return [leader, otherThan(session, leader)]
@@ -129,7 +130,10 @@ function otherThan({ rig }: Session, node: string): string {
 
 type Outcome = { readonly type: Completion['type']; readonly writes: readonly number[] }
 
-/** What becomes of each function at a node that cannot serve, each by a client of its own, all at once. */
+/**
+ * Sends a write, a read and a compare-and-set at once to a node that cannot serve, each from its own client, and
+ * returns their outcomes.
+ */
 function outcomesAt(session: Session, node: string, key: string): Promise<readonly Outcome[]> {
   const requests: readonly (readonly [string, Json, readonly number[]])[] = [
     ['write', 1, [1]],
@@ -144,7 +148,10 @@ function outcomesAt(session: Session, node: string, key: string): Promise<readon
   )
 }
 
-/** `values` are those of unknown operations: each made at most one revision, on which all nodes agree; no other value is there. */
+/**
+ * Expects that each of these writes with an unknown outcome created at most one revision, that all nodes agree on it,
+ * and that no other value appears.
+ */
 async function expectAtMostOnce(session: Session, key: string, values: readonly number[]): Promise<void> {
   const revisions = new Map<number | null, number>()
   for (let round = 0; round < 3; round++) {

@@ -1,4 +1,4 @@
-/** What a system keeps to while nothing is wrong: see system-laws.ts. */
+/** The laws that a system must obey while no fault is in force. system-laws.ts runs them. */
 import { expect } from 'vitest'
 import type { Json } from '../core/json.ts'
 import { at, everyClient, type SystemLaw, type Versioned } from './system-session.ts'

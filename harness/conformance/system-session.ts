@@ -1,6 +1,6 @@
 /**
- * A cluster as a law of systems sees it, and a client session on it. Whatever a law does, each single operation must keep
- * the contract of clients: it resolves within its deadline, with a completion of the workload's shape.
+ * The cluster and the client session that the laws of systems use. The session checks the contract of clients for every
+ * operation: it must resolve within its deadline, with a completion that has the workload's shape.
  */
 import { expect } from 'vitest'
 import { isolate } from '../../nemesis/grudge.ts'
@@ -11,17 +11,17 @@ import { schemaProblem } from '../core/history/op-schema.ts'
 import type { Json } from '../core/json.ts'
 import { REGISTER_SCHEMA } from '../workloads/register-schema.ts'
 
-/** A cluster of at least three nodes that answers and that only one law uses at a time. */
+/** A running cluster of at least three nodes, which only one law uses at a time. */
 export type SystemRig = Pick<AsyncCluster, 'nodes' | 'ports' | 'open' | 'ready' | 'leader'> & {
-  /** Lets time pass for the cluster. */
+  /** Waits for this duration in the cluster's time, which may be simulated. */
   wait(durationMs: number): Promise<void>
-  /** For operations that must succeed. */
+  /** The deadline for operations that must succeed. */
   readonly deadlineMs: number
-  /** How long after its deadline a completion may still come: what timers of a real machine need. */
+  /** The time by which a completion may miss its deadline, because the timers of a real machine are imprecise. */
   readonly graceMs: number
 }
 
-/** For operations that cannot succeed: they may take all of it. */
+/** The deadline for operations that cannot succeed. It is short, because they may take all of it. */
 export const SHORT_DEADLINE_MS = 1_000
 const RECOVERY_DEADLINE_MS = 60_000
 const POLL_MS = 50
@@ -40,7 +40,7 @@ export class Session {
     this.rig = rig
   }
 
-  /** One that no other law of this process uses, since laws may share a cluster. */
+  /** Returns a key that no other law in this process uses, since laws may share a cluster. */
   freshKey(): string {
     return `laws-${++keys}`
   }
@@ -55,7 +55,7 @@ export class Session {
     return this.rig.ports.perform({ port: 'process', do: 'kill', nodes })
   }
 
-  /** Cuts the node off from all others, both ways. */
+  /** Cuts the node off from all others, in both directions. */
   cutOff(node: string): Promise<void> {
     const grudge: Grudge = isolate([node], this.rig.nodes, 'both')
     return this.rig.ports.perform({ port: 'links', do: 'drop', fault: 0, grudge })
@@ -68,7 +68,7 @@ export class Session {
     await this.rig.ready(RECOVERY_DEADLINE_MS)
   }
 
-  /** The leader once there is one other than `old`; undefined where the system has no leaders. */
+  /** Waits for a leader other than `old`, and returns it. Returns undefined if the system has no leaders. */
   async leaderOtherThan(old?: string): Promise<string | undefined> {
     if (this.rig.leader === undefined) return undefined
     for (let waitedMs = 0; waitedMs < RECOVERY_DEADLINE_MS; waitedMs += POLL_MS) {
@@ -95,7 +95,7 @@ export class SessionClient {
     this.#client = client
   }
 
-  /** One operation, held to the contract of clients. */
+  /** Runs one operation, and fails the test if the client breaks its contract. */
   async invoke(f: string, key: string, value: Json, deadlineMs: number): Promise<Completion> {
     const late = this.#rig.wait(deadlineMs + this.#rig.graceMs).then(() => undefined)
     const completion = await Promise.race([this.#client.invoke({ f, key, value }, deadlineMs), late])

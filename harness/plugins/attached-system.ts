@@ -1,6 +1,6 @@
 /**
- * A cluster that somebody else started, tested by a client command alone: `--attach a,b,c --port 7100 --client './client'`, or
- * `--servers host:port,... --client './client'`. Nothing else is known of its system.
+ * Defines a system for a cluster that the user has already started, knowing only the command of its client: `--attach
+ * a,b,c --port 7100 --client './client'`, or `--servers host:port,... --client './client'`.
  */
 import { SYSTEMS } from '../../systems/index.ts'
 import type { System } from '../contracts/system.ts'
@@ -11,12 +11,12 @@ import { commandClient } from './command-system-client.ts'
 import { defineSystem } from './define-system.ts'
 
 export const ATTACHED = 'attached'
-/** Servers outside containers are named with their ports. */
+/** A placeholder for the client port. It is never used, because `--servers` gives each server's own port. */
 const UNUSED_PORT = 1
 
 /**
- * Makes the system named `attached` of this port and client, which is asked for what the workload needs. Does nothing where a plugin
- * has the client.
+ * Registers the system named `attached` with this port and client command, and with the functions that the workload
+ * requires. It does nothing if no command is given, because a plugin then supplies the client.
  */
 export function registerAttached({ servers, port, client, kill }: AttachedCluster, workload: string): void {
   if (client === undefined) return
@@ -27,7 +27,8 @@ export function registerAttached({ servers, port, client, kill }: AttachedCluste
       summary: 'a cluster that was running before',
       image: ATTACHED,
       port: port ?? UNUSED_PORT,
-      client: commandClient(['sh', '-c', restoreSecrets(client, process.env)]), // as it was typed at a shell
+      // The user typed the command for a shell.
+      client: commandClient(['sh', '-c', restoreSecrets(client, process.env)]),
       functions: Object.keys(schema).filter((f) => schema[f]?.optional !== true),
     }),
     ...(servers !== undefined && { ports: kill === undefined ? [] : ['process'] }),
@@ -38,7 +39,10 @@ export function registerAttached({ servers, port, client, kill }: AttachedCluste
   else systems[place] = system
 }
 
-/** The same cluster, fit to be stored: the secrets of its commands move to this process's environment. Throws UsageError SECRET_MISSING. */
+/**
+ * Returns the cluster's description in a form that is safe to store, by moving the secrets in its commands into this
+ * process's environment. Throws UsageError SECRET_MISSING.
+ */
 export function withoutSecrets(cluster: AttachedCluster): AttachedCluster {
   const options = (['client', 'before', 'kill', 'start'] as const).filter((option) => cluster[option] !== undefined)
   // A missing secret must stop the run before it kills a server that it cannot start again.

@@ -1,14 +1,14 @@
 /**
- * Clients of a user's system that are a command in any language (docs/guide/test-your-own-system.md). A client is replaced
- * whenever an operation ends with an unknown outcome, and a program may take longer to start than an operation may. A fault often
- * ends the operations of all clients of a node together, so for each of them another one is started in advance.
+ * Runs a user's client as a command in any language (docs/guide/test-your-own-system.md). A client is replaced whenever
+ * an operation has an unknown outcome, and starting a program may take longer than an operation's deadline. A fault
+ * often hits all clients of a node together, so one spare process is started in advance for each open client.
  */
 import { CommandClient } from '../command-client/command-client.ts'
 import type { ClientOpener } from './system-definition.ts'
 
 /**
- * Clients that are this command. It finds its server in `{target}` among its words, or in the variable ORDEAL_TARGET, as
- * host:port.
+ * Returns an opener of clients that run this command. The command gets its server's host:port in place of `{target}` in
+ * its arguments, and in the environment variable ORDEAL_TARGET.
  */
 export function commandClient(command: readonly string[]): ClientOpener {
   const nodes = new Map<string, Node>()
@@ -17,7 +17,7 @@ export function commandClient(command: readonly string[]): ClientOpener {
     const start = () => new CommandClient(command, process.env, target, undefined, folder)
     const node = nodes.get(target) ?? { open: 0, spares: [] }
     nodes.set(target, node)
-    // Some clients end when they start and find no server.
+    // A spare may have exited already, because some clients exit if they find no server at their start.
     node.spares = node.spares.filter(({ hasEnded }) => !hasEnded)
     const client = node.spares.shift() ?? start()
     node.open += 1
@@ -27,12 +27,16 @@ export function commandClient(command: readonly string[]): ClientOpener {
       close: async () => {
         node.open -= 1
         await client.close()
-        // Not before: a run closes a client and then opens its successor, which may be the only one.
+        // The spares end only after the close has finished. By then a run that replaces its only client has opened the
+        // successor.
         if (node.open === 0) await Promise.all(node.spares.splice(0).map((spare) => spare.close()))
       },
     }
   }
 }
 
-/** `spares`: started, and not in use yet; the first is the oldest. They end with the last client. */
+/**
+ * The clients of one node. `spares` are started but unused processes, oldest first, which end when the last open client
+ * closes.
+ */
 type Node = { open: number; spares: CommandClient[] }

@@ -1,4 +1,4 @@
-/** The optional `ordeal.config.ts` of a folder: plugins whose names its commands then know. */
+/** Reads a folder's optional `ordeal.config.ts`, which lists the plugins that every command in that folder loads. */
 
 import { existsSync } from 'node:fs'
 import * as v from 'valibot'
@@ -7,18 +7,21 @@ import { configFile } from './config-file.ts'
 import { importPlugin, isPluginPath } from './import-plugin.ts'
 
 export type Config = {
-  /** Files or packages, relative to the folder, as for `--plugin`. */
+  /** The plugins to load, as for `--plugin`: files relative to the folder, or packages. */
   readonly plugins?: readonly string[]
 }
 
 const schema = v.strictObject({ plugins: v.optional(v.array(v.pipe(v.string(), v.minLength(1)))) })
 
-/** Gives an editor the type of a config. */
+/** Returns the config unchanged. It exists so that editors know the config's type. */
 export function defineConfig(config: Config): Config {
   return config
 }
 
-/** Of the working folder; empty where there is none. Rejects with PluginError CONFIG_SHAPE, and as importPlugin does. */
+/**
+ * Reads the working folder's config, which is empty if there is no file. Rejects with PluginError CONFIG_SHAPE or an
+ * error of `importPlugin`.
+ */
 export async function readConfig(): Promise<Config> {
   const file = configFile()
   if (file === undefined) return {}

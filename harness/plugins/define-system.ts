@@ -1,7 +1,4 @@
-/**
- * From a short definition of a user's system to what a run needs. What the user leaves out has a meaning that is right for
- * most servers.
- */
+/** Expands the short definition of a user's system into the full contract. The defaults suit most servers. */
 
 import { resolve } from 'node:path'
 import { setTimeout as later } from 'node:timers/promises'
@@ -17,17 +14,19 @@ import { takesConnections } from '../runtime/takes-connections.ts'
 import { requireShape } from './shape.ts'
 import type { LocalSystemDefinition, SystemDefinition } from './system-definition.ts'
 
-/** Is never written, so a read of it disturbs no workload. */
+/** The read that tests whether a node is ready. Its key is never written, so it disturbs no workload. */
 const READ: ClientRequest = { f: 'read', key: 'ordeal-ready', value: null }
 const MOST_NODES = 9
-/** As a shell ends where there is no such command, or it cannot be executed (POSIX, "Exit Status for Commands"). */
+/**
+ * A shell exits with 126 or 127 if a command cannot be executed or does not exist (POSIX, "Exit Status for Commands").
+ */
 const NO_COMMAND = /exit code 12[67]\b/
 
-const words = v.pipe(v.string(), v.minLength(1))
+const nonEmpty = v.pipe(v.string(), v.minLength(1))
 const func = v.function()
 const name = v.pipe(v.string(), v.regex(/^[a-z][a-z0-9-]*$/, 'small letters, digits and dashes, a letter first'))
 const image = v.union(
-  [words, v.strictObject({ dockerfile: words })],
+  [nonEmpty, v.strictObject({ dockerfile: nonEmpty })],
   "the name of an image, or { dockerfile: './Dockerfile' }",
 )
 const roles = v.pipe(
@@ -53,7 +52,7 @@ const level = v.picklist(ISOLATION_NAMES)
 const fields = v.strictObject({
   name,
   local: v.optional(v.boolean()),
-  summary: v.optional(words),
+  summary: v.optional(nonEmpty),
   image,
   port: v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(65_535)),
   start: v.optional(func),
@@ -61,27 +60,29 @@ const fields = v.strictObject({
     v.any(),
     v.check((client) => typeof client === 'function', CLIENT_EXPECTED()),
   ),
-  functions: v.optional(v.pipe(v.array(words), v.minLength(1, 'name at least one function'))),
+  functions: v.optional(v.pipe(v.array(nonEmpty), v.minLength(1, 'name at least one function'))),
   ready: v.optional(func),
   nodes: v.optional(v.strictObject({ min: v.number(), max: v.number() })),
   roles: v.optional(roles),
   leader: v.optional(func),
-  options: v.optional(v.record(v.string(), v.looseObject({ summary: words, values: v.array(words), default: words }))),
+  options: v.optional(
+    v.record(v.string(), v.looseObject({ summary: nonEmpty, values: v.array(nonEmpty), default: nonEmpty })),
+  ),
   isolation: v.optional(v.union([level, func])),
   election: v.optional(v.partial(electionSchema)),
   promises: v.optional(
     v.array(
       v.looseObject({
-        guarantee: words,
-        settings: v.array(words),
-        faults: v.array(words),
+        guarantee: nonEmpty,
+        settings: v.array(nonEmpty),
+        faults: v.array(nonEmpty),
         promised: v.picklist(['promised', 'not promised', 'unspecified']),
-        citation: words,
+        citation: nonEmpty,
       }),
     ),
   ),
   outcomes: v.optional(
-    v.array(v.looseObject({ error: words, completion: v.picklist(['ok', 'fail', 'info']), source: words })),
+    v.array(v.looseObject({ error: nonEmpty, completion: v.picklist(['ok', 'fail', 'info']), source: nonEmpty })),
   ),
 })
 const NOT_LOCAL = 'leave it out, since a local system has no image and ordeal chooses its ports'
@@ -108,11 +109,11 @@ function definitionSchema(isLocal: boolean): v.GenericSchema {
   )
 }
 
-/** What the functions of a definition return. */
+/** The schemas below validate what the functions of a definition return. */
 const startSchema = v.strictObject({
   command: v.optional(v.array(v.string())),
   environment: v.optional(v.record(v.string(), v.string())),
-  data: v.optional(v.array(words)),
+  data: v.optional(v.array(nonEmpty)),
   rights: v.optional(v.any()),
   memoryLimit: v.optional(v.number()),
 })
@@ -122,11 +123,14 @@ const localStartSchema = v.strictObject({
     v.check(([program = '']) => program !== '', 'name the program'),
   ),
   environment: startSchema.entries.environment,
-  user: v.optional(words),
+  user: v.optional(nonEmpty),
 })
 const clientSchema = v.looseObject({ invoke: func, close: func })
 
-/** Throws PluginError SYSTEM_THREW or SYSTEM_SHAPE: a mistake in a definition is none of ordeal. */
+/**
+ * Calls a function of the user's definition and validates its result. Throws PluginError SYSTEM_THREW or SYSTEM_SHAPE,
+ * so that a bug in the definition is not reported as a bug in ordeal.
+ */
 function answerOf<Answer>(what: string, schema: v.GenericSchema, ask: () => Answer): Answer {
   let answer: Answer
   try {
@@ -143,10 +147,10 @@ function CLIENT_EXPECTED(): string {
   return "commandClient(['python3', 'client.py']), or a function that opens an AsyncClient"
 }
 
-/** The folder of the plugin that is being loaded: what it names lies there. */
+/** The folder of the plugin that is currently being loaded. Paths in its definitions are relative to this folder. */
 let folder: string | undefined
 
-/** Names of files in definitions that `load` evaluates are relative to this folder. */
+/** Runs `load`, and resolves the paths in the definitions that it evaluates relative to the given folder. */
 export async function inFolder<Loaded>(of: string, load: () => Promise<Loaded>): Promise<Loaded> {
   folder = of
   try {
@@ -157,8 +161,9 @@ export async function inFolder<Loaded>(of: string, load: () => Promise<Loaded>):
 }
 
 /**
- * A system of a user's own, for `ordeal run --system ./mine.ts`. Files that it names are relative to its own file, or where
- * it is not loaded by ordeal to the working folder. Throws PluginError SYSTEM_SHAPE, which names the field.
+ * Defines a user's system, for `ordeal run --system ./mine.ts`. Paths in the definition are relative to its file if
+ * ordeal loads that file, and otherwise to the working folder. Throws PluginError SYSTEM_SHAPE, which names the invalid
+ * field.
  */
 export function defineSystem(definition: SystemDefinition | LocalSystemDefinition): ContainerSystem {
   requireShape(definitionSchema(definition?.local === true), definition, {
@@ -204,7 +209,7 @@ export function defineSystem(definition: SystemDefinition | LocalSystemDefinitio
   }
 }
 
-/** Where the nodes run. */
+/** The members of a system that differ between containers and local processes. */
 type Place = Pick<ContainerSystem, 'clientPort' | 'ownImage' | 'roleImages' | 'container' | 'localProcess' | 'ports'>
 
 function inContainers(definition: SystemDefinition, home: string): Place {
@@ -233,7 +238,7 @@ function inContainers(definition: SystemDefinition, home: string): Place {
 function asProcesses(definition: LocalSystemDefinition, home: string): Place {
   const { name, roles = {} } = definition
   return {
-    clientPort: 0, // each node has its own
+    clientPort: 0, // This port is unused, because each local node has its own.
     ports: ['process'],
     container: () => {
       throw new PluginError('NO_RECIPE', `${name} runs as local processes, not in containers`)
@@ -266,7 +271,10 @@ function inHome(home: string, image: ImageSource): ImageSource {
   return typeof image === 'string' ? image : { dockerfile: resolve(home, image.dockerfile) }
 }
 
-/** While a node is dead, a question to it may fail or hang: the run must continue. */
+/**
+ * Asks the user's function for the leader. It may fail or hang while a node is dead, which counts as no leader so that
+ * the run continues.
+ */
 async function leaderInTime(
   ask: NonNullable<SystemDefinition['leader']>,
   nodes: readonly NodeAddress[],

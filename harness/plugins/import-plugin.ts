@@ -1,7 +1,7 @@
 /**
- * Loads a file or package of a user's own. Node strips the types of TypeScript by itself. Wherever the file lies, it gets this
- * package for `ordeal`, and ordeal's `valibot` for the shapes of values. The files that it imports from its own folders are noted, so
- * that a run can keep them.
+ * Imports a user's file or package. Node strips TypeScript's types itself. Wherever the file lies, its imports of
+ * `ordeal` and `valibot` resolve to this installation. The local files that it imports are recorded, so that a run can
+ * store copies of them.
  */
 import { existsSync, readFileSync } from 'node:fs'
 import * as nodeModule from 'node:module'
@@ -10,15 +10,15 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 import { PluginError, UsageError } from '../core/errors.ts'
 import { inFolder } from './define-system.ts'
 
-/** A user's own code, as it was when it was loaded. */
+/** A user's code, as it was when it was loaded. */
 export type UserCode = {
-  /** Its path as typed. */
+  /** The path of the plugin, as the user typed it. */
   readonly from: string
-  /** The file itself first, then all that it imports but packages. None of a package. */
+  /** The plugin's file, followed by all local files that it imports. The list is empty if the plugin is a package. */
   readonly files: readonly { readonly path: string; readonly text: string }[]
 }
 
-/** Codes of PluginErrors, and what a file should export. */
+/** The PluginError codes to use for one kind of plugin, and a hint that shows what its file should export. */
 type Errors = { readonly notLoaded: string; readonly noDefault: string; readonly hint: string }
 
 const ERRORS: Errors = {
@@ -27,26 +27,29 @@ const ERRORS: Errors = {
   hint: 'export default defineSystem({ ... }), or a workload or a checker',
 }
 
-/** Whether a path is that of a file of JavaScript or TypeScript. */
+/** Returns whether the path names a JavaScript or TypeScript file. */
 export function isScript(path: string): boolean {
   return /\.[cm]?[jt]s$/.test(path)
 }
 
-/** Whether a word is the path of a plugin rather than a name. */
+/** Returns whether an argument is the path of a plugin, and not a name. */
 export function isPluginPath(word: string): boolean {
   return isScript(word) || /^\.{0,2}\//.test(word)
 }
 
 /**
- * './mine.ts', or with a word after it './mine.ts:leader'. Undefined for what is no file: a name. A path may hold a colon before
- * its ending.
+ * Splits an argument such as './mine.ts' or './mine.ts:leader' into the path and the optional suffix. Returns undefined
+ * if the argument is a name and not a file. The path itself may contain a colon before its extension.
  */
 export function fileWithWord(text: string): { readonly from: string; readonly word?: string } | undefined {
   const [, from = text, word] = /^(.*\.[cm]?[jt]s)\s*:\s*([^/]*)$/.exec(text) ?? []
   return isScript(from) || from.includes('/') ? { from, ...(word === undefined ? {} : { word }) } : undefined
 }
 
-/** By file. Node executes each once, and says only then what it imports. */
+/**
+ * The imported files of each plugin. They are cached, because Node executes a module, and reveals its imports, only
+ * once.
+ */
 const imported = new Map<string, UserCode['files']>()
 
 let noted: Set<string> | undefined
@@ -70,8 +73,9 @@ function hook(): void {
 }
 
 /**
- * `at`: where the file lies, if not at its path. Rejects with UsageError PLUGIN_MISSING, or with PluginError PLUGIN_NOT_LOADED
- * or PLUGIN_NO_DEFAULT, unless `errors` has other codes.
+ * Imports a plugin and returns its default export. `at` is the location of a stored copy to load instead of `path`.
+ * Rejects with UsageError PLUGIN_MISSING, or with PluginError PLUGIN_NOT_LOADED or PLUGIN_NO_DEFAULT unless `errors`
+ * gives other codes.
  */
 export async function importPlugin(
   path: string,
@@ -80,7 +84,8 @@ export async function importPlugin(
 ): Promise<UserCode & { readonly exported: unknown }> {
   hook()
   const file = at ?? fileOf(path)
-  const files = new Set(isPluginPath(path) ? [file] : []) // a package is found again by its name
+  // The files of a package are not stored, because its name is enough to find it again.
+  const files = new Set(isPluginPath(path) ? [file] : [])
   noted = files
   let module: { readonly default?: unknown }
   try {
@@ -104,12 +109,15 @@ export async function importPlugin(
   })
 }
 
-/** The code that was imported from these paths. `kept`: where the files lay, if not at their paths. */
+/**
+ * Returns the code that was imported from these paths. `kept` maps a path to the stored copy that was loaded in its
+ * place.
+ */
 export function codeOf(paths: Iterable<string>, kept: ReadonlyMap<string, string> = new Map()): readonly UserCode[] {
   return [...paths].map((from) => ({ from, files: imported.get(kept.get(from) ?? resolve(from)) ?? [] }))
 }
 
-/** A file by its path from here, or a package that is installed here. */
+/** Resolves a plugin to a file: either a path relative to the working folder, or a package that is installed there. */
 function fileOf(path: string): string {
   const file = resolve(path)
   if (existsSync(file)) return file
@@ -117,7 +125,7 @@ function fileOf(path: string): string {
     try {
       return nodeModule.createRequire(join(process.cwd(), 'any.js')).resolve(path)
     } catch {
-      // told below
+      // The error below reports that no such package exists.
     }
   }
   throw new UsageError(

@@ -1,7 +1,7 @@
 /**
- * Fault families of a user's own: `--nemesis ./mine.ts`. A file's default export is a FaultFamily or an array of them. What a file
- * holds is checked before a run starts, and what its functions return whenever they are called, so that a mistake in it is
- * reported as one of its author.
+ * Loads a user's fault families, as in `--nemesis ./mine.ts`. A file's default export is a FaultFamily or an array of
+ * them. The families are validated before a run starts, and the results of their functions at every call, so that a bug
+ * in them is reported as the plugin's.
  */
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
@@ -15,7 +15,7 @@ import { nearestName } from '../core/nearest.ts'
 import { importPlugin, isScript } from './import-plugin.ts'
 import { requireShape } from './shape.ts'
 
-/** By path as typed. */
+/** The families of each user file, by the path as it was typed. */
 export type OwnNemeses = ReadonlyMap<string, readonly FaultFamily[]>
 
 const ERRORS = {
@@ -25,8 +25,9 @@ const ERRORS = {
 }
 
 /**
- * `kept`: where the files lie, if not at their paths. Rejects with UsageError NEMESIS_FILE or NEMESIS_FILE_MISSING; with PluginError
- * NEMESIS_NOT_LOADED, NEMESIS_NO_DEFAULT, NEMESIS_SHAPE naming the field, or NEMESIS_TWICE for a name that another family has.
+ * Loads the files. `kept` maps a path to a stored copy to load in its place. Rejects with UsageError NEMESIS_FILE or
+ * NEMESIS_FILE_MISSING, or with PluginError NEMESIS_NOT_LOADED, NEMESIS_NO_DEFAULT, NEMESIS_SHAPE (which names the
+ * field) or NEMESIS_TWICE (if another family has the same name).
  */
 export async function loadOwnNemeses(
   paths: readonly string[],
@@ -38,17 +39,17 @@ export async function loadOwnNemeses(
     requireScript(path, file)
     own.set(path, familiesIn(path, (await importPlugin(path, file, ERRORS)).exported))
   }
-  // The config may list a file that `--nemesis` names, too.
+  // A file that the config has already loaded as a plugin must not count as a duplicate when `--nemesis` names it too.
   const fresh = [...own].flatMap(([path, families]) => (ofPlugins.has(resolve(path)) ? [] : families))
   refuseTwice(fresh)
   for (const [path, families] of own) rememberFile(path, families)
   return own
 }
 
-/** By the plugin's resolved path. */
+/** The families that plugins have registered, by the plugin's absolute path. */
 const ofPlugins = new Map<string, readonly FaultFamily[]>()
 
-/** Adds a family of `--plugin` or of the config to the registry. Throws PluginError NEMESIS_SHAPE or NEMESIS_TWICE. */
+/** Registers a family from `--plugin` or from the config. Throws PluginError NEMESIS_SHAPE or NEMESIS_TWICE. */
 export function addFamily(part: unknown, from: string): void {
   const families = familiesIn(from, part)
   refuseTwice(families)
@@ -56,7 +57,7 @@ export function addFamily(part: unknown, from: string): void {
   ofPlugins.set(resolve(from), [...(ofPlugins.get(resolve(from)) ?? []), ...families])
 }
 
-/** All families that the user wrote: these, and those of plugins. */
+/** Returns all of the user's families: those of the given files, and those that plugins have registered. */
 export function usersFamilies(own: OwnNemeses): readonly FaultFamily[] {
   return [...own.values(), ...ofPlugins.values()].flat()
 }
@@ -79,7 +80,7 @@ function requireScript(path: string, file: string): void {
   if (!existsSync(file)) throw new UsageError('NEMESIS_FILE_MISSING', `there is no file ${file}`, { facts: { file } })
 }
 
-const words = v.pipe(v.string(), v.minLength(1))
+const nonEmpty = v.pipe(v.string(), v.minLength(1))
 const port = v.pipe(
   v.string(),
   v.check(
@@ -97,14 +98,14 @@ function noPort(name: string): string {
 
 const familySchema = v.looseObject({
   type: v.pipe(v.string(), v.regex(/^[a-z][a-z0-9-]*$/, 'small letters, digits and dashes, a letter first')),
-  summary: words,
+  summary: nonEmpty,
   needs: v.pipe(v.array(port), v.minLength(1, 'name the ports that its steps and checks use')),
   targets: v.pipe(v.array(v.picklist(EVERY_TARGET)), v.minLength(1, 'name at least one target')),
   inTurns: v.optional(v.pipe(v.array(v.picklist(EVERY_TARGET)), v.minLength(1, 'name at least one target'))),
   minNodes: v.optional(v.pipe(v.number(), v.integer(), v.minValue(1))),
   beyondPromises: v.optional(v.literal(true)),
   effects: v.optional(v.array(v.picklist(FAULT_EFFECTS))),
-  sentence: v.optional(words),
+  sentence: v.optional(nonEmpty),
   isInstant: v.optional(v.literal(true)),
   plan: func,
   planLasting: v.optional(func),
@@ -127,16 +128,19 @@ const plannedSchema = v.object({
   parameters: v.record(v.string(), v.any()),
 })
 const checksSchema = v.pipe(v.array(v.looseObject({ port })), v.minLength(1, 'nothing is measured'))
-/** Steps are for ports, but for those that only take time. */
+/** A step either names a port, or is a wait or a measurement. */
 const stepsSchema = v.array(
-  v.lazy((step) => (isForPort(step) ? v.looseObject({ port }) : v.looseObject({ do: words }))),
+  v.lazy((step) => (isForPort(step) ? v.looseObject({ port }) : v.looseObject({ do: nonEmpty }))),
 )
 
 function isForPort(step: unknown): boolean {
   return typeof step === 'object' && step !== null && 'port' in step
 }
 
-/** The same family, whose functions throw PluginError NEMESIS_SHAPE or NEMESIS_THREW and nothing else. */
+/**
+ * Wraps the family's functions, so that a bad result throws PluginError NEMESIS_SHAPE and an exception becomes
+ * PluginError NEMESIS_THREW.
+ */
 function guarded(family: FaultFamily, path: string): FaultFamily {
   const guard = <Given extends unknown[], Answer>(
     name: string,

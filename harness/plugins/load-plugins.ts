@@ -1,7 +1,7 @@
 /**
- * Systems, workloads, checkers, models, fault families and directed scenarios of a user's own join those of ordeal: `--system ./mine.ts`,
- * `--workload ./mine.ts`, `--plugin ./mine.ts`. A file's default export is one of them or an array.
- * What it holds is checked before anything starts.
+ * Adds a user's systems, workloads, checkers, models, fault families and directed scenarios to the registries, for
+ * `--system ./mine.ts`, `--workload ./mine.ts` and `--plugin ./mine.ts`. A file's default export is one such part or an
+ * array of them. Each part is validated before anything starts.
  */
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
@@ -16,7 +16,7 @@ import { addFamily } from './load-nemeses.ts'
 import { requireShape } from './shape.ts'
 
 export type LoadedPlugin = UserCode & {
-  /** Names of what it brought. */
+  /** The names of the systems, workloads and scenarios that the plugin added. */
   readonly systems: readonly string[]
   readonly workloads: readonly string[]
   readonly scenarios: readonly string[]
@@ -27,17 +27,17 @@ type Kind = {
   readonly what: string
   readonly isOne: (part: object) => boolean
   readonly registry: readonly Named[]
-  /** Where ordeal's own have a registry apart. */
+  /** The built-in parts of this kind, if they have a separate registry. A plugin may not reuse their names. */
   readonly taken?: readonly Named[]
   readonly schema: v.GenericSchema
 }
 
 const name = v.pipe(v.string(), v.regex(/^[a-z][a-z0-9-]*$/, 'small letters, digits and dashes, a letter first'))
-const words = v.pipe(v.string(), v.minLength(1))
+const nonEmpty = v.pipe(v.string(), v.minLength(1))
 const func = v.function()
 
 const sampleOperation = v.strictObject({
-  f: words,
+  f: nonEmpty,
   value: v.optional(v.unknown()),
   returns: v.optional(v.unknown()),
   type: v.optional(v.picklist(['ok', 'fail', 'info'])),
@@ -47,8 +47,8 @@ const sampleOperation = v.strictObject({
 })
 const sampleHistory = v.array(v.lazy((step) => (typeof step === 'string' ? v.literal('final') : sampleOperation)))
 const declaredAnomaly = v.strictObject({
-  meaning: words,
-  headline: v.optional(words),
+  meaning: nonEmpty,
+  headline: v.optional(nonEmpty),
   samples: v.pipe(
     v.array(v.looseObject({ invalid: sampleHistory, valid: sampleHistory })),
     v.minLength(1, 'give at least one sample'),
@@ -56,7 +56,7 @@ const declaredAnomaly = v.strictObject({
 })
 
 const option = v.pipe(
-  v.looseObject({ summary: words, values: v.array(words), default: words }),
+  v.looseObject({ summary: nonEmpty, values: v.array(nonEmpty), default: nonEmpty }),
   v.check((given) => given.values.includes(given.default), 'the default must be one of the values'),
 )
 
@@ -65,7 +65,7 @@ const KINDS: readonly Kind[] = [
     what: 'system',
     isOne: (part) => 'runtime' in part,
     registry: SYSTEMS,
-    schema: v.looseObject({ name, runtime: v.picklist(['containers', 'sim']), functions: v.array(words) }),
+    schema: v.looseObject({ name, runtime: v.picklist(['containers', 'sim']), functions: v.array(nonEmpty) }),
   },
   {
     what: 'workload',
@@ -73,14 +73,14 @@ const KINDS: readonly Kind[] = [
     registry: WORKLOADS,
     schema: v.looseObject({
       name,
-      summary: words,
+      summary: nonEmpty,
       schema: v.record(v.string(), v.looseObject({})),
       options: v.optional(v.record(v.string(), option)),
       minWorkersPerNode: v.optional(func),
       generator: func,
       finalGenerator: func,
-      checkers: v.pipe(v.array(words), v.minLength(1, 'name at least one checker')),
-      model: v.optional(words),
+      checkers: v.pipe(v.array(nonEmpty), v.minLength(1, 'name at least one checker')),
+      model: v.optional(nonEmpty),
     }),
   },
   {
@@ -89,7 +89,7 @@ const KINDS: readonly Kind[] = [
     registry: CHECKERS,
     schema: v.looseObject({
       name,
-      summary: words,
+      summary: nonEmpty,
       anomalies: v.optional(v.record(v.string(), declaredAnomaly)),
       applies: func,
       check: func,
@@ -100,7 +100,7 @@ const KINDS: readonly Kind[] = [
     isOne: (part) => 'apply' in part && 'initial' in part,
     registry: OWN_MODELS,
     taken: MODELS,
-    schema: v.looseObject({ name, summary: words, apply: func }),
+    schema: v.looseObject({ name, summary: nonEmpty, apply: func }),
   },
   {
     what: 'scenario',
@@ -108,46 +108,48 @@ const KINDS: readonly Kind[] = [
     registry: SCENARIOS,
     schema: v.looseObject({
       name,
-      summary: words,
+      summary: nonEmpty,
       forms: v.pipe(
         v.array(
           v.looseObject({
             name,
             nodes: v.pipe(v.number(), v.integer(), v.minValue(1)),
             by: v.picklist(['messages', 'packets', 'clients']),
-            summary: words,
+            summary: nonEmpty,
           }),
         ),
         v.minLength(1, 'name at least one form'),
       ),
-      functions: v.array(words),
+      functions: v.array(nonEmpty),
       script: func,
       facts: func,
     }),
   },
 ]
 
-/** Where a kind's page has another name. */
+/** The docs page for each kind of plugin whose page is not named extend/adding-a-KIND. */
 const PAGES: { readonly [what: string]: string } = {
   model: 'extend/adding-a-workload',
   scenario: 'guide/directed-scenarios',
 }
 
-/** What was loaded once is there for the whole process. */
+/** The plugins that have been loaded. Each stays registered for the life of the process. */
 const loaded = new Map<string, LoadedPlugin>()
 
 /**
- * Loads each once. `kept`: where the files lie, if not at their paths. Rejects as importPlugin does, and with PluginError
- * PLUGIN_SHAPE naming the field, or PLUGIN_TWICE for a name that is taken; with UsageError PLUGIN_CHANGED for other code of one path.
+ * Loads each plugin once. `kept` maps a path to a stored copy to load in its place. Rejects with an error of
+ * `importPlugin`, with PluginError PLUGIN_SHAPE (which names the field) or PLUGIN_TWICE (if a name is taken), or with
+ * UsageError PLUGIN_CHANGED if different code was already loaded for the same path.
  */
 export async function loadPlugins(
   paths: readonly string[],
   kept: ReadonlyMap<string, string> = new Map(),
 ): Promise<readonly LoadedPlugin[]> {
   const plugins: LoadedPlugin[] = []
-  // One after the other: what a definition names is relative to the file that is being loaded.
+  // Plugins load one at a time, because paths in a definition are resolved relative to the file that is currently being
+  // loaded.
   for (const from of new Set(paths)) {
-    const file = isPluginPath(from) ? resolve(from) : from // './mine.ts' and 'mine.ts' are one
+    const file = isPluginPath(from) ? resolve(from) : from // './mine.ts' and 'mine.ts' are the same plugin.
     const known = loaded.get(file)
     if (known !== undefined) refuseOtherCode(known, kept.get(from))
     const plugin = known ?? (await load(from, kept.get(from)))
@@ -157,7 +159,10 @@ export async function loadPlugins(
   return plugins
 }
 
-/** Two runs may have kept different code under one path. A process has one of each name. */
+/**
+ * Two stored runs may hold different code under the same path. That is refused, because a process can register each
+ * name only once.
+ */
 function refuseOtherCode({ from, files: [main] }: LoadedPlugin, at: string | undefined): void {
   if (at === undefined || main === undefined || readFileSync(at, 'utf8') === main.text) return
   throw new UsageError('PLUGIN_CHANGED', `two of the runs were made with different versions of ${from}`, {
@@ -170,7 +175,10 @@ async function load(from: string, at: string | undefined): Promise<LoadedPlugin>
   return { from, files, ...addParts(Array.isArray(exported) ? exported : [exported], from) }
 }
 
-/** Adds each part to those of its kind. Errors name `from`. Throws as loadPlugins rejects. */
+/**
+ * Validates each part and adds it to the registry of its kind. It throws the same errors as `loadPlugins`, and names
+ * `from` in them.
+ */
 export function addParts(given: readonly unknown[], from: string): Omit<LoadedPlugin, keyof UserCode> {
   const parts = given.flatMap((part, i) => {
     if (isFamily(part)) return []

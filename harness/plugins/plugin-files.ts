@@ -1,12 +1,13 @@
 /**
- * A user's own code, kept in the folder of the run that used it, so that the run can be checked and repeated when the files
- * have changed or are gone. Of packages nothing is kept.
+ * Stores a user's code in the folder of the run that used it, so that the run can be checked and repeated after the
+ * original files have changed or gone. Packages are not stored.
  *
  *     plugins.json       [{ "from": "./mykv.ts", "file": "plugins/mykv.ts" }]
- *     plugins/mykv.ts    as it was when it was loaded, with the files that it imports beside it
- *     plugins/2/...      the same of a second plugin
+ *     plugins/mykv.ts    the file as it was loaded, beside the files that it imports
+ *     plugins/2/...      the files of a second plugin
  *
- * Fault families have a list of their own, `nemeses.json`, as ordeal 0.1.0 writes and reads it: with the hash of each file.
+ * Fault families have a separate list, `nemeses.json`, which includes each file's hash. ordeal 0.1.0 writes and reads
+ * that format.
  */
 import { createHash } from 'node:crypto'
 import { existsSync, readFileSync, realpathSync } from 'node:fs'
@@ -16,12 +17,12 @@ import { UsageError } from '../core/errors.ts'
 import type { RunStore } from '../run/store.ts'
 import type { UserCode } from './import-plugin.ts'
 
-/** The name of the list and of its folder. */
+/** The name of both the JSON list and the folder in which a run stores this kind of code. */
 type Kind = 'plugins' | 'nemeses'
 
 const listSchema = v.array(v.strictObject({ from: v.string(), file: v.string(), sha256: v.optional(v.string()) }))
 
-/** Nothing is written where there is none. Throws as the store does. */
+/** Copies the code into the run's folder. It writes nothing if there is no code, and passes on the store's errors. */
 export function keepCode(
   store: Pick<RunStore, 'writeJson' | 'writeText'>,
   kind: Kind,
@@ -40,8 +41,8 @@ export function keepCode(
 }
 
 /**
- * Where the files of the run lie in its folder, by their paths as typed; empty where it kept none. Throws UsageError PLUGIN_LIST
- * or NEMESIS_LIST for a list that cannot be read, and NEMESIS_CHANGED for a file that has another hash.
+ * Maps each plugin path, as it was typed, to its stored copy in the run's folder. Throws UsageError PLUGIN_LIST or
+ * NEMESIS_LIST if the list cannot be read, and NEMESIS_CHANGED if a file's hash differs.
  */
 export function codeKeptIn(directory: string, kind: Kind): ReadonlyMap<string, string> {
   return new Map(
@@ -55,12 +56,15 @@ export function codeKeptIn(directory: string, kind: Kind): ReadonlyMap<string, s
   )
 }
 
-/** As it was written, with whole paths. Throws as codeKeptIn does. */
+/**
+ * Reads a run's list of stored code, and makes its paths absolute. Throws UsageError PLUGIN_LIST or NEMESIS_LIST if the
+ * list cannot be read.
+ */
 export function listIn(directory: string, kind: Kind): v.InferOutput<typeof listSchema> {
   const path = join(directory, `${kind}.json`)
   if (!existsSync(path)) return []
   try {
-    const folder = realpathSync(directory) // `latest` is soon another run
+    const folder = realpathSync(directory) // Links are resolved now, because `latest` will soon point to another run.
     const list = v.parse(listSchema, JSON.parse(readFileSync(path, 'utf8')))
     return list.map((kept) => ({ ...kept, file: join(folder, kept.file) }))
   } catch (cause) {

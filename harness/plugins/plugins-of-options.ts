@@ -1,4 +1,7 @@
-/** From the words of a command to the plugins that they name: `--system ./mine.ts` is `--plugin ./mine.ts --system NAME`. */
+/**
+ * Loads the plugins that a command's options name. `--system ./mine.ts` is short for `--plugin ./mine.ts --system
+ * NAME`.
+ */
 import { UsageError } from '../core/errors.ts'
 import { readConfig } from './config.ts'
 import { fileWithWord, isPluginPath } from './import-plugin.ts'
@@ -10,7 +13,10 @@ export type PluginOptions = {
   readonly workload?: string
 }
 
-/** The options with names in place of paths, and what was loaded, for the folder's config too. Rejects as loadPlugins does. */
+/**
+ * Loads the plugins of the options and of the folder's config. Returns them, and the options with names in place of
+ * paths. Rejects with the errors of `loadPlugins`.
+ */
 export async function loadNamed<Options extends PluginOptions>(
   options: Options,
 ): Promise<{ readonly options: Options; readonly plugins: readonly LoadedPlugin[] }> {
@@ -42,16 +48,16 @@ export async function loadNamed<Options extends PluginOptions>(
 }
 
 /**
- * The same for `ordeal guarantees`, with the directed scenarios that its words name: './mine.ts' stands for all that the file holds,
- * './mine.ts:FORM' for one form of each.
+ * Loads the plugins for `ordeal guarantees`, and expands its arguments to names of directed scenarios. './mine.ts'
+ * stands for all scenarios in the file, and './mine.ts:FORM' for one form of each.
  */
 export async function loadNamedScripts<Options extends PluginOptions>(
-  words: readonly string[],
+  args: readonly string[],
   typed: Options,
 ): Promise<{ readonly names: readonly string[]; readonly options: Options }> {
-  const files = words.flatMap((word) => fileWithWord(word)?.from ?? [])
+  const files = args.flatMap((word) => fileWithWord(word)?.from ?? [])
   const { options, plugins } = await loadNamed({ ...typed, plugin: [...(typed.plugin ?? []), ...files] })
-  const names = words.flatMap((word) => {
+  const names = args.flatMap((word) => {
     const file = fileWithWord(word)
     if (file === undefined) return [word]
     const { scenarios = [] } = plugins.find(({ from }) => from === file.from) ?? {}

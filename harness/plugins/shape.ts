@@ -1,16 +1,16 @@
-/** What a user's plugin hands over, held against a schema. A mistake in it is one of the plugin's author. */
+/** Validates a value from a user's plugin against a schema, and reports a mismatch as the plugin's error. */
 import * as v from 'valibot'
 import { PluginError } from '../core/errors.ts'
 import { nearestName } from '../core/nearest.ts'
 
 type Blame = {
   readonly code: string
-  /** Where the value comes from, as the error begins. */
+  /** The origin of the value, with which the error message begins. */
   readonly what: string
   readonly hint: string
 }
 
-/** Throws PluginError of this code for the first field that is wrong, and names it. */
+/** Throws a PluginError with the given code, which names the first invalid field. */
 export function requireShape(schema: v.GenericSchema, value: unknown, { code, what, hint }: Blame): void {
   const result = v.safeParse(schema, value)
   if (result.success) return
@@ -23,7 +23,10 @@ export function requireShape(schema: v.GenericSchema, value: unknown, { code, wh
   })
 }
 
-/** `schema`: that of the whole value. Only for a field of its own are the legal names known here. */
+/**
+ * Returns the message for an unknown field. It suggests a spelling only for top-level fields, whose valid names
+ * `schema` has.
+ */
 function unknownField(field: string, schema: v.GenericSchema): string {
   const { entries = {} } = ('pipe' in schema ? (schema.pipe as readonly object[])[0] : schema) as { entries?: object }
   const nearest = nearestName(field, Object.keys(entries))

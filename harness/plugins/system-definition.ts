@@ -1,4 +1,4 @@
-/** What a user writes to have a system of their own tested: docs/guide/test-your-own-system.md. */
+/** The types with which users define a system of their own. See docs/guide/test-your-own-system.md. */
 
 import type { AsyncClient } from '../contracts/client.ts'
 import type {
@@ -17,64 +17,84 @@ import type { ServerAddress } from '../core/server-address.ts'
 
 export type { ServerAddress }
 
-/** Opens a client of one node. `folder`: where the definition lies; commands run there. Must not wait for a connection. */
+/**
+ * Opens a client of one node, without waiting for a connection. `folder` is the definition's folder, in which commands
+ * run.
+ */
 export type ClientOpener = (server: ServerAddress, folder: string, settings: Settings) => AsyncClient
 
 export type SystemDefinition = {
-  /** Small letters, digits and dashes. */
+  /** The system's name, made of lowercase letters, digits and dashes. */
   readonly name: string
-  /** One line for lists and reports. */
+  /** A one-line description of the system, for lists and reports. */
   readonly summary?: string
   readonly local?: false
-  /** An image that the engine holds, or a Dockerfile, relative to the definition's folder, to build it from. */
+  /**
+   * The name of an image that the engine already has, or a Dockerfile to build, relative to the definition's folder.
+   */
   readonly image: ImageSource
-  /** Where each node listens for clients. */
+  /** The port on which each node listens for clients. */
   readonly port: number
-  /** How the server of this node is started. Absent: as its image says. */
+  /** Returns how to start this node's server. By default the image's own command runs. */
   readonly start?: (cluster: ClusterPlan, node: NodeAddress) => NodeStart
   readonly client: ClientOpener
-  /** What the client can do. Absent: whatever the workload asks for. */
+  /** The functions that the client implements. By default it is asked for every function that the workload requires. */
   readonly functions?: readonly string[]
-  /** Resolves when the node serves clients. Absent: its port takes connections, and a read answers where there is one. */
+  /**
+   * Resolves when the node serves clients. By default the node's port must accept connections, and a read must succeed
+   * if the client can read.
+   */
   readonly ready?: (server: ServerAddress, deadlineMs: number) => Promise<void>
-  /** Fewest and most nodes; absent: 1 to 9, or as many as `roles` have. */
+  /** The smallest and the largest number of nodes. The default is 1 to 9, or the total of the `roles`. */
   readonly nodes?: { readonly min: number; readonly max: number }
-  /** By their names, such as store and worker, where nodes differ. The nodes n1, n2, ... are in this order. */
+  /**
+   * The roles of the nodes by name, such as store and worker, if the nodes differ. The nodes n1, n2, ... get the roles
+   * in this order.
+   */
   readonly roles?: { readonly [role: string]: RoleDefinition }
-  /** The name of the node that leads now, if there is one: for the targets `leader` and `follower`. A question that fails means none. */
+  /**
+   * Returns the name of the current leader, if any, for the fault targets `leader` and `follower`. A rejection counts
+   * as no leader.
+   */
   readonly leader?: (nodes: readonly NodeAddress[], deadlineMs: number) => Promise<string | undefined>
   readonly options?: OptionTable
-  /** The level that its transactions promise. Absent: serializable. */
+  /** The isolation level that the system promises for its transactions. The default is serializable. */
   readonly isolation?: IsolationName | ((settings: Settings) => IsolationName)
-  /** What its election promises, for the workload `leadership`; see docs/reference/elections.md. */
+  /** The guarantees of the system's leader election, for the workload `leadership`. See docs/reference/elections.md. */
   readonly election?: Partial<ElectionFacts>
   readonly promises?: readonly PromiseRow[]
   readonly outcomes?: readonly OutcomeRow[]
 }
 
-/** What is absent is as the definition says for all nodes. */
+/** Defines one role of nodes. Omitted fields are inherited from the system's definition. */
 export type RoleDefinition = Partial<Pick<SystemDefinition, 'image' | 'start' | 'ready'>> & {
-  /** How many. */
+  /** The number of nodes with this role. */
   readonly nodes: number
-  /** False: they take part and faults hit them, but no client calls them. They are ready when they run, or by a `ready` of their own. */
+  /**
+   * If false, no client calls these nodes, but faults still hit them. They count as ready once they run, unless the
+   * role has its own `ready`.
+   */
   readonly clients?: boolean
 }
 
 export type NodeStart = {
-  /** The whole command line; absent: that of the image. */
+  /** The server's whole command line. The default is the image's command. */
   readonly command?: readonly string[]
   readonly environment?: { readonly [name: string]: string }
-  /** Folders whose content outlives a kill. */
+  /** The folders whose content survives a kill. */
   readonly data?: readonly string[]
   readonly rights?: ContainerRights
-  /** In bytes. */
+  /** The node's memory limit, in bytes. */
   readonly memoryLimit?: number
 }
 
-/** A system whose nodes are processes of this machine. It needs no engine; faults can only kill and pause its nodes. */
+/**
+ * Defines a system whose nodes are processes on this machine. It needs no container engine, but faults can only kill
+ * and pause its nodes.
+ */
 export type LocalSystemDefinition = Omit<SystemDefinition, 'local' | 'image' | 'port' | 'start' | 'roles'> & {
   readonly local: true
-  /** Commands run in the definition's folder. */
+  /** Returns how to start a node's server. The command runs in the definition's folder. */
   readonly start: LocalStart
   readonly roles?: {
     readonly [role: string]: Omit<RoleDefinition, 'image' | 'start'> & { readonly start?: LocalStart }

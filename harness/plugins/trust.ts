@@ -1,6 +1,6 @@
 /**
- * Whether the code that a run's folder holds was put there on this machine. A run may come from anybody, and to run it again
- * executes the plugins in it: so each run's code is signed with a key that only this user of this machine has.
+ * Decides whether the code in a run's folder was put there on this machine. A run may come from anybody, and repeating
+ * it executes its plugins. Each run's code is therefore signed with a key that only this user on this machine has.
  */
 import { createHash, createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
@@ -12,13 +12,13 @@ import type { RunStore } from '../run/store.ts'
 import type { UserCode } from './import-plugin.ts'
 import { keepCode, listIn } from './plugin-files.ts'
 
-/** Folders of a run that hold code, with the lists that say what of it is loaded. */
+/** The folders of a run that contain code, and the lists that say which files are loaded. */
 const CODE = ['nemeses', 'nemeses.json', 'plugins', 'plugins.json']
-/** The scenario holds code where it has a command of the user's. */
+/** The scenario file counts as code if it contains a user's shell command. */
 const SCENARIO = 'scenario.json'
 export const SIGNATURE_FILE = 'code-signature.txt'
 
-/** Keeps the user's own code in the folder of the run that uses it, and signs it. Throws as the store does. */
+/** Stores the user's code in the folder of the run that uses it, and signs it. It passes on the store's errors. */
 export function keepSigned(
   store: Pick<RunStore, 'directory' | 'writeJson' | 'writeText'>,
   { nemeses = [], plugins }: { readonly nemeses?: readonly UserCode[]; readonly plugins: readonly UserCode[] },
@@ -29,7 +29,10 @@ export function keepSigned(
   if (signature !== undefined) store.writeText(SIGNATURE_FILE, `${signature}\n`)
 }
 
-/** The signature of the code in this folder; undefined where there is none, or no place for a key. */
+/**
+ * Returns the signature of the code in this folder, or undefined if there is no code or the machine's key is
+ * unavailable.
+ */
 export function signatureOf(directory: string): string | undefined {
   const files = codeIn(directory)
   const key = files.length === 0 ? undefined : machineKey()
@@ -42,7 +45,7 @@ export function signatureOf(directory: string): string | undefined {
   return signature.digest('hex')
 }
 
-/** Throws UsageError PLUGINS_NOT_TRUSTED where the folder holds code that another machine, user or hand put there. */
+/** Throws UsageError PLUGINS_NOT_TRUSTED if the folder contains code that no run of this user on this machine wrote. */
 export function requireTrust(directory: string): void {
   if (isTrusted(directory)) return
   throw notTrusted(directory)
@@ -66,14 +69,15 @@ export function isTrusted(directory: string): boolean {
 }
 
 /**
- * Runs of ordeal 0.1.0 (commit e811753) have no signature, and their only code is fault families. It may be executed where each file
- * still lies in the working folder as it was: there the user would run it by name.
+ * Decides on runs of ordeal 0.1.0 (commit e811753), which have no signature and whose only code is fault families. That
+ * code is trusted if each file still exists unchanged in the working folder, where the user could run it by name
+ * anyway.
  */
 function isCodeFromHere(directory: string): boolean {
   try {
     const kept = listIn(directory, 'nemeses')
     const listed = [join(directory, 'nemeses.json'), ...kept.map(({ file }) => file)].map((file) => realpathSync(file))
-    // A file that is not listed may be one that a listed file imports.
+    // Any unlisted file makes the run untrusted, because a listed file could import it.
     if (codeIn(directory).some((file) => !listed.includes(realpathSync(file)))) return false
     return kept.every(({ from, file }) => {
       const here = resolve(from)
@@ -90,7 +94,10 @@ function codeIn(directory: string): readonly string[] {
   return [...CODE.flatMap((name) => filesAt(join(directory, name))), ...(isCode ? [scenario] : [])].sort()
 }
 
-/** What cannot be read may hold some. */
+/**
+ * Returns whether the text of a scenario file contains shell commands. Text that cannot be parsed is assumed to contain
+ * some.
+ */
 function holdsCommands(text: string): boolean {
   try {
     return hasCommands(JSON.parse(text.replace(/^\uFEFF/, '')) as Pick<Scenario, 'attached'>)
@@ -99,13 +106,16 @@ function holdsCommands(text: string): boolean {
   }
 }
 
-/** Whether a scenario has commands of the user's, for a cluster that was running. */
+/** Returns whether a scenario contains the user's shell commands for an attached cluster. */
 function hasCommands({ attached = {} }: Pick<Scenario, 'attached'>): boolean {
   const { client, before, kill, start } = attached
   return [client, before, kill, start].some((command) => command !== undefined)
 }
 
-/** Throws as requireTrust does for a scenario file that holds commands, unless it lies in the folder of a run that is trusted. */
+/**
+ * Throws UsageError PLUGINS_NOT_TRUSTED if the scenario file contains shell commands and does not belong to a trusted
+ * run.
+ */
 export function requireTrustedFile(file: string, scenario: Pick<Scenario, 'attached'>): void {
   const isOfRun = basename(file) === SCENARIO && existsSync(join(dirname(file), SIGNATURE_FILE))
   if (!hasCommands(scenario) || (isOfRun && isTrusted(dirname(file)))) return
@@ -121,7 +131,10 @@ function filesAt(path: string): readonly string[] {
   return [path]
 }
 
-/** Made when it is first needed. Undefined where it can be neither read nor written: then no run is trusted. */
+/**
+ * Returns this user's signing key, and creates it on first use. Returns undefined if it can be neither read nor
+ * written, and then no signed run is trusted.
+ */
 function machineKey(): Buffer | undefined {
   const file = join(process.env['XDG_STATE_HOME'] ?? join(homedir(), '.local', 'state'), 'ordeal', 'key')
   try {

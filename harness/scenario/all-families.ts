@@ -33,10 +33,10 @@ export function allFamilies(
       family.beyondPromises !== true && (system.promises.length === 0 || promised.includes(family.type))
     return isPromised || beyondPromises === true ? undefined : `beyond what ${system.name} promises`
   }
-  const judged = FAULT_FAMILIES.map((family) => ({ family, reason: reasonAgainst(family) }))
+  const examined = FAULT_FAMILIES.map((family) => ({ family, reason: reasonAgainst(family) }))
   return {
-    families: judged.flatMap(({ family, reason }) => (reason === undefined ? [family] : [])),
-    leftOut: judged.flatMap(({ family, reason }) => (reason === undefined ? [] : [`${family.type}: ${reason}`])),
+    families: examined.flatMap(({ family, reason }) => (reason === undefined ? [family] : [])),
+    leftOut: examined.flatMap(({ family, reason }) => (reason === undefined ? [] : [`${family.type}: ${reason}`])),
   }
 }
 

@@ -41,13 +41,13 @@ export function possibleFamilies(
   own: readonly FaultFamily[] = [],
 ): PossibleFamilies {
   const requested = [...new Set(nemeses.map(({ family }) => faultFamily(family, own)))]
-  const judged = requested.map((family) => {
+  const examined = requested.map((family) => {
     const refused = attached === undefined ? [] : refusedIfAttached(family, system)
     return { family, lacks: refused.length > 0 ? refused : lacking(family, system, settings) }
   })
   return {
-    families: judged.flatMap(({ family, lacks }) => (lacks.length === 0 ? [family] : [])),
-    leftOut: judged.flatMap(({ family, lacks }) => lacks.map((lack) => `${family.type}: ${lack}`)),
+    families: examined.flatMap(({ family, lacks }) => (lacks.length === 0 ? [family] : [])),
+    leftOut: examined.flatMap(({ family, lacks }) => lacks.map((lack) => `${family.type}: ${lack}`)),
   }
 }
 

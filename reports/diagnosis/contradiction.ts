@@ -1,6 +1,7 @@
 /**
- * Two operations on a register that contradict each other: one shows what the value had become, and one that began later shows
- * something older. Most violations of linearizability on registers come down to such a pair, and a reader needs no more.
+ * Finds two operations on a register that contradict each other: one shows a new value, and one that began later shows
+ * an older value. Most violations of linearizability on registers reduce to such a pair, which is all that a reader
+ * needs.
  */
 import type { History } from '../../harness/core/history/history.ts'
 import { NO_PAIR } from '../../harness/core/history/history.ts'
@@ -9,18 +10,20 @@ import { invocationOf, isInvocation, keyNumber } from '../operation-view.ts'
 import { type RegisterOperation, type RegisterValue, registerOperation } from './register-values.ts'
 
 export type Contradiction = {
-  /** Completed before the other began, and shows the newer value. */
+  /** The operation that shows the newer value. It completed before `later` began. */
   readonly newer: RegisterOperation
   readonly newerValue: RegisterValue
   readonly later: RegisterOperation
   readonly oldValue: RegisterValue
-  /** The old value was there before the newer one; else it was written after that was lost. */
+  /**
+   * True if the stale value existed before the newer one. Otherwise it was written after the newer value had been lost.
+   */
   readonly isOlder: boolean
-  /** No operation that began after `later` shows the newer value again. */
+  /** True if no operation that began after `later` shows the newer value again. */
   readonly isGone: boolean
 }
 
-/** Undefined where the witness is no such pair. */
+/** Returns the contradicting pair in the anomaly's witness, or undefined if there is none. */
 export function contradictionOf(history: History, anomaly: Anomaly): Contradiction | undefined {
   const invocations = new Set(anomaly.ops.flatMap((index) => invocationOf(history, index) ?? []))
   const operations = [...invocations].flatMap((index) => registerOperation(history, index) ?? [])
@@ -51,7 +54,7 @@ function isNewer(value: RegisterValue | undefined, than: RegisterValue): boolean
   return value.revision === undefined || than.revision === undefined || value.revision > than.revision
 }
 
-/** Whether an operation that was begun between these indexes, and answered, shows the value. */
+/** Returns whether a completed operation that was invoked between these indexes read or wrote the value. */
 function isShown(
   history: History,
   key: string | undefined,

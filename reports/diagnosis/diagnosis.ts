@@ -1,6 +1,6 @@
 /**
- * What broke and why, in one headline and two sentences: what the first screen of a report says, and the terminal. It explains
- * a verdict and never changes one.
+ * Summarises what broke and why, in a headline and a few sentences, for the terminal and the first screen of a report.
+ * A diagnosis explains a verdict and never changes it.
  */
 
 import type { History } from '../../harness/core/history/history.ts'
@@ -24,17 +24,20 @@ import { settingSentences } from './setting-sentences.ts'
 export type Diagnosis = {
   readonly headline: string
   readonly what: string
-  /** Absent where nothing points to a cause. */
+  /** The likely cause of the violation. It is absent if nothing points to a cause. */
   readonly why?: string
-  /** The anomaly that the sentences are about, and its picture. */
+  /** The anomaly that the sentences describe and that the report draws. */
   readonly lead: DistinctAnomaly
   readonly contradiction?: Contradiction
   readonly copies?: EntryCopies
-  /** Always drawn beside the witness, however long before it they acted. */
+  /**
+   * The faults that probably caused the violation. They are always drawn beside the witness, however much earlier they
+   * acted.
+   */
   readonly faults: readonly FaultView[]
 }
 
-/** Anomalies that mean that something acknowledged is no longer there. */
+/** The anomalies that mean that acknowledged data was lost. */
 const LOSSES: ReadonlySet<string> = new Set([
   'lost-write',
   'acknowledged-entry-lost',
@@ -45,7 +48,7 @@ const LOSSES: ReadonlySet<string> = new Set([
 const SENTENCE_LENGTH = 500
 const MOST_OPERATIONS = 40
 
-/** Undefined where nothing is broken. */
+/** Returns the diagnosis of an invalid run, or undefined if the run has no anomaly. */
 export function diagnosisOf(record: RunRecord, history: History): Diagnosis | undefined {
   const all = [...distinctAnomalies(record)].sort((a, b) => severityOf(a.anomaly.name) - severityOf(b.anomaly.name))
   const [worst] = all
@@ -69,7 +72,7 @@ export function diagnosisOf(record: RunRecord, history: History): Diagnosis | un
   ].join(' ')
   return {
     headline: headlineOf(isLost ? 'lost-write' : worst.anomaly),
-    what: contradiction === undefined ? sentenceOf(lead) : contradictionWords(lead.anomaly.key, contradiction, isLost),
+    what: contradiction === undefined ? sentenceOf(lead) : contradictionText(lead.anomaly.key, contradiction, isLost),
     ...(why === '' ? {} : { why }),
     lead,
     ...(contradiction === undefined ? {} : { contradiction }),
@@ -78,7 +81,10 @@ export function diagnosisOf(record: RunRecord, history: History): Diagnosis | un
   }
 }
 
-/** Most anomalies of transactions need no fault, so only the faults during the transactions are named. */
+/**
+ * Diagnoses an isolation anomaly. Most such anomalies need no fault, so only faults that overlap the transactions are
+ * named.
+ */
 function transactionDiagnosis(
   record: RunRecord,
   history: History,
@@ -100,15 +106,18 @@ function transactionDiagnosis(
   return { headline: isolationHeadline(lead.anomaly, witness), what, why: why.join(' '), lead, faults }
 }
 
-/** The run has faults, but the witness ended before the first one began. */
+/** Returns true if the run has faults, but the witness ended before the first one began. */
 function isCalm({ faults }: RunRecord, witness: readonly OperationView[]): boolean {
   if (witness.length === 0 || faults.length === 0) return false
   const lastNs = Math.max(...witness.map(({ startNs, endNs }) => endNs ?? startNs))
   return faults.every(({ phases }) => (phases.planned ?? 0) > lastNs)
 }
 
-/** 'Key k1: the write of 28 was acknowledged at 5.397 s. At 11.468 s a client saw 11 again; no later answer shows 28.' */
-function contradictionWords(key: string | undefined, contradiction: Contradiction, isLost: boolean): string {
+/**
+ * Returns a text such as 'Key k1: the write of 28 was acknowledged at 5.397 s. A read that began at 11.468 s still got
+ * 11 from n2.'
+ */
+function contradictionText(key: string | undefined, contradiction: Contradiction, isLost: boolean): string {
   const { newer, newerValue, later, oldValue, isOlder } = contradiction
   const subject = key === undefined ? 'The register' : `Key ${clipped(key, 80)}`
   const [now, old] = [newerValue, oldValue].map((each) => (each.value === null ? 'no value' : value(each.value, 40)))
@@ -123,6 +132,6 @@ function contradictionWords(key: string | undefined, contradiction: Contradictio
 
 function sentenceOf({ anomaly: { sentence } }: DistinctAnomaly): string {
   const text = clipped(sentence, SENTENCE_LENGTH)
-  // Names of nodes begin sentences as they are.
+  // The first word is capitalised unless it is a node name such as n1.
   return `${text.replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase())}${/[.!?…]$/.test(text) ? '' : '.'}`
 }

@@ -1,24 +1,24 @@
-/** How the nodes lost the log entry of a client's write. */
+/** Traces how the nodes lost the log entry of a client's write. */
 import type { CopyChange, InsideRecord } from '../../harness/core/results/inside-record.ts'
 
 export type EntryCopies = {
   readonly index: number
-  /** The number of nodes. */
+  /** The number of nodes in the cluster. */
   readonly of: number
-  /** How many nodes had the entry from each time on; not empty. */
+  /** The number of nodes that held the entry, at each time that it changed. The list is never empty. */
   readonly counts: readonly { readonly timeNs: number; readonly nodes: number }[]
-  /** The first loss that lasted. */
+  /** The first time that a node lost the entry and never got it back. */
   readonly loss: CopyChange
-  /** All nodes that lost it in that way. */
+  /** All nodes that lost the entry permanently in the same way as in `loss`. */
   readonly losers: readonly string[]
 }
 
-/** Whether a write, as a log words it ('r/k1=28'), is this one ('k1=28'). */
+/** Returns whether a write as it appears in a log ('r/k1=28') is this client write ('k1=28'). */
 export function isWrite(logged: string, write: string): boolean {
   return logged === write || logged.endsWith(`/${write}`)
 }
 
-/** Undefined if no node lost the entry for good. */
+/** Returns the history of the write's log entry, or undefined if no node lost it permanently. */
 export function entryCopies({ tracked = [], nodes }: InsideRecord, write: string): EntryCopies | undefined {
   const entry = tracked.findLast(({ what }) => isWrite(what, write))
   if (entry === undefined) return undefined

@@ -1,4 +1,4 @@
-/** What the evidence shows between the fault and the wrong answer. */
+/** Describes what the evidence shows to have happened between the fault and the wrong result. */
 import type { History } from '../../harness/core/history/history.ts'
 import type { InsideRecord } from '../../harness/core/results/inside-record.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
@@ -8,7 +8,10 @@ import { lifeLines } from '../life-lines/life-lines.ts'
 import { type EntryCopies, isWrite } from './entry-copies.ts'
 import { loggedWriteSentence } from './logged-write.ts'
 
-/** `write`: the one that a later answer contradicts, such as 'k1=28'. */
+/**
+ * Returns sentences on what happened inside the nodes. `write` is the write that a later result contradicts, such as
+ * 'k1=28'.
+ */
 export function insideSentences(
   { inside, finalLogs }: RunRecord,
   write: string | undefined,
@@ -16,7 +19,7 @@ export function insideSentences(
 ): readonly string[] {
   if (inside !== undefined && copies !== undefined)
     return [lossSentence(inside, copies, `log entry ${copies.index} (${write})`)]
-  // The first screen has no legend for the notation (term, index).
+  // The notation (term, index) is spelled out, because the report's first screen has no legend for it.
   if (inside?.gist !== undefined)
     return [
       inside.gist.replaceAll(
@@ -43,7 +46,7 @@ function lossSentence({ events }: InsideRecord, { of, counts, loss, losers }: En
   return `At ${seconds(election.timeNs)} ${listed(election.nodes)} became leader without ${held}.`
 }
 
-/** A consumer that ended while a lost message was due. */
+/** Returns a sentence about the consumer that ended while a lost message was due to be delivered, if there was one. */
 export function consumerSentences(record: RunRecord, history: History, anomaly: Anomaly): readonly string[] {
   const ended = lifeLines(record, history, anomaly)?.lines[0]?.steps.find(({ kind }) => kind === 'end')
   return ended === undefined ? [] : [`At ${seconds(ended.fromNs)} ${ended.words}.`]

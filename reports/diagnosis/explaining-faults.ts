@@ -1,6 +1,6 @@
 /**
- * The faults that most likely caused a violation. A witness of two operations may lie seconds apart, with dozens of
- * faults between: the one to show is the last that hit the nodes concerned before things went wrong.
+ * Selects the faults that most likely caused a violation. The two operations of a witness may be seconds apart, with
+ * dozens of faults between them. The report shows the last faults that hit the affected nodes before the violation.
  */
 import type { FaultEffect } from '../../harness/contracts/nemesis.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
@@ -11,7 +11,10 @@ import type { Contradiction } from './contradiction.ts'
 import type { EntryCopies } from './entry-copies.ts'
 
 const MOST = 2
-/** A node that comes back from its disk shows what it lost a little after the fault has ended. */
+/**
+ * A restarted node reveals what it lost only a little after the fault has ended, so faults up to this long before an
+ * event count.
+ */
 const AFTERMATH_NS = 2e9
 /** A family that declares no effects, or whose plugin is not loaded, counts as a clock fault if its name starts like this. */
 const CLOCK_NAME = /^(clock|wall-)/
@@ -24,7 +27,7 @@ export function explainingFaults(
   copies: EntryCopies | undefined,
 ): readonly FaultView[] {
   const inForce = faults.filter(({ state, startNs }) => state === 'in force' && startNs !== undefined)
-  // A wrong clock explains an old value that a leader read by its lease, and little else.
+  // A wrong clock explains a stale read from a leader with a lease, and little else.
   const clocksMatter = contradiction !== undefined && copies === undefined
   // A fault that only slows nodes or links down seldom explains a wrong result.
   const harmful = inForce.filter(
@@ -53,7 +56,7 @@ function hasEffect({ scenario }: RunRecord, { summary: { type } }: FaultView, ef
   return effects === undefined ? effect === 'skews-clock' && CLOCK_NAME.test(type) : effects.includes(effect)
 }
 
-/** If the node restarted at this time: the fault that had stopped it. */
+/** If the node restarted at this time, returns the fault that had stopped it. */
 function beforeRestart(faults: readonly FaultView[], record: RunRecord, node = '', timeNs = -1): readonly FaultView[] {
   const spans = record.inside?.nodes.find((each) => each.node === node)?.spans
   const down = spans?.find(({ role, toNs }) => role === 'down' && toNs === timeNs)
@@ -66,7 +69,10 @@ function between(faults: readonly FaultView[], { newer, later }: Contradiction):
   return nearest(faults, later.node === undefined ? [] : [later.node], newer.startNs, later.endNs ?? later.startNs)
 }
 
-/** A message is lost or duplicated while it is sent, or by the next fault; the witness may end much later. */
+/**
+ * Returns the faults during the send, or else the next fault after it. These are the faults that lose or duplicate a
+ * message, even if the witness ends much later.
+ */
 function aroundSend(faults: readonly FaultView[], witness: readonly OperationView[]): readonly FaultView[] {
   const sent = witness.find(({ f }) => ['send', 'publish', 'emit'].includes(f)) ?? witness[0]
   if (sent === undefined) return []
@@ -76,13 +82,16 @@ function aroundSend(faults: readonly FaultView[], witness: readonly OperationVie
   return hitting(faults, [], sent.startNs, endNs).slice(0, 1)
 }
 
-/** The last faults that hit these nodes in this time; else the last that hit any. */
+/**
+ * Returns the last faults that hit these nodes in this period. If there are none, it returns the last faults that hit
+ * any node.
+ */
 function nearest(faults: readonly FaultView[], nodes: readonly string[], fromNs: number, toNs: number) {
   const atNodes = hitting(faults, nodes, fromNs, toNs)
   return lastOf(atNodes.length > 0 ? atNodes : hitting(faults, [], fromNs, toNs))
 }
 
-/** `nodes` empty: any. */
+/** Returns the faults that hit one of these nodes in this period. An empty list of nodes matches every fault. */
 function hitting(faults: readonly FaultView[], nodes: readonly string[], fromNs: number, toNs: number) {
   return faults.filter(
     ({ summary, startNs = 0, endNs = 0 }) =>
@@ -90,7 +99,7 @@ function hitting(faults: readonly FaultView[], nodes: readonly string[], fromNs:
   )
 }
 
-/** The most recent ones, in order of time. */
+/** Returns the most recent of the faults, in order of time. */
 function lastOf(faults: readonly FaultView[]): readonly FaultView[] {
   return [...faults].sort((a, b) => (a.startNs ?? 0) - (b.startNs ?? 0)).slice(-MOST)
 }

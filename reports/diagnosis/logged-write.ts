@@ -1,4 +1,4 @@
-/** What the logs of real nodes show about one write, in a sentence. */
+/** Describes in a sentence what the Raft logs of real nodes show about one write. */
 import type { FinalLogs, WriteInLogs } from '../../harness/core/results/final-logs.ts'
 import { listed } from '../format.ts'
 

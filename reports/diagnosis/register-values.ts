@@ -1,6 +1,6 @@
 /**
- * What an operation on a register shows its value to be. Knows both forms of answers: with the system's own revision,
- * `[revision, value]`, and the bare value.
+ * Extracts the value that a register operation read or wrote. It understands both forms of result: `[revision, value]`
+ * with the system's own revision, and the bare value.
  */
 import type { History } from '../../harness/core/history/history.ts'
 import { NO_PAIR } from '../../harness/core/history/history.ts'
@@ -10,20 +10,20 @@ import type { Json } from '../../harness/core/json.ts'
 export type RegisterValue = { readonly value: Json; readonly revision?: number }
 
 export type RegisterOperation = {
-  /** Index of the invocation. */
+  /** The index of the operation's invocation in the history. */
   readonly index: number
   readonly process: number
   readonly node?: string
   readonly startNs: number
-  /** Absent while its outcome is unknown. */
+  /** The time at which the operation completed. It is absent if the outcome is unknown. */
   readonly endNs?: number
   readonly wrote?: RegisterValue
   readonly saw?: RegisterValue
-  /** As a person says it: 'read', 'write', 'compare-and-set'. */
+  /** The operation's name in a sentence: 'read', 'write' or 'compare-and-set'. */
   readonly noun: string
 }
 
-/** Undefined for operations that are no register's, and for those that failed. */
+/** Returns undefined if the operation failed, shows no value, or does not act on a register. */
 export function registerOperation(history: History, index: number): RegisterOperation | undefined {
   const invocation = history.op(index) as ClientOp
   const pair = history.columns.pair[index] as number

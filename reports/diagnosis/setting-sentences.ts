@@ -1,4 +1,4 @@
-/** The settings that explain a violation: those that give up a guarantee, and a deliberate defect. */
+/** Describes the settings that explain a violation, because they give up a guarantee or enable a deliberate defect. */
 import type { Scenario } from '../../harness/core/scenario.ts'
 import { SYSTEMS } from '../../systems/index.ts'
 import { BUGS } from '../../systems/raft-kv/bugs/index.ts'

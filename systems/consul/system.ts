@@ -24,7 +24,8 @@ export const consul: ContainerSystem = {
     hasHolders: true,
     leaseMayEndUnder: WRONG_WALL_CLOCK.faults,
     electsWithinMs: 30_000,
-    // The servers may elect first, and then they wait for twice the TTL.
+    // A fault must outlast an election among the servers and then twice the session's TTL, which Consul waits before it
+    // frees the lock.
     faultMs: 12_000,
   }),
   runtime: 'containers',
@@ -36,7 +37,7 @@ export const consul: ContainerSystem = {
     })
   },
   container,
-  // A server creates sessions only once the catalog lists it.
+  // A server can create sessions only once Consul's catalog lists it, so readiness waits for that.
   ready: (node, deadlineMs) =>
     askOnce(httpConnection(node, CLIENT_PORT), deadlineMs, async (call) => {
       const self = await call<{ Config: { NodeName: string } }>('/v1/agent/self')

@@ -19,7 +19,7 @@ import { CLIENT_PORT } from './api.ts'
 import { createTable, openLease, readLease } from './lease.ts'
 import { promises } from './promises.ts'
 
-/** Its version is dynalite's. */
+/** The image with the stand-ins for AWS services. Its version is that of dynalite. */
 export const STAND_INS: ImageRecipe = {
   name: 'dynamodb',
   version: '4.0.0',

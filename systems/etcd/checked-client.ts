@@ -1,4 +1,4 @@
-/** What the client check must know of etcd's client. */
+/** Describes etcd's client to the client check. */
 
 import type { CheckedClient } from '../../harness/contracts/checked-client.ts'
 import { TRANSACTION } from '../../harness/core/isolation.ts'
@@ -11,7 +11,8 @@ export const etcdClient: CheckedClient = {
     { f: 'read', effect: 'none' },
     { f: 'write', effect: 'counted' },
     { f: 'cas', effect: 'counted' },
-    // Its first request does not name the key, so the proxy cannot aim a fault at the put that follows.
+    // The first request of `grant` does not contain the key, so the check's proxy cannot aim a fault at the put that
+    // follows.
     { f: 'grant', effect: 'uncounted' },
     { f: 'keep-alive', effect: 'uncounted' },
     { f: 'exists', effect: 'none' },
@@ -24,10 +25,10 @@ export const etcdClient: CheckedClient = {
     { f: 'delete', effect: 'uncounted' },
     { f: 'defragment', effect: 'uncounted' },
     { f: 'read-list', effect: 'none' },
-    // A read, then a transaction.
+    // The next two functions each send a read and then a transaction.
     { f: 'append', effect: 'counted', requests: 2 },
     { f: TRANSACTION, effect: 'counted', requests: 2 },
-    // Last: it takes away the revisions that write-after-range reads.
+    // Compaction is tried last, because it removes the revisions that write-after-range reads.
     { f: 'compact', effect: 'uncounted' },
     { f: 'start-compaction', effect: 'uncounted' },
   ],

@@ -1,6 +1,6 @@
 /**
- * etcd: a replicated key-value store on Raft. One register of a workload is one key under r/, one list one under a/.
- * Puts its parts together; holds no logic.
+ * etcd is a key-value store that is replicated by Raft. A workload's register is one key under r/, and a list is one
+ * key under a/.
  */
 
 import type { ContainerSystem } from '../../harness/contracts/container-system.ts'
@@ -60,7 +60,7 @@ export const etcd: ContainerSystem = {
   versioning: async (plan) => (await import('./admin/versioning.ts')).versioning(plan),
   refuses: upgradeRefusal,
   raftLog: etcdRaftLog,
-  bearsMonotonicSkew: true, // it is Go's
+  bearsMonotonicSkew: true, // etcd is written in Go, whose runtime tolerates a skewed monotonic clock.
   usesPeerProxy: (settings) => setting(settings, 'peers') === 'proxied',
   checkedClient: async () => (await import('./checked-client.ts')).etcdClient,
   open: ({ address }, settings) =>

@@ -1,6 +1,6 @@
 /**
- * What the client check must know of Kafka's client. All its connections go through the suite's proxy, wherever the node says
- * it is.
+ * Describes Kafka's client to the client check. All its connections go through the check's proxy, whatever address the
+ * broker advertises.
  */
 import type { CheckedClient } from '../../harness/contracts/checked-client.ts'
 import { openClient } from './client.ts'
@@ -8,7 +8,7 @@ import { serverView } from './server-view.ts'
 
 export const kafkaClient: CheckedClient = {
   functions: [
-    // Each asks who leads the log, which it never heard of, and then sends one Produce or Fetch.
+    // On a new log, `send` and `poll` first look up its leader, and then send one Produce or Fetch request.
     { f: 'send', effect: 'counted', requests: 2 },
     { f: 'poll', effect: 'none', requests: 2 },
     { f: 'leader', effect: 'none', requests: 1 },

@@ -1,7 +1,4 @@
-/**
- * Kafka: replicated logs of records, in containers. One log of a workload is one topic of one partition.
- * Puts its parts together; holds no logic.
- */
+/** Kafka stores replicated logs of records. Each log of a workload is one topic with one partition. */
 import type { ContainerSystem, ImageRecipe } from '../../harness/contracts/container-system.ts'
 import { loadedClient } from '../../harness/contracts/loaded-client.ts'
 import { type Settings, setting } from '../../harness/contracts/options.ts'
@@ -15,10 +12,10 @@ import { promises } from './promises.ts'
 import type { Library } from './sender.ts'
 import type { SessionOptions } from './session.ts'
 
-// The versions of Kafka that ordeal builds by itself: the jars of a release, as Maven Central has them, on Debian's Java
-// runtime.
-
-/** The default first. */
+/**
+ * The versions that ordeal builds, with the default first. An image has the release's jars from Maven Central on
+ * Debian's Java runtime.
+ */
 const versions: readonly string[] = ['4.3.1']
 
 function image(version: string): ImageRecipe {
@@ -32,7 +29,10 @@ function image(version: string): ImageRecipe {
   }
 }
 
-/** A session of a slow cluster ends after 9 s (container.ts), and a node registers anew within seconds. */
+/**
+ * The time that Kafka gets to recover. A broker's session expires after 9 s (see container.ts), and it registers again
+ * within seconds.
+ */
 const RECOVERS_WITHIN_MS = 30_000
 
 export const kafka: ContainerSystem = {
@@ -78,8 +78,9 @@ function sessionOptions(settings: Settings): SessionOptions {
 }
 
 /**
- * Settings that are legal by themselves and cannot be run together: the client library refuses them, or one of them would be ignored.
- * Sources: kafkajs 2.2.4 (src/producer/index.js, messageProducer.js) and @platformatic/kafka 2.12.1 (clients/producer/producer.js).
+ * Refuses settings that are valid individually but conflict, because the client library would reject them or ignore one
+ * of them. Sources: kafkajs 2.2.4 (src/producer/index.js, messageProducer.js) and @platformatic/kafka 2.12.1
+ * (clients/producer/producer.js).
  */
 function refuses({ settings, nodes }: Combination): Refusal | undefined {
   return ofProducer(settings) ?? (nodes === undefined ? undefined : replicationRefusal(settings, nodes))

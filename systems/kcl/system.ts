@@ -13,7 +13,7 @@ import { STAND_INS } from '../dynamodb/system.ts'
 import { promises } from './promises.ts'
 
 const CLIENT_PORT = 8080
-/** The store answers here once its tables exist. */
+/** The port on which the stand-in store answers once its tables exist. */
 const STORE_PORT = 8081
 const versions = ['3.2.1']
 
@@ -29,7 +29,8 @@ export const kcl: ContainerSystem = {
     hasUniqueTokens: true,
     guardsCommits: true,
     electsWithinMs: 60_000,
-    // The owner may also be the worker that assigns leases. Then two leases must expire, one after the other.
+    // A fault must outlast two leases in a row, because the shard's owner may also be the worker that assigns the
+    // leases.
     faultMs: 16_000,
   }),
   runtime: 'containers',

@@ -1,4 +1,4 @@
-/** MariaDB: one server with InnoDB tables. Puts its parts together. */
+/** MariaDB runs as a single server with InnoDB tables. */
 import type { ContainerSystem, NodeAddress } from '../../harness/contracts/container-system.ts'
 import { setting } from '../../harness/contracts/options.ts'
 import { TRANSACTION } from '../../harness/core/isolation.ts'
@@ -14,7 +14,7 @@ import { CLIENT_PORT, container, image, versions } from './server.ts'
 
 export const mariadbParts: SqlParts = {
   connect: mariadbConnection,
-  // The command line of the server sets the level.
+  // BEGIN names no isolation level, because the server's command line sets it.
   perform: (settings) =>
     transaction({ begin: 'BEGIN', access: byIndex(setting(settings, 'access'), 'ON DUPLICATE KEY UPDATE') }),
 }

@@ -1,4 +1,4 @@
-/** Three PostgreSQL servers whose primary Patroni elects, by a lease in one etcd. */
+/** Patroni elects the primary of three PostgreSQL servers, using a lease in a single etcd node. */
 import type { ContainerSystem } from '../../harness/contracts/container-system.ts'
 import { unknownName } from '../../harness/core/nearest.ts'
 import { highestClaimant, isStore, storeAndThree } from '../coordination/cluster.ts'

@@ -1,4 +1,4 @@
-/** PostgreSQL: one primary, and streaming replicas that are never promoted. Puts its parts together. */
+/** PostgreSQL runs with one primary, and with streaming replicas that are never promoted. */
 import type { ContainerSystem } from '../../harness/contracts/container-system.ts'
 import { INSTALLED } from '../../harness/contracts/system.ts'
 import { TRANSACTION } from '../../harness/core/isolation.ts'

@@ -1,4 +1,4 @@
-/** What the client check must know of RabbitMQ's client. */
+/** Describes RabbitMQ's client to the client check. */
 import type { CheckedClient } from '../../harness/contracts/checked-client.ts'
 import { resolveSettings } from '../../harness/contracts/options.ts'
 import { openClient } from './client.ts'
@@ -10,12 +10,12 @@ export const rabbitmqClient: CheckedClient = {
     { f: 'publish', effect: 'counted' },
     { f: 'declare', effect: 'uncounted' },
     { f: 'emit', effect: 'counted' },
-    // The queue is named when it is declared, and when it is bound.
+    // Two requests of `subscribe` name the queue: one declares it, and one binds it.
     { f: 'subscribe', effect: 'uncounted', requests: 2 },
     { f: 'consume', effect: 'none' },
-    // It consumes, and then asks what is left.
+    // `drain` consumes, and then asks how many messages are left.
     { f: 'drain', effect: 'none', requests: 2 },
-    // Each declares the stream, which it never heard of.
+    // On a new stream, `send` and `poll` first declare it.
     { f: 'send', effect: 'counted', requests: 2 },
     { f: 'poll', effect: 'none', requests: 2 },
   ],

@@ -1,7 +1,6 @@
 /**
- * RabbitMQ: a message broker; its quorum queues are replicated by Raft, its streams are replicated logs. One key of a workload is one
- * durable queue, or one stream.
- * Puts its parts together; holds no logic.
+ * RabbitMQ is a message broker whose quorum queues are replicated by Raft, and whose streams are replicated logs. Each
+ * key of a workload is one durable queue or one stream.
  */
 import type { ContainerSystem, ImageRecipe } from '../../harness/contracts/container-system.ts'
 import { loadedClient } from '../../harness/contracts/loaded-client.ts'
@@ -14,16 +13,17 @@ import { outcomes } from './outcomes.ts'
 import { promises } from './promises.ts'
 import { refuses } from './refusals.ts'
 
-// The versions of RabbitMQ that ordeal builds by itself: what Debian has, stable and unstable.
-
-/** `version`: upstream's numbers of the package's version. */
+/**
+ * Returns the recipe for the RabbitMQ package of Debian stable or unstable. `version` is the upstream part of the
+ * package's version.
+ */
 function packaged(version: string, folder: 'debian' | 'sid'): ImageRecipe {
   return { name: 'rabbitmq', version, directory: `systems/rabbitmq/image/${folder}`, base: DEBIAN_BASE }
 }
 
 const RECIPES: readonly ImageRecipe[] = [packaged('4.0.5', 'debian'), packaged('4.3.6', 'sid')]
 
-/** The default first. */
+/** The versions that ordeal builds, with the default first. */
 const versions: readonly string[] = RECIPES.map(({ version }) => version)
 
 function image(version: string): ImageRecipe {
@@ -32,7 +32,10 @@ function image(version: string): ImageRecipe {
   return recipe
 }
 
-/** After a pause RabbitMQ elects within seconds; half of the time until a silent node counts as gone (net_ticktime). */
+/**
+ * The time that RabbitMQ gets to recover. It normally elects within seconds, and this is half of net_ticktime, after
+ * which a silent node counts as gone.
+ */
 const RECOVERS_WITHIN_MS = 30_000
 
 export const rabbitmq: ContainerSystem = {

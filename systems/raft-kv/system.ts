@@ -1,6 +1,6 @@
 /**
- * raft-kv: a key-value store replicated by Raft, complete with what real ones have, for the simulator.
- * In raft/ the algorithm, in machine/ what it replicates, in bugs/ deliberate defects of it.
+ * raft-kv is a simulated key-value store on Raft, with the features of a production implementation. raft/ has the
+ * algorithm, machine/ the replicated state machine, and bugs/ the deliberate defects.
  */
 
 import { type Settings, setting } from '../../harness/contracts/options.ts'
@@ -24,11 +24,11 @@ import { WATCH_BUGS } from './watch/bugs.ts'
 
 export const raftKv: SimSystem = createRaftKv(BUGS)
 
-/** The system with these bugs to choose from: tests bring their own. */
+/** Creates raft-kv with these selectable bugs, so that tests can supply their own. */
 export function createRaftKv(bugs: readonly Bug[]): SimSystem {
   const rulesOf = new Map<string, Rules>([[NO_BUG, RAFT_RULES]])
   for (const bug of bugs) rulesOf.set(bug.name, { ...RAFT_RULES, ...bug.rules })
-  // A run's settings are one object from its first step to its last.
+  // The variant is cached by the settings object, which stays the same throughout a run.
   const variants = new WeakMap<Settings, Pick<Turn, 'rules' | 'features'>>()
   const variantOf = (settings: Settings) => {
     const known = variants.get(settings)
@@ -73,7 +73,10 @@ function leader(states: ReadonlyMap<string, unknown>): string | undefined {
   return found
 }
 
-/** Every voter follows the leader of the highest term, which has committed an entry of that term and so serves reads. */
+/**
+ * Returns whether every voter follows the leader of the highest term, and that leader has committed an entry of its
+ * term and so serves reads.
+ */
 function ready(states: ReadonlyMap<string, unknown>): boolean {
   const name = leader(states)
   const leading = name === undefined ? undefined : (states.get(name) as RaftState)

@@ -1,4 +1,7 @@
-/** What the client check must know of a SQL client. A checked transaction appends to a fresh list, whose length counts its effects. */
+/**
+ * Describes a SQL client to the client check. Each checked transaction appends to a new list, whose length counts its
+ * effects.
+ */
 import type { CheckedClient, CheckedFunction, ServerView } from '../../harness/contracts/checked-client.ts'
 import type { AsyncClient } from '../../harness/contracts/client.ts'
 import { type OptionTable, resolveSettings, type Settings } from '../../harness/contracts/options.ts'
@@ -10,7 +13,10 @@ import { select, textOf } from './tables.ts'
 
 export type SqlParts = { connect(endpoint: Endpoint): Connection; perform(settings: Settings): Perform }
 
-/** `others`: further functions; each takes a number and returns one. */
+/**
+ * Returns the checked client of a SQL system. `others` are its functions besides transactions, each of which takes and
+ * returns a number.
+ */
 export function checkedSqlClient(
   options: OptionTable,
   parts: SqlParts,
@@ -22,7 +28,8 @@ export function checkedSqlClient(
   }
   const view = (target: string) => serverView(connect(target))
   return {
-    functions: [{ f: TRANSACTION, effect: 'counted', requests: 3 }, ...others], // BEGIN, the append, COMMIT
+    // The three requests are BEGIN, the append and COMMIT.
+    functions: [{ f: TRANSACTION, effect: 'counted', requests: 3 }, ...others],
     open: (target): AsyncClient =>
       sqlClient(() => connect(target), labelled(parts.perform(resolveSettings(options, {})))),
     view,
@@ -30,7 +37,9 @@ export function checkedSqlClient(
   }
 }
 
-/** The check recognises the requests of an operation by its key, so each gets the key as a comment. */
+/**
+ * Adds the key to every statement as a SQL comment, because the check recognises an operation's requests by its key.
+ */
 function labelled(perform: Perform): Perform {
   return (request, { send, commit }) => {
     const label = (sql: string) => `${sql} /* ${request.key} */`
@@ -49,7 +58,7 @@ function serverView(connection: Connection): ServerView {
     },
     async effects(key) {
       const reading = previous.then(() => connection.send(select(keys.indexOf(key))))
-      previous = reading // a connection takes one query at a time
+      previous = reading // Queries are chained, because a connection takes only one at a time.
       try {
         return textOf((await reading).flat()).split(',').length - 1
       } catch (cause) {

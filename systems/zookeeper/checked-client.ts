@@ -1,4 +1,4 @@
-/** What the client check must know about ZooKeeper's client. The version of a znode counts its changes. */
+/** Describes ZooKeeper's client to the client check. The version of a znode counts its changes. */
 import type { CheckedClient, ServerView } from '../../harness/contracts/checked-client.ts'
 import { EnvironmentError, messageOf } from '../../harness/core/errors.ts'
 import type { Json } from '../../harness/core/json.ts'
@@ -12,7 +12,7 @@ export const zookeeperClient: CheckedClient = {
   functions: [
     { f: 'read', effect: 'none' },
     { f: 'write', effect: 'counted' },
-    // getData, then setData.
+    // A compare-and-set sends getData and then setData.
     { f: 'cas', effect: 'counted', requests: 2 },
     { f: 'read-list', effect: 'none' },
     { f: 'append', effect: 'counted', requests: 2 },

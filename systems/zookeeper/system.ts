@@ -32,7 +32,8 @@ export const zookeeper: ContainerSystem = {
     hasHolders: true,
     leaseMayEndUnder: WRONG_WALL_CLOCK.faults,
     electsWithinMs: 30_000,
-    // The servers may elect first, and their new leader gives each session its whole timeout again.
+    // A fault must outlast an election among the servers and then a session timeout, which the new leader restarts in
+    // full.
     faultMs: 12_000,
   }),
   runtime: 'containers',
