@@ -34,8 +34,8 @@ const FAULTS = {
     mechanism: FILTER,
     ...cut((node, others) => ({ [node]: others, ...each(others, [node]) })),
   },
-  'partition, hears nobody': { mechanism: FILTER, ...cut((node, others) => ({ [node]: others })) },
-  'partition, heard by nobody': { mechanism: FILTER, ...cut((node, others) => each(others, [node])) },
+  'partition, inbound only': { mechanism: FILTER, ...cut((node, others) => ({ [node]: others })) },
+  'partition, outbound only': { mechanism: FILTER, ...cut((node, others) => each(others, [node])) },
   'cut off from clients': clients('cut', FILTER),
   'connections of clients stalled': clients('stall', FILTER),
   'connections of clients reset': {

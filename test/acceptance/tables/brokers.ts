@@ -3,8 +3,8 @@
  * results.
  */
 
+import { markdownTableLines } from '../../../reports/text/table.ts'
 import { sum } from '../../bench/numbers.ts'
-import { table } from './markdown.ts'
 
 const BROKERS = [
   ['rabbitmq', 'RabbitMQ'],
@@ -46,11 +46,13 @@ export function brokersTable(lines) {
       ]),
   )
   return [
-    table(['', ...BROKERS.map(([, title]) => title)], rows),
+    ...markdownTableLines(['', ...BROKERS.map(([, title]) => title)], rows),
     '',
     '## Unsafe settings',
     '',
-    losses.length === 0 ? `${NOT_MEASURED}.` : table(['broker', 'setting', 'fault', 'found', 'caught'], losses),
+    losses.length === 0
+      ? `${NOT_MEASURED}.`
+      : markdownTableLines(['broker', 'setting', 'fault', 'found', 'caught'], losses).join('\n'),
     '',
     sources(results),
   ].join('\n')

@@ -1,7 +1,7 @@
 /** Builds the table of each fault at each etcd node from the results of `faults-by-node` and `link-faults-by-node`. */
 
+import { markdownTableLines } from '../../../reports/text/table.ts'
 import { sum } from '../../bench/numbers.ts'
-import { table } from './markdown.ts'
 
 const CASES = ['faults-by-node', 'link-faults-by-node']
 
@@ -21,7 +21,7 @@ export function faultTable(lines) {
     `${row.answersAfterMs} ms`,
     row.holds ? 'yes' : '**no**',
   ])
-  return [`From ${from}.`, '', table(head, cells)].join('\n')
+  return [`From ${from}.`, '', ...markdownTableLines(head, cells)].join('\n')
 }
 
 /** Describes a fault's measurement as text with units. */

@@ -1,6 +1,6 @@
 /** Builds the table in docs/measured/README.md from the stored results. */
+import { markdownTableLines } from '../../../reports/text/table.ts'
 import { casesNamed } from '../runner.ts'
-import { table } from './markdown.ts'
 
 /** `results` holds the stored results by suite. Throws if a row names a case that `suites` does not have. */
 export function figuresTable(sections, suites, results) {
@@ -17,7 +17,7 @@ export function figuresTable(sections, suites, results) {
       return [what, figureOf(stored, phrase), isMissed ? `${cases} (**missed**)` : cases, [...commits].join(', ')]
     }),
   ])
-  return table(['what', 'figure', 'cases', 'commits'], rows)
+  return markdownTableLines(['what', 'figure', 'cases', 'commits'], rows).join('\n')
 }
 
 function resultsNamed(name, suites, results) {

@@ -2,6 +2,7 @@
  * Formats the measured rows as one Markdown table for each group. For etcd's logs it shows only the slowest ones,
  * followed by totals.
  */
+import { markdownTableLines } from '../../../reports/text/table.ts'
 import { sumsOf } from './sums.ts'
 
 const MILLISECOND_NS = 1e6
@@ -23,7 +24,7 @@ export function tables(about, rows) {
 
 function tableOf(group, rows) {
   const shown = group === 'etcd' ? rows.toSorted((a, b) => b.go.ns - a.go.ns).slice(0, SHOWN_LOGS) : rows
-  const lines = [COLUMNS, COLUMNS.map(() => '---'), ...shown.map(cells)].map((row) => `| ${row.join(' | ')} |`)
+  const lines = markdownTableLines(COLUMNS, shown.map(cells))
   return group === 'etcd' ? [...lines, '', ...sums(rows)] : lines
 }
 
