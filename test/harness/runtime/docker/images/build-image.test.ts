@@ -10,7 +10,7 @@ import { lookAt } from '../../../../../harness/runtime/docker/process-identity.t
 import { temporaryFolder } from '../../../../support/ordeal-command.ts'
 
 const sourceOf = (file: string) =>
-  JSON.stringify(new URL(`../../../../harness/runtime/docker/${file}`, import.meta.url).href)
+  JSON.stringify(new URL(`../../../../../harness/runtime/docker/${file}`, import.meta.url).href)
 
 it('SIGTERM during an image build ends the prepare script and its children, and removes the temporary folder', async () => {
   const folder = temporaryFolder()
@@ -33,7 +33,7 @@ it('SIGTERM during an image build ends the prepare script and its children, and 
   })
   const program = `
     import Docker from 'dockerode'
-    import { buildImage } from ${sourceOf('build-image.ts')}
+    import { buildImage } from ${sourceOf('images/build-image.ts')}
     import { undoOnSignals } from ${sourceOf('cleanup.ts')}
     undoOnSignals()
     const docker = new Docker({ socketPath: ${JSON.stringify(socketPath)} })
