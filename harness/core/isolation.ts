@@ -8,12 +8,18 @@ import { unknownName } from './nearest.ts'
  */
 export const TRANSACTION = 'transaction'
 
-/** A read of a key that nobody has written returns null. A key is a register (`w`), a list (`append`) or a counter (`inc`). */
+/**
+ * One statement of a transaction, on a register (`w`), a list (`append`) or a counter (`inc`). A read of an unwritten
+ * key returns null.
+ */
 export type Statement =
   | readonly [f: 'r', key: number, value: null | number | readonly number[]]
   | readonly [f: 'w' | 'append' | 'inc', key: number, value: number]
 
-/** `strong-session-` adds session order to a level; `strong-` and `strict-` also add real-time order. */
+/**
+ * The name of an isolation guarantee. `strong-session-` adds session order to a level, and `strong-` and `strict-` also
+ * add real-time order.
+ */
 export type IsolationName =
   | Level
   | `strong-session-${Level}`

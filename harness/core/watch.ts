@@ -6,7 +6,10 @@ export const WATCH_STREAM = 'watch-stream'
 /** One write of a change. A null value deletes the key, and a run writes each other value at most once. */
 export type Write = readonly [key: string, value: number | null]
 
-/** One transaction on distinct keys. The client pads each value to `valueBytes`, so that responses need fragments. */
+/**
+ * One transaction that writes distinct keys. The client pads each value to `valueBytes`, so that watch responses must
+ * be fragmented.
+ */
 export type Change = { readonly writes: readonly Write[]; readonly valueBytes?: number }
 
 /** A key's value at a revision. A string stands for a value that no client can have written. */
@@ -51,7 +54,10 @@ export type StreamRequest = {
   readonly stallMs?: number
 }
 
-/** A response, or a request that the client `sent`. `more` marks a fragment that the next response continues. */
+/**
+ * A watch response from the server, or a request that the client `sent`. `more` marks a fragment that the next response
+ * continues.
+ */
 export type WatchMessage =
   | { readonly events: readonly WatchEvent[]; readonly more?: true }
   | { readonly progress: number }

@@ -60,7 +60,15 @@ export async function beside(
       const image = await buildImage(docker, runnerImage(), { onProgress: (line) => status.progress(() => line) })
       status.clear()
       say(`starting ${image}${files.length === 0 ? '' : ` with ${files.map(displayPath).join(', ')}`}`)
-      return runInRunner(docker, { image, words, variables, files, out: out && resolve(out), socket, onOutput: relay })
+      return runInRunner(docker, {
+        image,
+        args: words,
+        variables,
+        files,
+        out: out && resolve(out),
+        socket,
+        onOutput: relay,
+      })
     },
     () => 'stopping the container, and copying its files back',
   )

@@ -17,7 +17,9 @@ export type ElectionRow = {
   readonly runs: { readonly [verdict in Verdict]: number }
   /** The leadership measurements. They are absent if no run could be measured. */
   readonly figures?: LeadershipFigures
-  /** The first example of each anomaly. */
+  /**
+   * `violations` and `allowed` have the first example of each anomaly that the system's guarantee forbids or allows.
+   */
   readonly violations: readonly Example[]
   readonly allowed: readonly Example[]
   /** The reason given by the first run whose verdict is unknown. */

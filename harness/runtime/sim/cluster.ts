@@ -20,7 +20,7 @@ export type ObservableSimCluster = SimCluster & {
   failures(): readonly SystemFailure[]
 }
 
-/** Simulated time that a fresh cluster may take until it answers. */
+/** The simulated time that a new cluster may take to become ready. */
 const START_DEADLINE_US = 60_000_000
 
 /**

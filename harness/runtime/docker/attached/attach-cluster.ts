@@ -62,9 +62,10 @@ const OPTIONS: { readonly [name in keyof AttachOptions]-?: 1 } = {
 const READY_DEADLINE_MS = 60_000
 
 /**
- * Resolves when every node answers. Throws UsageError RUN_NAME, NO_CONTAINER or CANNOT_ATTACH before anything is changed; EnvironmentError
- * NO_ENGINE, IMAGE_MISSING, RUN_NAME_TAKEN, ALREADY_ATTACHED, NO_KEEPER, NODES_UNREACHABLE, NODE_DIED, WALL_CLOCK_REFUSED or
- * NOT_READY, with the containers as before.
+ * Attaches to the containers and resolves when every node answers. Throws UsageError RUN_NAME, NO_CONTAINER or
+ * CANNOT_ATTACH before anything is changed. It restores the containers before it throws EnvironmentError NO_ENGINE,
+ * IMAGE_MISSING, RUN_NAME_TAKEN, ALREADY_ATTACHED, NO_KEEPER, NODES_UNREACHABLE, NODE_DIED, WALL_CLOCK_REFUSED or
+ * NOT_READY.
  */
 export async function attachCluster(asked: AttachedSystem, options: AttachOptions): Promise<AsyncCluster> {
   refuseUnknown('attachCluster()', options, OPTIONS)

@@ -20,7 +20,9 @@ const RESTORED_WITHIN_MS = 15_000
 const LEASE_ENDS_WITHIN_MS = 3_000
 const LOOK_AGAIN_MS = 250
 
-/** Throws UsageError NO_CONTAINER or CANNOT_ATTACH, and EnvironmentError ALREADY_ATTACHED. */
+/**
+ * Checks the named containers. Throws UsageError NO_CONTAINER or CANNOT_ATTACH, or EnvironmentError ALREADY_ATTACHED.
+ */
 export async function examineContainers(
   docker: Docker,
   containers: readonly string[],

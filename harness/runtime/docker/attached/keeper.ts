@@ -20,7 +20,7 @@ export class Keeper {
     this.identity = identityOf(pid)
   }
 
-  /** Throws EnvironmentError NO_KEEPER if it cannot be started. */
+  /** Starts the keeper process, or throws EnvironmentError NO_KEEPER. */
   static start(): Keeper {
     // The keeper's entry point has the same extension as this file: .ts in the sources and .js in the build.
     const here = import.meta.url

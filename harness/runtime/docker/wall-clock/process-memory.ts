@@ -11,7 +11,9 @@ export class VdsoMemory {
   readonly #bytes: number
   readonly #file: number
 
-  /** Throws EnvironmentError PROCESS_GONE, or the kernel's error with its code: ENOENT, ESRCH, EACCES, EPERM. */
+  /**
+   * Opens the process's memory. Throws EnvironmentError PROCESS_GONE, or the kernel's ENOENT, ESRCH, EACCES or EPERM.
+   */
   constructor(pid: number) {
     const line = readFileSync(`/proc/${pid}/maps`, 'latin1')
       .split('\n')
