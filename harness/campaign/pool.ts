@@ -7,6 +7,7 @@
  *     workers  [0|3] [1] [2|4]     the result that is due next: so what waits for its turn is bounded
  *     results  0 1 2 3 4 5 ...
  */
+
 import { Worker } from 'node:worker_threads'
 import { EnvironmentError } from '../core/errors.ts'
 import { type Answer, dataOf, errorOf } from './pool-message.ts'
@@ -84,10 +85,13 @@ class Threads {
   }
 
   #start(module: URL): Worker {
-    // Sources name packages of this workspace that only this condition finds in their sources.
-    const isSource = module.pathname.endsWith('.ts')
-    const execArgv = isSource ? ['--conditions=ordeal-source', '--disable-warning=ExperimentalWarning'] : []
-    const worker = new Worker(module, { execArgv })
+    // A thread inherits neither the resolve hook nor the compile cache of the main thread.
+    const fromSource = [
+      '--import',
+      new URL('../from-source.js', import.meta.url).href,
+      '--disable-warning=ExperimentalWarning',
+    ]
+    const worker = new Worker(module, { execArgv: module.pathname.endsWith('.ts') ? fromSource : [] })
     let cause: unknown
     worker.on('message', (answer: Answer) => this.#answered(worker, answer))
     worker.on('error', (error) => {

@@ -6,7 +6,6 @@
  */
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
-import * as nodeModule from 'node:module'
 import { constants } from 'node:os'
 import { dirname, join, sep } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
@@ -17,9 +16,6 @@ const HERE = dirname(fileURLToPath(import.meta.url))
 const ENVIRONMENT = 3
 /** In the environment of the process that is handed over to. */
 const HANDED_OVER = 'ORDEAL_HANDED_OVER'
-const SOURCE_FOLDERS = ['harness', 'systems', 'nemesis', 'checkers', 'reports'].map(
-  (name) => new URL(`../../${name}/`, import.meta.url).href,
-)
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP']
 
 if (isRecent(process.version)) await start()
@@ -34,11 +30,7 @@ async function start() {
   }
   const source = join(HERE, 'main.ts')
   const fromSource = existsSync(source)
-  if (fromSource) {
-    // Stripping the types of the sources takes most of the time of a short command.
-    nodeModule.enableCompileCache(join(HERE, '../../node_modules/.cache/ordeal'))
-    nodeModule.registerHooks({ resolve: resolveSource })
-  }
+  if (fromSource) await import('../from-source.js')
   const entry = fromSource ? source : join(HERE, '../../dist/harness/cli/main.js')
   const { mainOfProcess } = await import(pathToFileURL(entry).href)
   // At once: what still holds the process open is a leak; and with a request pending on a handle that nobody waits for,
@@ -46,17 +38,6 @@ async function start() {
   const exitCode = await mainOfProcess(process.argv.slice(2))
   await Promise.all([process.stdout, process.stderr].map(allIsWritten))
   process.exit(exitCode)
-}
-
-/**
- * Resolves the workspace's packages to their sources. One source file names another by its exact path, so such an import
- * skips Node's lookups of links and package.json files, which take a third of the start-up.
- */
-function resolveSource(specifier, context, nextResolve) {
-  const { parentURL = '' } = context
-  if (/^\.\.?\/.*\.ts$/.test(specifier) && SOURCE_FOLDERS.some((folder) => parentURL.startsWith(folder)))
-    return { url: new URL(specifier, parentURL).href, format: 'module-typescript', shortCircuit: true }
-  return nextResolve(specifier, { ...context, conditions: [...context.conditions, 'ordeal-source'] })
 }
 
 /** What was printed to a pipe may still wait for its reader. A reader that is gone gets nothing more. */

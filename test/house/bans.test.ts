@@ -11,6 +11,7 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
     but: [
       'harness/cli/',
       'harness/execute/',
+      'harness/suite/run-suite.ts',
       'harness/runtime/readiness.ts',
       'harness/runtime/docker/',
       'harness/runtime/holders/',
@@ -32,7 +33,7 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
       'harness/run/evidence.ts',
       'harness/run/directed/container-runtime.ts',
       'harness/execute/directed/simulated-attempts.ts',
-      'harness/cli/commands/shrink.ts',
+      'harness/execute/campaign/shrink-stored-case.ts',
       'harness/runtime/docker/',
       'harness/runtime/servers/',
       'systems/',
@@ -41,12 +42,7 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
   {
     what: 'global randomness',
     pattern: /\bMath\.random|\bcrypto\.random|randomBytes\(/,
-    but: [
-      'harness/cli/commands/run.ts',
-      'harness/cli/commands/guarantees.ts',
-      'harness/runtime/start.ts',
-      'harness/plugins/trust.ts',
-    ],
+    but: ['harness/scenario/random-seed.ts', 'harness/runtime/start.ts', 'harness/plugins/trust.ts'],
   },
   {
     what: 'the environment',
@@ -54,7 +50,6 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
     but: [
       'harness/cli/',
       'harness/execute/',
-      'harness/scenario/',
       'harness/suite/',
       'harness/vitest/',
       'harness/runtime/docker/',
@@ -67,7 +62,7 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
   {
     what: 'printing',
     pattern: /\bconsole\.\w+\(|\bprocess\.std(out|err)\.write\(/,
-    but: ['harness/cli/terminal/output.ts'],
+    but: ['harness/cli/terminal/output.ts', 'harness/vitest/test-run.ts'],
   },
   { what: 'promises in simulated code', pattern: /\basync\b|\bawait [\w(]|\bPromise\b/, but: [] },
 ]

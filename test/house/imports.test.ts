@@ -74,6 +74,12 @@ describe('imports', () => {
     expect(entries.filter((entry) => !used.has(entry))).toEqual([])
   })
 
+  it('never lead into the command line from outside it', () => {
+    const users = files.filter(({ imports }) => imports.some(({ target }) => target.startsWith('harness/cli/')))
+    expect(users.length).toBeGreaterThan(0)
+    expect(users.map(({ path }) => path).filter((path) => !path.startsWith('harness/cli/'))).toEqual([])
+  })
+
   it('make no cycles', () => expect(cycles(files)).toEqual([]))
 
   it('make no circle of folders, types included', () => {

@@ -1,14 +1,26 @@
-/** Progress on stderr while a check keeps the main thread busy: a thread of its own waits, and writes a line when time has passed. */
+/** Shows progress on stderr while a check blocks the main thread. A separate thread writes a line at intervals. */
 import { Worker } from 'node:worker_threads'
 
-/** What the thread is given. `control[0]` is 1 when it is to end. */
-export type ProgressTask = { readonly what: string; readonly control: Int32Array }
+const FIRST_S = 2
+const NEXT_S = 5
 
-/** Begins to write `what` with the time it takes: after 2 s, then every 5 s. Call the result when it is done. */
+/**
+ * The code of the thread, which ends when `control[0]` becomes 1. It is plain JavaScript, because a thread that loads
+ * TypeScript takes longer to start than a small check takes to finish. It writes to the descriptor directly, because
+ * process.stderr passes through the blocked main thread.
+ */
+const THREAD = `
+const { what, control } = process.getBuiltinModule('node:worker_threads').workerData
+let seconds = 0
+for (let wait = ${FIRST_S}; Atomics.wait(control, 0, 0, wait * 1000) === 'timed-out'; wait = ${NEXT_S}) {
+  seconds += wait
+  process.getBuiltinModule('node:fs').writeSync(2, what + ': ' + seconds + ' s\\n')
+}`
+
+/** Starts printing `what` with the elapsed time, after 2 s and then every 5 s. Call the returned function to stop. */
 export function showProgress(what: string): () => void {
   const control = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT))
-  const file = import.meta.url.endsWith('.ts') ? './progress-worker.ts' : './progress-worker.js'
-  const worker = new Worker(new URL(file, import.meta.url), { workerData: { what, control } satisfies ProgressTask })
+  const worker = new Worker(THREAD, { eval: true, execArgv: [], workerData: { what, control } })
   worker.unref()
   return () => {
     Atomics.store(control, 0, 1)

@@ -1,38 +1,21 @@
 /** `ordeal clean`: removes what runs left in the engine and in the folder for temporary files. */
-import { realpathSync } from 'node:fs'
-import { basename } from 'node:path'
-import { setTimeout as later } from 'node:timers/promises'
+
 import { table } from '../../../reports/text/table.ts'
 import { EnvironmentError, messageOf, UsageError } from '../../core/errors.ts'
+import { type Choice, chooseNamed, chooseOlder, chooseOwn } from '../../execute/machine/choose-clusters.ts'
+import { imageRows } from '../../execute/machine/image-recipes.ts'
 import { connectEngine } from '../../runtime/docker/engine/engine.ts'
-import {
-  type FoundCluster,
-  findSettledClusters,
-  type Place,
-  type Standing,
-  standingOf,
-  thisPlace,
-} from '../../runtime/docker/found-clusters.ts'
+import { findSettledClusters, thisPlace } from '../../runtime/docker/found-clusters.ts'
 import { findUnusedImages } from '../../runtime/docker/images/unused-images.ts'
-import { processOf } from '../../runtime/docker/labels.ts'
 import { removeClusters } from '../../runtime/docker/reaper.ts'
 import { removeDeadFolders } from '../../runtime/docker/temporary-folders.ts'
 import { duration } from '../../scenario/option-values.ts'
 import { EXIT } from '../exit-codes.ts'
-import { print, say } from '../terminal/output.ts'
-import { imageRows } from './images.ts'
+import { MESSAGES, print, say } from '../terminal/output.ts'
 
 type Docker = Awaited<ReturnType<typeof connectEngine>>['docker']
 
 export type CleanOptions = { readonly all?: boolean; readonly olderThan?: string; readonly images?: boolean }
-
-/** A maker whose connection broke makes it again within half a second; a lease is lost if it still is after this. */
-const RECONNECTED_MS = 2_000
-/** A lease is taken as soon as it is created; one that is not taken after this time belongs to a process that died in between. */
-const TAKEN_MS = 60_000
-
-/** Clusters to be removed, and lines on the others. */
-type Choice = { readonly chosen: readonly FoundCluster[]; readonly skipped: readonly string[] }
 
 export async function clean(runs: readonly string[], options: CleanOptions): Promise<number> {
   const { all = false, olderThan, images = false } = options
@@ -49,7 +32,7 @@ export async function clean(runs: readonly string[], options: CleanOptions): Pro
   if (all) choice = { chosen: clusters, skipped: [] }
   else if (runs.length > 0) choice = chooseNamed(clusters, runs)
   else if (least === undefined) choice = chooseOwn(clusters, place)
-  else choice = await chooseOlder(docker, clusters, place, least)
+  else choice = await chooseOlder(docker, clusters, place, least, MESSAGES)
 
   const removed = await removeClusters(choice.chosen, all || runs.length > 0 ? 'always' : 'if left behind')
   const { containers, networks, volumes } = removed
@@ -73,101 +56,6 @@ function endWith(failures: readonly string[]): void {
       facts: { failures },
     },
   )
-}
-
-/** What dead processes of this machine left. */
-function chooseOwn(clusters: readonly FoundCluster[], place: Place): Choice {
-  return choose(clusters, (cluster) => {
-    const standing = standingOf(cluster, place)
-    if (standing.state === 'left behind' && standing.isOwn) return undefined
-    return whyNot(cluster, standing)
-  })
-}
-
-/** What dead processes of any host left that started longer ago than this. */
-async function chooseOlder(
-  docker: Docker,
-  first: readonly FoundCluster[],
-  place: Place,
-  least: { readonly typed: string; readonly ms: number },
-): Promise<Choice> {
-  const { SystemTime } = (await docker.info()) as { readonly SystemTime?: string }
-  const nowMs = Date.parse(SystemTime ?? '') || Date.now()
-  const isLeft = (cluster: FoundCluster): boolean => standingOf(cluster, place).state === 'left behind'
-  const leftBefore = new Set(first.filter(isLeft).map(({ id }) => id))
-  if (leftBefore.size > 0) {
-    say('checking for 2 s whether the makers of left runs connect again')
-    await later(RECONNECTED_MS)
-  }
-  const clusters = leftBefore.size > 0 ? await findSettledClusters(docker, place) : first
-  return choose(clusters, (cluster) => {
-    const standing = standingOf(cluster, place)
-    if (standing.state !== 'left behind') return whyNot(cluster, standing)
-    if (!leftBefore.has(cluster.id)) return `it may be in use by ${makerOf(cluster)}, whose connection just broke`
-    const ageMs = nowMs - cluster.createdAtMs
-    if (cluster.lease === 'not taken' && ageMs < TAKEN_MS) return `it may be starting, by ${makerOf(cluster)}`
-    return ageMs > least.ms ? undefined : `left behind by ${makerOf(cluster)}, but started less than ${least.typed} ago`
-  })
-}
-
-function choose(clusters: readonly FoundCluster[], whySkip: (cluster: FoundCluster) => string | undefined): Choice {
-  const rows = clusters.map((cluster) => ({ cluster, why: whySkip(cluster) }))
-  return {
-    chosen: rows.flatMap(({ cluster, why }) => (why === undefined ? [cluster] : [])),
-    skipped: rows.flatMap(({ cluster, why }) => (why === undefined ? [] : [`${cluster.run}: ${why}`])),
-  }
-}
-
-function whyNot(cluster: FoundCluster, { state }: Standing): string {
-  if (state === 'in use') return `in use by ${makerOf(cluster)}`
-  const command = `To remove it: ordeal clean ${cluster.run}`
-  if (state === 'left behind') return `left behind by ${makerOf(cluster)}. ${command}`
-  return `it may be in use by ${makerOf(cluster)}: it has no lease, so ordeal cannot know. ${command}`
-}
-
-function makerOf({ maker }: FoundCluster): string {
-  return maker === undefined ? 'an unknown process' : processOf(maker)
-}
-
-/** Clusters by what a person typed. A name that fits several runs is refused: the others may be in use. */
-export function chooseNamed(clusters: readonly FoundCluster[], names: readonly string[]): Choice {
-  const found = names.map((typed) => {
-    const name = nameFrom(typed)
-    const exact = clusters.filter(({ run }) => run === name)
-    const chosen = exact.length > 0 ? exact : clusters.filter((cluster) => isNamed(cluster, name))
-    const runs = [...new Set(chosen.map(({ run }) => run))]
-    if (runs.length > 1) {
-      throw new UsageError('WHICH_RUN', `'${typed}' fits several runs: ${runs.join(', ')}`, {
-        hint: 'Give the whole names of those that shall be removed.',
-        facts: { typed, runs },
-      })
-    }
-    return { typed, chosen }
-  })
-  const there = [...new Set(clusters.map(({ run }) => run))].join(', ') || 'none'
-  return {
-    chosen: [...new Set(found.flatMap(({ chosen }) => chosen))],
-    skipped: found.flatMap(({ typed, chosen }) =>
-      chosen.length > 0 ? [] : [`${typed}: the engine holds nothing of such a run. Runs that it holds: ${there}`],
-    ),
-  }
-}
-
-/** A path, also that of a link such as runs/latest, stands for the name of its folder. */
-function nameFrom(typed: string): string {
-  if (!typed.includes('/')) return typed
-  try {
-    return basename(realpathSync(typed))
-  } catch {
-    return basename(typed) // removed, or on another machine
-  }
-}
-
-/** The folder's name is followed by the process number and a random part; see startContainers in runtime/start.ts. */
-function isNamed({ run, containers, leaseContainer, networks, volumes }: FoundCluster, name: string): boolean {
-  if (run.startsWith(`${name}-`) && /^-\d+-[0-9a-f]{4}$/.test(run.slice(name.length))) return true
-  const objects = [...containers, ...networks, ...volumes, ...(leaseContainer === undefined ? [] : [leaseContainer])]
-  return name === `ordeal-${run}` || objects.some((object) => object.name === name)
 }
 
 const MB = 1e6

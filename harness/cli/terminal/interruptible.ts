@@ -72,7 +72,7 @@ export function removingAndKeptIn(out: string): string {
  * Does long synchronous work, during which no handler of a signal could run: where nothing is to be undone, a signal ends the
  * process at once.
  */
-async function killable<Result>(work: () => Result): Promise<Result> {
+export async function killable<Result>(work: () => Result): Promise<Result> {
   if (noMoreSignals === undefined) return work()
   await unlessEnding()
   if (current?.isKillable === false || !nothingToUndo()) return work()

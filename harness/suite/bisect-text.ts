@@ -1,9 +1,9 @@
 /** Renders the result of `ordeal bisect` for a terminal. */
 
-import type { Failure } from '../../harness/core/results/suite-result.ts'
-import type { Bisection, Boundary, Certainty, Tested } from '../../harness/suite/bisection.ts'
-import { counted, wrapped } from '../format.ts'
-import { table } from './table.ts'
+import { counted, wrapped } from '../../reports/format.ts'
+import { table } from '../../reports/text/table.ts'
+import type { Failure } from '../core/results/suite-result.ts'
+import type { Bisection, Boundary, Certainty, Tested } from './bisection.ts'
 
 /** The bisection of one run or scenario over the versions of one release branch. */
 export type Search = Bisection & {
