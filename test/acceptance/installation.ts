@@ -18,6 +18,9 @@ const settings = { bug: 'leader-local-read', 'check-quorum': 'off' }
 scenario('breaks', { settings, nemesis: 'partition:leader', nodes: 5, workload: 'set', rate: 200, time: '20s', seed: 3 })
 `
 
+/** This maps a test file to the call that identifies its example in the guide to vitest. The examples declare four tests. */
+const EXAMPLES = { first: 'scenario(', directed: 'guarantee(', history: 'toBeLinearizable(' }
+
 function onNode(major, packageFor) {
   return (out) => {
     const started = performance.now()
@@ -110,17 +113,17 @@ function recordOf(folder) {
 }
 
 /**
- * The tutorial's scenarios and its history must pass. A scenario on a broken system must fail with its witness, in at
+ * The guide's examples must pass. A scenario on a broken system must fail with its witness, in at
  * most 15 lines.
  */
 function useVitest(reader) {
   const { version } = JSON.parse(readFileSync(join(ROOT, 'node_modules', 'vitest', 'package.json'), 'utf8'))
   type(`npm install --save-dev vitest@${version}`, reader)
-  const [scenarios, history] = blocksOf('guide/using-vitest.md').filter(({ language }) => language === 'ts')
-  writeFileSync(join(reader.folder, 'first.test.ts'), scenarios.code)
-  writeFileSync(join(reader.folder, 'history.test.ts'), history.code)
+  const blocks = blocksOf('guide/using-vitest.md').filter(({ language }) => language === 'ts')
+  for (const [name, call] of Object.entries(EXAMPLES))
+    writeFileSync(join(reader.folder, `${name}.test.ts`), blocks.find(({ code }) => code.includes(call)).code)
   writeFileSync(join(reader.folder, 'broken.test.ts'), BROKEN)
-  const good = testsOf('first history', 0, reader)
+  const good = testsOf(Object.keys(EXAMPLES).join(' '), 0, reader)
   const node = recordOf(reader.folder)?.versions.node
   const [broken] = testsOf('broken', 1, reader)
   const [output = ''] = broken?.failureMessages ?? []
@@ -134,7 +137,7 @@ function useVitest(reader) {
     brokenIs: broken?.status,
     messageLines: message.length,
     message: message[0],
-    met: passed === 3 && good.length === 3 && broken?.status === 'failed' && message.length > 3 && message.length <= 15,
+    met: passed === 4 && good.length === 4 && broken?.status === 'failed' && message.length > 3 && message.length <= 15,
   }
 }
 
