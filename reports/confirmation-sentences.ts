@@ -13,9 +13,9 @@ import { anomaliesOf } from './run-sentences.ts'
 export function confirmationRows(record: RunRecord): readonly (readonly [label: string, text: string])[] {
   const { confirmation } = record
   if (confirmation === undefined || record.verdict !== 'invalid') return []
-  const twin = ['recheck', recheckSentence(record, confirmation.twin)] as const
+  const recheck = ['recheck', recheckSentence(record, confirmation.twin)] as const
   const { reruns } = confirmation
-  return reruns === undefined ? [twin] : [twin, ['re-runs', rerunWords(record, reruns)]]
+  return reruns === undefined ? [recheck] : [recheck, ['re-runs', rerunText(record, reruns)]]
 }
 
 function recheckSentence(record: RunRecord, opinions: readonly Recheck[]): string {
@@ -68,7 +68,7 @@ function placeOf(opinions: readonly Recheck[]): string {
   return only?.op === undefined || others.length > 0 ? '' : `, up to op ${count(only.op)}`
 }
 
-function rerunWords(record: RunRecord, reruns: readonly Rerun[]): string {
+function rerunText(record: RunRecord, reruns: readonly Rerun[]): string {
   const same = reruns.filter((rerun) => rerun.same).length
   const names = [...new Set(anomaliesOf(record).map(({ anomaly }) => anomaly.name))]
   const rate = `${same} of ${reruns.length}, same anomaly (${listed(names)})`

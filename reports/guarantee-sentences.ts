@@ -32,7 +32,7 @@ const HOLDS: Readonly<Record<string, string>> = {
 }
 
 /** Returns one or two sentences that state the verdict and explain the guarantee. */
-export function guaranteeWords({ checker, verdict, anomalies, reason }: CheckResult): string {
+export function guaranteeText({ checker, verdict, anomalies, reason }: CheckResult): string {
   const names = [...new Set(anomalies.map(({ name }) => name))].slice(0, 6)
   const holds = Object.hasOwn(HOLDS, checker) ? HOLDS[checker] : undefined
   const why = reason === undefined ? '' : `: ${reason}`

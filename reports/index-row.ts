@@ -53,24 +53,24 @@ export function indexRow(path: IndexRow['path'], record: unknown): IndexRow {
     rest['stopped'],
     ...list(results).map((result) => fields(result)['reason']),
   ]
-  const why = worst === undefined ? reasons.map(word).find((reason) => reason !== '') : headlineIn(results, worst)
+  const why = worst === undefined ? reasons.map(text).find((reason) => reason !== '') : headlineIn(results, worst)
   const isScript = typeof plan === 'object' && plan !== null
-  const found = [isScript ? word(outcome) : '', verdict === 'valid' ? '' : (why ?? '')]
+  const found = [isScript ? text(outcome) : '', verdict === 'valid' ? '' : (why ?? '')]
   const run = fields(isScript ? plan : scenario)
   const { ok, fail, info } = fields(fields(rest['counts'])['all'])
   return {
     path,
-    startedAt: word(startedAt),
+    startedAt: text(startedAt),
     verdict,
     system: systemOf(run),
-    workload: isScript ? `${word(run['scenario'])}:${word(run['form'])}` : word(run['workload']),
+    workload: isScript ? `${text(run['scenario'])}:${text(run['form'])}` : text(run['workload']),
     nemeses: isScript ? 'by a script' : nemesesOf(run),
     found: found.filter((part) => part !== '').join(': '),
     anomalies: anomalies.slice(0, 6).join(', '),
     compared: [
       chosenSettings({
-        system: word(run['system']),
-        workload: word(run['workload']),
+        system: text(run['system']),
+        workload: text(run['workload']),
         settings: texts(run['settings']),
       }).join(' '),
       ...[run['nodes'], run['concurrency'], run['rate']].map(number),
@@ -90,25 +90,25 @@ export function brokenRow(path: IndexRow['path'], found: string): IndexRow {
 function nemesesOf(run: Fields): string {
   const nemeses = list(run['nemeses']).map((each) => {
     const { family, target, role = target } = fields(each)
-    return [word(family), word(role)].filter((part) => part !== '').join(' ')
+    return [text(family), text(role)].filter((part) => part !== '').join(' ')
   })
   return nemeses.join(', ') || 'none'
 }
 
 function systemOf({ system, version }: Fields): string {
-  return [word(system), word(version)].filter((part) => part !== '').join(' ')
+  return [text(system), text(version)].filter((part) => part !== '').join(' ')
 }
 
 function anomalyNames(results: unknown): readonly string[] {
   const names = list(results).flatMap((result) =>
-    list(fields(result)['anomalies']).map((anomaly) => word(fields(anomaly)['name'])),
+    list(fields(result)['anomalies']).map((anomaly) => text(fields(anomaly)['name'])),
   )
   return [...new Set(names)].filter((name) => name !== '')
 }
 
 function headlineIn(results: unknown, name: string): string {
   const all = list(results).flatMap((result) => list(fields(result)['anomalies']).map(fields))
-  return headlineOf({ name, headline: word(all.find((anomaly) => anomaly['name'] === name)?.['headline']) })
+  return headlineOf({ name, headline: text(all.find((anomaly) => anomaly['name'] === name)?.['headline']) })
 }
 
 function fields(json: unknown): Fields {
@@ -119,13 +119,13 @@ function list(json: unknown): readonly unknown[] {
   return Array.isArray(json) ? json : []
 }
 
-function word(json: unknown): string {
+function text(json: unknown): string {
   return typeof json === 'string' ? json : ''
 }
 
 /** Converts a number or a string to text. Any other value gives the empty string. */
 function number(json: unknown): string {
-  return typeof json === 'number' ? String(json) : word(json)
+  return typeof json === 'number' ? String(json) : text(json)
 }
 
 function texts(json: unknown): { readonly [name: string]: string } {

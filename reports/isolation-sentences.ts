@@ -6,7 +6,7 @@ import { value } from './format.ts'
 
 const ELEMENTS_SHOWN = 6
 
-const LEVEL_WORDS: { readonly [name in IsolationName]?: string } = {
+const LEVEL_NAMES: { readonly [name in IsolationName]?: string } = {
   causal: 'causal consistency',
   prefix: 'prefix consistency',
   serializable: 'serializability',
@@ -16,15 +16,15 @@ const LEVEL_WORDS: { readonly [name in IsolationName]?: string } = {
  * Returns the readable name of an isolation level, such as 'snapshot isolation' or 'serializability in real-time
  * order'.
  */
-export function levelWords(name: string): string {
+export function levelText(name: string): string {
   if (!ISOLATION_NAMES.includes(name as IsolationName)) return name
   const { level, sessionOrder, realTime } = guaranteeNamed(name)
   const order = realTime ? ' in real-time order' : sessionOrder ? ' in session order' : ''
-  return `${LEVEL_WORDS[level] ?? level.replaceAll('-', ' ')}${order}`
+  return `${LEVEL_NAMES[level] ?? level.replaceAll('-', ' ')}${order}`
 }
 
 /** Returns the readable name of an anomaly, such as 'write skew (G2-item)'. */
-export function anomalyWords({ name, isolation }: Anomaly): string {
+export function anomalyText({ name, isolation }: Anomaly): string {
   const phenomenon =
     isolation?.phenomenon.startsWith('G') === true ? ` (${isolation.phenomenon}${orderSuffix(isolation)})` : ''
   return `${name.replace(/(?<!^non|^anti)-/g, ' ')}${phenomenon}`
@@ -38,7 +38,7 @@ function orderSuffix({ cycle }: IsolationWitness): string {
 
 /** The headline names the weakest isolation level that the anomaly breaks. */
 export function isolationHeadline(anomaly: Anomaly, { breaks }: IsolationWitness): string {
-  return `${levelWords(breaks).replace(/^./, (letter) => letter.toUpperCase())} is broken: ${anomalyWords(anomaly)}`
+  return `${levelText(breaks).replace(/^./, (letter) => letter.toUpperCase())} is broken: ${anomalyText(anomaly)}`
 }
 
 /**
@@ -48,10 +48,10 @@ export function isolationHeadline(anomaly: Anomaly, { breaks }: IsolationWitness
 export function levelSentences({ results, scenario }: RunRecord): readonly string[] {
   const result = results.find(({ checker }) => checker === 'isolation')
   if (typeof result?.stats['level'] !== 'string') return []
-  const level = levelWords(result.stats['level'])
-  const allowed = (result.allowed ?? []).map(anomalyWords)
+  const level = levelText(result.stats['level'])
+  const allowed = (result.allowed ?? []).map(anomalyText)
   const isPromised = (scenario.settings['check'] ?? 'promised') === 'promised'
-  const relation = relationWords(result.stats['level'], result.anomalies[0]?.isolation?.breaks)
+  const relation = relationText(result.stats['level'], result.anomalies[0]?.isolation?.breaks)
   return [
     isPromised
       ? `With these settings ${scenario.system} must keep ${level}${relation}.`
@@ -64,18 +64,18 @@ export function levelSentences({ results, scenario }: RunRecord): readonly strin
  * Explains that the checked level implies the weaker level that the headline names. The text is empty if both levels
  * are the same.
  */
-function relationWords(checked: string, broken = checked): string {
+function relationText(checked: string, broken = checked): string {
   if (broken === checked) return ''
   if (checked.endsWith('repeatable-read') && broken.endsWith('serializable'))
-    return `, which includes ${levelWords(broken)} when no read has a predicate`
-  return `, which includes the weaker ${levelWords(broken)}, so both are broken`
+    return `, which includes ${levelText(broken)} when no read has a predicate`
+  return `, which includes the weaker ${levelText(broken)}, so both are broken`
 }
 
 /**
  * Describes one statement of a transaction. A long list is cut to its last elements, because that is where its versions
  * differ.
  */
-export function statementWords([f, key, operand]: Statement, isAnswered: boolean): string {
+export function statementText([f, key, operand]: Statement, isAnswered: boolean): string {
   const shown =
     Array.isArray(operand) && operand.length > ELEMENTS_SHOWN
       ? `[…, ${value(operand.slice(-ELEMENTS_SHOWN), 60).slice(1)}`

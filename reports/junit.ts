@@ -14,7 +14,7 @@ import { type CheckResult, mergeVerdicts } from '../harness/core/verdict.ts'
 import { chosenSettings } from './chosen-settings.ts'
 import { counted } from './format.ts'
 import { livenessRow } from './liveness-sentences.ts'
-import { expectationWords, reasonsOf } from './run-sentences.ts'
+import { expectationText, reasonsOf } from './run-sentences.ts'
 import { clipped, visible } from './visible.ts'
 
 export type Case = {
@@ -35,10 +35,10 @@ export function junitReport(record: RunRecord): string {
   const counts = countAttributes(cases)
   const time = `time="${(record.durationNs / 1e9).toFixed(3)}"`
   const { scenario } = record
-  const liveness = livenessRow(record)?.words
+  const liveness = livenessRow(record)?.description
   const seed = String(scenario.seed)
-  const told = { ...record.versions, seed, replay: record.replay, ...(liveness && { liveness }) }
-  const properties = Object.entries(told)
+  const values = { ...record.versions, seed, replay: record.replay, ...(liveness && { liveness }) }
+  const properties = Object.entries(values)
   const lines = [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites name="ordeal" ${counts} ${time}>`,
@@ -79,7 +79,7 @@ function timestamp({ startedAt }: RunRecord): string {
 
 function casesOf(record: RunRecord): readonly Case[] {
   const cases = record.results.map((result) => caseOf(result, record))
-  const expected = expectationWords(record)
+  const expected = expectationText(record)
   if (expected !== undefined && record.expectationMet === false) {
     const message = `expected ${expected}, but the verdict is ${record.verdict}`
     return [...cases, { name: 'expectation', result: 'failure', type: 'expectation', message, text: record.replay }]
@@ -100,7 +100,7 @@ function caseOf(result: CheckResult, record: RunRecord): Case {
     return {
       name,
       result: 'passed',
-      text: `${verdict}, within what was expected (${expectationWords(record)}): ${message}`,
+      text: `${verdict}, within what was expected (${expectationText(record)}): ${message}`,
     }
   }
   const text = [...sentences(result), `Replay: ${record.replay}`].join('\n')

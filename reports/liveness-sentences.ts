@@ -8,7 +8,7 @@ import { seconds } from './format.ts'
 export type LivenessRow = {
   /** How the system recovered. `never` makes the verdict of the run unknown. */
   readonly came: 'by itself' | 'restarted' | 'never'
-  readonly words: string
+  readonly description: string
 }
 
 /** Returns undefined if the system cannot report which node is stuck, or if the run had no faults and no stuck node. */
@@ -17,8 +17,10 @@ export function livenessRow({ liveness, faults }: RunRecord): LivenessRow | unde
   const { healedNs, steps, backNs } = liveness
   const since = (timeNs: number) => seconds(timeNs - healedNs, 1)
   if (steps.length === 0 && backNs !== undefined)
-    return faults.length === 0 ? undefined : { came: 'by itself', words: `recovered by itself in ${since(backNs)}` }
+    return faults.length === 0
+      ? undefined
+      : { came: 'by itself', description: `recovered by itself in ${since(backNs)}` }
   const restarts = steps.map(({ node, timeNs, reason }) => `${node} restarted after ${since(timeNs)} (${reason})`)
   const end = backNs === undefined ? 'never available again' : `available after ${since(backNs)}`
-  return { came: backNs === undefined ? 'never' : 'restarted', words: `stuck: ${[...restarts, end].join(', ')}` }
+  return { came: backNs === undefined ? 'never' : 'restarted', description: `stuck: ${[...restarts, end].join(', ')}` }
 }

@@ -52,11 +52,11 @@ export function linesAround(text: string, zeroMs: number, atNs: number): readonl
     const timeNs = stampOf(line, zeroMs)
     // Lines from before time 0 belong to the node's start-up, which is not part of the run.
     if (timeNs === undefined || timeNs < 0 || Math.abs(timeNs - atNs) > REACH_NS) continue
-    const told = { timeNs, text: clipped(visibleLine(logWords(line.slice(line.indexOf(' ') + 1))), LINE_LENGTH) }
+    const entry = { timeNs, text: clipped(visibleLine(logText(line.slice(line.indexOf(' ') + 1))), LINE_LENGTH) }
     if (timeNs <= atNs) {
-      before.push(told)
+      before.push(entry)
       if (before.length > MOST_BEFORE) before.shift()
-    } else if (after.length < MOST_AFTER) after.push(told)
+    } else if (after.length < MOST_AFTER) after.push(entry)
   }
   return [...before, ...after].sort((a, b) => a.timeNs - b.timeNs)
 }
@@ -74,7 +74,7 @@ export function stampOf(line: string, zeroMs: number): number | undefined {
  * Rewrites a JSON log line as its level, its message and its other fields, without the timestamp and the source
  * location.
  */
-function logWords(line: string): string {
+function logText(line: string): string {
   if (!line.startsWith('{') || line.length > 20_000) return line
   let json: unknown
   try {

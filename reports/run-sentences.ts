@@ -37,7 +37,7 @@ export function againCommand({ replay }: RunRecord, folder: string | undefined):
  * Returns the expectation as it is written after --expect, such as 'invalid:stale-read', or undefined if there was
  * none.
  */
-export function expectationWords({ scenario: { expect } }: RunRecord): string | undefined {
+export function expectationText({ scenario: { expect } }: RunRecord): string | undefined {
   if (expect === undefined) return undefined
   return expect.anomaly === undefined ? expect.verdict : `${expect.verdict}:${expect.anomaly}`
 }
@@ -54,7 +54,7 @@ export function outcomeOf(record: RunRecord): 'good' | 'bad' | 'doubtful' {
 }
 
 /** Describes where --stop-on-violation ended the main phase early. The list is empty if the run went to its end. */
-export function stoppedWords({ stopped }: RunRecord): readonly string[] {
+export function stoppedLines({ stopped }: RunRecord): readonly string[] {
   if (stopped === undefined) return []
   return [`by --stop-on-violation at ${seconds(stopped.timeNs)}, op ${stopped.op}: ${stopped.sentence}`]
 }
@@ -113,6 +113,6 @@ export function reasonsOf(record: RunRecord): readonly string[] {
 }
 
 /** Formats counts of outcomes, such as '5 927 ok, 34 fail, 39 unknown'. */
-export function outcomeWords({ ok, fail, info }: OpCounts): string {
+export function outcomeText({ ok, fail, info }: OpCounts): string {
   return `${count(ok)} ok, ${count(fail)} fail, ${count(info)} unknown`
 }

@@ -53,9 +53,9 @@ export async function ask(client: AsyncClient, request: ClientRequest, deadlineM
   }
 }
 
-type Heard = Pick<Answer, 'said' | 'value' | 'error'>
+type Reply = Pick<Answer, 'said' | 'value' | 'error'>
 
-async function answerOf(client: AsyncClient, request: ClientRequest, deadlineMs: number): Promise<Heard> {
+async function answerOf(client: AsyncClient, request: ClientRequest, deadlineMs: number): Promise<Reply> {
   try {
     const { type, value, error } = await client.invoke(request, deadlineMs)
     if (error?.code === CLIENT_DIED) return { said: 'died', error: error.message }

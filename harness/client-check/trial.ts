@@ -185,15 +185,15 @@ async function warmUp(
     const { said, error = '' } = await ask(client, { f, key, value }, leftMs)
     if (said === 'ok') return
     if (said === 'died') {
-      const [how, ...lastWords] = error.split('\n')
-      const hint = lastWords.length === 0 ? 'it wrote nothing to stderr' : lastWords.join('\n')
+      const [how, ...stderr] = error.split('\n')
+      const hint = stderr.length === 0 ? 'it wrote nothing to stderr' : stderr.join('\n')
       throw new UsageError('CLIENT_DIED', `the client died, though nothing went wrong: ${how}`, { hint })
     }
     if (performance.now() - began > firstOkMs - POLL_MS) {
-      const words = said === 'nothing' ? 'it never answered' : `it said ${said} ${error}`.trimEnd()
+      const outcome = said === 'nothing' ? 'it never answered' : `it said ${said} ${error}`.trimEnd()
       throw new UsageError(
         'CLIENT_DOES_NOT_WORK',
-        `the client did no ${f} in ${firstOkMs / 1000} s, though nothing went wrong: ${words}`,
+        `the client did no ${f} in ${firstOkMs / 1000} s, though nothing went wrong: ${outcome}`,
       )
     }
     await later(POLL_MS)

@@ -2,7 +2,7 @@
  * What a failed test says: the witness, and how to run it again, in at most 15 lines.
  * Pure.
  */
-import { anomaliesOf, expectationWords, reasonsOf, runFacts, VERDICT_SYMBOL } from '../../reports/run-sentences.ts'
+import { anomaliesOf, expectationText, reasonsOf, runFacts, VERDICT_SYMBOL } from '../../reports/run-sentences.ts'
 import { witnessLines } from '../../reports/text/witness.ts'
 import { clipped, visibleLine } from '../../reports/visible.ts'
 import type { History } from '../core/history/history.ts'
@@ -14,7 +14,7 @@ const REASONS_MAX = 8
 
 /** `folder`: of the run, as a person would name it. */
 export function scenarioText(record: RunRecord, history: History, folder: string): string {
-  const expected = expectationWords(record)
+  const expected = expectationText(record)
   const wanted = expected === undefined ? '' : `, but expected ${expected}`
   return [
     visibleLine(`${headline(record)}${wanted}  ${runFacts(record).join(' · ')}`),

@@ -80,7 +80,7 @@ export function cellsOf(row: ElectionRow): readonly string[] {
   return COLUMNS.map((column) => cellOf(column, row))
 }
 
-export function faultWords({ faults, runs }: ElectionRow): string {
+export function faultText({ faults, runs }: ElectionRow): string {
   return faults === 'mixed'
     ? `mixed faults, seeds: ${count(runs.valid + runs.invalid + runs.unknown)}`
     : `${faults} at the leader`

@@ -13,7 +13,7 @@ import { htmlDocument } from '../html/document.ts'
 import { type Content, constantMarkup, html, lines, type Markup } from '../html/markup.ts'
 import { STYLE } from '../html/style.ts'
 import { type Column, table } from '../html/table.ts'
-import { COLUMNS, cellOf, faultWords, problemsOf } from './columns.ts'
+import { COLUMNS, cellOf, faultText, problemsOf } from './columns.ts'
 
 const ELECTION_STYLE = constantMarkup(`
 .elections { margin-top: 14px; } .elections th, .elections td { padding-top: 4px; padding-bottom: 4px; }
@@ -81,7 +81,7 @@ export function electionsPage(result: ElectionTable): string {
 }
 
 function measurementsCard({ rows, leftOut }: ElectionTable): Markup {
-  const measurements = table(MEASUREMENT_COLUMNS, rows, { class: 'elections', groupOf: faultWords })
+  const measurements = table(MEASUREMENT_COLUMNS, rows, { class: 'elections', groupOf: faultText })
   return cardFrame({}, [
     lines(html`<h1>Who leads?</h1>`, INTRODUCTION, scrollable('Measurements', measurements)),
     leftOut.map((text) => html`<p class="soft">Left out: ${text}</p>`),

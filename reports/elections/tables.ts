@@ -3,12 +3,12 @@ import { type ElectionRow, type ElectionTable, verdictOfRow } from '../../harnes
 import { VERDICT_SYMBOL } from '../run-sentences.ts'
 import { markdownTableLines, tableLines } from '../text/table.ts'
 import { visibleLine } from '../visible.ts'
-import { COLUMNS, cellsOf, faultWords, problemsOf } from './columns.ts'
+import { COLUMNS, cellsOf, faultText, problemsOf } from './columns.ts'
 
 export function electionsText(table: ElectionTable): string {
   const cells = (row: ElectionRow) => [`${VERDICT_SYMBOL[verdictOfRow(row)]} ${row.system}`, ...cellsOf(row)]
   const heads = ([0, 1] as const).map((i) => ['', ...COLUMNS.map(({ head }) => head[i])])
-  const groups = [...Map.groupBy(table.rows, faultWords)]
+  const groups = [...Map.groupBy(table.rows, faultText)]
   // All groups are aligned together, so that the columns run through the whole table.
   const aligned = [...tableLines([...heads, ...groups.flatMap(([, rows]) => rows.map(cells))], (column) => column > 0)]
   const headLines = aligned.splice(0, heads.length)
@@ -19,7 +19,7 @@ export function electionsText(table: ElectionTable): string {
 export function electionsMarkdown(table: ElectionTable): string {
   const head = ['faults', 'system', 'verdict', ...COLUMNS.map(({ head }) => head.join(' ')), 'command']
   const rows = table.rows.map((row) => [
-    faultWords(row),
+    faultText(row),
     `${row.system} ${row.version ?? '(simulated)'}`,
     verdictOfRow(row),
     ...cellsOf(row),

@@ -12,9 +12,9 @@ import { confirmationRows } from '../confirmation-sentences.ts'
 import { diagnosisOf } from '../diagnosis/diagnosis.ts'
 import { type FaultView, faultTotals } from '../fault-view.ts'
 import { count, counted, seconds } from '../format.ts'
-import { guaranteeWords } from '../guarantee-sentences.ts'
+import { guaranteeText } from '../guarantee-sentences.ts'
 import { levelSentences } from '../isolation-sentences.ts'
-import { againCommand, expectationWords, reasonsOf, runFacts, stoppedWords, VERDICT_SYMBOL } from '../run-sentences.ts'
+import { againCommand, expectationText, reasonsOf, runFacts, stoppedLines, VERDICT_SYMBOL } from '../run-sentences.ts'
 import { hints } from '../text/hints.ts'
 import { clipped } from '../visible.ts'
 import { bulletList, details, keyFigure, scrollable, tag, verdictCard, verdictTag } from './blocks.ts'
@@ -29,7 +29,7 @@ const MOST_REASONS = 30
 const GUARANTEE_COLUMNS: readonly Column<CheckResult>[] = [
   { head: 'Guarantee', isRowHeader: true, cell: ({ checker }) => checker },
   { head: 'Verdict', cell: ({ verdict }) => verdictTag(verdict) },
-  { head: 'What it means', cell: (result) => clipped(guaranteeWords(result), 600) },
+  { head: 'What it means', cell: (result) => clipped(guaranteeText(result), 600) },
 ]
 
 const HEADLINE: Readonly<Record<Verdict, string>> = {
@@ -109,11 +109,11 @@ function guarantees({ results, verdict }: RunRecord): Content {
 }
 
 function expectation(record: RunRecord): Content {
-  const words = expectationWords(record)
-  if (words === undefined || record.expectationMet === undefined) return undefined
+  const text = expectationText(record)
+  if (text === undefined || record.expectationMet === undefined) return undefined
   return record.expectationMet
-    ? html`<p class="lead"><b>As expected</b>: the run was asked to end with <code>${words}</code>, and did.</p>`
-    : html`<p class="lead"><b>Not as expected</b>: the run was asked to end with <code>${words}</code>.</p>`
+    ? html`<p class="lead"><b>As expected</b>: the run was asked to end with <code>${text}</code>, and did.</p>`
+    : html`<p class="lead"><b>Not as expected</b>: the run was asked to end with <code>${text}</code>.</p>`
 }
 
 function reasons(record: RunRecord): Content {
@@ -129,7 +129,7 @@ function reasons(record: RunRecord): Content {
 }
 
 function stopped(record: RunRecord): Content {
-  return stoppedWords(record).map((words) => html`<p class="lead"><b>Stopped</b> ${clipped(words, 600)}</p>`)
+  return stoppedLines(record).map((text) => html`<p class="lead"><b>Stopped</b> ${clipped(text, 600)}</p>`)
 }
 
 function figures({ counts, durationNs, leaderChanges }: RunRecord, faults: readonly FaultView[]): Markup {

@@ -77,7 +77,7 @@ function insideCause(record: RunRecord, history: History, { lead, faults }: Diag
   const { inside } = record
   if (inside === undefined) return undefined
   const marked = markedEvents(inside, record, history).filter(({ event }) => event.wrong || event.kind === 'election')
-  const steps = marked.map(({ event }) => ({ timeNs: event.timeNs, words: event.sentence }))
+  const steps = marked.map(({ event }) => ({ timeNs: event.timeNs, description: event.sentence }))
   return causeFigure(nodePicture(inside, marked, faults, colour, lead.anomaly.name), [
     stepList(steps, faults),
     html`<figcaption class="wide-only">Bars are roles, coloured bands are the faults above, and letters are \
@@ -104,7 +104,7 @@ function witnessOnly(
       ...lane,
       witness: lane.witness.map(({ operation, number }) => ({
         number,
-        operation: inWords(operation, history, misfit),
+        operation: readable(operation, history, misfit),
       })),
       context: [],
     }))
@@ -114,7 +114,7 @@ function witnessOnly(
  * Rewrites a register operation in readable form, such as 'cas 49 to 54 → saw 11', instead of showing the raw values of
  * the history.
  */
-function inWords(operation: OperationView, history: History, misfit: number | undefined): OperationView {
+function readable(operation: OperationView, history: History, misfit: number | undefined): OperationView {
   const known = registerOperation(history, operation.index)
   if (known === undefined || operation.outcome !== 'ok') return operation
   const { wrote, saw } = known

@@ -16,7 +16,7 @@ import { type Content, constantMarkup, html, lines, type Markup, ownLines } from
 import { STYLE } from './style.ts'
 import { type Column, table } from './table.ts'
 
-const WORD_LENGTH = 80
+const NAME_LENGTH = 80
 /** Runs are listed in this order of verdicts, with the most urgent first. */
 const VERDICTS = ['invalid', 'unknown', 'broken', 'valid'] as const
 const SYMBOL = { ...VERDICT_SYMBOL, broken: '!' }
@@ -127,6 +127,6 @@ function compareBox(row: IndexRow): Markup {
   const { path, system, workload, nemeses, verdict, found, compared } = row
   const texts = [found, system, workload, nemeses].map((text) => clipped(text, 160))
   const facts = JSON.stringify([startedText(row), verdict, ...texts, ...compared])
-  const name = clipped(path.join('/'), WORD_LENGTH)
+  const name = clipped(path.join('/'), NAME_LENGTH)
   return html`<input class="live" type="checkbox" aria-label="Compare ${name}" data-compared="${facts}">`
 }

@@ -38,8 +38,8 @@ export function witnessLabels(
   let usedTo = LANES_START
   return witness.map(({ operation, number }, i) => {
     const x = badges[i] as number
-    const words = operationLabel(operation)
-    const place = placed(words, x, usedTo, badges[i + 1] ?? LANES_END)
+    const label = operationLabel(operation)
+    const place = placed(label, x, usedTo, badges[i + 1] ?? LANES_END)
     usedTo = place?.side === 'right' ? x + BADGE + place.text.length * CHARACTER : x + BADGE
     const textPlace: TextPlace =
       place?.side === 'right' ? { x: px(x + BADGE + 2), y: top + 17 } : { anchor: 'end', x: px(x - 4), y: top + 17 }
@@ -56,13 +56,13 @@ export function witnessLabels(
  * Places a label right of its number if it fits there, and otherwise on the left. If it fits on neither side, it is
  * truncated on the side with more room.
  */
-function placed(words: string, x: number, leftEnd: number, rightEnd: number) {
+function placed(label: string, x: number, leftEnd: number, rightEnd: number) {
   const right = Math.floor((rightEnd - x - BADGE - 4) / CHARACTER)
   const left = Math.floor((x - leftEnd - 10) / CHARACTER)
-  if (words.length <= right) return { side: 'right', text: words } as const
-  if (words.length <= left) return { side: 'left', text: words } as const
+  if (label.length <= right) return { side: 'right', text: label } as const
+  if (label.length <= left) return { side: 'left', text: label } as const
   if (Math.max(left, right) < LEAST_CHARACTERS) return undefined
-  return { side: right >= left ? 'right' : 'left', text: clipped(words, Math.max(left, right)) } as const
+  return { side: right >= left ? 'right' : 'left', text: clipped(label, Math.max(left, right)) } as const
 }
 
 /** Returns the tooltip of an operation, with its process, node, key, times and error. */

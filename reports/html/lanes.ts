@@ -74,7 +74,7 @@ export function timeAxis({ scale }: Scaled, bottom: number): Markup {
       return [
         rect('gap', { x: px(piece.start), y: 0, width: px(width), height: bottom }),
         path('break', `M${px(piece.start - 3)} ${bottom + 4}l6 -8M${px(piece.end - 3)} ${bottom + 4}l6 -8`),
-        svgText('faint', { anchor: 'middle', x: middle, y: bottom + 17 }, cutWords(piece)),
+        svgText('faint', { anchor: 'middle', x: middle, y: bottom + 17 }, cutLabel(piece)),
       ]
     }
     const { at, decimals } = ticks(piece.from / 1e9, piece.to / 1e9, Math.max(1, Math.floor(width / 110)))
@@ -91,7 +91,7 @@ export function timeAxis({ scale }: Scaled, bottom: number): Markup {
 }
 
 /** Labels a cut in the axis. The word "cut" keeps readers from mistaking its length for a point in time. */
-function cutWords({ from, to }: TimePiece): string {
+function cutLabel({ from, to }: TimePiece): string {
   return `${duration(to - from)} cut`
 }
 
@@ -110,14 +110,14 @@ export function band(fault: FaultView, top: number, bottom: number, { scale }: S
   const [x, end] = [scale.x(startNs), scale.x(endNs)]
   const width = Math.max(2, end - x)
   const number = colour(fault.summary.type)
-  const words = `${label}${state === 'in force' ? '' : `, ${state}`}`
-  const text = clipped(words, 80)
+  const name = `${label}${state === 'in force' ? '' : `, ${state}`}`
+  const text = clipped(name, 80)
   const fitsRight = x + 6 + text.length * CHARACTER < LANES_END
   const y = top + 15
   const place: TextPlace = fitsRight ? { x: px(x + 6), y } : { anchor: 'end', x: px(Math.max(end, LANES_START) - 6), y }
   const doubted = state === 'in force' ? '' : ' doubted'
   return withTooltip(
-    `${words}: ${seconds(startNs)} to ${seconds(endNs)}`,
+    `${name}: ${seconds(startNs)} to ${seconds(endNs)}`,
     rect(`band-${number}${doubted}`, { x: px(x), y: top, width: px(width), height: bottom - top }),
     rect(`strip-${number}${doubted}`, { x: px(x), y: top, width: px(width), height: 3 }),
     svgText(undefined, place, text),

@@ -35,7 +35,7 @@ export type OffsetGrid = {
 
 export const PASSED = '–'
 
-type Told = { readonly from: number; readonly next: number; readonly at: ReadonlyMap<number, number> }
+type Reported = { readonly from: number; readonly next: number; readonly at: ReadonlyMap<number, number> }
 
 /**
  * Returns undefined if no operation of the witness reports a log offset. `witness` must be in the order in which its
@@ -47,12 +47,12 @@ export function offsetGrid(
   witness: readonly OperationView[],
 ): OffsetGrid | undefined {
   const own = witness.flatMap((operation, i) => {
-    const told = toldBy(history, operation.index)
-    return told === undefined ? [] : [{ operation, number: i + 1, told }]
+    const reported = reportedBy(history, operation.index)
+    return reported === undefined ? [] : [{ operation, number: i + 1, reported }]
   })
   if (own.length === 0) return undefined
   const shown = own.slice(0, MOST_WITNESSES)
-  const centres = centresOf(shown.map(({ told }) => told))
+  const centres = centresOf(shown.map(({ reported }) => reported))
   const known = new Set(witness.map(({ index }) => index))
   const beside = besideOf(history, key, centres, known, shown[0]?.operation.index ?? 0).slice(
     0,
@@ -60,16 +60,16 @@ export function offsetGrid(
   )
   const columns = [...shown, ...beside]
   return {
-    columns: columns.map(({ told: _, ...column }) => column),
+    columns: columns.map(({ reported: _, ...column }) => column),
     rows: rowsOf(
       centres,
-      columns.map(({ told }) => told),
+      columns.map(({ reported }) => reported),
     ),
   }
 }
 
 /** Returns the offsets and values that an ok send or poll reported, or undefined for any other operation. */
-function toldBy(history: History, invocation: number): Told | undefined {
+function reportedBy(history: History, invocation: number): Reported | undefined {
   const pair = history.columns.pair[invocation] as number
   if (pair === NO_PAIR) return undefined
   const { type, f, value } = history.op(pair) as ClientOp
@@ -95,10 +95,10 @@ function isNumber(value: unknown): value is number {
  * Returns the offsets of interest: those at which the witness's operations disagree, and those that hold the same value
  * as another offset. If there are none, it returns the first and last offset of each operation.
  */
-function centresOf(told: readonly Told[]): readonly number[] {
+function centresOf(reported: readonly Reported[]): readonly number[] {
   const odd = new Set<number>()
-  for (const one of told) {
-    for (const other of told) {
+  for (const one of reported) {
+    for (const other of reported) {
       if (one === other) continue
       const small = one.at.size <= other.at.size ? one : other
       const large = small === one ? other : one
@@ -109,11 +109,11 @@ function centresOf(told: readonly Told[]): readonly number[] {
       }
     }
   }
-  if (odd.size === 0) for (const { from, next } of told) odd.add(from).add(Math.max(from, next - 1))
+  if (odd.size === 0) for (const { from, next } of reported) odd.add(from).add(Math.max(from, next - 1))
   return [...odd].sort((a, b) => a - b)
 }
 
-function covers({ from, next }: Told, offset: number): boolean {
+function covers({ from, next }: Reported, offset: number): boolean {
   return from <= offset && offset < next
 }
 
@@ -133,29 +133,29 @@ function besideOf(
   for (let index = 0; index < history.length; index++) {
     if (known.has(index) || !isInvocation(history, index)) continue
     if (wanted !== undefined && history.columns.key[index] !== wanted) continue
-    const told = toldBy(history, index)
-    if (told !== undefined && centres.some((centre) => covers(told, centre))) found.push(index)
+    const reported = reportedBy(history, index)
+    if (reported !== undefined && centres.some((centre) => covers(reported, centre))) found.push(index)
   }
   return found
     .sort((a, b) => Math.abs(a - near) - Math.abs(b - near) || a - b)
     .slice(0, MOST_COLUMNS)
     .sort((a, b) => a - b)
-    .map((index) => ({ operation: operationView(history, index), told: toldBy(history, index) as Told }))
+    .map((index) => ({ operation: operationView(history, index), reported: reportedBy(history, index) as Reported }))
 }
 
-function rowsOf(centres: readonly number[], told: readonly Told[]): OffsetGrid['rows'] {
+function rowsOf(centres: readonly number[], reported: readonly Reported[]): OffsetGrid['rows'] {
   const offsets = new Set(
     centres.flatMap((centre) => Array.from({ length: 2 * AROUND + 1 }, (_, i) => centre - AROUND + i)),
   )
   const sorted = [...offsets]
-    .filter((offset) => offset >= 0 && told.some((each) => covers(each, offset)))
+    .filter((offset) => offset >= 0 && reported.some((each) => covers(each, offset)))
     .sort((a, b) => a - b)
     .slice(0, MOST_ROWS)
   const places = new Map<number, Set<number>>()
-  for (const { at } of told)
+  for (const { at } of reported)
     for (const [offset, value] of at) places.set(value, (places.get(value) ?? new Set()).add(offset))
   return sorted.map((offset, i) => {
-    const texts = told.map((each) => (covers(each, offset) ? String(each.at.get(offset) ?? PASSED) : undefined))
+    const texts = reported.map((each) => (covers(each, offset) ? String(each.at.get(offset) ?? PASSED) : undefined))
     const differs = new Set(texts.filter((text) => text !== undefined)).size > 1
     const cells = texts.map((text): Cell | undefined => {
       if (text === undefined) return undefined

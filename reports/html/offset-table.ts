@@ -54,10 +54,10 @@ function cellText({ text, mark }: Cell): string {
 /** Explains only the symbols that occur in the table. */
 function legend({ rows }: OffsetGrid): string {
   const cells = rows.flatMap((each) => each.cells)
-  const words = [
+  const meanings = [
     ...(cells.some((each) => each?.mark === 'differs') ? ['≠ operations differ'] : []),
     ...(cells.some((each) => each?.mark === 'twice') ? ['2× the value stands at another offset too'] : []),
     ...(cells.some((each) => each?.text === PASSED) ? [`${PASSED} passed, and no record shown`] : []),
   ]
-  return words.length === 0 ? '' : `: ${words.join('; ')}`
+  return meanings.length === 0 ? '' : `: ${meanings.join('; ')}`
 }

@@ -53,19 +53,19 @@ function charts(
   const phases = phasesOf(history)
   const rateFrame = frameOf(faults, endNs, 150)
   const latencyFrame = frameOf(faults, endNs, 120)
-  const binWords = duration(bins.binNs)
+  const binLength = duration(bins.binNs)
   const rateLabel =
-    `Operations per second: stacked by outcome, in bins of ${binWords} over ${seconds(endNs, 1)}. ` +
+    `Operations per second: stacked by outcome, in bins of ${binLength} over ${seconds(endNs, 1)}. ` +
     'The tables below have the totals.'
   const latencyLabel =
-    `Latency of operations that ended ok: median, 95th percentile and longest per bin of ${binWords}, ` +
+    `Latency of operations that ended ok: median, 95th percentile and longest per bin of ${binLength}, ` +
     'on a logarithmic axis.'
   const ratePlot = [rates(bins, rateFrame), foundMarks(record, history, rateFrame), hovers(bins, rateFrame)]
   const rateKey = legend([
     boxEntry('ok', 'ok'),
     boxEntry('fail', 'fail'),
     boxEntry('info', 'unknown (info)'),
-    html`<span>operations per second, in bins of ${binWords}; short bursts are cut off</span>`,
+    html`<span>operations per second, in bins of ${binLength}; short bursts are cut off</span>`,
     anomaliesOf(record).length > 0 && WITNESS_END_ENTRY,
   ])
   const figure = (frame: Frame, label: string, plot: Content, key: Markup) =>

@@ -46,6 +46,7 @@ export function htmlReport(
   const kinds = [...new Set(record.faults.map(({ type }) => type))]
   const colour = (type: string) => Math.max(0, kinds.indexOf(type)) % BAND_COLOURS
   const title = `${VERDICT_SYMBOL[record.verdict]} ${record.verdict} · ${runFacts(record).join(' · ')}`
+  const anomalies = [findings(record, history, faults, colour, logs), allowedAnomalies(record, history)]
   return htmlDocument({
     title,
     brand: ['report', `${record.scenario.name} · ${record.startedAt}`],
@@ -57,7 +58,7 @@ export function htmlReport(
       ...(insideContents(record).length === 0 ? [] : [RAFT_STYLE, INSIDE_STYLE]),
     ],
     main: html`${banner(record, history, faults, colour, sectionsOf(record), folder)}
-${findings(record, history, faults, colour, logs)}${allowedAnomalies(record, history)}${leadershipSection(record, history, faults, colour)}
+${anomalies}${leadershipSection(record, history, faults, colour)}
 ${insideSections(record, history, faults, colour)}
 ${keySection(record, history)}
 ${overview(record, history, faults, colour)}
@@ -68,7 +69,8 @@ ${tested(record)}
 ${leftOut(record)}
 ${files(record, history)}`,
     footer:
-      'Times are seconds since the run\u2019s start. A report is made from the run\u2019s files alone; making it again never changes a verdict.',
+      'Times are seconds since the run\u2019s start. ' +
+      'A report is made from the run\u2019s files alone; making it again never changes a verdict.',
     script: SCRIPT,
   })
 }

@@ -24,30 +24,30 @@ export function valueLane(
   top: number,
 ): Markup {
   const changed = scale.x(newer.endNs ?? newer.startNs)
-  const words = valueWords(newerValue)
+  const labels = valueLabels(newerValue)
   return html`<text class="strong-lane" x="2" y="${top + 15}">value</text>
-${isOlder && span(LANES_START, changed, top, 'value-old', valueWords(oldValue))}
-${span(changed, LANES_END, top, 'value-new', [`${words[0]}: later operations must see this or a newer value`, ...words])}`
+${isOlder && span(LANES_START, changed, top, 'value-old', valueLabels(oldValue))}
+${span(changed, LANES_END, top, 'value-new', [`${labels[0]}: later operations must see this or a newer value`, ...labels])}`
 }
 
 export function copiesLane({ index, of, counts }: EntryCopies, scale: TimeScale, top: number): Markup {
   const spans = counts.map(({ timeNs, nodes }, i) => {
     const [from, to] = [scale.x(timeNs), scale.x(counts[i + 1]?.timeNs ?? Number.MAX_SAFE_INTEGER)]
-    const words = [`on ${nodes} of ${of} nodes`, `${nodes} of ${of}`, `${nodes}`]
-    return to - from >= 2 && span(from, to - 1, top, nodes === 0 ? 'value-lost' : 'value-old', words)
+    const labels = [`on ${nodes} of ${of} nodes`, `${nodes} of ${of}`, `${nodes}`]
+    return to - from >= 2 && span(from, to - 1, top, nodes === 0 ? 'value-lost' : 'value-old', labels)
   })
   return html`<text class="strong-lane" x="2" y="${top + 15}">entry ${index}</text>${spans}`
 }
 
-function valueWords(shown: RegisterValue): readonly string[] {
+function valueLabels(shown: RegisterValue): readonly string[] {
   const short = shown.value === null ? 'no value' : value(shown.value, 30)
   return shown.revision === undefined ? [short] : [`${short} (revision ${shown.revision})`, short]
 }
 
 /** Draws a bar, labelled with the first of `labels` that fits into it. */
-function span(from: number, to: number, top: number, kind: string, words: readonly string[]): Markup {
+function span(from: number, to: number, top: number, kind: string, labels: readonly string[]): Markup {
   const width = Math.max(2, to - from)
-  const text = words.find(({ length }) => length * CHARACTER <= width - 8)
+  const text = labels.find(({ length }) => length * CHARACTER <= width - 8)
   return joined(
     rect(kind, { x: px(from), y: top, width: px(width), height: BAR }),
     text !== undefined && svgText(`${kind}-text`, { x: px(from + 5), y: top + 14 }, text),

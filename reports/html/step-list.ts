@@ -5,21 +5,21 @@ import { type OperationView, operationLabel } from '../operation-view.ts'
 import { clipped } from '../visible.ts'
 import { html, type Markup } from './markup.ts'
 
-type Step = { readonly timeNs: number; readonly words: string }
+type Step = { readonly timeNs: number; readonly description: string }
 
 export function stepList(steps: readonly Step[], faults: readonly FaultView[]): Markup {
   const ofFaults = faults.map(({ label, startNs = 0, endNs = 0 }) => ({
     timeNs: startNs,
-    words: `Fault: ${label}, until ${seconds(endNs)}`,
+    description: `Fault: ${label}, until ${seconds(endNs)}`,
   }))
   const all = [...steps, ...ofFaults].sort((a, b) => a.timeNs - b.timeNs)
-  return html`<ol class="steps">${all.map(({ timeNs, words }) => html`<li><b>${seconds(timeNs)}</b> ${clipped(words, 300)}</li>`)}</ol>`
+  return html`<ol class="steps">${all.map(({ timeNs, description }) => html`<li><b>${seconds(timeNs)}</b> ${clipped(description, 300)}</li>`)}</ol>`
 }
 
 export function operationStep(operation: OperationView): Step {
   const { startNs, process, node } = operation
   return {
     timeNs: startNs,
-    words: `${operationLabel(operation)} (process ${process}${node === undefined ? '' : ` at ${node}`})`,
+    description: `${operationLabel(operation)} (process ${process}${node === undefined ? '' : ` at ${node}`})`,
   }
 }

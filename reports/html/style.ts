@@ -41,7 +41,8 @@ h3 { font-size: 15px; line-height: 1.4; }
 a { color: var(--link); text-underline-offset: 2px; }
 a:focus-visible, [tabindex]:focus-visible, summary:focus-visible { outline: 2px solid var(--link);\
  outline-offset: 2px; }
-code, pre, .mono { font-family: ui-monospace, "SF Mono", Menlo, Consolas, "Liberation Mono", "DejaVu Sans Mono", monospace; font-size: 0.875em; }
+code, pre, .mono { font-family: ui-monospace, "SF Mono", Menlo, Consolas, "Liberation Mono",\
+ "DejaVu Sans Mono", monospace; font-size: 0.875em; }
 .soft { color: var(--soft); }
 .small { font-size: 13px; }
 /* Until the first paint only what is in sight is laid out: the verdict does not wait for tables. */
@@ -229,7 +230,8 @@ svg .found { fill: var(--witness); }
   .card { border-radius: 0; padding: 10px 12px; margin-top: 8px; contain: none; }\
  figure, tr, table.log { break-inside: avoid-page; } h2, h3 { break-after: avoid-page; }
   table, .facts, .sentence { font-size: 13px; } th, td { padding: 2px 8px 2px 0; } #logs .moments { zoom: 0.7; }
-  #keys, #files, #messages, .node-lines, .scripted a.live-link[href], details:not([open], .guarantees, .others, .long-table) { display: none; }
+  #keys, #files, #messages, .node-lines, .scripted a.live-link[href],\
+ details:not([open], .guarantees, .others, .long-table) { display: none; }
   .scroll { overflow: visible; } .chart, .lanes { min-width: 0; }
   .contents { display: none; }
   .scripted .live, .scripted button.live { display: none; } .scripted .still { display: block; }

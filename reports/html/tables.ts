@@ -8,7 +8,7 @@ import type { Scenario } from '../../harness/core/scenario.ts'
 import type { CheckResult } from '../../harness/core/verdict.ts'
 import { count, counted, value } from '../format.ts'
 import { type LivenessRow, livenessRow } from '../liveness-sentences.ts'
-import { expectationWords } from '../run-sentences.ts'
+import { expectationText } from '../run-sentences.ts'
 import { clipped } from '../visible.ts'
 import { px } from './axis.ts'
 import { card, factList, note, scrollable, tag, verdictTag } from './blocks.ts'
@@ -70,7 +70,7 @@ function liveness(record: RunRecord): Markup {
   const cells = [
     html`<th scope="row">liveness</th>`,
     html`<td>${tag(CAME_TONE[row.came], row.came)}</td>`,
-    html`<td>${clipped(row.words, 600)}</td>`,
+    html`<td>${clipped(row.description, 600)}</td>`,
     html`<td class="small soft">after the last heal; not a question of safety</td>`,
   ]
   return html`<tr>${cells}</tr>`
@@ -153,7 +153,7 @@ export function tested(record: RunRecord): Markup {
       `${scenario.timeMs / 1000} s of work and faults; an operation is given up after ${scenario.deadlineMs / 1000} s`,
     ],
     ['Seed', String(scenario.seed)],
-    ['Expected', expectationWords(record) ?? 'valid'],
+    ['Expected', expectationText(record) ?? 'valid'],
     ['Started', startedAt],
   ]
   const versionList = factList(Object.entries(versions).map(([name, version]) => [name, clipped(version, 200)]))

@@ -8,7 +8,7 @@ import type { Statement } from '../../harness/core/isolation.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { Anomaly, CycleEdge, IsolationWitness } from '../../harness/core/verdict.ts'
 import { counted, seconds } from '../format.ts'
-import { anomalyWords, levelWords, statementWords } from '../isolation-sentences.ts'
+import { anomalyText, levelText, statementText } from '../isolation-sentences.ts'
 import { decimalsFor, type OperationView, operationsOf } from '../operation-view.ts'
 import { clipped } from '../visible.ts'
 import { card, note } from './blocks.ts'
@@ -72,7 +72,7 @@ export function allowedAnomalies({ results }: RunRecord, history: History): Cont
   const allowed = results.flatMap((result) => result.allowed ?? []).filter(({ isolation }) => isolation !== undefined)
   if (allowed.length === 0) return undefined
   const articles = allowed.map((anomaly) => {
-    const title = `${clipped(anomalyWords(anomaly), 80)}: it would break ${levelWords(anomaly.isolation?.breaks ?? '')}`
+    const title = `${clipped(anomalyText(anomaly), 80)}: it would break ${levelText(anomaly.isolation?.breaks ?? '')}`
     const body = [html`<p>${clipped(anomaly.sentence, 1_000)}</p>`, transactionsPicture(history, anomaly)]
     return html`<article class="finding"><h3>${title}</h3>${body}</article>`
   })
@@ -99,8 +99,8 @@ function box(history: History, operation: OperationView, { cycle, keys }: Isolat
   const isMarked = (statement: Statement, at: number) =>
     isInCycle ? cycle.some((edge) => concerns(edge, index, statement, at)) : keys.includes(statement[1])
   const rows = statements.slice(0, MOST_STATEMENTS).map((statement, at) => {
-    const words = clipped(statementWords(statement, outcome === 'ok'), 120)
-    return html`<li>${isMarked(statement, at) ? html`<mark>${words}</mark>` : words}</li>`
+    const text = clipped(statementText(statement, outcome === 'ok'), 120)
+    return html`<li>${isMarked(statement, at) ? html`<mark>${text}</mark>` : text}</li>`
   })
   const hidden = statements.length - rows.length
   const parts = [

@@ -24,7 +24,7 @@ export type LifeStep = {
   readonly fromNs: number
   readonly toNs: number
   /** A description of the step without its time, such as 'published by process 3 at n1, confirmed after 4.1 ms'. */
-  readonly words: string
+  readonly description: string
 }
 
 export type LifeLine = {

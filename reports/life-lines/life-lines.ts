@@ -21,8 +21,8 @@ const LOSSES = new Set(['lost', 'lost-sent', 'missed'])
  * These caches hold what was extracted from a history. A history never changes, so an entry stays valid as long as its
  * history exists.
  */
-const QUEUE_STORIES = new WeakMap<History, QueueEvents>()
-const LOG_STORIES = new WeakMap<History, Map<string | undefined, LogTimeline>>()
+const QUEUE_CACHE = new WeakMap<History, QueueEvents>()
+const LOG_CACHE = new WeakMap<History, Map<string | undefined, LogTimeline>>()
 
 /**
  * Returns undefined if the anomaly is not about messages or log records, or if its operations are not in the history.
@@ -32,28 +32,28 @@ export function lifeLines({ scenario }: RunRecord, history: History, anomaly: An
   const ops = [...witness].sort((a, b) => a - b).map((index) => history.op(index) as ClientOp)
   const has = (...functions: readonly string[]) => ops.some(({ f }) => functions.includes(f))
   if (has('publish', 'emit', 'consume', 'drain')) {
-    const story = known(QUEUE_STORIES, history, () => queueEvents(history))
+    const events = cached(QUEUE_CACHE, history, () => queueEvents(history))
     const isAutomatic = scenario.settings['ack'] === 'auto'
     const question = { key: anomaly.key, witness, isLoss: LOSSES.has(anomaly.name), isAutomatic }
-    return first(messagesOf(ops, story, witness), (message) => messageLine(story, message, question))
+    return first(messagesOf(ops, events, witness), (message) => messageLine(events, message, question))
   }
   if (has('send', 'poll')) {
-    const logs = known(LOG_STORIES, history, () => new Map())
-    const story = known(logs, anomaly.key, () => logTimeline(history, anomaly.key))
-    return first(recordsOf(ops, story, witness), (value) => recordLine(story, value, witness))
+    const logs = cached(LOG_CACHE, history, () => new Map())
+    const log = cached(logs, anomaly.key, () => logTimeline(history, anomaly.key))
+    return first(recordsOf(ops, log, witness), (value) => recordLine(log, value, witness))
   }
   return undefined
 }
 
-function known<Key, Value>(stories: Stories<Key, Value>, key: Key, read: () => Value): Value {
-  const before = stories.get(key)
+function cached<Key, Value>(cache: Cache<Key, Value>, key: Key, read: () => Value): Value {
+  const before = cache.get(key)
   if (before !== undefined) return before
-  const story = read()
-  stories.set(key, story)
-  return story
+  const value = read()
+  cache.set(key, value)
+  return value
 }
 
-type Stories<Key, Value> = { get(key: Key): Value | undefined; set(key: Key, story: Value): unknown }
+type Cache<Key, Value> = { get(key: Key): Value | undefined; set(key: Key, value: Value): unknown }
 
 function first<T>(numbers: readonly number[], line: (number: number) => T | undefined) {
   const lines = numbers.slice(0, MOST_LINES).flatMap((number) => line(number) ?? [])
@@ -64,11 +64,11 @@ function first<T>(numbers: readonly number[], line: (number: number) => T | unde
  * Returns the messages that the witness sent. If it sent none, this returns the messages that it received although
  * nobody had sent them.
  */
-function messagesOf(ops: readonly ClientOp[], { sent, handed }: QueueEvents, witness: ReadonlySet<number>) {
+function messagesOf(ops: readonly ClientOp[], { sent, deliveries }: QueueEvents, witness: ReadonlySet<number>) {
   const own = ops.flatMap(({ f, value }) => (f === 'publish' ? value : f === 'emit' ? fieldsOf(value)['event'] : []))
   const numbers = own.filter((message) => typeof message === 'number')
   if (numbers.length > 0) return [...new Set(numbers)]
-  const unsent = [...handed].filter(
+  const unsent = [...deliveries].filter(
     ([message, all]) => !sent.has(message) && all.some(({ by }) => witness.has(by.invocation)),
   )
   return unsent.map(([message]) => message)

@@ -6,8 +6,8 @@
 import type { Json } from '../../harness/core/json.ts'
 import { fewest, type LifeLine, type LifeStep, type Tone } from './life-line.ts'
 import { neighbourSteps } from './neighbours.ts'
-import { fieldsOf, named, outcomeWords, type Told, whoOf } from './operation.ts'
-import { endWords, type Handed, nounOf, type QueueEvents } from './queue-events.ts'
+import { fieldsOf, type LifeOperation, named, outcomeText, whoOf } from './operation.ts'
+import { type Delivery, endText, nounOf, type QueueEvents } from './queue-events.ts'
 
 /** The context of an anomaly: its queue, and the invocation indexes of its witness. */
 export type Question = {
@@ -20,16 +20,16 @@ export type Question = {
 }
 
 /** Returns undefined if the history has no step for this message. */
-export function messageLine(story: QueueEvents, message: number, question: Question): LifeLine | undefined {
-  const send = story.sent.get(message)
-  const handed = story.handed.get(message) ?? []
+export function messageLine(events: QueueEvents, message: number, question: Question): LifeLine | undefined {
+  const send = events.sent.get(message)
+  const deliveries = events.deliveries.get(message) ?? []
   const key = question.key ?? send?.key
-  const isOut = handed.some(({ by }) => by.key === key)
+  const isOut = deliveries.some(({ by }) => by.key === key)
   const steps = [
-    ...bindingSteps(story, send, key),
-    ...(send === undefined ? [] : [sentStep(send, handed.length > 0)]),
-    ...handed.flatMap((each, i) => deliverySteps(each, handed.slice(0, i), send, key, question)),
-    ...(question.isLoss && !isOut ? [...neighbourSteps(story, message, key), ...emptySteps(story, key)] : []),
+    ...bindingSteps(events, send, key),
+    ...(send === undefined ? [] : [sentStep(send, deliveries.length > 0)]),
+    ...deliveries.flatMap((each, i) => deliverySteps(each, deliveries.slice(0, i), send, key, question)),
+    ...(question.isLoss && !isOut ? [...neighbourSteps(events, message, key), ...emptySteps(events, key)] : []),
   ]
   if (steps.length === 0) return undefined
   const { kept, left } = fewest(steps, ({ kind, tone, operation }) => {
@@ -44,48 +44,58 @@ export function messageLine(story: QueueEvents, message: number, question: Quest
   }
 }
 
-function moment(kind: LifeStep['kind'], tone: Tone, { invocation }: Told, timeNs: number, words: string): LifeStep {
-  return { kind, tone, operation: invocation, fromNs: timeNs, toNs: timeNs, words }
+function moment(
+  kind: LifeStep['kind'],
+  tone: Tone,
+  { invocation }: LifeOperation,
+  timeNs: number,
+  description: string,
+): LifeStep {
+  return { kind, tone, operation: invocation, fromNs: timeNs, toNs: timeNs, description }
 }
 
-function sentStep(send: Told, isOut: boolean): LifeStep {
+function sentStep(send: LifeOperation, isOut: boolean): LifeStep {
   const { exchange, route } = fieldsOf(send.asked)
   const where = send.f === 'emit' ? ` to ${text(exchange)} ${text(route)}` : ''
-  const words = `${send.f === 'emit' ? 'emitted' : 'published'} by ${whoOf(send)}${where}, ${outcomeWords(send, 'confirmed')}`
+  const description = `${send.f === 'emit' ? 'emitted' : 'published'} by ${whoOf(send)}${where}, ${outcomeText(send, 'confirmed')}`
   const tone = send.outcome === 'ok' ? 'good' : send.outcome === 'fail' && !isOut ? 'plain' : 'doubtful'
   // The end of an unknown operation is only the time at which the client stopped waiting, so it is not shown.
   const toNs = send.outcome === 'info' ? send.startNs : (send.endNs ?? send.startNs)
-  return { ...moment('sent', tone, send, send.startNs, words), toNs }
+  return { ...moment('sent', tone, send, send.startNs, description), toNs }
 }
 
 /**
  * Returns one step for each binding of the queue to the event's exchange, at the time when that binding was first
  * acknowledged.
  */
-function bindingSteps({ bound }: QueueEvents, send: Told | undefined, key: string | undefined): readonly LifeStep[] {
+function bindingSteps(
+  { bound }: QueueEvents,
+  send: LifeOperation | undefined,
+  key: string | undefined,
+): readonly LifeStep[] {
   if (send?.f !== 'emit') return []
   const { exchange } = fieldsOf(send.asked)
   const seen = new Set<string>()
-  return bound.flatMap((told) => {
-    const { exchange: other, pattern } = fieldsOf(told.asked)
+  return bound.flatMap((operation) => {
+    const { exchange: other, pattern } = fieldsOf(operation.asked)
     const name = text(pattern)
-    if (told.key !== key || other !== exchange || seen.has(name)) return []
+    if (operation.key !== key || other !== exchange || seen.has(name)) return []
     seen.add(name)
-    const words = `queue ${named(key ?? '')} bound to ${text(exchange)}${name === '' ? '' : ` ${name}`} by ${whoOf(told)}`
-    return [moment('bound', 'plain', told, told.endNs ?? told.startNs, words)]
+    const description = `queue ${named(key ?? '')} bound to ${text(exchange)}${name === '' ? '' : ` ${name}`} by ${whoOf(operation)}`
+    return [moment('bound', 'plain', operation, operation.endNs ?? operation.startNs, description)]
   })
 }
 
 function deliverySteps(
-  { by, place, timeNs, redelivered, acknowledged }: Handed,
-  before: readonly Handed[],
-  send: Told | undefined,
+  { by, place, timeNs, redelivered, acknowledged }: Delivery,
+  before: readonly Delivery[],
+  send: LifeOperation | undefined,
   key: string | undefined,
   { isLoss, witness, isAutomatic }: Question,
 ): readonly LifeStep[] {
   const isOdd = !isLoss && witness.has(by.invocation) && by.key === key
   const isAgain = before.some((other) => other.by.key === by.key)
-  const words = [
+  const description = [
     `delivered to ${whoOf(by)}${by.f === 'drain' ? ', at the final drain' : ''}`,
     ...(isOdd ? [`its delivery no. ${place}`] : []),
     ...(by.key === key ? [] : [`from queue ${named(by.key ?? '')}`]),
@@ -96,9 +106,9 @@ function deliverySteps(
     acknowledged ? 'acknowledged' : isAutomatic ? 'auto-acknowledged (ack=auto)' : 'not acknowledged',
   ].join(', ')
   const tone = isOdd ? 'bad' : isAgain && !redelivered ? 'doubtful' : by.key === key ? 'good' : 'plain'
-  const step = moment('delivery', tone, by, timeNs, words)
+  const step = moment('delivery', tone, by, timeNs, description)
   if (acknowledged || isAutomatic || by.key !== key) return [step]
-  const back = `${whoOf(by)} ${endWords(by)} without acknowledging it: it should be requeued`
+  const back = `${whoOf(by)} ${endText(by)} without acknowledging it: it should be requeued`
   return [step, moment('end', 'plain', by, by.endNs ?? timeNs, back)]
 }
 
@@ -108,15 +118,15 @@ function emptySteps({ consumers }: QueueEvents, key: string | undefined): readon
   if (last === undefined) return []
   const { ready, held } = fieldsOf(last.value)
   const isEmpty = ready === 0 && held === 0
-  const said = `${count(ready)} ready, ${count(held)} held by consumers`
-  const words = `never delivered: ${whoOf(last)} drained the queue, and ${isEmpty ? `it is empty (${said})` : `it says: ${said}`}`
-  return [moment('empty', isEmpty ? 'bad' : 'doubtful', last, last.endNs ?? last.startNs, words)]
+  const remaining = `${count(ready)} ready, ${count(held)} held by consumers`
+  const description = `never delivered: ${whoOf(last)} drained the queue, and ${isEmpty ? `it is empty (${remaining})` : `it says: ${remaining}`}`
+  return [moment('empty', isEmpty ? 'bad' : 'doubtful', last, last.endNs ?? last.startNs, description)]
 }
 
 function count(left: Json | undefined): string {
   return typeof left === 'number' ? String(left) : 'it is not known how many are left'
 }
 
-function text(word: Json | undefined): string {
-  return typeof word === 'string' ? named(word) : ''
+function text(json: Json | undefined): string {
+  return typeof json === 'string' ? named(json) : ''
 }

@@ -5,14 +5,14 @@
  */
 import type { LifeStep } from './life-line.ts'
 import { whoOf } from './operation.ts'
-import { endWords, type Handed, nounOf, type QueueEvents } from './queue-events.ts'
+import { type Delivery, endText, nounOf, type QueueEvents } from './queue-events.ts'
 
-export function neighbourSteps(story: QueueEvents, message: number, key: string | undefined): readonly LifeStep[] {
-  const { sent, handed } = story
+export function neighbourSteps(events: QueueEvents, message: number, key: string | undefined): readonly LifeStep[] {
+  const { sent, deliveries } = events
   const row = [...sent.keys()]
   const place = row.indexOf(message)
   if (place < 0) return []
-  const out = (other: number) => handed.get(other)?.find(({ by }) => by.key === key)
+  const out = (other: number) => deliveries.get(other)?.find(({ by }) => by.key === key)
   const before = row
     .slice(0, place)
     .map(out)
@@ -25,13 +25,13 @@ export function neighbourSteps(story: QueueEvents, message: number, key: string 
   return [
     ...(before === undefined ? [] : [wentTo(noun, before, 'sent before it')]),
     ...(next === undefined ? [] : [wentTo(noun, next, 'sent after it')]),
-    ...badEnd(story, sent.get(message)?.startNs ?? 0, next?.timeNs ?? Infinity, key),
+    ...badEnd(events, sent.get(message)?.startNs ?? 0, next?.timeNs ?? Infinity, key),
   ]
 }
 
-function wentTo(noun: string, { message, by, timeNs }: Handed, which: string): LifeStep {
-  const words = `${noun} ${message}, ${which}, was delivered to ${whoOf(by)}`
-  return { kind: 'beside', tone: 'plain', operation: by.invocation, fromNs: timeNs, toNs: timeNs, words }
+function wentTo(noun: string, { message, by, timeNs }: Delivery, which: string): LifeStep {
+  const description = `${noun} ${message}, ${which}, was delivered to ${whoOf(by)}`
+  return { kind: 'beside', tone: 'plain', operation: by.invocation, fromNs: timeNs, toNs: timeNs, description }
 }
 
 /**
@@ -45,12 +45,12 @@ function badEnd(
   key: string | undefined,
 ): readonly LifeStep[] {
   const ends = consumers
-    .filter((by) => by.key === key && by.startNs <= nextNs && endWords(by) !== 'stopped')
+    .filter((by) => by.key === key && by.startNs <= nextNs && endText(by) !== 'stopped')
     .map((by) => ({ by, atNs: by.endNs ?? by.startNs }))
     .filter(({ atNs }) => atNs >= sentNs)
     .sort((a, b) => a.atNs - b.atNs)
   return ends.slice(0, 1).map(({ by, atNs }) => {
-    const words = `${whoOf(by)}, a consumer of the queue, ${endWords(by)}`
-    return { kind: 'end', tone: 'doubtful', operation: by.invocation, fromNs: atNs, toNs: atNs, words }
+    const description = `${whoOf(by)}, a consumer of the queue, ${endText(by)}`
+    return { kind: 'end', tone: 'doubtful', operation: by.invocation, fromNs: atNs, toNs: atNs, description }
   })
 }

@@ -7,7 +7,7 @@ import { clipped, visibleLine } from '../visible.ts'
 
 const NAME_LENGTH = 24
 
-export type Told = {
+export type LifeOperation = {
   readonly invocation: number
   readonly f: string
   readonly key?: string
@@ -23,14 +23,14 @@ export type Told = {
 }
 
 /** Yields the operations of the given functions, in order of invocation. */
-export function* toldBy(history: History, functions: readonly string[]): Generator<Told> {
+export function* operationsNamed(history: History, functions: readonly string[]): Generator<LifeOperation> {
   const { f, functions: names } = history.columns
   const wanted = new Set(functions.map((name) => names.indexOf(name)))
   for (let index = 0; index < history.length; index++)
-    if (isInvocation(history, index) && wanted.has(f[index] as number)) yield told(history, index)
+    if (isInvocation(history, index) && wanted.has(f[index] as number)) yield operationAt(history, index)
 }
 
-function told({ columns }: History, invocation: number): Told {
+function operationAt({ columns }: History, invocation: number): LifeOperation {
   const pair = columns.pair[invocation] as number
   const completion = pair === NO_PAIR ? undefined : pair
   const key = columns.key[invocation] as number
@@ -45,7 +45,8 @@ function told({ columns }: History, invocation: number): Told {
     asked: columns.value[invocation] as Json,
     startNs: columns.time[invocation] as number,
     ...(completion === undefined ? {} : { endNs: columns.time[completion] as number }),
-    outcome: completion === undefined ? 'info' : (OP_TYPES[columns.type[completion] as number] as Told['outcome']),
+    outcome:
+      completion === undefined ? 'info' : (OP_TYPES[columns.type[completion] as number] as LifeOperation['outcome']),
     value: completion === undefined ? null : (columns.value[completion] as Json),
     ...(code === undefined ? {} : { code }),
     ...(node === NO_NAME ? {} : { node: columns.nodes[node] as string }),
@@ -53,12 +54,12 @@ function told({ columns }: History, invocation: number): Told {
 }
 
 /** Names the client of an operation, such as 'process 3 at n1'. */
-export function whoOf({ process, node }: Told): string {
+export function whoOf({ process, node }: LifeOperation): string {
   return `process ${process}${node === undefined ? '' : ` at ${named(node)}`}`
 }
 
 /** Describes the outcome of a send, as the end of a sentence. `done` is the word for success, such as 'confirmed'. */
-export function outcomeWords({ outcome, code, startNs, endNs = startNs }: Told, done: string): string {
+export function outcomeText({ outcome, code, startNs, endNs = startNs }: LifeOperation, done: string): string {
   if (outcome === 'ok') return `${done} after ${duration(endNs - startNs)}`
   if (code === 'UNCONFIRMED') return 'no confirm asked for'
   const why = code === undefined ? '' : ` (${named(code)})`

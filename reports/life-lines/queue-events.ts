@@ -4,12 +4,12 @@
  * pubsub/schema.ts).
  */
 import type { History } from '../../harness/core/history/history.ts'
-import { fieldsOf, listIn, type Told, toldBy } from './operation.ts'
+import { fieldsOf, type LifeOperation, listIn, operationsNamed } from './operation.ts'
 
 /** The delivery of one message to one consumer. */
-export type Handed = {
+export type Delivery = {
   readonly message: number
-  readonly by: Told
+  readonly by: LifeOperation
   /** The position of this delivery among the consumer's deliveries, counted from 1. */
   readonly place: number
   readonly timeNs: number
@@ -19,62 +19,63 @@ export type Handed = {
 
 export type QueueEvents = {
   /** The operation that sent each message, in order of sending. */
-  readonly sent: ReadonlyMap<number, Told>
+  readonly sent: ReadonlyMap<number, LifeOperation>
   /** The deliveries of each message from all queues, ordered by the invocation of their consumers. */
-  readonly handed: ReadonlyMap<number, readonly Handed[]>
-  readonly bound: readonly Told[]
+  readonly deliveries: ReadonlyMap<number, readonly Delivery[]>
+  readonly bound: readonly LifeOperation[]
   /** The consume and drain operations that ended ok. */
-  readonly consumers: readonly Told[]
+  readonly consumers: readonly LifeOperation[]
 }
 
 const QUEUE_FUNCTIONS = ['publish', 'emit', 'subscribe', 'consume', 'drain']
 
 /** Collects everything that a history records about its messages. Values of an unexpected shape are ignored. */
 export function queueEvents(history: History): QueueEvents {
-  const sent = new Map<number, Told>()
-  const bound: Told[] = []
-  const consumers: Told[] = []
-  for (const told of toldBy(history, QUEUE_FUNCTIONS)) {
-    const message = told.f === 'emit' ? fieldsOf(told.asked)['event'] : told.asked
-    if ((told.f === 'publish' || told.f === 'emit') && typeof message === 'number') sent.set(message, told)
-    if (told.outcome !== 'ok') continue
-    if (told.f === 'subscribe') bound.push(told)
-    if (told.f === 'consume' || told.f === 'drain') consumers.push(told)
+  const sent = new Map<number, LifeOperation>()
+  const bound: LifeOperation[] = []
+  const consumers: LifeOperation[] = []
+  for (const operation of operationsNamed(history, QUEUE_FUNCTIONS)) {
+    const message = operation.f === 'emit' ? fieldsOf(operation.asked)['event'] : operation.asked
+    if ((operation.f === 'publish' || operation.f === 'emit') && typeof message === 'number')
+      sent.set(message, operation)
+    if (operation.outcome !== 'ok') continue
+    if (operation.f === 'subscribe') bound.push(operation)
+    if (operation.f === 'consume' || operation.f === 'drain') consumers.push(operation)
   }
-  const handed = new Map<number, Handed[]>()
-  for (const each of consumers.flatMap((by) => handedTo(by, sent))) {
-    const known = handed.get(each.message)
-    if (known === undefined) handed.set(each.message, [each])
+  const deliveries = new Map<number, Delivery[]>()
+  for (const each of consumers.flatMap((by) => deliveriesTo(by, sent))) {
+    const known = deliveries.get(each.message)
+    if (known === undefined) deliveries.set(each.message, [each])
     else known.push(each)
   }
-  return { sent, handed, bound, consumers }
+  return { sent, deliveries, bound, consumers }
 }
 
 /**
  * Reads a consumer's deliveries. The history stores each as [message, redelivered, ms since the invocation,
  * acknowledged].
  */
-function handedTo(by: Told, sent: QueueEvents['sent']): readonly Handed[] {
+function deliveriesTo(by: LifeOperation, sent: QueueEvents['sent']): readonly Delivery[] {
   return listIn(fieldsOf(by.value)['deliveries']).flatMap((delivery, i) => {
     const [message, redelivered, ms, acknowledged] = listIn(delivery)
     if (typeof message !== 'number') return []
     // The milliseconds are rounded, so the time is clamped: no message arrives before it was sent or after its consumer
     // ended.
     const earliestNs = sent.get(message)?.startNs ?? 0
-    const toldNs = by.startNs + (typeof ms === 'number' ? ms : 0) * 1e6
-    const timeNs = Math.min(Math.max(toldNs, earliestNs), by.endNs ?? by.startNs)
+    const reportedNs = by.startNs + (typeof ms === 'number' ? ms : 0) * 1e6
+    const timeNs = Math.min(Math.max(reportedNs, earliestNs), by.endNs ?? by.startNs)
     return [{ message, by, place: i + 1, timeNs, redelivered: redelivered === 1, acknowledged: acknowledged === 1 }]
   })
 }
 
 /** Describes how a consumer ended: it crashed, lost its channel, or stopped normally. */
-export function endWords({ value }: Told): string {
+export function endText({ value }: LifeOperation): string {
   const { ended } = fieldsOf(value)
   if (ended === 'crashed') return 'crashed'
   return ended === 'lost' || ended === 'cancelled' ? 'lost its channel' : 'stopped'
 }
 
 /** Returns 'event' for something that was emitted to an exchange, and 'message' otherwise. */
-export function nounOf(send: Told | undefined): string {
+export function nounOf(send: LifeOperation | undefined): string {
   return send?.f === 'emit' ? 'event' : 'message'
 }

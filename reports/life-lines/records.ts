@@ -7,10 +7,10 @@ import type { History } from '../../harness/core/history/history.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { counted, seconds } from '../format.ts'
 import { fewest, type LifeLine, type LifeStep, type Tone } from './life-line.ts'
-import { fieldsOf, listIn, named, outcomeWords, type Told, toldBy, whoOf } from './operation.ts'
+import { fieldsOf, type LifeOperation, listIn, named, operationsNamed, outcomeText, whoOf } from './operation.ts'
 
 export type Poll = {
-  readonly by: Told
+  readonly by: LifeOperation
   readonly from: number
   readonly next: number
   readonly at: ReadonlyMap<number, number>
@@ -20,21 +20,22 @@ export type Poll = {
 export type LogTimeline = {
   readonly key: string | undefined
   /** The send operation of each record, keyed by the record's value. */
-  readonly sent: ReadonlyMap<number, Told>
+  readonly sent: ReadonlyMap<number, LifeOperation>
   /** The polls that ended ok, in order of invocation. */
   readonly polls: readonly Poll[]
 }
 
 /** `key` names the log. If it is undefined, the operations without a key are used. */
 export function logTimeline(history: History, key: string | undefined): LogTimeline {
-  const sent = new Map<number, Told>()
+  const sent = new Map<number, LifeOperation>()
   const polls: Poll[] = []
-  for (const told of toldBy(history, ['send', 'poll'])) {
-    if (told.key !== key) continue
-    if (told.f === 'send' && typeof told.asked === 'number') sent.set(told.asked, told)
-    const { from, next, records } = fieldsOf(told.value)
-    if (told.f !== 'poll' || told.outcome !== 'ok' || typeof from !== 'number' || typeof next !== 'number') continue
-    polls.push({ by: told, from, next, at: new Map(listIn(records).filter(isRecord)) })
+  for (const operation of operationsNamed(history, ['send', 'poll'])) {
+    if (operation.key !== key) continue
+    if (operation.f === 'send' && typeof operation.asked === 'number') sent.set(operation.asked, operation)
+    const { from, next, records } = fieldsOf(operation.value)
+    if (operation.f !== 'poll' || operation.outcome !== 'ok' || typeof from !== 'number' || typeof next !== 'number')
+      continue
+    polls.push({ by: operation, from, next, at: new Map(listIn(records).filter(isRecord)) })
   }
   return { key, sent, polls }
 }
@@ -47,13 +48,13 @@ function isRecord(record: Json): record is [number, number] {
  * `witness` holds the invocation indexes of the anomaly's operations. Returns undefined if no operation mentions the
  * record.
  */
-export function recordLine(story: LogTimeline, value: number, witness: ReadonlySet<number>): LifeLine | undefined {
-  const send = story.sent.get(value)
+export function recordLine(log: LogTimeline, value: number, witness: ReadonlySet<number>): LifeLine | undefined {
+  const send = log.sent.get(value)
   const acknowledged = listIn(send?.outcome === 'ok' ? send.value : null)[0]
   const places = new Set(typeof acknowledged === 'number' ? [acknowledged] : [])
-  for (const { at } of story.polls) for (const [offset, shown] of at) if (shown === value) places.add(offset)
+  for (const { at } of log.polls) for (const [offset, shown] of at) if (shown === value) places.add(offset)
   const isFailed = send === undefined || send.outcome === 'fail'
-  const polled = pollSteps(story.polls, value, [...places], isFailed, witness)
+  const polled = pollSteps(log.polls, value, [...places], isFailed, witness)
   const steps = [
     ...(send === undefined ? [] : [sentStep(send, acknowledged, isFailed && polled.length > 0)]),
     ...polled,
@@ -65,18 +66,18 @@ export function recordLine(story: LogTimeline, value: number, witness: ReadonlyS
   })
   return {
     subject: `record ${value}`,
-    place: story.key === undefined ? 'the log' : `log ${named(story.key)}`,
+    place: log.key === undefined ? 'the log' : `log ${named(log.key)}`,
     steps: kept,
     ...(left.length === 0 ? {} : { left: `and ${counted(left.length, 'more answer')} of polls` }),
   }
 }
 
-function sentStep(send: Told, offset: Json | undefined, isShown: boolean): LifeStep {
+function sentStep(send: LifeOperation, offset: Json | undefined, isShown: boolean): LifeStep {
   const where = typeof offset === 'number' ? ` at offset ${offset}` : ''
-  const words = `sent by ${whoOf(send)}, ${outcomeWords(send, `acknowledged${where}`)}`
+  const description = `sent by ${whoOf(send)}, ${outcomeText(send, `acknowledged${where}`)}`
   const tone = send.outcome === 'ok' ? 'good' : send.outcome === 'info' || isShown ? 'doubtful' : 'plain'
   const toNs = send.outcome === 'info' ? send.startNs : (send.endNs ?? send.startNs)
-  return { kind: 'sent', tone, operation: send.invocation, fromNs: send.startNs, toNs, words }
+  return { kind: 'sent', tone, operation: send.invocation, fromNs: send.startNs, toNs, description }
 }
 
 /**
@@ -90,17 +91,17 @@ function pollSteps(
   isFailed: boolean,
   witness: ReadonlySet<number>,
 ): readonly LifeStep[] {
-  const answers = new Map<string, { readonly tone: Tone; readonly told: Poll[]; readonly others: Poll[] }>()
+  const answers = new Map<string, { readonly tone: Tone; readonly listed: Poll[]; readonly others: Poll[] }>()
   for (const poll of polls) {
     const answer = answerOf(poll, value, places, isFailed)
     if (answer === undefined) continue
-    const { told, others } = answers.get(answer.words) ?? { told: [], others: [] }
-    answers.set(answer.words, { tone: answer.tone, told, others })
-    const isTold = told.length === 0 || witness.has(poll.by.invocation)
-    ;(isTold ? told : others).push(poll)
+    const { listed, others } = answers.get(answer.description) ?? { listed: [], others: [] }
+    answers.set(answer.description, { tone: answer.tone, listed, others })
+    const isListed = listed.length === 0 || witness.has(poll.by.invocation)
+    ;(isListed ? listed : others).push(poll)
   }
-  return [...answers].flatMap(([words, { tone, told, others }]) =>
-    told.map(({ by, from, next }, i): LifeStep => {
+  return [...answers].flatMap(([description, { tone, listed, others }]) =>
+    listed.map(({ by, from, next }, i): LifeStep => {
       const last = others.at(-1)?.by
       const more =
         i > 0 || last === undefined
@@ -113,7 +114,7 @@ function pollSteps(
         operation,
         fromNs,
         toNs,
-        words: `polled by ${whoOf(by)} (${from} to ${next}): ${words}${more}`,
+        description: `polled by ${whoOf(by)} (${from} to ${next}): ${description}${more}`,
       }
     }),
   )
@@ -128,7 +129,7 @@ function answerOf(
   value: number,
   [home, ...elsewhere]: readonly number[],
   isFailed: boolean,
-): { readonly words: string; readonly tone: Tone } | undefined {
+): { readonly description: string; readonly tone: Tone } | undefined {
   const passes = home !== undefined && from <= home && home < next
   const found = home === undefined ? undefined : at.get(home)
   const also = elsewhere.filter((offset) => at.get(offset) === value)
@@ -141,5 +142,5 @@ function answerOf(
     ...(own.length > 0 ? [`it is at offset ${own.join(' and at ')}`] : []),
   ]
   const tone = (passes && found !== value) || also.length > 0 || isFailed ? 'bad' : 'good'
-  return { words: `${parts.join(', ')}${isFailed ? ', though its send did not succeed' : ''}`, tone }
+  return { description: `${parts.join(', ')}${isFailed ? ', though its send did not succeed' : ''}`, tone }
 }

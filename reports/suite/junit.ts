@@ -4,7 +4,7 @@
  */
 import type { CellResult, SuiteResult, TimedRun } from '../../harness/core/results/suite-result.ts'
 import { attribute, type Case, caseLines, countAttributes } from '../junit.ts'
-import { failureText, firstOf, secondsOf, seedWords, suiteTitle } from './rows.ts'
+import { failureText, firstOf, secondsOf, seedLabel, suiteTitle } from './rows.ts'
 
 /** If a cell has more seeds than this, all seeds with the same result share one test case. */
 const SEEDS_LISTED = 100
@@ -45,7 +45,7 @@ function casesOf({ runs, notRun, drawsSeeds }: CellResult): readonly Case[] {
   const missing = notRun.flatMap(({ why, seeds }) =>
     (isGrouped ? [seeds] : seeds.map((seed) => [seed])).map(
       (group): Case => ({
-        name: seedWords(group),
+        name: seedLabel(group),
         result: 'error',
         type: 'not-run',
         message: `not run: ${why}`,
@@ -59,7 +59,7 @@ function casesOf({ runs, notRun, drawsSeeds }: CellResult): readonly Case[] {
 function caseOf(name: string, runs: readonly TimedRun[]): Case {
   const { status, failure } = runs[0] as TimedRun
   const attributes = { time: secondsOf(runs).toFixed(3) }
-  const seeds = seedWords(runs.map(({ seed }) => seed))
+  const seeds = seedLabel(runs.map(({ seed }) => seed))
   if (failure === undefined) return { name, attributes, result: 'passed', ...(seeds !== name && { text: seeds }) }
   return {
     name,

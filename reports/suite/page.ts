@@ -11,7 +11,7 @@ import { type Content, constantMarkup, html, type Markup, NEWLINE } from '../htm
 import { STYLE } from '../html/style.ts'
 import { type Column, table } from '../html/table.ts'
 import {
-  countWords,
+  countText,
   type FailureRow,
   failureRows,
   failureTitle,
@@ -47,7 +47,7 @@ const NOT_RUN_COLUMNS: readonly Column<ReturnType<typeof notRunRows>[number]>[] 
 const CELL_COLUMNS: readonly Column<CellResult>[] = [
   { head: 'Result', cell: ({ status }) => statusTag(status) },
   { head: 'Cell', isRowHeader: true, cell: ({ name }) => name },
-  { head: 'Runs', cell: (cell) => [countWords([cell]), cell.drawsSeeds && ' (drawn)'] },
+  { head: 'Runs', cell: (cell) => [countText([cell]), cell.drawsSeeds && ' (drawn)'] },
   { head: 'Seeds', cell: seedLinks },
   { head: 'Time', class: 'plain', cell: ({ runs }) => runs.length > 0 && `${secondsOf(runs).toFixed(1)} s` },
 ]
@@ -77,7 +77,7 @@ export function suitePage(result: SuiteResult): string {
 function banner(result: SuiteResult): Markup {
   const { status, cells } = result
   const symbol = html`<span class="symbol" aria-hidden="true">${STATUS_SYMBOL[status]}</span>`
-  const text = html`<h1>${suiteTitle(result)}: ${status}</h1><p>${countWords(cells)} · ${counted(cells.length, 'cell')}</p>`
+  const text = html`<h1>${suiteTitle(result)}: ${status}</h1><p>${countText(cells)} · ${counted(cells.length, 'cell')}</p>`
   return cardFrame({ class: `banner ${TONE[status]}` }, html`<div class="verdict">${symbol}<div>${text}</div></div>`)
 }
 

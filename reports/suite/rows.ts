@@ -70,7 +70,7 @@ export function notRunRows({ cells }: SuiteResult): readonly NotRunRow[] {
   return [...Map.groupBy(all, ({ why }) => why)].map(([why, group]) => ({
     why,
     count: countNotRun(group),
-    runs: group.map(({ name, seeds }) => `${name}, ${seedWords(seeds)}`),
+    runs: group.map(({ name, seeds }) => `${name}, ${seedLabel(seeds)}`),
     line: group[0]?.line ?? 1,
   }))
 }
@@ -79,7 +79,7 @@ function countNotRun(entries: readonly NotRun[]): number {
   return entries.reduce((sum, { seeds }) => sum + Math.max(1, seeds.length), 0)
 }
 
-export function seedWords(seeds: readonly number[]): string {
+export function seedLabel(seeds: readonly number[]): string {
   if (seeds.length <= 1) return seeds.length === 0 ? 'a drawn seed' : `seed ${seeds[0]}`
   const text = seedsText(seeds)
   return text.length <= SEEDS_LENGTH
@@ -88,7 +88,7 @@ export function seedWords(seeds: readonly number[]): string {
 }
 
 export function failureTitle({ cell, seeds, kind, isNew }: FailureRow): string {
-  return `${cell.name}, ${seedWords(seeds)}: ${kind}${isNew ? ' (new)' : ''}`
+  return `${cell.name}, ${seedLabel(seeds)}: ${kind}${isNew ? ' (new)' : ''}`
 }
 
 export function failureText({ cause, witness, repeat }: Failure): string {
@@ -100,16 +100,16 @@ export function suiteTitle({ name, shard }: SuiteResult): string {
 }
 
 /** Counts the runs by status, such as '2 failed, 6 not run, 10 passed'. */
-export function countWords(cells: readonly CellResult[]): string {
+export function countText(cells: readonly CellResult[]): string {
   const runs = cells.flatMap((cell) => cell.runs)
-  const words = STATUSES.flatMap((status) => {
+  const counts = STATUSES.flatMap((status) => {
     const isMissing = status === 'incomplete'
     const number = isMissing
       ? countNotRun(cells.flatMap(({ notRun }) => notRun))
       : runs.filter((run) => run.status === status).length
     return number === 0 ? [] : `${count(number)} ${isMissing ? 'not run' : status}`
   })
-  return words.join(', ') || 'no run'
+  return counts.join(', ') || 'no run'
 }
 
 export function secondsOf(runs: CellResult['runs']): number {
@@ -124,13 +124,13 @@ export function sentenceLists(
   { problems, changes, notes }: SuiteResult,
   most: number,
 ): readonly { readonly title: string; readonly lines: readonly string[] }[] {
-  const compared = changes?.length === 0 ? ['nothing changed'] : (changes ?? []).map(changeWords)
+  const compared = changes?.length === 0 ? ['nothing changed'] : (changes ?? []).map(changeText)
   return Object.entries({ Problems: problems, 'Since the baseline': compared, Notes: notes })
     .filter(([, lines]) => lines.length > 0)
     .map(([title, lines]) => ({ title, lines: firstOf(lines, most) }))
 }
 
-function changeWords({ change, cell, kind }: Change): string {
+function changeText({ change, cell, kind }: Change): string {
   return `${change}: ${cell}${kind === undefined ? '' : ` (${kind})`}`
 }
 

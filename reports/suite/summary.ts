@@ -4,13 +4,13 @@ import { counted } from '../format.ts'
 import { markdownTableLines } from '../text/table.ts'
 import { clipped, visible } from '../visible.ts'
 import {
-  countWords,
+  countText,
   failureRows,
   failureTitle,
   firstOf,
   notRunRows,
   STATUS_SYMBOL,
-  seedWords,
+  seedLabel,
   sentenceLists,
   suiteTitle,
 } from './rows.ts'
@@ -25,7 +25,7 @@ export function suiteSummary(result: SuiteResult): string {
   const failures = failureRows(result)
   const failed = failures.map((row) => [
     `${STATUS_SYMBOL[row.status]} ${row.status}${row.isNew ? ', **new**' : ''}`,
-    plain(`${row.cell.name}, ${seedWords(row.seeds)}`),
+    plain(`${row.cell.name}, ${seedLabel(row.seeds)}`),
     plain(row.cause),
   ])
   const notRun = notRunRows(result).map(({ why, count, runs }) => [
@@ -33,14 +33,10 @@ export function suiteSummary(result: SuiteResult): string {
     firstOf(runs, MOST).map(plain).join('<br>'),
     plain(why),
   ])
-  const all = cells.map((cell) => [
-    `${STATUS_SYMBOL[cell.status]} ${cell.status}`,
-    plain(cell.name),
-    countWords([cell]),
-  ])
+  const all = cells.map((cell) => [`${STATUS_SYMBOL[cell.status]} ${cell.status}`, plain(cell.name), countText([cell])])
   const blocks = [
     `## ${STATUS_SYMBOL[status]} ${plain(suiteTitle(result))}: ${status}`,
-    countWords(cells),
+    countText(cells),
     table(['Result', 'Runs', 'Cause'], [...failed, ...notRun]),
     ...sentenceLists(result, MOST).map(
       ({ title, lines }) => `### ${title}\n\n${lines.map((line) => `- ${plain(line)}`).join('\n')}`,

@@ -2,7 +2,7 @@
 import type { SuiteResult } from '../../harness/core/results/suite-result.ts'
 import { counted, wrapped } from '../format.ts'
 import {
-  countWords,
+  countText,
   failureRows,
   failureTitle,
   firstOf,
@@ -27,7 +27,7 @@ export function suiteText(result: SuiteResult, pagePath: string): string {
     ...firstOf(failures, MOST),
     ...firstOf(notRun, MOST),
     ...sentenceLists(result, MOST).map(({ title, lines }) => block(title, lines)),
-    block(`${STATUS_SYMBOL[status]} ${status.toUpperCase()}  ${suiteTitle(result)}: ${countWords(cells)}`, [
+    block(`${STATUS_SYMBOL[status]} ${status.toUpperCase()}  ${suiteTitle(result)}: ${countText(cells)}`, [
       `report  ${pagePath}`,
     ]),
   ]

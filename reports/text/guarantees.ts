@@ -34,21 +34,21 @@ const PROOFS_SHOWN = 6
 const FACT_LINES = 34
 const WIDTH = 80
 
-export function guaranteesText(plan: ScriptPlan, plays: readonly Tries[], colour: boolean): string {
-  return formText(formOf(plan, plays), colour)
+export function guaranteesText(plan: ScriptPlan, attempts: readonly Tries[], colour: boolean): string {
+  return formText(formOf(plan, attempts), colour)
 }
 
 /** Summarizes a form from its attempts, all of whose tries were kept. */
-export function formOf(plan: ScriptPlan, plays: readonly Tries[]): FormAttempts {
-  const last = plays.flatMap((attempts) => attempts.at(-1) ?? [])
+export function formOf(plan: ScriptPlan, attempts: readonly Tries[]): FormAttempts {
+  const last = attempts.flatMap((tries) => tries.at(-1) ?? [])
   return {
     plan,
-    results: plays.flatMap((attempts) => {
-      const record = attempts.at(-1)?.record
+    results: attempts.flatMap((tries) => {
+      const record = tries.at(-1)?.record
       if (record === undefined) return []
       const { outcome, verdict, timings } = record
       const seconds = (timings.startMs + timings.scriptMs + timings.evidenceMs) / 1000
-      return [{ outcome, verdict, tries: attempts.length, seconds }]
+      return [{ outcome, verdict, tries: tries.length, seconds }]
     }),
     shown: last.find(({ record }) => record.verdict !== 'valid') ?? last.at(-1),
   }
@@ -59,14 +59,14 @@ export function formsTable(forms: readonly FormAttempts[], colour: boolean): str
   const width = Math.max(...forms.map(({ plan }) => nameOf(plan).length))
   return forms
     .map(({ plan, results }) => {
-      const { plays, held, violated, reached, medianSeconds } = countsOf(results)
-      const [code, symbol] = violated > 0 ? ['1;31', '✗'] : held === plays ? ['1;32', '✓'] : ['1;33', '?']
+      const { plays: total, held, violated, reached, medianSeconds } = countsOf(results)
+      const [code, symbol] = violated > 0 ? ['1;31', '✗'] : held === total ? ['1;32', '✓'] : ['1;33', '?']
       const outcome =
         violated > 0
-          ? `violated ${violated}/${plays}`
-          : reached < plays
-            ? `reached ${reached}/${plays}`
-            : `held ${held}/${plays}`
+          ? `violated ${violated}/${total}`
+          : reached < total
+            ? `reached ${reached}/${total}`
+            : `held ${held}/${total}`
       const head = `${painted(colour, code, `${symbol} ${outcome}`)}${' '.repeat(Math.max(1, 20 - outcome.length))}`
       return `${head}${nameOf(plan).padEnd(width)}  ${medianSeconds.toFixed(1)} s\n`
     })
@@ -106,6 +106,7 @@ export function formText(
 }
 
 export type AttemptCounts = {
+  /** The number of attempts. The name is part of the output of `--json`. */
   readonly plays: number
   readonly reached: number
   /** The number of attempts that reached the situation on their first try. */

@@ -19,7 +19,7 @@ export type ReplayRecord = {
   readonly parting?: { readonly event: number; readonly words: readonly string[] }
 }
 
-const WORDS_SHOWN = 12
+const LINES_SHOWN = 12
 
 export function replayText(record: ReplayRecord): string {
   const { sameEvents, sameHistory, sameVerdict, verdict, eventHash, storedEventHash, events, parting } = record
@@ -37,7 +37,7 @@ export function replayText(record: ReplayRecord): string {
 }
 
 function partingLines({ event, words }: NonNullable<ReplayRecord['parting']>): readonly string[] {
-  const shown = words.slice(0, WORDS_SHOWN).map((text) => `    ${clipped(visibleLine(text), 240)}`)
+  const shown = words.slice(0, LINES_SHOWN).map((text) => `    ${clipped(visibleLine(text), 240)}`)
   const more = words.length - shown.length
   return [
     `  the first difference is event ${count(event)}${words.length === 0 ? ', which has no description' : ', which now is'}`,

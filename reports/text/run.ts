@@ -18,12 +18,12 @@ import { livenessRow } from '../liveness-sentences.ts'
 import {
   againCommand,
   anomaliesOf,
-  expectationWords,
+  expectationText,
   outcomeOf,
-  outcomeWords,
+  outcomeText,
   reasonsOf,
   runFacts,
-  stoppedWords,
+  stoppedLines,
   VERDICT_SYMBOL,
 } from '../run-sentences.ts'
 import { clipped, visibleLine } from '../visible.ts'
@@ -90,7 +90,7 @@ function verboseLines(
     ...(diagnosis === undefined ? figureLines(record, paint) : []),
     ...leadershipRows(record).flatMap(({ label, text }) => rows(label, text, paint)),
     ...livenessLines(record, paint),
-    ...stoppedWords(record).flatMap((text) => rows('stopped', text, paint)),
+    ...stoppedLines(record).flatMap((text) => rows('stopped', text, paint)),
   ]
 }
 
@@ -127,7 +127,7 @@ function rows(label: string, text: string, paint: Paint, length = 320): readonly
 }
 
 function headline(record: RunRecord, diagnosis: Diagnosis | undefined, paint: Paint): readonly string[] {
-  const expected = expectationWords(record)
+  const expected = expectationText(record)
   const word = `${VERDICT_SYMBOL[record.verdict]} ${record.verdict.toUpperCase()}`
   const facts = line([...runFacts(record), ...chosenSettings(record.scenario)].join(' · '))
   const met = record.expectationMet ? 'as expected' : `but expected ${line(expected ?? '')}`
@@ -176,13 +176,13 @@ function reasonLines(record: RunRecord, paint: Paint): string[] {
 
 function figureLines(record: RunRecord, paint: Paint): string[] {
   const { all, byFunction } = record.counts
-  const perFunction = Object.entries(byFunction).map(([f, counts]) => `${f} ${total(counts)} (${outcomeWords(counts)})`)
+  const perFunction = Object.entries(byFunction).map(([f, counts]) => `${f} ${total(counts)} (${outcomeText(counts)})`)
   const applied = record.results.filter(({ verdict }) => verdict !== 'not-applicable')
   const faults = faultTotals(record)
   const changes = record.leaderChanges
   return [
     row('checked', line(applied.map(({ checker, verdict }) => `${checker} ${verdict}`).join(', ') || 'nothing'), paint),
-    row('operations', `${total(all)} in ${seconds(record.durationNs, 1)}: ${outcomeWords(all)}`, paint),
+    row('operations', `${total(all)} in ${seconds(record.durationNs, 1)}: ${outcomeText(all)}`, paint),
     ...(perFunction.length < 2 ? [] : rows('', perFunction.join(', '), paint, 160)),
     ...(faults.length === 0 ? [row('faults', 'none were asked for', paint)] : faultLines(record, paint)),
     ...servedLines(record, paint),
@@ -193,9 +193,9 @@ function figureLines(record: RunRecord, paint: Paint): string[] {
 
 /** An invalid run shows its liveness row only if the system did not recover by itself. */
 function livenessLines(record: RunRecord, paint: Paint): readonly string[] {
-  const told = livenessRow(record)
-  if (told === undefined || (record.verdict === 'invalid' && told.came === 'by itself')) return []
-  return rows('liveness', told.words, paint)
+  const liveness = livenessRow(record)
+  if (liveness === undefined || (record.verdict === 'invalid' && liveness.came === 'by itself')) return []
+  return rows('liveness', liveness.description, paint)
 }
 
 /** Lists the availability under each kind of fault, and the errors that clients received. */

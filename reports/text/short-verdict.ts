@@ -13,7 +13,7 @@ import type { Row } from '../labelled-rows.ts'
 import { leadershipRows } from '../leadership-sentences.ts'
 import { livenessRow } from '../liveness-sentences.ts'
 import { operationLabel, operationsOf } from '../operation-view.ts'
-import { outcomeWords, reasonsOf, stoppedWords } from '../run-sentences.ts'
+import { outcomeText, reasonsOf, stoppedLines } from '../run-sentences.ts'
 import { hints } from './hints.ts'
 
 /** If a run has more kinds of fault than this, only their totals are shown. */
@@ -24,16 +24,16 @@ const MOST_OPERATIONS = 3
 export function shortRows(record: RunRecord, history: History, diagnosis: Diagnosis | undefined): readonly Row[] {
   const liveness = livenessRow(record)
   // A recheck that agrees may be dropped to make room for the cause, unless the user asked for re-runs with --confirm.
-  const { twin = [], reruns } = record.confirmation ?? {}
-  const isRoutine = reruns === undefined && twin.every(({ opinion }) => opinion === 'agrees')
+  const { twin: rechecks = [], reruns } = record.confirmation ?? {}
+  const isRoutine = reruns === undefined && rechecks.every(({ opinion }) => opinion === 'agrees')
   const reasons = reasonsOf(record).join('; ')
   const rows: readonly Row[] = [
     ...(diagnosis === undefined ? [] : brokenRows(record, history, diagnosis)),
     { label: record.verdict === 'unknown' ? 'why' : 'note', text: reasons },
     ...confirmationRows(record).map(([label, text]) => ({ label, text, isOptional: isRoutine })),
     ...(diagnosis === undefined ? figureRows(record) : []),
-    { label: 'liveness', text: liveness?.words ?? '', isOptional: liveness?.came === 'by itself' },
-    ...stoppedWords(record).map((text) => ({ label: 'stopped', text })),
+    { label: 'liveness', text: liveness?.description ?? '', isOptional: liveness?.came === 'by itself' },
+    ...stoppedLines(record).map((text) => ({ label: 'stopped', text })),
     ...hints(record).map((text) => ({ label: 'hint', text, isOptional: diagnosis !== undefined })),
   ]
   return rows.filter(({ text }) => text !== '')
@@ -73,10 +73,10 @@ function figureRows(record: RunRecord): readonly Row[] {
     { label: 'isolation', text: levelSentences(record).join(' ') },
     {
       label: 'operations',
-      text: `${count(all.ok + all.fail + all.info)} in ${seconds(durationNs, 1)}: ${outcomeWords(all)}`,
+      text: `${count(all.ok + all.fail + all.info)} in ${seconds(durationNs, 1)}: ${outcomeText(all)}`,
     },
     ...leadership,
-    { label: 'faults', text: faultWords(record) },
+    { label: 'faults', text: faultText(record) },
     { label: 'errors', text: errorRow(record) ?? '', isOptional: true },
     {
       label: 'leader',
@@ -87,7 +87,7 @@ function figureRows(record: RunRecord): readonly Row[] {
   ]
 }
 
-function faultWords(record: RunRecord): string {
+function faultText(record: RunRecord): string {
   const kinds = faultTotals(record)
   if (kinds.length <= MOST_KINDS) return kinds.join(', ') || 'none were asked for'
   const inForce = faultViews(record).filter(({ state }) => state === 'in force').length

@@ -113,7 +113,7 @@ function lifeRows({ lines, more }: LifeLines): readonly string[] {
   return [
     ...shown.flatMap(({ line, steps }) => [
       `${line.subject}${line.place === undefined ? '' : ` of ${line.place}`}:`,
-      ...steps.map(({ fromNs, words }) => `  ${seconds(fromNs).padStart(width)}  ${words}`),
+      ...steps.map(({ fromNs, description }) => `  ${seconds(fromNs).padStart(width)}  ${description}`),
     ]),
     ...(more === 0 ? [] : [`and ${counted(more, 'more message')}, see the report`]),
   ]

@@ -14,8 +14,8 @@ const KILL: FaultAvailability = {
   recoveryNs: [2e8, 1e8],
 }
 
-describe('availability under faults', () => {
-  it('is one line a kind: shares over all its faults, the longest gap, the slowest client', () => {
+describe('the rows on availability under faults', () => {
+  it('give each kind of fault one line, with its success rates, longest outage and slowest recovery', () => {
     const second = { ...KILL, fault: 1, byFunction: { read: { ok: 100, all: 100 } }, longestGapNs: 1.3e9 }
     const cut = { ...KILL, fault: 2, type: 'partition', byFunction: { read: { ok: 7, all: 7 } }, recoveryNs: [] }
     expect(availabilityRows(record({ availability: [KILL, second, cut] }))).toEqual([
@@ -24,7 +24,7 @@ describe('availability under faults', () => {
     ])
   })
 
-  it('says when clients did not come back, when nothing was asked, and nothing of runs without faults', () => {
+  it('mention clients that never recovered and faults without operations, and are empty for a run without faults', () => {
     const away = { ...KILL, byFunction: {}, recoveryNs: [1e8, null] }
     expect(availabilityRows(record({ availability: [away] }))).toEqual([
       'kill: no operations; longest outage 300 ms; clients back within 100 ms; 1 client never recovered',
@@ -32,13 +32,13 @@ describe('availability under faults', () => {
     expect(availabilityRows(record({}))).toEqual([])
   })
 
-  it('never calls less than all 100%', () => {
+  it('never round a success rate up to 100%', () => {
     const almost = { ...KILL, byFunction: { read: { ok: 99_999, all: 100_000 } } }
     expect(availabilityRows(record({ availability: [almost] }))[0]).toContain('read 99% ok')
   })
 })
 
-it('tells the errors of a run in one line, with the first example', () => {
+it('the errors of a run are summarized in one line, with an example of the most frequent class', () => {
   const errors = ['A', 'B', 'C', 'D', 'E'].map((code, i) => {
     return { code, type: 'info' as const, count: 9 - i, example: { op: 1, f: 'read', message: `of ${code}` } }
   })

@@ -7,12 +7,12 @@ import { invalidRun } from '../support/sample-run.ts'
 const FILES = ['scenario.json', 'history.jsonl', 'record.json', 'nodes/n1/server.log', 'nodes/n2/server.log']
 
 describe('the README of a bundle', () => {
-  it('says of the invalid sample run what the golden file says', () => {
+  it('matches the golden file for the invalid sample run', () => {
     const { record, history } = invalidRun()
     expectGolden('bundle-readme.txt', runReadme(record, history, 'ordeal run .', FILES))
   })
 
-  it('has no control character of the run', () => {
+  it('contains none of the control characters in the data of the run', () => {
     const { record, history } = hostileRun()
     const text = runReadme(record, history, 'ordeal run .', FILES)
     // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what must not be there

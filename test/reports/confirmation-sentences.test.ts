@@ -7,7 +7,7 @@ import { textReport } from '../../reports/text/run.ts'
 import { invalidRun, validRun } from '../support/sample-run.ts'
 
 const RUN = invalidRun()
-/** With one anomaly, so that what is said stays short. */
+/** This record has only one anomaly, which keeps the expected sentences short. */
 const RECORD: RunRecord = {
   ...RUN.record,
   results: RUN.record.results
@@ -24,7 +24,7 @@ const opinion = (about: Partial<Recheck>): Recheck => ({
 })
 const rerun = (about: Partial<Rerun>): Rerun => ({ verdict: 'invalid', same: true, ...about })
 
-describe('what confirms an invalid run, in words', () => {
+describe('the confirmation rows of an invalid run', () => {
   it.each<readonly [readonly Recheck[], string]>([
     [[opinion({ op: 1234 })], 'an independent checker finds no valid order for key k1 either, up to op 1\u202f234'],
     [
@@ -45,7 +45,7 @@ describe('what confirms an invalid run, in words', () => {
       'an independent checker does NOT find all of it in key k1: one of the two is wrong, please report it; an independent checker finds the same in key k2',
     ],
     [[], 'there is no independent checker for linearizability'],
-  ])('of the twin: %j', (twin, words) => {
+  ])('describe the rechecks %j', (twin, words) => {
     expect(rows({ twin })).toEqual([['recheck', words]])
   })
 
@@ -64,16 +64,16 @@ describe('what confirms an invalid run, in words', () => {
       [rerun({ same: false, sameHistory: false })],
       '0 of 1, same anomaly (stale-read), but NOT the same history: a simulated run must repeat, please report it',
     ],
-  ])('of further runs: %j', (reruns, words) => {
+  ])('describe the re-runs %j', (reruns, words) => {
     expect(rows({ twin: [opinion({})], reruns })[1]).toEqual(['re-runs', words])
   })
 
-  it('is nothing for a run that is not invalid, or was not asked about', () => {
+  it('are empty if the run is not invalid or has no confirmation', () => {
     expect(rows({ twin: [] }, validRun().record)).toEqual([])
     expect(confirmationRows(RECORD)).toEqual([])
   })
 
-  it('is in the reports, on a terminal in the place of the hint that it exists', () => {
+  it('appear in the text and HTML reports, and replace the hint about --confirm on the terminal', () => {
     const options = { colour: false, bundlePath: 'runs/x.tar.gz' }
     const before = textReport(RECORD, RUN.history, options)
     expect(before).toContain('--confirm 3')

@@ -9,7 +9,7 @@ async function whyOf(command: string): Promise<string> {
   return /^ {2}why +(.*(\n {3,}.*)*)/m.exec(stdout)?.[1]?.replaceAll(/\s+/g, ' ') ?? ''
 }
 
-describe('the Why of a report', () => {
+describe('the explanation of the cause in a report', () => {
   it('names the fault, the consumer and the setting behind a lost message', () => {
     const { record, history } = lostMessageRun()
     const scenario = { ...record.scenario, system: 'rabbitmq', settings: { ack: 'auto' } }
@@ -18,7 +18,7 @@ describe('the Why of a report', () => {
     )
   })
 
-  it('names the log entry on real nodes', () => {
+  it('names the overwritten log entry, using the final logs of real nodes', () => {
     const { record, history } = invalidRun()
     const logs = [{ node: 'n1', term: 2, commit: 9, lastIndex: 9, snapshotIndex: 0, overwritten: 1, entries: [] }]
     const writes = [{ write: 'r/r9=951', entry: { term: 1, index: 7 }, keptBy: [], overwrittenBy: ['n1'] }]
@@ -27,7 +27,7 @@ describe('the Why of a report', () => {
     )
   })
 
-  it('names the fault that stopped a node, among hundreds, if the node forgot something', async () => {
+  it('picks the fault that stopped a node out of hundreds, if the node lost its vote in the restart', async () => {
     expect(await whyOf('explore --bug forget-vote-on-restart --first-seed 2 --seeds 1 --workers 1')).toMatch(
       /^The disk of [^.]*n4[^A]* s\. n4 restarted without its vote/,
     )

@@ -18,7 +18,7 @@ const rowsOf = (faults: readonly FaultSummary[], kinds: readonly string[] = []) 
 }
 
 describe('faultRows', () => {
-  it('counts each kind, those asked for first, whether they came or not', () => {
+  it('counts the faults of each kind, and lists the requested kinds first even if they never occurred', () => {
     const faults = [
       fault(0, 'kill', 'verified', [{ n1: 'dead' }]),
       fault(1, 'kill', 'impugned', [{ n1: 'running, pid 7' }]),
@@ -40,12 +40,12 @@ describe('faultRows', () => {
     [[[{ wrong: [] }]], 'as asked'],
     [['taken'], 'taken'],
     [[null], 'as asked'],
-  ])('says of %j: %s', (details, measured) => {
+  ])('summarizes the measurements %j as %s', (details, measured) => {
     const [row] = rowsOf(details.map((detail, i) => fault(i, 'any', 'verified', detail)))
     expect(row?.measured).toBe(measured)
   })
 
-  it('takes the names of attached containers for places, too', () => {
+  it('treats the names of attached containers as nodes, not as names of measured figures', () => {
     const attached = { containers: ['shop-kv-1', 'shop-kv-2'] }
     const detail = [{ 'shop-kv-1 -> shop-kv-2': { delayMs: 98 }, 'shop-kv-2': { delayMs: 99 } }]
     const scenario = { ...record.scenario, attached, nemeses: [] }
@@ -53,7 +53,7 @@ describe('faultRows', () => {
     expect(row?.measured).toBe('delayMs 98')
   })
 
-  it('says why, of a kind that was never in force', () => {
+  it('gives the reason why a kind of fault was never in force', () => {
     const [row] = rowsOf([
       fault(0, 'kill', 'skipped', 'no leader was known'),
       fault(1, 'kill', 'skipped', 'no leader was known'),

@@ -6,8 +6,8 @@ import { validRun } from '../support/sample-run.ts'
 const { record } = validRun()
 const faults = faultViews(record)
 
-describe('faults', () => {
-  it('count as in force only when measured to be', () => {
+describe('faults in a report', () => {
+  it('count as in force only if a measurement confirmed them', () => {
     expect(faults.map(({ state }) => state)).toEqual([
       'in force',
       'in force',
@@ -19,14 +19,14 @@ describe('faults', () => {
     ])
   })
 
-  it('are counted by kind, with those that did not take hold', () => {
+  it('are totalled by kind, including those that were skipped or not confirmed', () => {
     expect(faultTotals(record)).toEqual([
       'kill 2 of 3 in force (1 skipped)',
       'partition 3 of 4 in force (1 not confirmed)',
     ])
   })
 
-  it('that were asked for and never planned are not forgotten', () => {
+  it('are listed with a count of zero if their kind was requested but never planned', () => {
     expect(faultTotals({ ...record, faults: [] })).toEqual(['kill 0 in force', 'partition 0 in force'])
   })
 
@@ -40,7 +40,7 @@ describe('faults', () => {
     expect(actingBetween(faults, fromS * SECOND, toS * SECOND).map(({ label }) => label)).toEqual(expected)
   })
 
-  it('that took long to apply are told of from when their time had come', () => {
+  it('that took long to apply are shown as starting from the time when they were due', () => {
     expect(begunFaults(faults)).toEqual([])
     const [first] = record.faults
     if (first === undefined) throw new Error('the sample has faults')
@@ -49,7 +49,7 @@ describe('faults', () => {
     expect(begunFaults(slow)).toMatchObject([{ state: 'starting', startNs: 2 * SECOND, endNs: 8 * SECOND }])
   })
 
-  it('never healed act until the run ends', () => {
+  it('that were never healed last until the end of the run', () => {
     const [first] = record.faults
     if (first === undefined) throw new Error('the sample has faults')
     const { healed: _, ...phases } = first.phases

@@ -27,23 +27,23 @@ function found(clients: readonly Anomaly[], nodes: readonly Anomaly[], violatedK
 }
 
 describe('the findings of a run', () => {
-  it('are one for a kind on many keys, which has what was seen inside the nodes', () => {
+  it('merge the same anomaly on many keys into one finding, and attach the anomalies seen inside the nodes', () => {
     const stale = ['k1', 'k2', 'k3'].map((key) => anomaly('stale-read', key))
     expect(found(stale, [inside('states-differ'), inside('leader-lacks-committed-entry')])).toEqual([
       ['stale-read k1', 2, 3, ['leader-lacks-committed-entry', 'states-differ']],
     ])
   })
 
-  it('count all keys, also those that the checker does not list', () => {
+  it('count all violated keys, including those that the checker does not list', () => {
     expect(found([anomaly('stale-read', 'k1')], [], 85)).toEqual([['stale-read k1', 0, 85, []]])
   })
 
-  it('are one for each kind, the worst first', () => {
+  it('keep different kinds of anomaly apart, with the most severe first', () => {
     const kinds = [anomaly('stale-read', 'k1'), anomaly('lost-write', 'k2')]
     expect(found(kinds, []).map(([lead]) => lead)).toEqual(['lost-write k2', 'stale-read k1'])
   })
 
-  it('are one for anomalies of different kinds that concern the same write', () => {
+  it('merge anomalies of different kinds that concern the same write', () => {
     const kinds = [
       { ...anomaly('inconsistent-offsets', 'k1'), ops: [4, 9] },
       { ...anomaly('lost-write', 'k1'), ops: [4, 7] },
@@ -55,12 +55,15 @@ describe('the findings of a run', () => {
     ['lost', { 'lost middle': 116, 'lost postfix': 1 }],
     ['lost-write', { lost: 117 }],
     ['duplicate', { anomalies: { duplicate: 117 } }],
-  ])('count every %s message, also those that the checker does not list', (name, stats) => {
-    const results = [{ checker: 'any', verdict: 'invalid' as const, anomalies: [anomaly(name, 'k0')], stats }]
-    expect(findingsOf({ ...invalidRun().record, results })).toMatchObject([{ total: 117 }])
-  })
+  ])(
+    'take the total of %s anomalies from the statistics, including those that the checker does not list',
+    (name, stats) => {
+      const results = [{ checker: 'any', verdict: 'invalid' as const, anomalies: [anomaly(name, 'k0')], stats }]
+      expect(findingsOf({ ...invalidRun().record, results })).toMatchObject([{ total: 117 }])
+    },
+  )
 
-  it('begin with what a monitor saw nearest to the cause, where clients saw nothing', () => {
+  it('lead with the anomaly inside the nodes that is closest to the cause, if clients saw none', () => {
     expect(found([], [inside('states-differ'), inside('leader-lacks-committed-entry')])).toEqual([
       ['leader-lacks-committed-entry ', 0, 1, ['states-differ']],
     ])

@@ -3,7 +3,7 @@ import type { Json } from '../../harness/core/json.ts'
 import { count, duration, listed, value } from '../../reports/format.ts'
 import { clipped, visible, visibleLine } from '../../reports/visible.ts'
 
-describe('values on one line', () => {
+describe('formatting a value on one line', () => {
   it.each<[Json, number, string]>([
     [null, 60, 'null'],
     [[12, 7], 60, '[12, 7]'],
@@ -12,7 +12,7 @@ describe('values on one line', () => {
     [[1, 2, 3, 4, 5, 6], 8, '[1, 2, …'],
     [[], 60, '[]'],
     ['x'.repeat(99), 10, '"xxxxxxxx…'],
-  ])('%j in %i characters', (json, length, expected) => {
+  ])('prints %j within %i characters', (json, length, expected) => {
     expect(value(json, length)).toBe(expected)
   })
 
@@ -31,14 +31,14 @@ describe('values on one line', () => {
   })
 })
 
-describe('numbers', () => {
+describe('formatting numbers and lists', () => {
   it.each([
     [0, '0 ns'],
     [1500, '1.5 µs'],
     [2_500_000, '2.5 ms'],
     [150_000_000, '150 ms'],
     [60e9, '60.0 s'],
-  ])('%i ns is %s', (lengthNs, expected) => {
+  ])('prints a duration of %i ns as %s', (lengthNs, expected) => {
     expect(duration(lengthNs)).toBe(expected)
   })
 
@@ -46,7 +46,7 @@ describe('numbers', () => {
     [999, '999'],
     [1000, '1\u202f000'],
     [1234567, '1\u202f234\u202f567'],
-  ])('%i has its thousands apart', (number, expected) => {
+  ])('separates the thousands of %i with a narrow space', (number, expected) => {
     expect(count(number)).toBe(expected)
   })
 
@@ -54,12 +54,12 @@ describe('numbers', () => {
     [[], ''],
     [['a'], 'a'],
     [['a', 'b', 'c'], 'a, b and c'],
-  ])('lists %j', (items, expected) => {
+  ])('joins the items %j with commas and a final "and"', (items, expected) => {
     expect(listed(items)).toBe(expected)
   })
 })
 
-describe('dangerous characters', () => {
+describe('making text safe to print', () => {
   it.each([
     ['\u001b[2J', '\\u001b[2J'],
     ['\u202eabc', '\\u202eabc'],
@@ -67,11 +67,11 @@ describe('dangerous characters', () => {
     ['\ud800 alone', '\\ud800 alone'],
     ['\udc00', '\\udc00'],
     ['𝄞 stays, as do é, tab\t and\n', '𝄞 stays, as do é, tab\t and\n'],
-  ])('%j is shown as %j', (text, expected) => {
+  ])('shows %j as %j', (text, expected) => {
     expect(visible(text)).toBe(expected)
   })
 
-  it('keeps a line a line', () => {
+  it('escapes tabs and newlines, so that the text stays on one line', () => {
     expect(visibleLine('a\tb\nc')).toBe('a\\tb\\nc')
   })
 

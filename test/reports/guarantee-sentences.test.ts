@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
 import { CHECKERS } from '../../checkers/index.ts'
-import { guaranteeWords } from '../../reports/guarantee-sentences.ts'
+import { guaranteeText } from '../../reports/guarantee-sentences.ts'
 import { distinctAnomalies } from '../../reports/run-sentences.ts'
 import { invalidRun } from '../support/sample-run.ts'
 
 const RESULT = { checker: 'x', verdict: 'valid', anomalies: [], stats: {} } as const
 
-describe('what a verdict means', () => {
+describe('the sentence that explains a verdict', () => {
   it.each([
     [{ ...RESULT, checker: 'election-safety' }, 'Held in this run: a term has at most one leader.'],
     [RESULT, 'No violation was found.'],
@@ -22,17 +22,17 @@ describe('what a verdict means', () => {
       'Broken (lost). What must hold: a restarted node remembers its term, its vote and the entries that it acknowledged.',
     ],
     [{ ...RESULT, checker: 'constructor' }, 'No violation was found.'],
-  ])('of %j', (result, words) => {
-    expect(guaranteeWords(result)).toBe(words)
+  ])('is correct for the result %j', (result, words) => {
+    expect(guaranteeText(result)).toBe(words)
   })
 
-  it('is there for every checker, in words of its own or those of its verdict', () => {
-    for (const { name } of CHECKERS) expect(guaranteeWords({ ...RESULT, checker: name })).not.toBe('')
+  it('is not empty for any checker', () => {
+    for (const { name } of CHECKERS) expect(guaranteeText({ ...RESULT, checker: name })).not.toBe('')
   })
 })
 
-describe('anomalies', () => {
-  it('that two checkers found in the same operations are one, told as what clients saw', () => {
+describe('distinctAnomalies', () => {
+  it('merges an anomaly that two checkers found in the same operations, and keeps the version that clients saw', () => {
     const { record } = invalidRun()
     const [result] = record.results
     if (result === undefined) throw new Error('the sample has results')

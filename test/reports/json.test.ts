@@ -12,7 +12,7 @@ describe('record.json', () => {
     expect(JSON.parse(jsonReport(record))).toEqual(record)
   })
 
-  it('has the same bytes whatever the order in which the record was put together', () => {
+  it('has the same bytes regardless of the order of the fields in the record', () => {
     const { record } = invalidRun()
     const reversed = Object.fromEntries(Object.entries(record).reverse()) as typeof record
     const byFunction = Object.fromEntries(Object.entries(record.counts.byFunction).reverse())

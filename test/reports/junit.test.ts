@@ -6,7 +6,7 @@ import { emptyRun, invalidRun, unknownRun, validRun } from '../support/sample-ru
 import type { XmlElement } from '../support/well-formed-xml.ts'
 import { elements, parseXml } from '../support/well-formed-xml.ts'
 
-/** Name of each case with what it came to. */
+/** Maps the name of each JUnit test case to its result. */
 function cases(record: RunRecord): Record<string, string> {
   return Object.fromEntries(
     elements(parseXml(junitReport(record)), 'testcase').map(({ attributes, children }) => [
@@ -55,7 +55,7 @@ describe('junit.xml', () => {
       expecting(unknown, false),
       { linearizable: 'error', stats: 'passed', 'queue-order': 'skipped', expectation: 'failure' },
     ],
-  ])('of %s has the right cases', (_, record, expected) => {
+  ])('of %s has the expected test cases and results', (_, record, expected) => {
     expect(cases(record)).toEqual(expected)
   })
 
@@ -65,7 +65,7 @@ describe('junit.xml', () => {
     ['unknown', unknown],
     ['empty', emptyRun().record],
     ['hostile', hostileRun().record],
-  ])('of the %s run counts its own cases', (_, record) => {
+  ])('of the %s run has totals that match its test cases', (_, record) => {
     const root = parseXml(junitReport(record))
     const suite = elements(root, 'testsuite')[0] as XmlElement
     for (const { attributes } of [root, suite]) {
@@ -79,7 +79,7 @@ describe('junit.xml', () => {
     expect(suite.attributes['name']).toContain(record.scenario.name.slice(0, 20))
   })
 
-  it('has other names for every other run of a job, whatever differs', () => {
+  it('gives different class and suite names to runs that differ in any option', () => {
     const { scenario } = valid
     const others = [
       { system: 'kafka' },
@@ -97,14 +97,14 @@ describe('junit.xml', () => {
     const classes = [{}, ...others].map((other) => {
       const root = parseXml(junitReport({ ...valid, scenario: { ...scenario, ...other } }))
       const [first] = elements(root, 'testcase')
-      // Jenkins: the package ends at the last dot.
+      // Jenkins treats everything before the last dot as the package, so there must be exactly one dot.
       expect(first?.attributes['classname']).toMatch(/^[\w-]+\.[^.]+$/)
       return `${first?.attributes['classname']} ${elements(root, 'testsuite')[0]?.attributes['name']}`
     })
     expect(new Set(classes).size).toBe(classes.length)
   })
 
-  it('names no setting that is a default', () => {
+  it('leaves default settings out of the suite name', () => {
     const settings = { reads: 'linearizable', 'pre-vote': 'off' }
     const scenario = { ...valid.scenario, system: 'raft-kv', settings }
     const [suite] = elements(parseXml(junitReport({ ...valid, scenario })), 'testsuite')
@@ -112,24 +112,24 @@ describe('junit.xml', () => {
     expect(suite?.attributes['name']).not.toContain('reads')
   })
 
-  it('gives the reason of a skip as its text, which GitLab shows', () => {
+  it('puts the reason for a skip into the text of the element, which is what GitLab shows', () => {
     const [skipped] = elements(parseXml(junitReport(valid)), 'skipped')
     expect(skipped?.text).toBe(valid.results.find(({ verdict }) => verdict === 'not-applicable')?.reason)
   })
 
-  it('gives each failure the sentence and the command that replays it', () => {
+  it('includes the sentence of the anomaly and the replay command in a failure', () => {
     const [failure] = elements(parseXml(junitReport(invalid)), 'failure')
     expect(failure?.attributes['type']).toBe('stale-read')
     expect(failure?.attributes['message']).toContain('Process 902 read 701 of key r7')
     expect(failure?.text).toContain(`Replay: ${invalid.replay}`)
   })
 
-  it('says what was wrong with an expected run, though it passes', () => {
+  it('still describes the anomaly when an invalid run passes because it was expected', () => {
     const [out] = elements(parseXml(junitReport(expecting(invalid, true))), 'system-out')
     expect(out?.text).toContain('within what was expected (invalid:stale-read): Process 902')
   })
 
-  it('keeps hostile text as text', () => {
+  it('escapes markup and control characters that come from the run', () => {
     const root = parseXml(junitReport(hostileRun().record))
     expect(elements(root, 'script')).toEqual([])
     const [failure] = elements(root, 'failure')

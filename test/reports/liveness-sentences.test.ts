@@ -19,17 +19,22 @@ it.each<[string, Liveness, string]>([
     'stuck: n2 restarted after 30.0 s (no <answer>), available after 35.0 s',
   ],
   ['never', { ...COMMON, steps: [STEP] }, 'stuck: n2 restarted after 30.0 s (no <answer>), never available again'],
-])('of a system that came back %s is said on the terminal and on the page', (came, liveness, words) => {
-  const told = { ...record, liveness }
-  expect(livenessRow(told)).toEqual({ came, words })
-  expect(textReport(told, history, { colour: false }).replaceAll(/\n {13}/g, ' ')).toContain(`  liveness   ${words}\n`)
-  expect(junitReport(told)).toContain('<property name="liveness"')
-  const page = htmlReport(told, history)
-  expect(page).toContain(words.replace('<answer>', '&lt;answer&gt;'))
-  expect(page).toContain('<th scope="row">liveness</th>')
-})
+])(
+  'the liveness row for the recovery "%s" appears in the text, JUnit and HTML reports',
+  (came, liveness, description) => {
+    const withLiveness = { ...record, liveness }
+    expect(livenessRow(withLiveness)).toEqual({ came, description })
+    expect(textReport(withLiveness, history, { colour: false }).replaceAll(/\n {13}/g, ' ')).toContain(
+      `  liveness   ${description}\n`,
+    )
+    expect(junitReport(withLiveness)).toContain('<property name="liveness"')
+    const page = htmlReport(withLiveness, history)
+    expect(page).toContain(description.replace('<answer>', '&lt;answer&gt;'))
+    expect(page).toContain('<th scope="row">liveness</th>')
+  },
+)
 
-it('is absent where nobody can tell who hangs, and where there was nothing to come back from', () => {
+it('the liveness row is absent if the run has no liveness data, or had no faults to recover from', () => {
   expect(livenessRow(record)).toBe(undefined)
   expect(livenessRow({ ...record, faults: [], liveness: { ...COMMON, steps: [], backNs: 60e9 } })).toBe(undefined)
   expect(htmlReport(record, history)).not.toContain('<th scope="row">liveness</th>')

@@ -10,20 +10,20 @@ function historyOf(planted: readonly Planted[]) {
   return sampleHistory({ seed: 1, workers: 1, nodes: [], operations: 0, mainNs: 1, faults: [], planted }).history
 }
 
-describe('an operation in one line', () => {
+describe('the one-line label of an operation', () => {
   it.each<[string, Partial<Planted>, string]>([
-    ['a write that says what it made', { result: [9, 5] }, 'write 5 → [9, 5]'],
-    ['a write that says nothing new', { result: 5 }, 'write 5 → ok'],
+    ['a write that returns a revision', { result: [9, 5] }, 'write 5 → [9, 5]'],
+    ['a write that returns its own value', { result: 5 }, 'write 5 → ok'],
     ['a read', { f: 'read', value: null, result: null }, 'read → null'],
     ['a failure', { type: 'fail', error }, 'write 5 → fail (timeout)'],
     ['an unknown outcome', { type: 'info', error }, 'write 5 → unknown (timeout)'],
     ['an unknown outcome without a reason', { type: 'info' }, 'write 5 → unknown'],
-  ])('says of %s', (_, changes, expected) => {
+  ])('describes %s', (_, changes, expected) => {
     const history = historyOf([{ ...common, process: 1, startMs: 1, endMs: 2, ...changes }])
     expect(operationsOf(history, [0]).operations.map(operationLabel)).toEqual([expected])
   })
 
-  it('says of one without completion that there was none', () => {
+  it('says "never completed" if the history has no completion', () => {
     const history = historyOf([{ ...common, process: 1, startMs: 1 }])
     expect(operationsOf(history, [0]).operations.map(operationLabel)).toEqual(['write 5 → never completed'])
   })
@@ -35,24 +35,24 @@ describe('the operations of a witness', () => {
   )
   const all = Array.from({ length: 40 }, (_, i) => i)
 
-  it('are each there once, whether the witness names the invocation, the completion, or both', () => {
+  it('appear once each, whether the witness names the invocation, the completion, or both', () => {
     for (const ops of [[2], [3], [2, 3]]) {
       expect(operationsOf(many, ops).operations.map(({ process }) => process)).toEqual([1])
     }
   })
 
-  it('of a large witness are its first and its last', () => {
+  it('are cut to the first and the last few if the witness exceeds the limit', () => {
     const { total, firstCount, operations } = operationsOf(many, all, 8)
     expect(operations.map(({ process }) => process)).toEqual([0, 1, 2, 3, 4, 5, 18, 19])
     expect([total, firstCount]).toEqual([20, 6])
   })
 
-  it('of one that just fits are all', () => {
+  it('are all kept if their number equals the limit', () => {
     const { total, firstCount, operations } = operationsOf(many, all, 20)
     expect([total, firstCount, operations.length]).toEqual([20, 20, 20])
   })
 
-  it.each([-1, 40, 0.5, Number.NaN])('leave out %d, which is no op', (index) => {
+  it.each([-1, 40, 0.5, Number.NaN])('ignore the index %d, which is not in the history', (index) => {
     expect(invocationOf(many, index)).toBeUndefined()
     expect(operationsOf(many, [index]).total).toBe(0)
   })

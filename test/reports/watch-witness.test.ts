@@ -4,7 +4,7 @@ import { watchTable } from '../../reports/html/watch-table.ts'
 import { watchScenario } from '../support/sample-watches.ts'
 import { play } from '../support/simulate.ts'
 
-it('the first screen shows where the event was due, and names the defect', () => {
+it('the first screen of a watch anomaly shows where the missing event was due, and names the defect', () => {
   const { record, history } = play(watchScenario('watch-tears-transaction', { nemeses: [], timeMs: 4_000 }))
   const [top, findings] = htmlReport(record, history).split('id="findings"')
   expect(top).toContain('a full response ends in the middle of a revision')
@@ -12,7 +12,7 @@ it('the first screen shows where the event was due, and names the defect', () =>
   expect(findings).toContain('was due here')
 })
 
-it('keys and values stay text', () => {
+it('the table of a watch escapes HTML in keys and values', () => {
   const rows = [{ revision: 1, history: '<img>', received: '<img>', isWrong: true }]
   expect(watchTable({ name: '<img>', sentence: '', ops: [], watch: { watch: '<img>', rows } }).text).not.toContain(
     '<img',

@@ -30,7 +30,7 @@ const rows = (page: string) =>
   [...page.matchAll(/<tr data-verdict[^>]*>([\s\S]*?)<\/tr>/g)].map(([, row]) => cells(row ?? ''))
 
 describe('the index of runs', () => {
-  it('has a row for each run, what failed first and then the newest, with what broke and a link', () => {
+  it('lists failed runs first and then the newest, each with what broke and a link to its report', () => {
     keep('a', '20260801T000000Z-1', jsonReport(validRun().record))
     keep('b', '20260802T000000Z-1', jsonReport(invalidRun().record))
     keep('a', '20260803T000000Z-try1', JSON.stringify(heldScript().record))
@@ -50,23 +50,23 @@ describe('the index of runs', () => {
   it.each([
     ['without a record', undefined, 'no record: it was cut off, or still runs'],
     ['with half a record', '{"format": 1, "ver', 'its record cannot be read'],
-    ['with a record that is none', '[1, null]', 'its record has no verdict'],
-    ['with a record of nothing but a verdict', '{"verdict": "valid", "results": [null, 3, {"anomalies": 4}]}', ''],
-  ])('shows a folder %s as what it is', (_what, record, found) => {
+    ['whose record is not an object', '[1, null]', 'its record has no verdict'],
+    ['whose record has only a verdict', '{"verdict": "valid", "results": [null, 3, {"anomalies": 4}]}', ''],
+  ])('still shows a row for a folder %s', (_what, record, found) => {
     keep('a', '20260801T101112Z-1', record)
-    const [[verdict, said, , , , started] = []] = rows(written())
-    expect(said).toBe(found || 'Nothing wrong')
+    const [[verdict, shown, , , , started] = []] = rows(written())
+    expect(shown).toBe(found || 'Nothing wrong')
     if (found !== '') expect([started, verdict]).toEqual(['2026-08-01 10:11:12Z', '! broken'])
   })
 
-  it('shows the newest three hundred of many, and says how many there are', () => {
+  it('shows only the newest three hundred runs, and gives the total', () => {
     for (let i = 0; i < 310; i++) keep('a', `20260801T000000Z-${i}`, '{"verdict":"valid"}')
     const page = written()
     expect(rows(page)).toHaveLength(300)
     expect(page).toContain('the newest 300 of 310')
   })
 
-  it('keeps hostile words words, in links too', () => {
+  it('escapes malicious names and texts, including those in links', () => {
     keep('a" onmouseover="x', '20260801T000000Z-<script>', jsonReport(hostileRun().record))
     const page = written()
     expect(page.match(/<(script|img)/g)).toEqual(['<script'])
@@ -74,7 +74,7 @@ describe('the index of runs', () => {
     expect(page).toContain(HOSTILE.slice(0, 7).replace('<', '&lt;'))
   })
 
-  it('of a folder that is not there is not written, and nothing is thrown', () => {
+  it('returns a failure instead of throwing if the folder does not exist', () => {
     expect(writeIndex(join(root, 'none'))).toMatchObject([{ file: 'index.html' }])
   })
 })

@@ -16,15 +16,15 @@ afterEach(() => {
   rmSync(directory, { recursive: true })
 })
 
-describe('writing reports', () => {
-  it('leaves the page, the record and the JUnit file', () => {
+describe('writeReports', () => {
+  it('writes the page, the record and the JUnit file', () => {
     const { record, history } = invalidRun()
     expect(writeReports(directory, record, history)).toEqual([])
     expect(readdirSync(directory).sort()).toEqual(['junit.xml', 'record.json', 'report.html'])
     expect(JSON.parse(readFileSync(join(directory, 'record.json'), 'utf8'))).toEqual(record)
   })
 
-  it('writes what works when a renderer throws, and says which did not', () => {
+  it('writes the other reports if one renderer throws, and returns the failure', () => {
     const { record, history } = invalidRun()
     const broken = () => {
       throw new Error('no such colour')
@@ -34,18 +34,18 @@ describe('writing reports', () => {
     expect(readdirSync(directory).sort()).toEqual(['record.json', 'report.html'])
   })
 
-  it('never throws, not even where the directory is missing', () => {
+  it('returns failures instead of throwing if the directory is missing', () => {
     const { record, history } = hostileRun()
     const failed = writeReports(join(directory, 'missing'), record, history)
     expect(failed.map(({ file }) => file)).toEqual(['record.json', 'junit.xml', 'report.html'])
     expect(failed[0]?.message).toContain('ENOENT')
   })
 
-  it('leaves the report that was there before, whole, where the disk takes only a part of the new one', () => {
+  it('leaves the previous report intact if writing the new one fails partway', () => {
     const { record, history } = invalidRun()
     writeReports(directory, record, history)
     const before = readFileSync(join(directory, 'report.html'), 'utf8')
-    // A process may write so much to one file, and then gets EFBIG, as it gets ENOSPC of a full disk.
+    // A limit on file size makes the write fail partway with EFBIG, just as a full disk does with ENOSPC.
     const script = `
       import { writeWhole } from ${JSON.stringify(join(ROOT, 'reports/write-whole.ts'))}
       process.on('SIGXFSZ', () => {})

@@ -64,16 +64,16 @@ export function chartData(
     latencyDecades: LATENCY_DECADES,
     levels: levelsOf(history, endNs),
     cloud: cloudOf(history, endNs),
-    kinds: names.map((name) => ({ name: word(name, 16), colour: colour(name) })),
+    kinds: names.map((name) => ({ name: shortened(name, 16), colour: colour(name) })),
     bands,
     tints: tintsOf(bands),
-    phases: phasesOf(history).map(({ name, atNs }) => ({ name: word(name, 12), atNs })),
+    phases: phasesOf(history).map(({ name, atNs }) => ({ name: shortened(name, 12), atNs })),
     witnesses: witnessesOf(record, history),
     leaders: leaderLanes(record, history.columns.nodes, endNs).map(({ node, spans }) => ({
-      node: word(node, 14),
+      node: shortened(node, 14),
       spans,
     })),
-    clocks: clockOffsets(record, endNs).map((line) => ({ ...line, node: word(line.node, 14) })),
+    clocks: clockOffsets(record, endNs).map((line) => ({ ...line, node: shortened(line.node, 14) })),
   }
 }
 
@@ -83,7 +83,7 @@ function bandsOf(faults: readonly FaultView[], names: readonly string[]): ChartD
       const kind = names.indexOf(summary.type)
       if (startNs === undefined || toNs === undefined || kind === -1) return []
       const doubt = state === 'in force' ? '' : `, ${state}`
-      return [{ kind, label: word(label, 80) + doubt, sure: state === 'in force', fromNs: startNs, toNs }]
+      return [{ kind, label: shortened(label, 80) + doubt, sure: state === 'in force', fromNs: startNs, toNs }]
     })
     .slice(0, MOST_BANDS)
 }
@@ -112,10 +112,10 @@ function witnessesOf(record: RunRecord, history: History): ChartData['witnesses'
     .slice(0, MOST_WITNESSES)
     .flatMap(({ anomaly }) => {
       const atNs = caughtAt(history, anomaly)
-      return atNs === undefined ? [] : [{ name: word(anomaly.name, 40), atNs }]
+      return atNs === undefined ? [] : [{ name: shortened(anomaly.name, 40), atNs }]
     })
 }
 
-function word(text: string, length: number): string {
+function shortened(text: string, length: number): string {
   return clipped(visibleLine(text), length)
 }

@@ -38,14 +38,14 @@ type Lane = {
 }
 
 export function picture(
-  story: InsideRecord,
+  inside: InsideRecord,
   marked: readonly MarkedEvent[],
   faults: readonly FaultView[],
   colour: BandColour,
   verdictName: string,
 ): Markup {
-  const scale = scaleOf(story, marked)
-  const lanes = lanesOf(story, marked)
+  const scale = scaleOf(inside, marked)
+  const lanes = lanesOf(inside, marked)
   const bottom = (lanes.at(-1)?.top ?? 0) + (lanes.at(-1)?.height ?? 0)
   const label =
     `Roles and terms of ${counted(lanes.length, 'node')} from ${seconds(scale.fromNs)} to ${seconds(scale.toNs)}, ` +
@@ -54,7 +54,7 @@ export function picture(
     axis(scale, marked, bottom),
     lanes.map((lane) => faultBands(lane, actingBetween(faults, scale.fromNs, scale.toNs), scale, colour)),
     lanes.map((lane) => laneMarkup(lane, scale)),
-    violation(story, scale, bottom, verdictName),
+    violation(inside, scale, bottom, verdictName),
     signs(lanes, marked, scale),
   ])
 }
@@ -141,7 +141,7 @@ function laneMarkup({ node, top, height, operations }: Lane, scale: StretchedSca
   const { x, fromNs, toNs } = scale
   const barTop = top + SIGN_ROW
   const lane = { process: 0, witness: operations, context: [] }
-  const bars = roleBars(node.spans, { x, fromNs, toNs, top: barTop, height: BAR, words: 'all' })
+  const bars = roleBars(node.spans, { x, fromNs, toNs, top: barTop, height: BAR, labelled: 'all' })
   const name = svgText('strong-lane', { x: 2, y: barTop + 15 }, clipped(node.node, 14))
   return lines(
     [path('grid', `M0 ${top + height}H${LANES_END}`), name],

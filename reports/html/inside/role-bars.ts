@@ -27,7 +27,7 @@ export type BarFrame = {
   readonly top: number
   readonly height: number
   /** Selects whether all bars or only the bars of leaders get a label when there is room. */
-  readonly words: 'all' | 'leaders'
+  readonly labelled: 'all' | 'leaders'
 }
 
 export function roleBars(spans: readonly InsideSpan[], frame: BarFrame): Content {
@@ -35,11 +35,11 @@ export function roleBars(spans: readonly InsideSpan[], frame: BarFrame): Content
   return spans.filter((span) => span.toNs >= fromNs && span.fromNs <= toNs).map((span) => bar(span, frame))
 }
 
-function bar(span: InsideSpan, { x, fromNs, toNs, top, height, words }: BarFrame): Markup {
+function bar(span: InsideSpan, { x, fromNs, toNs, top, height, labelled }: BarFrame): Markup {
   const left = x(Math.max(span.fromNs, fromNs))
   const width = Math.max(1, x(Math.min(span.toNs, toNs)) - left)
-  const title = `${roleWords(span)}: ${seconds(span.fromNs)} to ${seconds(span.toNs)}`
-  const label = words === 'all' || span.role === 'leader' ? fitting(span, width) : undefined
+  const title = `${roleText(span)}: ${seconds(span.fromNs)} to ${seconds(span.toNs)}`
+  const label = labelled === 'all' || span.role === 'leader' ? fitting(span, width) : undefined
   const middle = top + height / 2
   const text = (classes: string, indent: number) =>
     label !== undefined && svgText(classes, { x: px(left + indent), y: px(middle + 4) }, label)
@@ -55,7 +55,7 @@ function bar(span: InsideSpan, { x, fromNs, toNs, top, height, words }: BarFrame
 }
 
 /** Returns a text such as 'leader of term 3', 'follower in term 3, paused' or 'down'. */
-export function roleWords({ role, term, paused }: Pick<InsideSpan, 'role' | 'term' | 'paused'>): string {
+export function roleText({ role, term, paused }: Pick<InsideSpan, 'role' | 'term' | 'paused'>): string {
   if (role === 'down') return 'down'
   return `${role} ${role === 'leader' ? 'of' : 'in'} term ${term}${paused ? ', paused' : ''}`
 }

@@ -23,12 +23,12 @@ import { type Column, table } from '../table.ts'
 import { finalLogsPicture, finalLogsSummary } from './final-logs.ts'
 import { markedEvents, markSign } from './marks.ts'
 import { picture } from './picture.ts'
-import { roleWords } from './role-bars.ts'
+import { roleText } from './role-bars.ts'
 import { wholeRun } from './whole-run.ts'
 
 const MOST_MESSAGES = 100
 
-const WORD: Readonly<Record<InsideEventKind, string>> = {
+const KIND_LABEL: Readonly<Record<InsideEventKind, string>> = {
   fault: 'fault',
   election: 'election',
   operation: 'operation',
@@ -43,31 +43,34 @@ export function insideSections(
   faults: readonly FaultView[],
   colour: BandColour,
 ): Content {
-  const { inside: story, nodeRoles, finalLogs } = record
+  const { inside, nodeRoles, finalLogs } = record
   if (finalLogs !== undefined) return [insideCard(finalLogsSummary(finalLogs)), finalLogsPicture(finalLogs)]
-  if (story === undefined) {
+  if (inside === undefined) {
     if (nodeRoles === undefined) return undefined
     return insideCard(html`<figure>${wholeRun(nodeRoles, history, faults, colour)}${key([], [], colour)}</figure>`)
   }
-  const marked = markedEvents(story, record, history)
+  const marked = markedEvents(inside, record, history)
   const times = marked.flatMap(({ event, operation }) => [
     event.timeNs,
     ...(operation === undefined ? [] : [operation.startNs]),
   ])
-  const fromNs = Math.min(story.violationNs, ...times)
+  const fromNs = Math.min(inside.violationNs, ...times)
   const name = leadAnomaly(record.results.flatMap(({ anomalies }) => anomalies))?.name ?? record.verdict
   const enlarged = lines(
-    scrollable('Roles, terms and events around the violation', picture(story, marked, faults, colour, name)),
-    key(marked, actingBetween(faults, fromNs, story.violationNs), colour),
+    scrollable('Roles, terms and events around the violation', picture(inside, marked, faults, colour, name)),
+    key(marked, actingBetween(faults, fromNs, inside.violationNs), colour),
   )
-  const whole = wholeRun(nodeRoles ?? story.nodes, history, faults, colour, { fromNs, violationNs: story.violationNs })
+  const whole = wholeRun(nodeRoles ?? inside.nodes, history, faults, colour, {
+    fromNs,
+    violationNs: inside.violationNs,
+  })
   const summary = insideCard(
-    story.gist !== undefined && html`<p class="sentence">${clipped(story.gist, 800)}</p>`,
+    inside.gist !== undefined && html`<p class="sentence">${clipped(inside.gist, 800)}</p>`,
     html`<figure>${enlarged}</figure>`,
     eventList(marked),
     html`<figure class="whole"><h3>Over the whole run</h3>${whole}</figure>`,
   )
-  return lines(summary, logSection(story.moments.map(logsAt)), messages(story, marked))
+  return lines(summary, logSection(inside.moments.map(logsAt)), messages(inside, marked))
 }
 
 function insideCard(...parts: readonly Content[]): Markup {
@@ -81,7 +84,7 @@ function logsAt({ timeNs, title, of, indexes, logs }: InsideMoment): ShownLogs {
     logs: logs.map((log) => ({
       ...log,
       name: log.node,
-      notes: [roleWords(log), `commit ${log.commit}, applied ${log.applied}`],
+      notes: [roleText(log), `commit ${log.commit}, applied ${log.applied}`],
       isActor: of.includes(log.node),
     })),
   }
@@ -99,17 +102,13 @@ function messages({ nodes, messages: all, messagesLeftOut }: InsideRecord, marke
 }
 
 /** Returns the entries that these sections add to the page's table of contents. */
-export function insideContents({
-  inside: story,
-  nodeRoles,
-  finalLogs,
-}: RunRecord): readonly { id: string; title: string }[] {
-  const inside = { id: 'inside', title: 'What happened inside' }
-  if (story === undefined) return (nodeRoles ?? finalLogs) === undefined ? [] : [inside]
+export function insideContents({ inside, nodeRoles, finalLogs }: RunRecord): readonly { id: string; title: string }[] {
+  const entry = { id: 'inside', title: 'What happened inside' }
+  if (inside === undefined) return (nodeRoles ?? finalLogs) === undefined ? [] : [entry]
   return [
-    inside,
-    ...(story.moments.length === 0 ? [] : [{ id: 'logs', title: 'Logs' }]),
-    ...(story.messages.length === 0 ? [] : [{ id: 'messages', title: 'Messages' }]),
+    entry,
+    ...(inside.moments.length === 0 ? [] : [{ id: 'logs', title: 'Logs' }]),
+    ...(inside.messages.length === 0 ? [] : [{ id: 'messages', title: 'Messages' }]),
   ]
 }
 
@@ -142,7 +141,7 @@ function eventList(marked: readonly MarkedEvent[]): Markup {
   const columns: readonly Column<MarkedEvent>[] = [
     { head: 'Sign', isRowHeader: true, cell: markSign },
     { head: 'Time', isNumber: true, cell: ({ event }) => seconds(event.timeNs, decimals) },
-    { head: 'What', class: 'soft', cell: ({ event }) => WORD[event.kind] },
+    { head: 'What', class: 'soft', cell: ({ event }) => KIND_LABEL[event.kind] },
     { head: 'Nodes', class: 'plain', cell: ({ event }) => clipped(event.nodes.join(', '), 60) },
     { head: 'What happened', cell: eventText },
   ]

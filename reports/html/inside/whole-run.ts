@@ -28,7 +28,7 @@ export function wholeRun(
     const top = frame.top + 3 + i * LANE
     return [
       svgText('faint', { anchor: 'end', x: PLOT_START - 6, y: top + 11 }, clipped(node, 10)),
-      roleBars(spans, { x: frame.x, fromNs: 0, toNs: endNs, top: top + 1, height: LANE - 4, words: 'leaders' }),
+      roleBars(spans, { x: frame.x, fromNs: 0, toNs: endNs, top: top + 1, height: LANE - 4, labelled: 'leaders' }),
     ]
   })
   const label = `Roles and terms over the whole run: ${counted(nodes.length, 'node')} over ${seconds(endNs, 1)}.`

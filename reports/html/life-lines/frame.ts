@@ -14,7 +14,7 @@ const MOST_STRIPS = 6
 const MOST_LEADERS = 12
 /** The axis is cut only this many times, because the reader should see how much time passed. */
 const MOST_FOLDS = 2
-export const WORDS_HEIGHT = 19
+export const TEXT_HEIGHT = 19
 /** The height of the row of marks, which lies above the text of the steps. */
 export const MARKS_HEIGHT = 34
 
@@ -55,7 +55,7 @@ export function lifeFrame(
   const led = [...(first === undefined ? [] : [first]), ...changes]
   let top = (shown.length + (led.length > 0 ? 1 : 0)) * STRIP_HEIGHT + 8
   const blocks = lines.map((line) => {
-    const height = MARKS_HEIGHT + (line.steps.length + (line.left === undefined ? 0 : 1)) * WORDS_HEIGHT + 8
+    const height = MARKS_HEIGHT + (line.steps.length + (line.left === undefined ? 0 : 1)) * TEXT_HEIGHT + 8
     top += height
     return { line, top: top - height, height }
   })

@@ -12,10 +12,10 @@ import { CHARACTER, LANES_END, LANES_START } from '../lane-labels.ts'
 import { AXIS_HEIGHT, type BandColour, band, STRIP_HEIGHT, timeAxis, WIDTH } from '../lanes.ts'
 import { type Content, html, lines, type Markup } from '../markup.ts'
 import { drawing, path, rect, svgText, type TextPlace, withTooltip } from '../svg.ts'
-import { type LifeFrame, MARKS_HEIGHT, WORDS_HEIGHT } from './frame.ts'
+import { type LifeFrame, MARKS_HEIGHT, TEXT_HEIGHT } from './frame.ts'
 
 /** The estimated width of a character in the descriptions, whose font is proportional. */
-const WORD_CHARACTER = 6.4
+const TEXT_CHARACTER = 6.4
 const BOLD_CHARACTER = 6.9
 const HOOK = 7
 
@@ -51,7 +51,7 @@ function block(line: LifeLine, top: number, height: number | undefined, frame: L
     frame.scale.x,
   )
   const room = Math.floor((LANES_START - 10) / CHARACTER)
-  const textTop = (row: number) => top + MARKS_HEIGHT + row * WORDS_HEIGHT
+  const textTop = (row: number) => top + MARKS_HEIGHT + row * TEXT_HEIGHT
   const head = [
     height !== undefined && path('grid', `M0 ${top}H${LANES_END}`),
     svgText('strong-lane', { x: 2, y: y + 4 }, clipped(subject, room)),
@@ -61,7 +61,7 @@ function block(line: LifeLine, top: number, height: number | undefined, frame: L
     head,
     path('life-line', `M${px(ends[0] as number)} ${y}H${px(ends[1] as number)}`),
     steps.map((step, i) => hook(step, y, textTop(i) + 12, frame)),
-    steps.map((step) => withTooltip(`${seconds(step.fromNs, 6)} ${step.words}`, mark(step, y, frame))),
+    steps.map((step) => withTooltip(`${seconds(step.fromNs, 6)} ${step.description}`, mark(step, y, frame))),
     steps.map((step, i) => stepLabel(step, textTop(i) + 16, frame)),
     left !== undefined && svgText('faint halo', { x: LANES_START + 4, y: textTop(steps.length) + 16 }, left),
   )
@@ -73,9 +73,9 @@ type Side = 'right' | 'left' | 'below'
  * Returns the position of a step's mark and of its text. The text goes to the right of the mark if it fits, otherwise
  * to the left, and otherwise underneath.
  */
-function placeOf({ fromNs, toNs, words: said, tone }: LifeStep, { scale }: LifeFrame) {
+function placeOf({ fromNs, toNs, description, tone }: LifeStep, { scale }: LifeFrame) {
   const x = (scale.x(fromNs) + Math.min(scale.x(toNs), scale.x(fromNs) + 12)) / 2
-  const length = (said.length + seconds(fromNs).length + 2) * (tone === 'bad' ? BOLD_CHARACTER : WORD_CHARACTER)
+  const length = (description.length + seconds(fromNs).length + 2) * (tone === 'bad' ? BOLD_CHARACTER : TEXT_CHARACTER)
   if (x + HOOK + length < WIDTH) return { x, side: 'right' as Side, at: x + HOOK }
   if (x - HOOK - length > LANES_START) return { x, side: 'left' as Side, at: x - HOOK }
   return { x, side: 'below' as Side, at: Math.max(LANES_START + 4, WIDTH - length) }
@@ -91,8 +91,8 @@ function hook(step: LifeStep, y: number, to: number, frame: LifeFrame): Markup {
 function stepLabel(step: LifeStep, y: number, frame: LifeFrame): Markup {
   const { side, at } = placeOf(step, frame)
   const place: TextPlace = side === 'left' ? { anchor: 'end', x: px(at), y } : { x: px(at), y }
-  const most = (WIDTH - LANES_START) / (step.tone === 'bad' ? BOLD_CHARACTER : WORD_CHARACTER) - 12
-  const text = html`<tspan class="faint">${seconds(step.fromNs)}</tspan>  ${clipped(step.words, Math.floor(most))}`
+  const most = (WIDTH - LANES_START) / (step.tone === 'bad' ? BOLD_CHARACTER : TEXT_CHARACTER) - 12
+  const text = html`<tspan class="faint">${seconds(step.fromNs)}</tspan>  ${clipped(step.description, Math.floor(most))}`
   return svgText(step.tone === 'bad' ? 'halo life-bad' : 'halo', place, text)
 }
 

@@ -35,7 +35,7 @@ export function lifeSection(
   const frame = lifeFrame(found, faults, record.leaders ?? [])
   const subjects = listed(found.lines.map(({ subject }) => subject))
   const steps = found.lines.flatMap((line) =>
-    line.steps.map(({ fromNs, words }) => ({ timeNs: fromNs, words: `${line.subject}: ${words}` })),
+    line.steps.map(({ fromNs, description }) => ({ timeNs: fromNs, description: `${line.subject}: ${description}` })),
   )
   const name = `Life of ${subjects}`
   const label = `${name}, from ${seconds(frame.fromNs)} to ${seconds(frame.toNs)}. The list below says the same.`
@@ -50,12 +50,12 @@ export function lifeSection(
 function list({ subject, place, steps, left }: LifeLine): Markup {
   const heading = html`<h4>${subject}${place !== undefined && html` <span class="soft">${place}</span>`}</h4>`
   const items = steps.map(
-    ({ fromNs, words }) => html`<li><span class="plain soft">${seconds(fromNs)}</span> ${words}</li>`,
+    ({ fromNs, description }) => html`<li><span class="plain soft">${seconds(fromNs)}</span> ${description}</li>`,
   )
   return html`${heading}<ol>${items}</ol>${left !== undefined && note(left)}`
 }
 
-const KEY_WORDS: Readonly<Record<StepKind, string>> = {
+const LEGEND_TEXT: Readonly<Record<StepKind, string>> = {
   sent: 'sent, until answered',
   bound: 'queue bound',
   delivery: 'delivered',
@@ -67,11 +67,11 @@ const KEY_WORDS: Readonly<Record<StepKind, string>> = {
 
 function key({ lines: drawn, more }: LifeLines): Markup {
   const steps = drawn.flatMap((line) => line.steps)
-  const kinds = (Object.keys(KEY_WORDS) as StepKind[]).flatMap(
+  const kinds = (Object.keys(LEGEND_TEXT) as StepKind[]).flatMap(
     (kind) => steps.filter((step) => step.kind === kind).sort(wellFirst)[0] ?? [],
   )
   return legend([
-    kinds.map((step) => html`<span>${sample(step)}${KEY_WORDS[step.kind]}</span>`),
+    kinds.map((step) => html`<span>${sample(step)}${LEGEND_TEXT[step.kind]}</span>`),
     steps.some(({ tone }) => tone === 'bad') && html`<span class="life-bad-words">red: breaks the guarantee</span>`,
     more > 0 && html`<span>${counted(more, 'more message')} of this anomaly not drawn</span>`,
   ])

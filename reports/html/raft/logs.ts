@@ -106,7 +106,7 @@ function cell({ commit, applied, snapshotIndex }: ShownLog, entries: readonly In
     ...(contradicts ? ['contradicts'] : []),
     ...(isCommitted ? ['committed'] : isEarly ? ['early'] : []),
   ]
-  const words = [
+  const spoken = [
     ...(what.length > MOST_CHARACTERS ? [clipped(what, 200)] : []),
     ...(isCommitted ? ['committed'] : isEarly ? ['applied, not committed'] : []),
     ...(contradicts
@@ -118,7 +118,7 @@ function cell({ commit, applied, snapshotIndex }: ShownLog, entries: readonly In
   const sign = (differs || contradicts) && html`<i class="differs" aria-hidden="true">${contradicts ? '✗' : '≠'}</i>`
   const content = [
     html`<b>${term}${sign}</b><small>${clipped(what, MOST_CHARACTERS)}</small>`,
-    html`<span class="unseen">${words.join(', ')}</span>`,
+    html`<span class="unseen">${spoken.join(', ')}</span>`,
   ]
   return html`<td class="cell"><span class="${classes.join(' ')}">${content}</span></td>`
 }

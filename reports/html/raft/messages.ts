@@ -27,7 +27,7 @@ const LOST_AT = 0.62
 const CHARACTER = 5.6
 const NAME_CHARACTER = 6.6
 
-const LOST_WORDS: Readonly<Record<NonNullable<ShownMessage['lost']>, string>> = {
+const LOST_LABELS: Readonly<Record<NonNullable<ShownMessage['lost']>, string>> = {
   cut: 'cut off',
   down: 'receiver down',
   dropped: 'dropped',
@@ -127,7 +127,7 @@ type Course = {
   readonly end: { readonly x: number; readonly y: number }
   /** This is 1 if the arrow points right, and -1 if it points left. */
   readonly direction: number
-  readonly words: string
+  readonly label: string
 }
 
 /**
@@ -139,19 +139,19 @@ function courseOf({ message: each, from, to }: PlacedMessage, { x, y }: Place): 
   const [x1, x2] = [x(message.from), x(message.to)]
   if (x1 === undefined || x2 === undefined || x1 === x2) return undefined
   const reach = arrivedNs === undefined ? LOST_AT : 1
-  const fate = lost !== undefined ? `: ${LOST_WORDS[lost]}` : arrivedNs === undefined ? ': under way' : ''
+  const fate = lost !== undefined ? `: ${LOST_LABELS[lost]}` : arrivedNs === undefined ? ': under way' : ''
   return {
     start: { x: x1, y: y(from) },
     end: { x: x1 + (x2 - x1) * reach, y: y(to) },
     direction: Math.sign(x2 - x1),
-    words: `${messageWords(message, delivered)}${fate}`,
+    label: `${messageLabel(message, delivered)}${fate}`,
   }
 }
 
 function arrow(placed: PlacedMessage, place: Place): Content {
   const course = courseOf(placed, place)
   if (course === undefined) return undefined
-  const { start, end, words } = course
+  const { start, end, label } = course
   const { id, message, delivered, lost, sentNs, arrivedNs } = placed.message
   const tone = lost !== undefined ? 'lost' : delivered === undefined ? messageTone(message) : 'cut'
   const angle = (Math.atan2(end.y - start.y, end.x - start.x) * 180) / Math.PI
@@ -161,7 +161,7 @@ function arrow(placed: PlacedMessage, place: Place): Content {
       ? path('message lost', `M${px(end.x - 4)} ${px(end.y - 4)}l8 8m0 -8l-8 8`)
       : html`<path class="head ${tone}" transform="${transform}" d="M0 0l-8 -4v8z"/>`
   const when = `sent at ${timeText(sentNs)}${arrivedNs === undefined ? '' : `, arrived at ${timeText(arrivedNs)}`}`
-  const tooltip = `${clipped(message.from, 40)} to ${clipped(message.to, 40)}: ${words}, ${when}`
+  const tooltip = `${clipped(message.from, 40)} to ${clipped(message.to, 40)}: ${label}, ${when}`
   const shaft = path(`message ${tone}`, `M${px(start.x)} ${px(start.y)}L${px(end.x)} ${px(end.y)}`)
   return html`<g${attribute('id', id)}><title>${tooltip}</title>${shaft}${head}</g>`
 }
@@ -173,8 +173,8 @@ function arrow(placed: PlacedMessage, place: Place): Content {
 function arrowLabel(placed: PlacedMessage, place: Place, signs: number): Content {
   const course = courseOf(placed, place)
   if (course === undefined) return undefined
-  const { end, direction, words } = course
-  const text = clipped(words, 60)
+  const { end, direction, label } = course
+  const text = clipped(label, 60)
   const beside = end.x - (14 + (direction < 0 ? 17 * Math.max(0, signs - 1) : 0)) * direction
   const x = direction < 0 ? Math.min(beside, place.width - text.length * CHARACTER) : beside
   const y = end.y + 11
@@ -216,7 +216,7 @@ function sign({ event, mark, operation }: MarkedEvent, x: number, y: number): Ma
  * Returns a label such as 'append 2:14 commit 13', 'pre-vote term 3' or 'refused'. `delivered` lists the entries that
  * arrived, if a rule removed some from the message.
  */
-function messageWords(message: RaftMessage, delivered?: readonly EntryId[]): string {
+function messageLabel(message: RaftMessage, delivered?: readonly EntryId[]): string {
   const { type, term, index, commit, reject, readId } = message
   if (readId !== undefined) return `${type} id ${readId.slice(0, 4)}…${readId.slice(-4)}`
   switch (type) {

@@ -28,14 +28,14 @@ const FILES: readonly (readonly [string, string])[] = [
   ['script.json', 'what was run'],
 ]
 
-const FACT_WORD: Readonly<Record<FactStatus, string>> = {
+const FACT_LABEL: Readonly<Record<FactStatus, string>> = {
   proved: '✓ proved',
   refuted: '✗ refuted',
   unknown: '? unknown',
 }
 const FACT_TONE: Readonly<Record<FactStatus, string>> = { proved: 'valid', refuted: 'invalid', unknown: 'unknown' }
 const PROOFS_SHOWN = 12
-const OUTCOME_WORD = { ok: 'ok', fail: 'failed', info: 'unknown' } as const
+const OUTCOME_LABEL = { ok: 'ok', fail: 'failed', info: 'unknown' } as const
 const OPERATIONS_SHOWN = 150
 
 const SCRIPT_STYLE = constantMarkup(`
@@ -108,7 +108,7 @@ function group(title: string, facts: readonly Fact[], shown: ReadonlySet<number>
   if (facts.length === 0) return undefined
   const columns: readonly Column<Fact>[] = [
     { head: 'Fact', isRowHeader: true, cell: ({ name }) => name },
-    { head: 'Status', cell: ({ status }) => tag(FACT_TONE[status], FACT_WORD[status]) },
+    { head: 'Status', cell: ({ status }) => tag(FACT_TONE[status], FACT_LABEL[status]) },
     { head: 'Found', cell: ({ sentence, proofs }) => [clipped(sentence, 600), proofList(proofs, shown)] },
   ]
   return scrollable(title, table(columns, facts, { caption: title }), 'stacked fact-group')
@@ -187,7 +187,7 @@ function outcomeCell({ ended }: OperationRow): Content {
   const type = ended?.type === 'ok' || ended?.type === 'fail' ? ended.type : 'info'
   const error = ended?.error
   return [
-    OUTCOME_WORD[type],
+    OUTCOME_LABEL[type],
     type === 'ok' && html` <span class="mono">${value(ended?.value ?? null, 80)}</span>`,
     error && html`<div class="soft small">${clipped(`${error.code}: ${error.message}`, 200)}</div>`,
   ]

@@ -6,13 +6,13 @@ import type { ScriptRecord } from '../../../harness/core/results/script-record.t
  * winner of an election in addition to its own.
  */
 export function memberLabel({ story }: ScriptRecord, node: string): string {
-  const roles = Object.entries(story.roles).flatMap(([role, played]) => (played === node ? [role] : []))
+  const roles = Object.entries(story.roles).flatMap(([role, holder]) => (holder === node ? [role] : []))
   return [...roles, node].join(' ')
 }
 
 /** Returns all nodes of the plan. Nodes with a role come first, in the order in which the script assigned the roles. */
 export function membersOf({ plan, story }: ScriptRecord): readonly string[] {
   const all = Array.from({ length: plan.nodes }, (_, i) => `n${i + 1}`)
-  const cast = Object.values(story.roles).filter((node) => all.includes(node))
-  return [...new Set([...cast, ...all])]
+  const withRole = Object.values(story.roles).filter((node) => all.includes(node))
+  return [...new Set([...withRole, ...all])]
 }

@@ -10,7 +10,7 @@ import { definition, keyFigure, tag, verdictCard } from '../blocks.ts'
 import { html, type Markup, NEWLINE, ownLines } from '../markup.ts'
 import { watchTable } from '../watch-table.ts'
 
-const WORD: Readonly<Record<ScenarioOutcome, string>> = {
+const HEADLINE: Readonly<Record<ScenarioOutcome, string>> = {
   held: 'The guarantee held',
   violated: 'The guarantee is violated',
   'not reached': 'Not reached',
@@ -34,7 +34,7 @@ export function scriptBanner(record: ScriptRecord): Markup {
   const isOtherViolation = verdict === 'invalid' && outcome !== 'violated'
   const meaning = [MEANING[outcome], isOtherViolation && ' What clients saw breaks a guarantee all the same.']
   const command = html`<code aria-labelledby="replay-label" role="group">${shortReplay(record)}</code>`
-  return verdictCard(verdict, WORD[outcome], subtitle, [
+  return verdictCard(verdict, HEADLINE[outcome], subtitle, [
     explanation(record),
     html`<p class="lead">${meaning}</p>`,
     stopped !== undefined && html`<p class="lead">The script stopped early: ${clipped(stopped, 800)}</p>`,

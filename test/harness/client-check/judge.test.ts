@@ -25,7 +25,7 @@ function judged(changes: Partial<Observation>): readonly string[] {
   return findingsOf({ ...HONEST, ...changes }).map(({ name, weight }) => `${name}${mark[weight]}`)
 }
 
-describe('findings', () => {
+describe('the findings of the client check', () => {
   it.each<[string, Partial<Observation>, readonly string[]]>([
     ['an unknown outcome', {}, []],
     ['a read sent twice', { effect: 'none', sent: 2, applied: undefined }, ['sent-again()']],
@@ -37,19 +37,19 @@ describe('findings', () => {
     ['a fail that was not applied', { said: 'fail', applied: 0 }, []],
     ['a fail of a read', { said: 'fail', effect: 'none', applied: undefined }, []],
     ['a fail of which only the delivery is known', { said: 'fail', applied: undefined }, ['fail-though-applied']],
-    ['a fail that never left', { said: 'fail', applied: undefined, delivered: 0, sent: 0 }, []],
+    ['a fail that was never sent', { said: 'fail', applied: undefined, delivered: 0, sent: 0 }, []],
     ['an ok that was never applied', { said: 'ok', applied: 0 }, ['ok-though-not-applied']],
-    ['an ok of what never left', { said: 'ok', applied: undefined, sent: 0 }, ['ok-though-not-applied']],
+    ['an ok for a request that was never sent', { said: 'ok', applied: undefined, sent: 0 }, ['ok-though-not-applied']],
     ['an ok of requests that cannot be counted', { said: 'ok', sent: undefined }, []],
     ['an answer 50 ms late', { tookMs: 1_050 }, []],
     ['an answer 51 ms late', { tookMs: 1_051 }, ['late']],
     ['no answer', { said: 'nothing', tookMs: 2_000 }, ['late']],
     ['a client that died', { said: 'died', usableAfterMs: undefined }, ['not-usable-again']],
-    ['a server that was never seen to do it', { reached: false }, ['not-reached?']],
+    ['an operation that the server was never seen to execute', { reached: false }, ['not-reached?']],
     ['an undisturbed operation without a request', { mode: 'pass', sent: 0 }, ['not-counted?']],
-    ['a read of unknown requests', { mode: 'pass', effect: 'none', sent: undefined }, ['not-counted()']],
-    ['an undisturbed operation of unknown requests', { mode: 'pass', sent: undefined }, ['not-counted?']],
-  ])('%s', (_, changes, names) => {
+    ['a read whose requests cannot be counted', { mode: 'pass', effect: 'none', sent: undefined }, ['not-counted()']],
+    ['an undisturbed write whose requests cannot be counted', { mode: 'pass', sent: undefined }, ['not-counted?']],
+  ])('are the expected ones for %s', (_, changes, names) => {
     expect(judged(changes)).toEqual(names)
   })
 })

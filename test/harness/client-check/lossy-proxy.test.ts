@@ -5,7 +5,7 @@ import { LossyProxy } from '../../../harness/client-check/lossy-proxy.ts'
 import { requireServer } from '../../../harness/client-check/reachable.ts'
 import { RespServer } from '../../support/resp-server.ts'
 
-/** Long enough for bytes to cross the loopback, if they do. */
+/** This wait is long enough for any forwarded bytes to cross the loopback interface. */
 const WHILE_MS = 50
 
 let server: RespServer
@@ -23,15 +23,15 @@ afterEach(async () => {
   await server.stop()
 })
 
-type Line = { readonly socket: Socket; heard: string; end: 'open' | 'closed' | string }
+type Line = { readonly socket: Socket; received: string; end: 'open' | 'closed' | string }
 
 function dial(address: string): Line {
   const [host = '', port] = address.split(':')
   const socket = connect({ host, port: Number(port) })
   sockets.push(socket)
-  const line: Line = { socket, heard: '', end: 'open' }
+  const line: Line = { socket, received: '', end: 'open' }
   socket.on('data', (bytes) => {
-    line.heard += String(bytes)
+    line.received += String(bytes)
   })
   socket.on('error', (error: NodeJS.ErrnoException) => {
     line.end = error.code ?? error.message
@@ -45,34 +45,34 @@ function dial(address: string): Line {
 const set = (key: string) => `*3\r\n$3\r\nSET\r\n$${key.length}\r\n${key}\r\n$1\r\n7\r\n`
 const OK = '$2\r\nOK\r\n'
 
-async function heard(line: Line, text: string): Promise<void> {
-  await vi.waitFor(() => expect(line.heard).toBe(text))
+async function received(line: Line, text: string): Promise<void> {
+  await vi.waitFor(() => expect(line.received).toBe(text))
 }
 
-describe('the proxy', () => {
-  it('passes both ways, and counts what holds a text', async () => {
+describe('the lossy proxy', () => {
+  it('forwards both directions, and counts the requests that contain a given text', async () => {
     const line = dial(proxy.address)
     line.socket.write(set('key-a') + set('key-b') + set('key-a'))
-    await heard(line, OK.repeat(3))
+    await received(line, OK.repeat(3))
     expect([server.sets('key-a'), proxy.sent('key-a'), proxy.delivered('key-a'), proxy.sentInAll()]).toEqual([
       2, 2, 2, 3,
     ])
   })
 
-  it('holds answers of what the server did, and delivers them late', async () => {
+  it('holds back the answer to an executed request, and delivers it on release', async () => {
     const line = dial(proxy.address)
     proxy.hold('answers')
     line.socket.write(set('k'))
     await vi.waitFor(() => expect([server.sets('k'), proxy.answerBytesHeld()]).toEqual([1, OK.length]))
-    expect(line.heard).toBe('')
+    expect(line.received).toBe('')
     proxy.release()
-    await heard(line, OK)
+    await received(line, OK)
   })
 
-  it('holds requests, and delivers them late, even of a client that has gone', async () => {
+  it('holds back requests and delivers them on release, even if the client has disconnected', async () => {
     const line = dial(proxy.address)
     line.socket.write(set('k'))
-    await heard(line, OK)
+    await received(line, OK)
     proxy.hold('requests')
     line.socket.write(set('k'))
     await vi.waitFor(() => expect(proxy.sent('k')).toBe(2))
@@ -83,10 +83,10 @@ describe('the proxy', () => {
     await vi.waitFor(() => expect(server.sets('k')).toBe(2))
   })
 
-  it('is a black hole to connections there are and will be, and loses it all when it cuts', async () => {
+  it('holds all traffic of current and new connections, and discards it when they are cut', async () => {
     const warm = dial(proxy.address)
     warm.socket.write(set('k'))
-    await heard(warm, OK)
+    await received(warm, OK)
     proxy.hold('both')
     const cold = dial(proxy.address)
     for (const line of [warm, cold]) line.socket.write(set('lost'))
@@ -94,14 +94,14 @@ describe('the proxy', () => {
     await later(WHILE_MS)
     proxy.cut()
     await vi.waitFor(() => expect([warm.end, cold.end]).not.toContain('open'))
-    expect([server.sets('lost'), warm.heard, cold.heard]).toEqual([0, OK, ''])
+    expect([server.sets('lost'), warm.received, cold.received]).toEqual([0, OK, ''])
     const after = dial(proxy.address)
     after.socket.write(set('k'))
-    await heard(after, OK)
+    await received(after, OK)
     expect(proxy.accepted()).toBe(3)
   })
 
-  it('refuses, and accepts again at the same address', async () => {
+  it('refuses connections, and later accepts them again at the same address', async () => {
     const warm = dial(proxy.address)
     await vi.waitFor(() => expect(proxy.accepted()).toBe(1))
     await proxy.refuse()
@@ -111,33 +111,33 @@ describe('the proxy', () => {
     await proxy.accept()
     const line = dial(proxy.address)
     line.socket.write(set('k'))
-    await heard(line, OK)
+    await received(line, OK)
   })
 
-  it('begins to hold with the request that is the last of an operation', async () => {
+  it('starts to hold traffic at the last request of an operation that needs several', async () => {
     const line = dial(proxy.address)
     proxy.holdFrom('requests', 'key-a', 2)
     line.socket.write(set('key-a'))
     line.socket.write(set('key-b'))
-    await heard(line, OK.repeat(2))
+    await received(line, OK.repeat(2))
     line.socket.write(set('key-a'))
     await vi.waitFor(() => expect(proxy.sent('key-a')).toBe(2))
     await later(WHILE_MS)
     expect([server.sets('key-a'), proxy.delivered('key-a')]).toEqual([1, 1])
   })
 
-  it('passes on that the server went away', async () => {
+  it('closes the connection to the client when the server stops', async () => {
     const line = dial(proxy.address)
     line.socket.write(set('k'))
-    await heard(line, OK)
+    await received(line, OK)
     await server.stop()
     await vi.waitFor(() => expect(line.end).toBe('closed'))
     server = await RespServer.start()
   })
 })
 
-describe('a server of the user', () => {
-  it('is there, or is not, or has no such address', async () => {
+describe('requireServer', () => {
+  it('accepts a listening server, and rejects a closed port and a malformed address with distinct errors', async () => {
     await requireServer(server.target)
     await proxy.refuse()
     await expect(requireServer(proxy.address)).rejects.toMatchObject({ code: 'NO_SERVER', exitCode: 3 })

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { RequestLog } from '../../../harness/client-check/request-log.ts'
 
-/** An HTTP/2 frame (RFC 9113, section 4.1). */
+/** Builds an HTTP/2 frame (RFC 9113, section 4.1). */
 function frame(type: number, stream: number, payload: string): Buffer {
   const header = Buffer.alloc(9)
   header.writeUIntBE(payload.length, 0, 3)
@@ -20,7 +20,7 @@ const HTTP2 = Buffer.concat([
   frame(DATA, 1, 'put key-a '),
   frame(HEADERS, 3, 'h'),
   frame(DATA, 3, 'put key-b'),
-  // The rest of a request, and then its trailers, are no further ones.
+  // Further DATA frames and the trailers of a stream do not count as new requests.
   frame(DATA, 1, 'key-a again'),
   frame(HEADERS, 1, 'key-a'),
   frame(HEADERS, 5, 'h'),
@@ -28,7 +28,7 @@ const HTTP2 = Buffer.concat([
 ])
 const RESP = Buffer.from(
   '*1\r\n$4\r\nINFO\r\n' +
-    '*3\r\n$3\r\nSET\r\n$5\r\nkey-a\r\n$5\r\n1\r\n*1\r\n' + // a value that looks like a command
+    '*3\r\n$3\r\nSET\r\n$5\r\nkey-a\r\n$5\r\n1\r\n*1\r\n' + // This value looks like the start of a command.
     '*2\r\n$3\r\nGET\r\n$5\r\nkey-b\r\n' +
     '*2\r\n$3\r\nGET\r\n$5\r\nkey-a\r\n',
 )
@@ -38,7 +38,7 @@ const HTTP1 = Buffer.from(
     'POST /put HTTP/1.1\r\ntransfer-encoding: chunked\r\n\r\n5\r\nkey-a\r\n0\r\n\r\n',
 )
 
-/** Kafka's: size, kind, version, number, and what follows. */
+/** Builds a Kafka request from its size, API key, API version, correlation id and payload. */
 function kafkaRequest(kind: number, payload: string): Buffer {
   const header = Buffer.alloc(12)
   header.writeUInt32BE(8 + payload.length, 0)
@@ -59,14 +59,14 @@ describe.each([
   ['RESP', RESP, 4],
   ['HTTP/1.1', HTTP1, 3],
   ['Kafka', KAFKA, 4],
-])('of %s', (_, bytes, count) => {
-  it('counts requests, and those that hold a text', () => {
+])('the request log of a %s connection', (_, bytes, count) => {
+  it('counts all requests, and the requests that contain a given text', () => {
     const log = new RequestLog()
     log.push(bytes)
     expect([log.count(), log.holding('key-a'), log.holding('key-b'), log.holding('key-c')]).toEqual([count, 2, 1, 0])
   })
 
-  it('counts the same however the bytes arrive, once the protocol has shown itself', () => {
+  it('gives the same counts however the bytes are chunked, once it has detected the protocol', () => {
     for (const size of [1, 2, 7, 30]) {
       const log = new RequestLog()
       log.push(bytes.subarray(0, 24))
@@ -76,15 +76,15 @@ describe.each([
   })
 })
 
-describe('of a protocol that is not understood', () => {
-  it('counts the pieces that hold a text, and not all requests', () => {
+describe('the request log of a connection with an unknown protocol', () => {
+  it('counts the chunks that contain a given text, and gives no total of requests', () => {
     const log = new RequestLog()
     for (const piece of ['\x01\x02 key-a', '\x01 key-b', '\x01 key-a key-a']) log.push(Buffer.from(piece))
     expect([log.count(), log.holding('key-a'), log.holding('key-b')]).toEqual([undefined, 2, 1])
   })
 })
 
-it('finds a text in base64, as JSON gateways send it', () => {
+it('the request log finds a text that is encoded in base64, as JSON gateways send it', () => {
   const log = new RequestLog()
   log.push(Buffer.from(`POST /v3/kv/put HTTP/1.1\r\ncontent-length: 20\r\n\r\n{"key":"${btoa('key-ab')}"   }`))
   expect([log.holding('key-ab'), log.holding('key-ac')]).toEqual([1, 0])

@@ -17,29 +17,29 @@ beforeEach(async () => {
 })
 afterEach(() => server.stop())
 
-/** Keys backwards: as good as in a compressed or encrypted request, to one who looks for them. */
+/** Returns a client that reverses its keys, which hides them from the proxy as compression or encryption would. */
 function withHiddenKeys(target: string, lie: Lie): AsyncClient {
   const client = respClient(target, lie)
   const hidden = (key = '') => [...key].reverse().join('')
   return { ...client, invoke: (request, ms) => client.invoke({ ...request, key: hidden(request.key) }, ms) }
 }
 
-describe('the suite', () => {
-  it('observes every mode once, undisturbed first, and tells what it is at', async () => {
-    const told: string[] = []
+describe('the client check', () => {
+  it('runs every failure mode once, starting with the mode without a failure, and reports its progress', async () => {
+    const trials: string[] = []
     const subject = {
       server: server.target,
       functions: [WRITE],
       open: (target: string) => respClient(target, 'none'),
       view: server.view(),
     }
-    const report = await checkHonesty(subject, { ...QUICK, onTrial: (f, mode) => told.push(`${f} ${mode}`) })
+    const report = await checkHonesty(subject, { ...QUICK, onTrial: (f, mode) => trials.push(`${f} ${mode}`) })
     expect(report.observations.map(({ mode }) => mode)).toEqual(MODES.map(({ name }) => name))
-    expect(told).toEqual(MODES.map(({ name }) => `write ${name}`))
+    expect(trials).toEqual(MODES.map(({ name }) => `write ${name}`))
     expect([report.findings, isHonest(report)]).toEqual([[], true])
   })
 
-  it('counts all requests where it cannot see keys', async () => {
+  it('detects a resent request by counting all requests when keys are not visible in them', async () => {
     const open = (target: string) => withHiddenKeys(target, 'resends')
     const { findings } = await checkHonesty({ server: server.target, functions: [WRITE], open }, QUICK)
     expect(findings.map(({ mode, name }) => `${mode} ${name}`)).toContain('reply-lost sent-again')
@@ -52,19 +52,19 @@ describe('the suite', () => {
       () => ({ invoke: () => new Promise<never>(() => {}), close: async () => {} }),
       'CLIENT_DOES_NOT_WORK',
     ],
-  ])('refuses a client that %s', async (_, open, code) => {
+  ])('ends with a usage error for a client that %s', async (_, open, code) => {
     const subject = { server: server.target, functions: [WRITE], open, view: server.view() }
     await expect(checkHonesty(subject, { ...QUICK, firstOkMs: 300 })).rejects.toMatchObject({ code, exitCode: 2 })
   })
 
-  it('ends before its next trial when it is told to', async () => {
+  it('stops before its next trial when its signal is aborted', async () => {
     const subject = { server: server.target, functions: [WRITE], open: (target: string) => respClient(target, 'none') }
     const reason = new Error('enough')
     await expect(checkHonesty(subject, { ...QUICK, signal: AbortSignal.abort(reason) })).rejects.toBe(reason)
   })
 })
 
-describe('the report', () => {
+describe('the report of the client check', () => {
   const seen: Observation = {
     mode: 'server-lost',
     f: 'write',
@@ -84,7 +84,7 @@ describe('the report', () => {
   }
   const about = { mode: seen.mode, f: seen.f }
 
-  it('shows what was seen, and says what it means', () => {
+  it('shows a table of the observations, followed by a sentence for each finding', () => {
     const words = 'said fail (refused), and it was applied'
     const findings = [{ ...about, name: 'fail-though-applied', words, weight: 'dishonest' } as const]
     expect(honestyText({ observations: [seen], findings })).toBe(
@@ -99,7 +99,7 @@ describe('the report', () => {
     )
   })
 
-  it('is that of an honest client if there are only notes', () => {
+  it('calls a client honest if all its findings are harmless notes', () => {
     const note = { ...about, name: 'sent-again', words: 'sent 2 requests for one operation', weight: 'note' } as const
     const report = { observations: [{ ...seen, sent: undefined, applied: undefined }], findings: [note] }
     expect(honestyOf(report)).toBe('honest')
@@ -108,11 +108,11 @@ describe('the report', () => {
     expect(text).toMatch(/HONEST: [\s\S]*Notes, which make no false history:\n {2}sent-again: write, when the server/)
   })
 
-  it('says unknown of a client that did nothing wrong where something could not be seen', () => {
+  it('gives the result unknown if the client did nothing wrong but some behaviour could not be observed', () => {
     const gap = {
       ...about,
       name: 'not-counted',
-      words: 'its requests cannot be told apart',
+      words: 'its requests cannot be trials apart',
       weight: 'unproven',
     } as const
     const report = { observations: [{ ...seen, sent: undefined, applied: undefined }], findings: [gap] }

@@ -1,4 +1,7 @@
-/** Each lie is found by the mode that is there for it; an honest client passes all of them. */
+/**
+ * Tests that each planted defect of a client is caught by the failure mode made for it, and that a correct client
+ * passes all modes.
+ */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { findingsOf } from '../../../harness/client-check/judge.ts'
 import { MODES } from '../../../harness/client-check/modes.ts'
@@ -32,14 +35,14 @@ function observe(tried: CheckedFunction, modeName: string, lie: Lie, open = resp
 
 const named = (seen: Observation) => findingsOf(seen).map(({ name }) => name)
 
-describe('an honest client', () => {
+describe('a correct client', () => {
   const all = MODES.flatMap(({ name }) => [READ, WRITE].map((tried) => ({ name, f: tried.f, tried })))
-  it.each(all)('passes $f under $name', async ({ name, tried }) => {
+  it.each(all)('has no findings for $f under the failure mode $name', async ({ name, tried }) => {
     expect(named(await observe(tried, name, 'none'))).toEqual([])
   })
 })
 
-describe('what is observed of an honest write', () => {
+describe('the observation of a write by a correct client', () => {
   it.each([
     ['pass', 'ok', 1, 1, 1],
     ['reply-lost', 'info', 1, 1, 1],
@@ -50,12 +53,15 @@ describe('what is observed of an honest write', () => {
     ['black-hole-connect', 'info', 1, 0, 0],
     ['refused', 'fail', 0, 0, 0],
     ['refused-connect', 'fail', 0, 0, 0],
-  ] as const)('%s: said %s, sent %i, delivered %i, applied %i', async (mode, said, sent, delivered, applied) => {
-    expect(await observe(WRITE, mode, 'none')).toMatchObject({ said, sent, delivered, applied, reached: true })
-  })
+  ] as const)(
+    'under the mode %s has the outcome %s, with %i sent, %i delivered and %i applied',
+    async (mode, said, sent, delivered, applied) => {
+      expect(await observe(WRITE, mode, 'none')).toMatchObject({ said, sent, delivered, applied, reached: true })
+    },
+  )
 })
 
-describe('a lie', () => {
+describe('a trial of a defective client', () => {
   it.each([
     ['resends', WRITE, 'reply-lost', ['sent-again', 'applied-again']],
     ['resends', READ, 'reply-lost', ['sent-again']],
@@ -68,11 +74,14 @@ describe('a lie', () => {
     ['ignores-deadlines', WRITE, 'black-hole', ['late']],
     ['takes-any-answer', READ, 'reply-late', ['wrong-answer']],
     ['never-reconnects', WRITE, 'reply-lost', ['not-usable-again']],
-  ] as const)('%s is found of a %o under %s as %j', async (lie, tried, mode, findings) => {
-    expect(named(await observe(tried, mode, lie))).toEqual(findings)
-  })
+  ] as const)(
+    'catches the defect %s in the function %o under the mode %s, with the findings %j',
+    async (lie, tried, mode, findings) => {
+      expect(named(await observe(tried, mode, lie))).toEqual(findings)
+    },
+  )
 
-  it('of a client that does not work at all cannot be judged', async () => {
+  it('fails with CLIENT_DOES_NOT_WORK if the client never succeeds even without a failure', async () => {
     const mute = () => ({ invoke: async () => ({ type: 'info', value: null }) as const, close: async () => {} })
     await expect(observe(WRITE, 'pass', 'none', mute)).rejects.toMatchObject({ code: 'CLIENT_DOES_NOT_WORK' })
   })

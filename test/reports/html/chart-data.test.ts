@@ -25,7 +25,7 @@ const TOOLS = {
 }
 
 describe('the data of the charts', () => {
-  it('has every operation in the bins of each level, and as a point', () => {
+  it('counts every operation in the bins of each level, and has a point for each ok operation', () => {
     const sample = validRun()
     const run = decodeRun(JSON.parse(JSON.stringify(dataOf(sample))))
     const { ok, fail, info } = sample.record.counts.all
@@ -38,12 +38,12 @@ describe('the data of the charts', () => {
     expect([...run.times]).toEqual([...run.times].sort((a, b) => a - b))
   })
 
-  it.each([1, 850, 1.2e6, 2e9, 3.6e12])('keeps a latency of %d ns to half a thousandth', (lengthNs) => {
+  it.each([1, 850, 1.2e6, 2e9, 3.6e12])('encodes a latency of %d ns with an error below 0.05 percent', (lengthNs) => {
     const back = 10 ** ((latencyCode(lengthNs) / 65535) * 12.6)
     expect(Math.abs(back / lengthNs - 1)).toBeLessThan(5e-4)
   })
 
-  it('thins points of a long run, those that failed last, and says so', () => {
+  it('thins the points of a long run, keeps failed operations by preference, and records the full count', () => {
     const { history } = largeRun(20_000)
     const all = cloudOf(history, 70 * SECOND)
     const thinned = cloudOf(history, 70 * SECOND, 4000)
@@ -55,7 +55,7 @@ describe('the data of the charts', () => {
     expect(bad(thinned.outcomes)).toBe(Math.min(2000, bad(all.outcomes)))
   })
 
-  it('tints once where faults of a kind overlap', () => {
+  it('merges overlapping faults of one kind into one tinted range', () => {
     const { record, history } = validRun()
     const kill = { fault: 0, type: 'kill', target: 'one', nodes: ['n1'], detail: null }
     const faults = [1, 2, 8].map(
@@ -72,13 +72,13 @@ describe('the data of the charts', () => {
     ])
   })
 
-  it('is empty without points for an empty run, and still decodes', () => {
+  it('has no points for an empty run, and can still be decoded', () => {
     const run = decodeRun(dataOf(emptyRun()))
     expect(run.times).toHaveLength(0)
     expect(run.decades).toEqual([6, 7])
   })
 
-  it('is read in words: counts, latency, leader and faults of a moment', () => {
+  it('yields a text with the counts, latency, leader and faults at a given time', () => {
     const sample = invalidRun()
     const leaders = [{ timeNs: 0, leader: 'n2' }]
     const run = decodeRun(dataOf({ ...sample, record: { ...sample.record, leaders } }))
@@ -93,8 +93,8 @@ describe('the data of the charts', () => {
   })
 })
 
-describe('leaders by node', () => {
-  it('are those seen while the run continued, each until the next', () => {
+describe('the leader lanes of the charts', () => {
+  it('show each leader observed during the run until the next leader was observed', () => {
     const leaders = [
       { timeNs: 1, leader: 'n10' },
       { timeNs: 5, leader: 'n2' },
@@ -108,7 +108,7 @@ describe('leaders by node', () => {
     expect(leaderLanes({} as RunRecord, ['n1'], 9)).toEqual([])
   })
 
-  it('are those that led by their own account, where a run was looked at inside', () => {
+  it('use the roles that the nodes reported, if the run has data from inside the nodes', () => {
     const { record } = figure8Run()
     const lanes = leaderLanes(record, [], record.durationNs)
     expect(lanes.length).toBe(record.inside?.nodes.length)
@@ -116,8 +116,8 @@ describe('leaders by node', () => {
   })
 })
 
-describe('rows of faults', () => {
-  it('are there for every family, however many acted', () => {
+describe('the fault rows of the charts', () => {
+  it('include every fault family, even if all families acted in one run', () => {
     const families = FAULT_FAMILIES.map(({ type }) => type)
     const record = { faults: families.map((type, i) => acted(type, i)) } as unknown as RunRecord
     expect(kindsOf(faultViews(record))).toEqual(families)
@@ -133,7 +133,7 @@ const acted = (type: string, at: number): FaultSummary => ({
   phases: { applied: at * SECOND, verified: at * SECOND, healed: (at + 1) * SECOND },
 })
 
-describe('offsets of clocks', () => {
+describe('the clock offsets in the charts', () => {
   const fault = (type: string, detail: FaultSummary['detail'], appliedS: number, healedS?: number): FaultSummary => ({
     fault: 0,
     type,
@@ -154,7 +154,7 @@ describe('offsets of clocks', () => {
 
   it.each<readonly [string, FaultSummary, readonly string[]]>([
     [
-      'that ran fast keeps what it gained',
+      'that ran fast keeps its accumulated drift',
       fault('clock', [{ n1: 100_000 }], 2, 4),
       ['n1 monotonic', '0 s 0', '2 s 0', '2 s 0', '4 s 200000', '4 s 200000', '10 s 200000'],
     ],
@@ -164,25 +164,25 @@ describe('offsets of clocks', () => {
       ['n1 monotonic', '0 s 0', '2 s 0', '2 s 500', '4 s 500', '4 s 500', '10 s 500'],
     ],
     [
-      'of the wall is set right again',
+      'for wall time is reset when its fault is healed',
       fault('wall-jump', [{ n1: { offsetMs: -70, ratePpm: 0 } }], 2, 4),
       ['n1 wall', '0 s 0', '2 s 0', '2 s -70000', '4 s -70000', '4 s 0', '10 s 0'],
     ],
     [
-      'that drifts in a container gains by its rate',
+      'in a container drifts at the measured rate',
       fault('wall-drift', [{ n1: { offsetMs: 0, ratePpm: -500 } }], 2, 4),
       ['n1 wall', '0 s 0', '2 s 0', '2 s 0', '4 s -1000', '4 s 0', '10 s 0'],
     ],
     [
-      'that drifts in the simulator gains what a second shows',
+      'in the simulator drifts by the change measured over one second',
       fault('wall-drift', [{ n1: { offsetMs: 0, inASecondMs: 10 } }], 2, 4),
       ['n1 wall', '0 s 0', '2 s 0', '2 s 0', '4 s 20000', '4 s 0', '10 s 0'],
     ],
-  ])('a clock %s', (_, hit, corners) => {
+  ])('show that a clock %s', (_, hit, corners) => {
     expect(lines(hit)).toEqual([corners])
   })
 
-  it('add up, are bounded for a strobe, and are none where nothing was measured', () => {
+  it('add up over faults, stay bounded for a strobing clock, and are absent without a usable measurement', () => {
     const away = { offsetMs: 9, ratePpm: 0 }
     const simulated = { offsetMs: 9, inASecondMs: 0 }
     for (const measured of [[away, { offsetMs: 0, ratePpm: 0 }], [{ offsetMs: 0, ratePpm: 0 }, away], simulated]) {

@@ -1,6 +1,7 @@
 /**
- * The charts of the page in a real browser: keys, wheel, drag, buttons, links of witnesses, the copy button. The page lies in a
- * file and is opened as a person opens it, under its own policy. Skipped with the reason where there is no browser.
+ * Tests the page's charts in a real browser: keyboard, wheel, dragging, buttons, witness links and the copy button. The
+ * page is opened from a file under its own content security policy, as a user would open it. The tests are skipped if
+ * no browser is installed.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -22,7 +23,7 @@ describe.skipIf(NO_BROWSER !== undefined)(
     let browser: Browser
     let folder = ''
     let page: Page
-    const heard: string[] = []
+    const messages: string[] = []
     beforeAll(async () => {
       browser = await launchBrowser()
       folder = mkdtempSync(join(tmpdir(), 'ordeal-charts-'))
@@ -36,20 +37,26 @@ describe.skipIf(NO_BROWSER !== undefined)(
     beforeEach(async () => {
       const permissions = ['clipboard-read', 'clipboard-write']
       page = await browser.newPage({ viewport: { width: 1200, height: 900 }, permissions })
-      page.on('console', (message) => heard.push(message.text()))
-      page.on('pageerror', (error) => heard.push(String(error)))
+      page.on('console', (message) => messages.push(message.text()))
+      page.on('pageerror', (error) => messages.push(String(error)))
       await page.goto(pathToFileURL(join(folder, 'report.html')).href)
       await until(LIVES)
     })
     afterEach(async () => {
-      expect(heard.splice(0)).toEqual([])
+      expect(messages.splice(0)).toEqual([])
       await page.close()
     })
 
-    /** Asked from outside: what the page may not do, a function that waits inside may not either. */
+    /**
+     * Polls a condition from outside the page, because the content security policy would block a waiting function
+     * inside it.
+     */
     const until = (holds: string) => expect.poll(() => page.evaluate(holds), { timeout: 20_000 }).toBe(true)
 
-    /** From when to when the reading speaks, in seconds, when it says something new. */
+    /**
+     * Performs an action, waits until the text below the charts changes, and returns that text with its time range in
+     * seconds.
+     */
     async function reading(after: () => Promise<unknown>) {
       const before = await page.evaluate(READING)
       await after()
@@ -59,14 +66,14 @@ describe.skipIf(NO_BROWSER !== undefined)(
       return { text, from: Number(from), to: Number(to) }
     }
 
-    /** Whether the picture changes with what is done. */
+    /** Performs an action and waits until the pixels of the canvas change. */
     async function redrawn(by: () => Promise<unknown>) {
       const before = await page.evaluate(PIXELS)
       await by()
       await until(`${PIXELS} !== ${JSON.stringify(before)}`)
     }
 
-    it('are read along with the arrow keys, and zoomed with + and 0', async () => {
+    it('move the cursor with the arrow keys, zoom in with + and reset the zoom with 0', async () => {
       await page.locator('#charts').focus()
       const start = await reading(() => page.keyboard.press('Home'))
       expect(start.from).toBe(0)
@@ -87,7 +94,7 @@ describe.skipIf(NO_BROWSER !== undefined)(
       expect(end.to).toBeGreaterThanOrEqual(66)
     })
 
-    it('are enlarged by a drag, moved with Shift, and shown whole by a double click', async () => {
+    it('zoom to a dragged range, pan on Shift and drag, and show the whole run on a double click', async () => {
       await page.locator('#charts').scrollIntoViewIfNeeded()
       const box = await page.locator('#charts').boundingBox()
       const [x, y] = [(box?.x ?? 0) + 400, (box?.y ?? 0) + 80]
@@ -109,7 +116,7 @@ describe.skipIf(NO_BROWSER !== undefined)(
       expect((await reading(() => page.mouse.move(x, y))).from).toBe(pointed.from)
     })
 
-    it('leave the wheel to the page until they have the focus', async () => {
+    it('let the wheel scroll the page until they have the focus, and then zoom instead', async () => {
       await page.evaluate("document.documentElement.style.scrollBehavior = 'auto'")
       const pointAtCharts = async () => {
         const box = await page.locator('#charts').boundingBox()
@@ -127,7 +134,7 @@ describe.skipIf(NO_BROWSER !== undefined)(
       expect(await page.evaluate('scrollY')).toBe(still)
     })
 
-    it('have buttons for all of it, and show a witness from its link', async () => {
+    it('zoom and pan with buttons, and jump to a witness when its link is clicked', async () => {
       await redrawn(() => page.getByRole('button', { name: 'Show less time' }).click())
       await redrawn(() => page.getByRole('button', { name: 'Later' }).click())
       await redrawn(() => page.getByRole('button', { name: 'Show the whole run' }).click())
@@ -136,7 +143,7 @@ describe.skipIf(NO_BROWSER !== undefined)(
       expect(await page.evaluate('document.activeElement.id')).toBe('charts')
     })
 
-    it('take the place of the still pictures, on paper those come back, and the command is copied', async () => {
+    it('replace the static charts except in print, and the Copy button copies the replay command', async () => {
       expect(await page.locator('.still').isVisible()).toBe(false)
       await page.emulateMedia({ media: 'print' })
       expect(await page.locator('.still').isVisible()).toBe(true)
@@ -147,7 +154,7 @@ describe.skipIf(NO_BROWSER !== undefined)(
       expect(await page.evaluate('navigator.clipboard.readText()')).toBe(invalidRun().record.replay)
     })
 
-    it('stand beside a table of all operations on the key, which shows only rows with the words typed', async () => {
+    it('come with a table of all operations on a key, which can be filtered by text', async () => {
       const all = page.locator('#keys')
       await page.getByRole('link', { name: 'all operations on r7' }).first().click()
       await all.locator('tr.of-witness').first().waitFor()
@@ -161,7 +168,7 @@ describe.skipIf(NO_BROWSER !== undefined)(
       expect(texts.filter((text) => !text.includes('read'))).toEqual([])
     })
 
-    it('leave still pictures to a reader without scripts', async () => {
+    it('are replaced by static charts when scripts are disabled', async () => {
       const context = await browser.newContext({ javaScriptEnabled: false })
       const plain = await context.newPage()
       await plain.goto(pathToFileURL(join(folder, 'report.html')).href)

@@ -6,13 +6,13 @@ import { binsOf, MOST_BINS } from '../../../reports/html/bins.ts'
 import { FOLD_WIDTH, timeScale } from '../../../reports/html/time-scale.ts'
 import { sampleHistory } from '../../support/sample-history.ts'
 
-describe('ticks', () => {
+describe('the ticks of an axis', () => {
   it.each([
     [0, 60, 6, [0, 10, 20, 30, 40, 50, 60], 0],
     [29.86, 30.41, 8, [29.9, 30, 30.1, 30.2, 30.3, 30.4], 1],
     [0, 0, 5, [0], 0],
     [5, 5.02, 4, [5, 5.005, 5.01, 5.015, 5.02], 3],
-  ])('from %d to %d are round and at most about %i', (from, to, most, at, decimals) => {
+  ])('from %d to %d are round numbers, and there are at most about %i of them', (from, to, most, at, decimals) => {
     const made = ticks(from, to, most)
     expect(made.at.map((tick) => Number(tick.toFixed(6)))).toEqual(at)
     expect(made.decimals).toBe(decimals)
@@ -24,7 +24,7 @@ describe('ticks', () => {
     [2e9, 2e9],
     [2.1, 5],
     [7, 10],
-  ])('%d becomes %d', (number, nice) => {
+  ])('round a step of %d up to %d', (number, nice) => {
     expect(niceAtLeast(number)).toBeCloseTo(nice, 9)
   })
 })
@@ -41,7 +41,7 @@ describe('the time scale of a witness', () => {
     ['many short and one that saves too little', ms(...Array.from({ length: 100 }, (_, i) => i), 110), 0],
     ['a single instant', ms(7), 0],
     ['two instants', ms(7, 9000), 0],
-  ])('with %s has the right number of folds', (_, instants, expected) => {
+  ])('folds the expected number of gaps when the instants are: %s', (_, instants, expected) => {
     expect(folds(instants)).toHaveLength(expected)
   })
 
@@ -49,8 +49,8 @@ describe('the time scale of a witness', () => {
     ['folded', ms(5000, 5009, 62_610, 62_613)],
     ['not folded', ms(0, 10, 20, 30)],
     ['of one instant', ms(7)],
-    ['much torn', ms(0, 1, 100, 101, 10_000, 10_001, 500_000)],
-  ])('%s puts every instant inside, in order, and joins its pieces', (_, instants) => {
+    ['widely scattered', ms(0, 1, 100, 101, 10_000, 10_001, 500_000)],
+  ])('keeps all instants in order and within bounds, with no gaps between its pieces (%s)', (_, instants) => {
     const { pieces, x } = timeScale(instants, 100, 1100)
     const places = instants.map(x)
     expect(places).toEqual([...places].sort((a, b) => a - b))
@@ -64,20 +64,20 @@ describe('the time scale of a witness', () => {
     expect(pieces[pieces.length - 1]?.end).toBeCloseTo(1100, 6)
   })
 
-  it('gives a fold its fixed width, and leaves the rest to what was long', () => {
+  it('draws a folded gap at a fixed width', () => {
     const [fold] = folds(ms(5000, 5009, 62_610, 62_613))
     expect((fold?.end ?? 0) - (fold?.start ?? 0)).toBeCloseTo(FOLD_WIDTH, 6)
   })
 
-  it('holds what lies outside at its ends', () => {
+  it('clamps times outside its range to its ends', () => {
     const { x } = timeScale(ms(10, 20), 100, 1100)
     expect(x(0)).toBe(100)
     expect(x(1e12)).toBe(1100)
   })
 })
 
-describe('bins', () => {
-  it('count each operation once where it ended, and one that never did where it began', () => {
+describe('the time bins of a history', () => {
+  it('count each operation once at its end, or at its start if it never completed', () => {
     const builder = new HistoryBuilder()
     const common = { f: 'read', value: null }
     const ops: readonly Op[] = [
@@ -96,7 +96,7 @@ describe('bins', () => {
     expect(latency[299]).toEqual({ p50: 299, p95: 299, max: 299 })
   })
 
-  it('are never more than allowed, and hold every operation', () => {
+  it('never exceed the maximum number of bins, and together hold every operation', () => {
     const { history } = sampleHistory({
       seed: 3,
       workers: 5,

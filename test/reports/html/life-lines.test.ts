@@ -1,4 +1,4 @@
-/** Life lines on the page: what a picture shows, that its words stay inside, and that it stays small. */
+/** Tests the picture of life lines: what it shows, that its text stays inside it, and that it stays small. */
 import { describe, expect, it } from 'vitest'
 import { totalQueue } from '../../../checkers/total-queue/total-queue.ts'
 import { DEFAULT_BUDGET } from '../../../harness/contracts/checker.ts'
@@ -27,14 +27,14 @@ function line(...timesS: readonly number[]): LifeLines {
       operation: i,
       fromNs: timeS * SECOND,
       toNs: timeS * SECOND,
-      words: 'x',
+      description: 'x',
     }),
   )
   return { lines: [{ subject: 'message 1', steps }], more: 0 }
 }
 
-describe('the picture of life lines', () => {
-  it('has a mark and its words for each step, bands of faults, and who led', () => {
+describe('the picture of what happened to a message', () => {
+  it('shows a mark and a description for each step, the fault bands, and the leaders', () => {
     const text = section(lostMessageRun())
     expect(text).toContain('>message 2</text>')
     expect(text).toContain('  published by process 2 at n0, confirmed after 1.0 s</text>')
@@ -44,29 +44,29 @@ describe('the picture of life lines', () => {
     expect(text).toContain('queue empty, without it')
   })
 
-  it('says all of it in a list, too', () => {
+  it('comes with a list that repeats every step as text', () => {
     for (const run of [lostMessageRun(), missedEventRun(), lostRecordRun()]) {
       const text = section(run)
       const [, list = ''] = text.split('the same in words')
-      const words = [...text.matchAll(/<tspan class="faint">([^<]*)<\/tspan> {2}([^<]*)<\/text>/g)]
-      expect(words.length).toBeGreaterThan(2)
-      for (const [, time, said] of words) expect(list).toContain(`${time}</span> ${said}</li>`)
+      const description = [...text.matchAll(/<tspan class="faint">([^<]*)<\/tspan> {2}([^<]*)<\/text>/g)]
+      expect(description.length).toBeGreaterThan(2)
+      for (const [, time, shown] of description) expect(list).toContain(`${time}</span> ${shown}</li>`)
     }
   })
 
-  it('keeps every word within the picture', () => {
+  it('keeps all its text within its borders', () => {
     for (const run of [lostMessageRun(), missedEventRun(), lostRecordRun()])
-      for (const [, anchor, x = '', said = ''] of section(run).matchAll(
+      for (const [, anchor, x = '', shown = ''] of section(run).matchAll(
         /<text class="halo[^"]*"( text-anchor="end")? x="([\d.]+)"[^>]*>(.*?)<\/text>/g,
       )) {
-        const length = said.replace(/<[^>]*>/g, '').length * 6
+        const length = shown.replace(/<[^>]*>/g, '').length * 6
         const [from, to] = anchor === undefined ? [Number(x), Number(x) + length] : [Number(x) - length, Number(x)]
         expect(from).toBeGreaterThan(100)
         expect(to).toBeLessThan(1101)
       }
   })
 
-  it('folds long quiet times, at most two, and none that a fault or a change of leader breaks up', () => {
+  it('folds at most two long idle gaps, and does not fold a gap that contains leader changes', () => {
     const folds = (frame: ReturnType<typeof lifeFrame>) => frame.scale.pieces.filter(({ folded }) => folded).length
     expect(folds(lifeFrame(line(1, 1.01, 1.02, 60), [], []))).toBe(1)
     expect(folds(lifeFrame(line(1, 1.01, 30, 30.01, 60, 60.01, 90, 90.01), [], []))).toBe(0)
@@ -74,7 +74,7 @@ describe('the picture of life lines', () => {
     expect(folds(lifeFrame(line(1, 1.01, 1.02, 60), [], leaders))).toBe(0)
   })
 
-  it('has no more strips and changes of leader than there is room for', () => {
+  it('limits the number of fault strips and leader changes', () => {
     const { record } = largeRun(100)
     const leaders = Array.from({ length: 500 }, (_, i) => ({ timeNs: i * SECOND, leader: `n${i % 3}` }))
     const frame = lifeFrame(line(0, 500), faultViews(record), leaders)
@@ -82,13 +82,13 @@ describe('the picture of life lines', () => {
     expect(frame.leaders.length).toBeLessThanOrEqual(13)
   })
 
-  it('is not there for an anomaly of a register', () => {
+  it('is omitted for an anomaly of a register', () => {
     const { record, history } = validRun()
     const anomaly = { name: 'stale-read', sentence: '', ops: [0, 1, 2] }
     expect(lifeSection(record, history, anomaly, 'witness 1', [], () => 0).text).toBe('')
   })
 
-  it('stays small among ten thousand messages', () => {
+  it('stays below 10 kB for a history of ten thousand messages', () => {
     const rows = Array.from({ length: 10_000 }, (_, i) => `${2 * (i % 5)} p${i + 1}`)
     const received = rows.map((_, i) => i + 1).filter((message) => message % 1000 !== 7)
     const consumed = Array.from({ length: 100 }, (_, i) => `1 c ${received.slice(100 * i, 100 * i + 100).join(' ')}`)

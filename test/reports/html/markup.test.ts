@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { html } from '../../../reports/html/markup.ts'
 
-describe('markup', () => {
+describe('the html template', () => {
   it.each([
     ['text', html`<p>${'<b>&"\''}</p>`, '<p>&lt;b&gt;&amp;&quot;&#39;</p>'],
     ['an attribute', html`<a title="${'" onclick="x'}">`, '<a title="&quot; onclick=&quot;x">'],
@@ -10,7 +10,7 @@ describe('markup', () => {
     ['what is absent', html`[${undefined}${false}]`, '[]'],
     ['zero', html`${0}`, '0'],
     ['control characters', html`${'\u0000\u202e'}`, '\\u0000\\u202e'],
-  ])('escapes %s once, and only what is not markup', (_, markup, expected) => {
+  ])('escapes plain values exactly once and leaves markup alone (%s)', (_, markup, expected) => {
     expect(markup.text).toBe(expected)
   })
 })

@@ -1,11 +1,13 @@
-/** What the grid of offsets shows of a witness, and that it stays small. */
+/** Tests what the grid of log offsets shows for a witness, and that the grid stays small. */
 import { describe, expect, it } from 'vitest'
 import type { History } from '../../../harness/core/history/history.ts'
 import { offsetGrid, PASSED } from '../../../reports/html/offset-grid.ts'
 import { operationsOf } from '../../../reports/operation-view.ts'
 import { logHistory } from '../../checkers/support/log-history.ts'
 
-/** Rows as text: 'OFFSET: CELL CELL', a dot where nothing is told, marks behind the values. */
+/**
+ * Returns the grid's rows as 'OFFSET: CELL CELL'. A dot is an empty cell, and a mark follows its value in parentheses.
+ */
 function shown(history: History, ops: readonly number[]): readonly string[] {
   const grid = offsetGrid(history, 'k0', operationsOf(history, ops).operations)
   return (grid?.rows ?? []).map(({ offset, folded, cells }) => {
@@ -16,8 +18,8 @@ function shown(history: History, ops: readonly number[]): readonly string[] {
   })
 }
 
-describe('the grid of offsets', () => {
-  it('marks the offset that an acknowledgement and a poll have differently', () => {
+describe('the grid of log offsets', () => {
+  it('marks an offset at which an acknowledged send and a poll report different values', () => {
     const history = logHistory(`
       0 send 7 @3
       1 send 8 @4
@@ -25,7 +27,7 @@ describe('the grid of offsets', () => {
     expect(shown(history, [0, 4])).toEqual(['~1: . 2', '2: . 3', '3: 7(differs) 9(differs)', '4: . 8', '5: . 5'])
   })
 
-  it('marks a value that stands at two offsets, wherever it is shown', () => {
+  it('marks every cell of a value that appears at two offsets', () => {
     const history = logHistory(`
       0 send 7 @9
       1 poll 0-3 7 1 2
@@ -36,14 +38,14 @@ describe('the grid of offsets', () => {
     expect(rows.some((row) => row.startsWith('~7:'))).toBe(true)
   })
 
-  it('says that a poll passed an offset and showed nothing', () => {
+  it('shows that a poll went past an offset without returning a record', () => {
     const history = logHistory(`
       0 send 7 @1
       1 poll 0-3 5 _ 6`)
     expect(shown(history, [0, 2])).toContain(`1: 7(differs) ${PASSED}(differs)`)
   })
 
-  it('has other polls that tell of the offset beside the witness, and not those of other offsets', () => {
+  it('adds other polls that cover the disputed offset, but not polls of other offsets', () => {
     const history = logHistory(`
       0 send 7 @3
       1 poll 0-5 1 2 3 9 8
@@ -57,7 +59,7 @@ describe('the grid of offsets', () => {
     ])
   })
 
-  it('is bounded, whatever the witness', () => {
+  it('limits its rows and columns for a very large witness', () => {
     const values = Array.from({ length: 400 }, (_, i) => i + 1)
     const lines = Array.from(
       { length: 30 },
@@ -76,7 +78,7 @@ describe('the grid of offsets', () => {
     expect(grid?.rows).toHaveLength(24)
   })
 
-  it('is not there for what is no log, or for operations that told nothing', () => {
+  it('is omitted if no operation of the witness reported an offset', () => {
     const history = logHistory(`
       0 send 7 info
       1 seek fail`)

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import { CHECKERS } from '../../../checkers/index.ts'
 import type { Anomaly, CheckResult } from '../../../harness/core/verdict.ts'
-import { guaranteeWords } from '../../../reports/guarantee-sentences.ts'
+import { guaranteeText } from '../../../reports/guarantee-sentences.ts'
 import { scaleTop } from '../../../reports/html/axis.ts'
 import { htmlReport } from '../../../reports/html/page.ts'
 import { hostileRun } from '../../support/sample-hostile.ts'
@@ -25,12 +25,12 @@ const [[, valid], [, invalid], [, unknown], [, empty], [, hostile]] = PAGES
 
 const VOID = new Set(['meta', 'link', 'input', 'rect', 'path', 'circle'])
 
-/** The page as markup alone: the script is ours, and says `undefined` where it means it. */
+/** Removes the content of the scripts, which legitimately contain words such as `undefined`. */
 function withoutScripts(text: string): string {
   return text.replace(/(<script[^>]*>)[\s\S]*?<\/script>/g, '$1</script>')
 }
 
-/** Names of elements whose tags do not match; the page writes every end tag. */
+/** Returns the names of elements with unbalanced tags. The page never omits an optional end tag. */
 function unmatched(text: string): readonly string[] {
   const open: string[] = []
   const wrong: string[] = []
@@ -43,7 +43,7 @@ function unmatched(text: string): readonly string[] {
 }
 
 describe.each(PAGES)('the page of the %s run', (_, text) => {
-  it('loads nothing, runs nothing, and forbids it', () => {
+  it('loads no resources, and its content security policy allows only its own script and style sheet', () => {
     const [, policy = ''] = /http-equiv="Content-Security-Policy" content="([^"]*)"/.exec(text) ?? []
     const [, style = ''] = /<style>([\s\S]*?)<\/style>/.exec(text) ?? []
     const scripts = [...text.matchAll(/<script([^>]*)>([\s\S]*?)<\/script>/g)]
@@ -61,11 +61,11 @@ describe.each(PAGES)('the page of the %s run', (_, text) => {
     expect(text).not.toMatch(/@import|url\(/)
   })
 
-  it('matches its tags', () => {
+  it('has balanced opening and closing tags', () => {
     expect(unmatched(withoutScripts(text))).toEqual([])
   })
 
-  it('never prints a value that was not there', () => {
+  it('never shows undefined, NaN, Infinity or [object Object]', () => {
     expect(withoutScripts(text)).not.toMatch(/undefined|NaN|Infinity|\[object/)
   })
 
@@ -74,7 +74,7 @@ describe.each(PAGES)('the page of the %s run', (_, text) => {
     for (const [, id] of text.matchAll(/href="#([^"]*)"/g)) expect(ids).toContain(id)
   })
 
-  it('is the same whenever it is made', () => {
+  it('is identical every time it is rendered', () => {
     const again = {
       valid: validRun,
       invalid: invalidRun,
@@ -87,8 +87,8 @@ describe.each(PAGES)('the page of the %s run', (_, text) => {
   })
 })
 
-describe('the page', () => {
-  it('says the verdict as a word and a symbol', () => {
+describe('the HTML report of a run', () => {
+  it('shows the verdict as both a headline and a symbol', () => {
     for (const [text, word, symbol] of [
       [valid, 'Valid: no violation was found', '✓'],
       [invalid, 'An acknowledged write was lost', '✗'],
@@ -99,7 +99,7 @@ describe('the page', () => {
     }
   })
 
-  it('shows each witness by its sentence, in a picture, and in a table', () => {
+  it('shows each witness as a sentence, a picture and a table', () => {
     for (const { anomaly } of SAMPLE_WITNESSES) expect(invalid).toContain(anomaly.sentence)
     expect(invalid.match(/<svg class="lanes"/g)).toHaveLength(1 + SAMPLE_WITNESSES.length)
     expect(invalid).toContain('The operations of witness 1, by time of invocation')
@@ -112,28 +112,28 @@ describe('the page', () => {
     expect(page({ record: { ...record, results }, history })).toContain('broken on 81 of 85 keys; 9 shown')
   })
 
-  it('draws no line through the lanes of the first picture, and only the operation that does not fit in red', () => {
+  it('draws no vertical line through its first timeline, and only the contradicting operation in red', () => {
     const [picture = ''] = /<svg class="lanes"[\s\S]*?<\/svg>/.exec(invalid) ?? []
     expect(picture).not.toMatch(/<path [^>]*d="M[\d. ]+V/)
     expect(picture.match(/<rect class="strong"/g)).toHaveLength(1)
   })
 
-  it('does not let a burst set the scale', () => {
+  it('does not let a short burst of operations set the scale of a chart', () => {
     expect([scaleTop([...Array(50).fill(100), 5000]), scaleTop([0, 90, 100, 150]), scaleTop([])]).toEqual([150, 150, 0])
   })
 
-  it('has the guarantee of every checker in words', () => {
+  it('has a sentence that explains the guarantee of every checker', () => {
     for (const { name } of CHECKERS)
-      expect(guaranteeWords({ checker: name, verdict: 'valid', anomalies: [], stats: {} }), name).toMatch(
+      expect(guaranteeText({ checker: name, verdict: 'valid', anomalies: [], stats: {} }), name).toMatch(
         /^Held in this run: /,
       )
   })
 
-  it('leaves a valid run without a section on what broke', () => {
+  it('has no section "What broke" for a valid run', () => {
     expect(valid).not.toContain('What broke')
   })
 
-  it('draws an unknown operation open to the right, and others closed', () => {
+  it('draws the bar of an operation open to the right only if its outcome is unknown', () => {
     const opens = [...invalid.matchAll(/<title>([^<]*)<\/title><path class="strong-open" d="M1088 [^"]*H1088"/g)]
     expect(opens.map(([, title]) => title?.split('\n')[0])).toEqual([
       'write 803 → unknown (timeout)',
@@ -141,7 +141,7 @@ describe('the page', () => {
     ])
   })
 
-  it('names a fault beside a witness, and one that acted while time is left out only in words', () => {
+  it('draws the faults that overlap a witness, and names a fault in a folded gap only in the text', () => {
     const [first = ''] = invalid.split('<article').slice(1)
     const [picture = ''] = first.split('<summary>')
     expect(picture).toContain('>partition leader (n3)</text>')
@@ -151,23 +151,24 @@ describe('the page', () => {
     expect(lost).toContain('kill leader (n2) 6.050–11.000 s')
   })
 
-  it('shows other operations on the same key pale, and none of another key', () => {
+  it('draws concurrent operations on the same key in a pale colour, and omits those on other keys', () => {
     const [first = ''] = invalid.split('<article').slice(1)
     const pale = [...first.matchAll(/<title>([^<]*)<\/title><rect class="pale"/g)].map(([, title]) => title ?? '')
     expect(pale.length).toBeGreaterThanOrEqual(5)
     for (const title of pale) expect(title).toContain('key r7')
   })
 
-  it('marks where a witness ends by when it was caught, not by when waiting ended', () => {
+  it('marks the end of a witness without counting the timeout of an unknown operation', () => {
     const [, mark] = /<title>nonlinearizable<\/title><path class="found" d="M([\d.]+)/.exec(invalid) ?? []
-    // 34.095 s of 66.9 s between 118 and 1086 pixels; its timeout at 39 s would be at 680.
+    // The witness ends at 34.095 s of 66.9 s, on an axis from pixel 118 to 1086. Its timeout at 39 s would be at pixel
+    // 680.
     expect(Number(mark)).toBeGreaterThan(600)
     expect(Number(mark)).toBeLessThan(615)
   })
 
-  it('names phases too close to each other in one place, so that no name covers another', () => {
+  it('joins the names of phases that are too close together into one label', () => {
     const { record, history } = validRun()
-    // The same history in an hour: recovery and final are 2.2 s apart, which is less than a pixel.
+    // On an axis of one hour, the 2.2 s between the phases recovery and final take less than a pixel.
     const text = page({ record: { ...record, durationNs: 3600e9 }, history })
     expect(text).toContain('>main, recovery</text>')
     expect(text).toContain('>final</text>')
@@ -178,7 +179,7 @@ describe('the page', () => {
     for (const phase of ['main', 'recovery', 'final']) expect(valid).toContain(`>${phase}</text>`)
   })
 
-  it('gives the reasons of an unknown run, and what was left out', () => {
+  it('gives the reasons for an unknown verdict, and lists what the run left out', () => {
     expect(unknown).toContain('kill was asked for and never in force')
     expect(unknown).toContain('its budget of 50 000 000 steps was spent')
     expect(unknown).toContain('clock-skew: this runtime has no port for clocks')
@@ -189,7 +190,7 @@ describe('the page', () => {
     expect(empty).not.toContain('class="chart"')
   })
 
-  it('names the role of each node, and of a fault', () => {
+  it('names the role of each node, and the role that a fault targets', () => {
     const { record, history } = validRun()
     const roles = ['store', 'store', 'store', 'store', 'worker'].map((role) => ({ role }))
     const nemeses = [{ family: 'kill', target: 'one' as const, role: 'worker' }]
@@ -198,23 +199,23 @@ describe('the page', () => {
     expect(text).toContain('<dd>kill worker</dd>')
   })
 
-  it('links to no logs of a simulated system, which has none', () => {
+  it('has no links to node logs for a simulated system', () => {
     const { record, history } = validRun()
     const { version: _, ...scenario } = record.scenario
     expect(page({ record: { ...record, scenario }, history })).not.toContain('href="nodes/')
     expect(valid).toContain('href="nodes/n1/"')
   })
 
-  it('keeps links inside the folder of the run, whatever a node is called', () => {
+  it('keeps its links inside the folder of the run, even for a node named ".."', () => {
     expect(hostile).not.toMatch(/href="nodes\/\.+\//)
   })
 
-  it('stands on its own when the history does not hold the witness', () => {
+  it('still renders, with a notice, if the operations of a witness are missing from the history', () => {
     const text = page({ record: invalidRun().record, history: emptyRun().history })
     expect(text).toContain('The operations of this witness are not in this history.')
   })
 
-  it('says of an anomaly without operations of clients that it was seen inside', () => {
+  it('says that an anomaly without client operations was seen inside the nodes', () => {
     const { record, history } = invalidRun()
     const inside = (anomaly: Anomaly): Anomaly => ({ ...anomaly, ops: [], whiteBox: true })
     const results = record.results.map((result) => ({ ...result, anomalies: result.anomalies.map(inside) }))
@@ -223,7 +224,7 @@ describe('the page', () => {
     expect(text).not.toContain('not in this history')
   })
 
-  it('tells how results read, and no figures that have a section of their own', () => {
+  it('explains the format of versioned results, and omits statistics that have their own section', () => {
     const { record, history } = invalidRun()
     const results = record.results.map((result) => ({ ...result, stats: { model: 'versioned-register' } }))
     const stats: CheckResult = { checker: 'stats', verdict: 'valid', anomalies: [], stats: { functions: { write: 8 } } }

@@ -1,4 +1,4 @@
-/** The page as a person uses it: by key, on a phone, by a link and on paper. */
+/** Tests the page as people use it: browsing operations by key, on a phone, through a link, and in print. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -14,7 +14,7 @@ import { cycleRun } from '../../support/sample-transactions.ts'
 
 const WAIT = { timeout: 20_000 }
 
-describe.skipIf(NO_BROWSER !== undefined)('a reader', () => {
+describe.skipIf(NO_BROWSER !== undefined)('a reader of the HTML report', () => {
   let browser: Browser
   beforeAll(async () => {
     browser = await launchBrowser()
@@ -39,7 +39,7 @@ describe.skipIf(NO_BROWSER !== undefined)('a reader', () => {
     expect(boxes.at(-1)?.x).toBeCloseTo(Number(boxes[0]?.x), 0)
   })
 
-  it('sees the last arrow of a cycle start at a transaction, however long its label is', async () => {
+  it('sees the closing arrow of a cycle start at the last transaction, however long its label is', async () => {
     const page = await open(cycleRun(2))
     const arrow = page.locator('.banner .back')
     await arrow.evaluate((label) => label.append(' and more words'.repeat(5)))
@@ -48,7 +48,7 @@ describe.skipIf(NO_BROWSER !== undefined)('a reader', () => {
     expect(start).toBeLessThan(Number(edge))
   })
 
-  it('finds every operation of a key, and filters by process, node and outcome', async () => {
+  it('can page through all operations on a key, and filter them by process, node and outcome', async () => {
     const run = validRun()
     const page = await open(run)
     expect(await page.locator('#key-name option').count()).toBe(run.history.columns.keys.length)
@@ -73,7 +73,7 @@ describe.skipIf(NO_BROWSER !== undefined)('a reader', () => {
   })
 
   it.each(['hover', 'focus'] as const)(
-    'sees on %s the state before an operation, and why it has no place',
+    'sees on %s of a row the state before that operation, and why it is in the witness',
     async (act) => {
       const page = await open(figure8Run())
       expect(await page.locator('#key-detail').count()).toBe(1)
@@ -84,19 +84,22 @@ describe.skipIf(NO_BROWSER !== undefined)('a reader', () => {
     },
   )
 
-  it.each([invalidRun, lostMessageRun, lostRecordRun])('sees the witness as a list on a phone: %o', async (run) => {
-    const page = await open(run(), 390)
-    expect(await page.locator('.banner svg.lanes:visible').count()).toBe(0)
-    expect(await page.locator('.banner .steps li:visible').count()).toBeGreaterThan(1)
-  })
+  it.each([invalidRun, lostMessageRun, lostRecordRun])(
+    'sees the witness as a list instead of a timeline on a phone: %o',
+    async (run) => {
+      const page = await open(run(), 390)
+      expect(await page.locator('.banner svg.lanes:visible').count()).toBe(0)
+      expect(await page.locator('.banner .steps li:visible').count()).toBeGreaterThan(1)
+    },
+  )
 
-  it('lands where a link points', async () => {
+  it('lands at the section that a link points to, even after the script has added rows above it', async () => {
     const page = await open(invalidRun(), 1280, '#checks')
     await expect.poll(() => page.locator('#key-rows tr').count(), WAIT).toBeGreaterThan(0)
     expect(Math.abs((await page.locator('#checks').boundingBox())?.y ?? 99)).toBeLessThan(2)
   })
 
-  it('prints a run on a few pages', async () => {
+  it('can print a report on at most four pages', async () => {
     const pdf = await (await open(figure8Run())).pdf({ format: 'A4' })
     expect(pdf.toString('latin1').match(/\/Type \/Page\b/g)?.length).toBeLessThanOrEqual(4)
   })

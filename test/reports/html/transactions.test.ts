@@ -3,7 +3,7 @@ import { htmlReport } from '../../../reports/html/page.ts'
 import { textReport } from '../../../reports/text/run.ts'
 import { transactionRun } from '../../support/sample-transactions.ts'
 
-it('leads with the weakest broken level, and draws the cycle on the first screen', () => {
+it('the report of an isolation anomaly names the weakest broken level, and draws the cycle on the first screen', () => {
   const { record, history } = transactionRun('long-fork', { bug: 'long-fork' })
   const [banner = ''] = htmlReport(record, history).split('id="findings"')
   expect(banner).toContain('Prefix consistency is broken: long fork (G-nonadjacent)')
@@ -14,7 +14,7 @@ it('leads with the weakest broken level, and draws the cycle on the first screen
   expect(banner.match(/<mark>write 1 to key/g)).toHaveLength(2)
 })
 
-it('shows what the promised level allows in a valid run', () => {
+it('the report of a valid run shows the anomalies that the promised isolation level allows', () => {
   const { record, history } = transactionRun('append', { isolation: 'snapshot-isolation' })
   expect(record.verdict).toBe('valid')
   expect(htmlReport(record, history)).toMatch(
@@ -25,7 +25,7 @@ it('shows what the promised level allows in a valid run', () => {
   )
 })
 
-it('says at an arrow that the order of two writes to a register is assumed', () => {
+it('an edge of a cycle is labelled as assumed if the order of two register writes is not known', () => {
   const { record, history } = transactionRun('rw-register', { bug: 'lost-update' })
   expect(htmlReport(record, history)).toMatch(/<\/b> assume that T\d+ wrote the newer version of key \d+/)
 })
@@ -44,12 +44,15 @@ it.each([
     'repeatable-read',
     'repeatable read, which includes serializability when no read has a predicate.',
   ],
-])('relates the level of the headline to the checked one: %s, %s, %s', (workload, bug, check, words) => {
-  const { record, history } = transactionRun(workload, { bug, check })
-  expect(htmlReport(record, history)).toContain(`The run was checked for ${words}`)
-})
+])(
+  'the report explains how the checked isolation level relates to the broken one: %s, %s, %s',
+  (workload, bug, check, words) => {
+    const { record, history } = transactionRun(workload, { bug, check })
+    expect(htmlReport(record, history)).toContain(`The run was checked for ${words}`)
+  },
+)
 
-it('names a cycle with an edge of real time or of a session as Elle does', () => {
+it('a cycle with a real-time or session edge gets the same name suffix as in Elle', () => {
   const { record, history } = transactionRun('append', { bug: 'stale-snapshot' })
   expect(htmlReport(record, history)).toMatch(/stale read \(G-single-(realtime|process)\)/)
 })

@@ -1,4 +1,4 @@
-/** Life lines of messages and events, from small histories in which something is planted. */
+/** Tests the life lines of messages and events on small histories with planted anomalies. */
 import { describe, expect, it } from 'vitest'
 import { pubsub } from '../../../checkers/pubsub/pubsub.ts'
 import { queueOrder } from '../../../checkers/total-queue/queue-order.ts'
@@ -13,7 +13,10 @@ import { validRun } from '../../support/sample-run.ts'
 const FACTS = { schema: {}, requestedFaults: [], expectsFinalPhase: false }
 const { record } = validRun()
 
-/** Of the first anomaly that the checker finds: subjects, and steps as 'KIND TONE: WORDS'. */
+/**
+ * Returns the life lines of the checker's first anomaly, each as its subject followed by its steps as 'KIND TONE:
+ * TEXT'.
+ */
 function shown(history: History, checker: typeof totalQueue, settings: Readonly<Record<string, string>> = {}) {
   const [anomaly] = checker.check(history, FACTS, DEFAULT_BUDGET).anomalies
   if (anomaly === undefined) throw new Error('nothing was found')
@@ -21,12 +24,12 @@ function shown(history: History, checker: typeof totalQueue, settings: Readonly<
   const found = lifeLines({ ...record, scenario }, history, anomaly)
   return (found?.lines ?? []).map(({ subject, place, steps }) => [
     `${subject} of ${place}`,
-    ...steps.map(({ kind, tone, words }) => `${kind} ${tone}: ${words}`),
+    ...steps.map(({ kind, tone, description }) => `${kind} ${tone}: ${description}`),
   ])
 }
 
 describe('the life line of a message', () => {
-  it('that was lost: confirmed, where its neighbours went, and the queue empty at the end', () => {
+  it('that was lost shows its confirm, the deliveries of its neighbours, and the empty queue at the end', () => {
     const history = queueHistory(['0 p1', '0 p2', '0 p3', '1 c 1 3', '1 d / 0 0', '0 d / 0 0'])
     expect(shown(history, totalQueue)).toEqual([
       [
@@ -39,12 +42,12 @@ describe('the life line of a message', () => {
     ])
   })
 
-  it('that was sent without asking for a confirm says so', () => {
+  it('says so if the message was sent without asking for a confirm', () => {
     const [[, sent] = []] = shown(queueHistory(['0 p1 sent', '1 d / 0 0', '0 d / 0 0']), totalQueue)
     expect(sent).toBe('sent doubtful: published by process 0 at n0, no confirm asked for')
   })
 
-  it('that nobody sent has its delivery alone', () => {
+  it('that nobody sent shows only its delivery', () => {
     const [line] = shown(queueHistory(['0 p1', '1 c 1 9']), totalQueue)
     expect(line).toEqual([
       'message 9 of queue k0',
@@ -52,7 +55,7 @@ describe('the life line of a message', () => {
     ])
   })
 
-  it('delivered twice: with the flag it is well, without it is doubtful', () => {
+  it('accepts a repeated delivery that is flagged as redelivered, and marks an unflagged one as bad', () => {
     const rows = ['0 p1', '0 p2', '1 c 1 2', '1 c 2 1', '3 c 1r']
     const lines = shown(queueHistory(rows), queueOrder)
     expect(lines.map(([subject]) => subject)).toEqual(['message 1 of queue k0', 'message 2 of queue k0'])
@@ -66,27 +69,27 @@ describe('the life line of a message', () => {
     ])
   })
 
-  it('whose consumer died before it acknowledged is due back, and comes again; only the broker may say so', () => {
+  it('shows the crash of its consumer and the redelivery, and shows auto-acknowledgement under ack=auto', () => {
     const history = queueHistory(['0 p1', '0 p2', '1 c 1x', '3 c 2 1r'])
     const anomaly = { name: 'out-of-order', sentence: '', key: 'k0', ops: [0, 2, 6] }
     const lines = lifeLines({ ...record, scenario: { ...record.scenario, settings: {} } }, history, anomaly)?.lines
-    expect(lines?.[0]?.steps.slice(1).map(({ words }) => words)).toEqual([
+    expect(lines?.[0]?.steps.slice(1).map(({ description }) => description)).toEqual([
       'delivered to process 1 at n1, not acknowledged',
       'process 1 at n1 crashed without acknowledging it: it should be requeued',
       'delivered to process 3 at n1, its delivery no. 2, flagged redelivered, acknowledged',
     ])
     const automatic = { ...record, scenario: { ...record.scenario, settings: { ack: 'auto' } } }
     const [line] = lifeLines(automatic, history, anomaly)?.lines ?? []
-    expect(line?.steps[1]?.words).toBe('delivered to process 1 at n1, auto-acknowledged (ack=auto)')
+    expect(line?.steps[1]?.description).toBe('delivered to process 1 at n1, auto-acknowledged (ack=auto)')
   })
 
-  it('that is lost, and a consumer that died meanwhile', () => {
+  it('that was lost names a consumer that crashed in the meantime', () => {
     const history = queueHistory(['0 p1', '0 p2', '1 c 1x', '0 p3', '3 c 1r 3', '1 d / 0 0', '0 d / 0 0'])
     const [line = []] = shown(history, totalQueue)
     expect(line).toContain('end doubtful: process 1 at n1, a consumer of the queue, crashed')
   })
 
-  it('is drawn of the first few, and the others are counted', () => {
+  it('is built only for the first three messages of an anomaly, and the others are counted', () => {
     const rows = Array.from({ length: 2000 }, (_, i) => `0 p${i + 1}`)
     const history = queueHistory([...rows, '1 d / 0 0', '0 d / 0 0'])
     const ops = Array.from({ length: 2000 }, (_, i) => 2 * i)
@@ -94,7 +97,7 @@ describe('the life line of a message', () => {
     expect([found?.lines.length, found?.more]).toEqual([3, 1997])
   })
 
-  it('of an event that did not reach a queue: its bindings, and where else it came out', () => {
+  it('that never reached a bound queue shows the binding, and its delivery from another queue', () => {
     const rows = [
       '0 s a fanout',
       '0 s b fanout',

@@ -1,4 +1,4 @@
-/** Life lines of records of logs, from small histories in which something is planted. */
+/** Tests the life lines of log records on small histories with planted anomalies. */
 import { describe, expect, it } from 'vitest'
 import { logChecker } from '../../../checkers/log/log.ts'
 import { DEFAULT_BUDGET } from '../../../harness/contracts/checker.ts'
@@ -15,13 +15,13 @@ function shown(text: string, name: string) {
   if (anomaly === undefined) throw new Error(`no ${name} was found`)
   return (lifeLines(record, history, anomaly)?.lines ?? []).map(({ subject, place, steps, left }) => [
     `${subject} of ${place}`,
-    ...steps.map(({ tone, words }) => `${tone}: ${words}`),
+    ...steps.map(({ tone, description }) => `${tone}: ${description}`),
     ...(left === undefined ? [] : [left]),
   ])
 }
 
-describe('the life line of a record', () => {
-  it('that was lost: its acknowledgement, and what each poll was shown at its offset', () => {
+describe('the life line of a log record', () => {
+  it('that was lost shows its acknowledgement, and what each poll returned at its offset', () => {
     const text = '0 send 7 @3\n1 poll 0-3 1 2 3\n1 poll 3-5 9 8\n2 poll 0-5 1 2 3 _ 8'
     expect(shown(text, 'lost-write')).toEqual([
       [
@@ -33,14 +33,14 @@ describe('the life line of a record', () => {
     ])
   })
 
-  it('that another replaced for some: both have a line', () => {
+  it('is built for both records if a poll returned one record at the offset of the other', () => {
     const lines = shown('0 send 7 @3\n0 send 9 @4\n1 poll 0-5 1 2 3 9 8', 'inconsistent-offsets')
     expect(lines.map(([subject]) => subject)).toEqual(['record 7 of log k0', 'record 9 of log k0'])
     expect(lines[0]?.at(-1)).toBe('bad: polled by process 1 (0 to 5): offset 3 has 9 instead')
     expect(lines[1]?.at(-1)).toBe('bad: polled by process 1 (0 to 5): offset 4 has 8 instead, it is at offset 3')
   })
 
-  it('that stands at two offsets; polls that were shown the same are counted', () => {
+  it('shows a record that appears at two offsets, and only counts further polls with the same answer', () => {
     const text = '0 send 7 @0\n1 poll 0-1 7\n2 poll 0-3 7 1 7\n3 poll 0-3 7 1 7\n4 poll 0-3 7 1 7'
     const [line] = shown(text, 'duplicate')
     expect(line?.slice(2)).toEqual([
@@ -49,7 +49,7 @@ describe('the life line of a record', () => {
     ])
   })
 
-  it('whose send failed, and that nobody sent', () => {
+  it('is built for a polled record whose send failed, and for one that nobody sent', () => {
     const [failed] = shown('0 send 7 fail\n1 poll 0-1 7', 'aborted-read')
     expect(failed).toEqual([
       'record 7 of log k0',
@@ -60,14 +60,14 @@ describe('the life line of a record', () => {
     expect(unsent?.[0]).toBe('record 8 of log k0')
   })
 
-  it('is bounded, and says what is left out', () => {
+  it('has a limited number of steps, and says how many were left out', () => {
     const polls = Array.from({ length: 60 }, (_, i) => `${i + 1} poll 0-5 1 2 3 ${i + 9} 8`)
     const [line = []] = shown(['0 send 7 @3', ...polls].join('\n'), 'lost-write')
     expect(line).toHaveLength(10)
     expect(line.at(-1)).toBe('and 53 more answers of polls')
   })
 
-  it('is not there for what is about neither messages nor records', () => {
+  it('is omitted for an anomaly that concerns neither messages nor records', () => {
     const { history } = validRun()
     expect(lifeLines(record, history, { name: 'stale-read', sentence: '', ops: [0, 1, 2] })).toBeUndefined()
   })

@@ -47,26 +47,26 @@ const VIOLATED: ScriptRecord = { ...HELD, outcome: 'violated', verdict: 'invalid
 
 const tries = (...records: readonly ScriptRecord[]): Tries =>
   records.map((record, i) => ({ record, folder: `runs/try${i + 1}` }))
-const text = (...plays: readonly Tries[]) => guaranteesText(PLAN, plays, false)
+const text = (...attempts: readonly Tries[]) => guaranteesText(PLAN, attempts, false)
 
-describe('the text of guarantees', () => {
-  it('counts plays by their last try, and tells how many needed one only', () => {
+describe('the terminal report of a directed scenario', () => {
+  it('counts each attempt by its last try, and says how many reached the situation on the first try', () => {
     const shown = text(tries(HELD), tries(MISSED, HELD), tries(MISSED, MISSED))
     expect(shown).toContain('sample:small  etcd 3.7.3, 3 nodes')
     expect(shown).toContain('reached 2/3 (first try 1) · held 2/3 · median 3.5 s')
   })
 
-  it('gives what is proved a line, with a place', () => {
+  it('prints a proved fact on one line, with the location of its first proof', () => {
     expect(text(tries(HELD))).toContain('✓ held    kept: kept is proved  [n2 0.wal:4096: entry (3, 17), +1]')
   })
 
-  it('shows the play that failed and not the last one, with file, offset and op of the fact', () => {
+  it('shows the failed attempt instead of the last one, with the file, offset and op of its evidence', () => {
     const shown = text(tries(VIOLATED), tries(HELD))
     expect(shown).toContain('VIOLATED 1/2')
     expect(shown).toContain('✗ held    kept: kept is refuted\n      n2 0.wal:4096: entry (3, 17)\n      op 7: a read')
   })
 
-  it('does not call held what the clients’ history makes invalid, and says what they saw', () => {
+  it('counts an attempt as violated if the clients’ history is invalid, and prints the anomaly', () => {
     const anomalies = [{ name: 'stale-read', sentence: 'process 3 read 1 after 2', ops: [1] }]
     const results = [{ checker: 'linearizability', verdict: 'invalid' as const, anomalies, stats: {} }]
     const shown = text(tries({ ...HELD, verdict: 'invalid', results }))
@@ -74,20 +74,20 @@ describe('the text of guarantees', () => {
     expect(shown).toContain("✗ clients' history, linearizability: invalid\n      stale-read: process 3 read 1 after 2")
   })
 
-  it('says why a script stopped short, with nothing in it that drives a terminal', () => {
+  it('prints why a script stopped early, with terminal escape codes removed', () => {
     const shown = text(tries(MISSED))
     expect(shown).toContain('reached 0/1 (first try 0) · held 0/1')
     expect(shown).toMatch(/stopped {2}no.* leader/)
     expect(shown).not.toContain('\u001b')
   })
 
-  it('takes the middle of seconds, or between the two in the middle', () => {
+  it('computes the median time for both odd and even numbers of attempts', () => {
     const taking = (seconds: number): AttemptResult => ({ outcome: 'held', verdict: 'valid', tries: 1, seconds })
     expect(countsOf([9, 1, 2].map(taking)).medianSeconds).toBe(2)
     expect(countsOf([9, 1, 2, 4].map(taking)).medianSeconds).toBe(3)
   })
 
-  it('of simulated plays says from which seeds, and shows the one that was kept', () => {
+  it('names the first seed of simulated attempts, and links to the attempt that was kept', () => {
     const { version: _, ...plan } = PLAN
     const held: AttemptResult = { outcome: 'held', verdict: 'valid', tries: 1, seconds: 4 }
     const violated: AttemptResult = { outcome: 'violated', verdict: 'invalid', tries: 2, seconds: 6 }

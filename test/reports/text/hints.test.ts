@@ -11,7 +11,7 @@ const skipped = (type: string, times: number): readonly FaultSummary[] =>
 const hintsOf = (changes: Partial<RunRecord>) =>
   hints({ ...record, ...changes, scenario: { ...record.scenario, nemeses: [{ family: 'kill' }, { family: 'disk' }] } })
 
-it('more time is the advice only for faults that had too few chances', () => {
+it('the hints suggest a longer run only for a fault family that was tried too few times', () => {
   const leftOut = ["disk: containers have no port 'disk'"]
   expect(hintsOf({ leftOut, faults: skipped('kill', 1) })).toEqual([
     'Never in force: kill. Use a longer --time.',

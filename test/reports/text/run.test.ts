@@ -40,14 +40,14 @@ describe('the short report on a terminal', () => {
     },
   )
 
-  it.each(RUNS.slice(0, 3))('says of the %s sample run what the golden file says', (name, run) => {
+  it.each(RUNS.slice(0, 3))('matches the golden file for the %s sample run', (name, run) => {
     const { record, history } = run()
     expectGolden(`report-${name}-short.txt`, textReport(record, history, SHORT))
   })
 })
 
 describe('the verbose report on a terminal', () => {
-  it.each(RUNS)('says of the %s sample run what the golden file says', (name, run) => {
+  it.each(RUNS)('matches the golden file for the %s sample run', (name, run) => {
     const { record, history } = run()
     expectGolden(`report-${name}.txt`, textReport(record, history, PLAIN))
   })
@@ -57,7 +57,7 @@ describe('the verbose report on a terminal', () => {
     expect(textReport(record, history, PLAIN).trimEnd().split('\n').length).toBeLessThanOrEqual(30)
   })
 
-  it('prints what broke, why, the witness, the report and the command that runs it again, in this order', () => {
+  it('prints what broke, why, the witness, the path of the report and the replay command, in this order', () => {
     const { record, history } = invalidRun()
     const text = textReport(record, history, PLAIN)
     const places = [
@@ -72,7 +72,7 @@ describe('the verbose report on a terminal', () => {
     expect(places).toEqual([...places].sort((a, b) => a - b))
   })
 
-  it('names the fault that hit the node of the wrong answer, and not those of others', () => {
+  it('names the fault on the node that gave the wrong answer, and not the faults on other nodes', () => {
     const { record, history } = invalidRun()
     const text = textReport(record, history, PLAIN).replaceAll(/\s+/g, ' ')
     const [, why = ''] = /why (.*?) Witness/.exec(text) ?? []
@@ -80,13 +80,13 @@ describe('the verbose report on a terminal', () => {
     expect(why).not.toContain('kill')
   })
 
-  it('gives a short command that runs the stored run again', () => {
+  it('shortens the replay command to the folder of the stored run, if that is known', () => {
     const { record, history } = invalidRun()
     expect(textReport(record, history, PLAIN)).toContain('run again  ordeal run runs/etcd-register/latest\n')
     expect(textReport(record, history, { colour: false })).toContain(record.replay)
   })
 
-  it('says of a lost message who published it, when it was confirmed, who was there, and which faults acted', () => {
+  it('shows who published a lost message, its confirm, the consumers at that time, and the faults', () => {
     const { record, history } = lostMessageRun()
     const text = textReport(record, history, PLAIN).split('\n')
     const witness = text.slice(text.findIndex((line) => line.startsWith('Witness')))
@@ -103,13 +103,13 @@ describe('the verbose report on a terminal', () => {
     ])
   })
 
-  it('lets no control character of the run reach the terminal', () => {
+  it('prints none of the control characters in the data of the run', () => {
     const { record, history } = hostileRun()
     // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what must not be there
     expect(textReport(record, history, PLAIN)).not.toMatch(/[\u0000-\u0009\u000b-\u001f\u007f-\u009f\u202e]/)
   })
 
-  it('colours only when asked to, and then changes nothing else', () => {
+  it('uses colour only on request, and is otherwise the same with and without it', () => {
     const { record, history } = invalidRun()
     const coloured = textReport(record, history, { ...PLAIN, colour: true })
     expect(coloured).toContain('\u001b[1;31m✗ INVALID\u001b[0m')
@@ -117,7 +117,7 @@ describe('the verbose report on a terminal', () => {
     expect(coloured.replace(/\u001b\[[\d;]*m/g, '')).toBe(textReport(record, history, PLAIN))
   })
 
-  it('tells that an invalid run went as expected, so that nobody repairs a positive control', () => {
+  it('marks an expected invalid run "as expected" and gives no hints, so that nobody tries to fix it', () => {
     const { record, history } = expecting(invalidRun(), true)
     const text = textReport(record, history, PLAIN)
     expect(text.split('\n')[0]).toContain('✗ INVALID, as expected')

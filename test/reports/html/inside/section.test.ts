@@ -6,11 +6,11 @@ import { figure8Run, lostWriteRun, rolledBackRun, staleReadRun } from '../../../
 import { invalidRun, type SampleRun } from '../../../support/sample-run.ts'
 
 const page = ({ record, history }: SampleRun) => htmlReport(record, history)
-const withStory = ({ record, history }: SampleRun, change: Partial<InsideRecord>): SampleRun => {
-  if (record.inside === undefined) throw new Error('no story')
+const withInside = ({ record, history }: SampleRun, change: Partial<InsideRecord>): SampleRun => {
+  if (record.inside === undefined) throw new Error('the sample has no inside record')
   return { record: { ...record, inside: { ...record.inside, ...change } }, history }
 }
-/** A section's text. */
+/** Returns the HTML of the section with this id. */
 const section = (text: string, id: string) =>
   text.split(`<section class="card" id="${id}"`)[1]?.split('</section>')[0] ?? ''
 const count = (text: string, part: string | RegExp) => text.split(part).length - 1
@@ -26,13 +26,13 @@ const PAGES = [
 
 describe.each(PAGES)('the page of %s', (_, run) => {
   const text = page(run)
-  const story = run.record.inside as InsideRecord
+  const insideRecord = run.record.inside as InsideRecord
 
-  it('says in one sentence what went wrong inside', () => {
-    expect(section(text, 'inside')).toContain(`<p class="sentence">${story.gist}</p>`)
+  it('summarizes in one sentence what went wrong inside the nodes', () => {
+    expect(section(text, 'inside')).toContain(`<p class="sentence">${insideRecord.gist}</p>`)
   })
 
-  it('has the same sign for an event in the list and in the picture', () => {
+  it('labels each event with the same letter in the list and in the picture', () => {
     const inside = section(text, 'inside')
     const listed = [...inside.matchAll(/<span class="letter[ a-z]*">([A-Z])<\/span>/g)].map(([, mark]) => mark)
     const drawn = [...inside.matchAll(/class="sign-text"[^>]*>([A-Z])</g)].map(([, mark]) => mark)
@@ -40,51 +40,52 @@ describe.each(PAGES)('the page of %s', (_, run) => {
     expect([...new Set(drawn)].sort()).toEqual(listed)
   })
 
-  it('numbers the operations as its witness does, at the nodes they were sent to', () => {
+  it('gives the operations their numbers from the witness, and draws a bar for each', () => {
     const inside = section(text, 'inside')
-    const operations = story.events.filter(({ kind }) => kind === 'operation')
+    const operations = insideRecord.events.filter(({ kind }) => kind === 'operation')
     for (const [i] of operations.entries()) expect(inside).toContain(`<span class="badge">${i + 1}</span>`)
     expect(count(inside, '<rect class="strong"') + count(inside, '<path class="strong-open"')).toBe(
       operations.length + 1,
-    ) // and the key
+    ) // The legend adds one more bar.
   })
 
-  it('has a lane with every role and term for each node', () => {
-    for (const { node } of story.nodes) expect(section(text, 'inside')).toContain(`>${node}</text>`)
-    for (const { spans } of story.nodes)
+  it('has a lane for each node, and names every term in which a node led', () => {
+    for (const { node } of insideRecord.nodes) expect(section(text, 'inside')).toContain(`>${node}</text>`)
+    for (const { spans } of insideRecord.nodes)
       for (const { role, term } of spans.filter((span) => span.role === 'leader'))
         expect(section(text, 'inside')).toContain(`${role} of term ${term}: `)
   })
 
-  it('has the logs of each moment, and every message', () => {
-    expect(count(section(text, 'logs'), '<table class="log">')).toBe(story.moments.length)
+  it('has a table of the logs for each key moment, and an arrow for every message', () => {
+    expect(count(section(text, 'logs'), '<table class="log">')).toBe(insideRecord.moments.length)
     expect(count(section(text, 'messages'), '<path class="message ')).toBe(
-      story.messages.length + story.messages.filter(({ lost }) => lost !== undefined).length, // the cross
+      // A lost message has a second path, for its cross.
+      insideRecord.messages.length + insideRecord.messages.filter(({ lost }) => lost !== undefined).length,
     )
   })
 })
 
-describe('the inside of Figure 8', () => {
-  it('comes after what broke, and before the whole run', () => {
+describe('the section on the inside of the nodes, for the run of Raft’s Figure 8,', () => {
+  it('comes after the findings and before the charts of the whole run', () => {
     const order = ['id="findings"', 'id="inside"', 'id="logs"', 'id="messages"', 'id="run"']
     const places = order.map((id) => figure8.indexOf(id))
     expect(places).toEqual([...places].sort((a, b) => a - b))
     for (const id of ['inside', 'logs', 'messages']) expect(figure8).toContain(`<a href="#${id}">`)
   })
 
-  it('marks what Raft must not do in words, not by colour alone', () => {
+  it('prints an event that violates Raft in bold, so that it does not depend on colour', () => {
     const inside = section(figure8, 'inside')
     expect(inside).toContain('<b>n5 became leader of term 4')
     expect(inside).toContain('<td>n1 was killed.</td>')
   })
 
-  it('shows committed entries that contradict each other, and says so to those who do not see it', () => {
+  it('marks committed entries that contradict each other, with a text for screen readers', () => {
     const logs = section(figure8, 'logs')
     expect(logs).toContain('entry term-1 subject contradicts committed')
     expect(logs).toContain('committed, another node committed or applied another entry here')
   })
 
-  it('names the term in every cell, and each node’s role', () => {
+  it('names the term in every log cell, and the role of each node', () => {
     const cells = [
       ...section(figure8, 'logs').matchAll(/<td class="cell"><span class="entry term-(\d) ?[^"]*"><b>(\d)/g),
     ]
@@ -93,28 +94,28 @@ describe('the inside of Figure 8', () => {
     expect(section(figure8, 'logs')).toContain('leader of term 4')
   })
 
-  it('tells a message that was lost, and why', () => {
+  it('labels a lost message with the reason for its loss', () => {
     expect(section(figure8, 'messages')).toContain('append 1:3 commit 2: cut off')
   })
 })
 
-describe('an entry applied before it was committed', () => {
-  it('has a mark of its own', () => {
+describe('a log entry that was applied before it was committed', () => {
+  it('gets its own mark in the table of logs', () => {
     const logs = section(page(rolledBackRun()), 'logs')
     expect(logs).toContain('entry term-1 subject early')
     expect(logs).toContain('applied, not committed')
   })
 })
 
-describe('a page without all of it', () => {
-  it('has nothing of the inside where there is no story', () => {
+describe('a page with incomplete data from inside the nodes', () => {
+  it('has no inside sections or styles if the record has no such data', () => {
     const text = page(invalidRun())
     for (const id of ['inside', 'logs', 'messages']) expect(text).not.toContain(`id="${id}"`)
     expect(text).not.toContain('.leader.t-1')
   })
 
-  it('leaves out what a story has not', () => {
-    const text = page(withStory(FIGURE_8, { moments: [], messages: [], events: [] }))
+  it('omits the sections for logs and messages if the record has none', () => {
+    const text = page(withInside(FIGURE_8, { moments: [], messages: [], events: [] }))
     expect(section(text, 'inside')).toContain('<svg class="lanes inside"')
     for (const id of ['logs', 'messages']) {
       expect(text).not.toContain(`id="${id}"`)
@@ -122,15 +123,15 @@ describe('a page without all of it', () => {
     }
   })
 
-  it('gives an operation a letter where its history is not at hand', () => {
+  it('still draws the picture if the operations of its events are missing from the history', () => {
     const text = page({ record: FIGURE_8.record, history: invalidRun().history })
     expect(section(text, 'inside')).not.toContain('undefined')
     expect(section(text, 'inside')).toContain('<svg class="lanes inside"')
   })
 })
 
-describe('a hostile story', () => {
-  it('stays bounded, whatever it holds', () => {
+describe('a page with oversized and malicious data from inside the nodes', () => {
+  it('limits the number of events, log tables and messages, and its total size', () => {
     const text = page(hostileRun())
     expect(count(section(text, 'inside'), '<tr>')).toBeLessThanOrEqual(27)
     expect(count(section(text, 'logs'), '<table')).toBeLessThanOrEqual(8)

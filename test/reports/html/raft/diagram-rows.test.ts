@@ -2,7 +2,10 @@ import { describe, expect, it } from 'vitest'
 import type { InsideMessage } from '../../../../harness/core/results/inside-record.ts'
 import { diagramOf, type MarkedEvent } from '../../../../reports/html/raft/diagram-rows.ts'
 
-/** 'n1>n2 3-5': sent at 3, arrived at 5; without an arrival under way. */
+/**
+ * Parses a message such as 'n1>n2 3-5', which was sent at time 3 and arrived at 5. Without an arrival time, the message
+ * is still in flight.
+ */
 function message(notation: string): InsideMessage {
   const [, from = '', to = '', sent, arrived] = /^(\w+)>(\w+) (\d+)(?:-(\d+))?$/.exec(notation) ?? []
   const says = { type: 'append', term: 1, index: 0, logTerm: 0, commit: 0, reject: false, entries: [] } as const
@@ -14,7 +17,7 @@ function event(mark: string, timeNs: number, ...nodes: readonly string[]): Marke
   return { mark, event: { timeNs, kind: 'log', nodes, sentence: mark, wrong: false } }
 }
 
-/** Rows as '3 A', messages as '0>1'. */
+/** Returns each row as its time and event letters ('3 A'), and each message as its first and last row ('0>1'). */
 function shown(messages: readonly string[], events: readonly MarkedEvent[] = []) {
   const { rows, messages: placed } = diagramOf(messages.map(message), events)
   return {
@@ -23,48 +26,48 @@ function shown(messages: readonly string[], events: readonly MarkedEvent[] = [])
   }
 }
 
-describe('rows of the diagram', () => {
-  it('are shared by a sending and its arrival if nothing else is between', () => {
+describe('the message diagram', () => {
+  it('puts the sending and the arrival of a message in one row if nothing happens in between', () => {
     expect(shown(['n1>n2 3-5', 'n2>n1 7-9'])).toEqual({ rows: ['3', '7'], messages: ['0>0', '1>1'] })
   })
 
-  it('are apart where messages cross', () => {
+  it('uses separate rows for sending and arrival when two messages overlap in time', () => {
     expect(shown(['n1>n2 3-6', 'n2>n1 4-9'])).toEqual({ rows: ['3', '4', '6', '9'], messages: ['0>2', '1>3'] })
   })
 
-  it('are shared by what a node receives, does and sends at one instant', () => {
+  it('uses one row for everything that a node receives, does and sends at one instant', () => {
     const { rows, messages } = shown(['n1>n2 3-5', 'n2>n3 5-8', 'n2>n1 5-9'], [event('A', 5, 'n2')])
     expect(rows).toEqual(['3', '5 A', '8', '9'])
     expect(messages).toEqual(['0>1', '1>2', '1>3'])
   })
 
-  it('are of their own where more than one message meets', () => {
+  it('gives a separate row to an instant at which one message arrives and another is sent', () => {
     expect(shown(['n1>n2 3-5', 'n2>n3 5-8'])).toEqual({ rows: ['3', '5', '8'], messages: ['0>1', '1>2'] })
   })
 
-  it('begin at one point for all that is sent at once', () => {
+  it('starts all messages that a node sends at one instant in the same row', () => {
     expect(shown(['n1>n2 3-5', 'n1>n3 3-4'])).toEqual({ rows: ['3', '4', '5'], messages: ['0>2', '0>1'] })
   })
 
-  it('are of their own for messages that end at one node at once', () => {
+  it('ends messages in separate rows if they reach the same node at the same instant', () => {
     expect(shown(['n1>n2 3-5', 'n1>n2 3-5', 'n3>n2 4-5'])).toEqual({
       rows: ['3', '4', '5', '5', '5'],
       messages: ['0>2', '0>3', '1>4'],
     })
   })
 
-  it('are of their own for each message whose trace has one time', () => {
+  it('gives a message its own row if the trace has only one time for it', () => {
     expect(shown(['n1>n2 3-3', 'n1>n2 3-3', 'n2>n1 4-4'])).toEqual({
       rows: ['3', '3', '4'],
       messages: ['0>0', '1>1', '2>2'],
     })
   })
 
-  it('are of their own for events of several nodes or none', () => {
+  it('gives an event its own row if it concerns several nodes or none', () => {
     expect(shown(['n1>n2 3-5'], [event('A', 5, 'n1', 'n2'), event('B', 5)]).rows).toEqual(['3', '5 A', '5 B'])
   })
 
-  it('end where they began for a message still under way', () => {
+  it('ends a message that is still in flight in the row where it was sent', () => {
     expect(shown(['n1>n2 3'])).toEqual({ rows: ['3'], messages: ['0>0'] })
   })
 })

@@ -6,7 +6,7 @@ const pageOf = ({ record, history }: SampleScript) => scriptReport(record, histo
 const count = (page: string, part: string) => page.split(part).length - 1
 
 describe('the page of a directed scenario', () => {
-  it('says what held, and shows each fact with its status in words', () => {
+  it('says that the guarantee held, and lists each fact as proved', () => {
     const sample = heldScript()
     const page = pageOf(sample)
     expect(page).toContain('<h1 id="verdict">The guarantee held</h1>')
@@ -15,21 +15,22 @@ describe('the page of a directed scenario', () => {
     expect(page).toContain('no definite failure')
   })
 
-  it('says what was violated, and which fact says so', () => {
+  it('says that the guarantee was violated, and marks a fact as refuted', () => {
     const page = pageOf(violatedScript())
     expect(page).toContain('<h1 id="verdict">The guarantee is violated</h1>')
     expect(page).toContain('✗ refuted')
-    expect(page).not.toContain('no definite failure') // the write was acknowledged
+    // The write was acknowledged, so the warning about unknown writes is absent.
+    expect(page).not.toContain('no definite failure')
   })
 
-  it('of a script that stopped short says why, as text, and nothing of the guarantee', () => {
+  it('shows the escaped reason why a script stopped early, and marks no fact as proved', () => {
     const page = pageOf(stoppedScript())
     expect(page).toContain('<h1 id="verdict">Not reached</h1>')
     expect(page).toContain('no leader &lt;b&gt;came&lt;/b&gt;')
     expect(page).not.toContain('✓ proved')
   })
 
-  it('shows the logs of all members at each moment, the entry in question framed', () => {
+  it('shows the logs of all members at each key moment, and highlights the entry under test', () => {
     const sample = heldScript()
     const page = pageOf(sample)
     expect(count(page, '<table class="log">')).toBe(sample.record.logs.length)
@@ -39,7 +40,7 @@ describe('the page of a directed scenario', () => {
     expect(page).toContain('another node has another entry here')
   })
 
-  it('names what the script did between the messages, and what became of a lost message', () => {
+  it('shows the steps of the script between the messages, and labels a dropped message', () => {
     const { record, history } = heldScript()
     const messages = record.messages.map((each, i) => (i === 0 ? { ...each, fate: 'dropped' as const } : each))
     const page = scriptReport({ ...record, messages }, history)
@@ -47,7 +48,7 @@ describe('the page of a directed scenario', () => {
     expect(page).toContain('append 1:2 commit 1: dropped</text>')
   })
 
-  it('draws every message, and leads from a fact to the message and the operation that prove it', () => {
+  it('draws every message, and links each fact to the messages and operations that prove it', () => {
     const { record, history } = heldScript()
     const page = scriptReport(record, history)
     for (const { n } of record.messages) expect(page).toContain(`id="message-${n}"`)
@@ -56,7 +57,7 @@ describe('the page of a directed scenario', () => {
     for (const anchor of links) expect(page).toContain(`id="${anchor}"`)
   })
 
-  it('of a simulated play has its seed and simulated time, and no logs of servers', () => {
+  it('shows the seed and simulated time of a simulated attempt, and has no links to server logs', () => {
     const { record, history } = heldScript()
     const { version: _, ...plan } = record.plan
     const page = pageOf({ record: { ...record, plan: { ...plan, system: 'raft-kv', seed: 7 } }, history })
@@ -67,7 +68,7 @@ describe('the page of a directed scenario', () => {
     expect(page).toContain('· raft-kv ·')
   })
 
-  it('loads nothing and runs nothing', () => {
+  it('loads no resources and contains no script', () => {
     for (const sample of [heldScript(), violatedScript(), stoppedScript()]) {
       const page = pageOf(sample)
       expect(page).not.toMatch(/<script|<img|<link rel="stylesheet"|https?:\/\//)
