@@ -49,5 +49,5 @@ function lossSentence({ events }: InsideRecord, { of, counts, loss, losers }: En
 /** Returns a sentence about the consumer that ended while a lost message was due to be delivered, if there was one. */
 export function consumerSentences(record: RunRecord, history: History, anomaly: Anomaly): readonly string[] {
   const ended = lifeLines(record, history, anomaly)?.lines[0]?.steps.find(({ kind }) => kind === 'end')
-  return ended === undefined ? [] : [`At ${seconds(ended.fromNs)} ${ended.words}.`]
+  return ended === undefined ? [] : [`At ${seconds(ended.fromNs)} ${ended.description}.`]
 }
