@@ -1,12 +1,12 @@
 /**
- * A simulated cluster in the form of one in containers, so that one asynchronous law runs on both. The world moves only
- * while somebody waits for it; it is as deterministic as the order of promises.
+ * Gives a simulated cluster the asynchronous interface of a container cluster, so that one conformance test runs on
+ * both. Simulated time advances only while a caller is waiting, so a run is as deterministic as the order of promises.
  */
 import { setImmediate } from 'node:timers/promises'
 import type { AsyncCluster, SimCluster } from '../../harness/contracts/cluster.ts'
 import { InternalError } from '../../harness/core/errors.ts'
 
-/** `wait` lets simulated time pass. */
+/** An asynchronous cluster with an extra method, `wait`, which lets simulated time pass. */
 export type AsyncSimCluster = Pick<AsyncCluster, 'nodes' | 'ports' | 'open' | 'ready' | 'leader'> & {
   wait(durationMs: number): Promise<void>
 }
@@ -43,7 +43,10 @@ export function asyncSimCluster(cluster: SimCluster): AsyncSimCluster {
   }
 }
 
-/** Advances while anyone waits, one event at a time, so that whoever was answered can act before the next. */
+/**
+ * Advances the simulation while any caller waits. It handles one event at a time, so that a caller who got an answer
+ * can act before the next event.
+ */
 class WaitedWorld {
   readonly #cluster: SimCluster
   readonly #waiting = new Set<(error: unknown) => void>()
@@ -59,7 +62,8 @@ class WaitedWorld {
         this.#waiting.delete(reject)
         resolve(result)
       })
-      this.#waiting.add(reject) // if it could begin at all; it is never done before the world moves
+      // This comes after `begin`, which may throw but never calls back before the simulation advances.
+      this.#waiting.add(reject)
       if (!this.#isMoving) void this.#move()
     })
   }
@@ -68,7 +72,7 @@ class WaitedWorld {
     this.#isMoving = true
     try {
       for (let events = 1; ; events++) {
-        // Promises alone would keep the test runner's own timeout from being heard, should a law wait forever.
+        // Without a turn of the event loop, the test runner's timeout could not fire for a test that waits forever.
         if (events % EVENTS_PER_YIELD === 0) await setImmediate()
         else await undefined
         if (this.#waiting.size === 0) return

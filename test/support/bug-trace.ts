@@ -1,4 +1,7 @@
-/** A bug of raft-kv played by its own script, and then once more with a recorder looking on. */
+/**
+ * The result of running the script that exposes a bug of raft-kv twice, the second time with a recorder of the nodes'
+ * internals.
+ */
 import type { Finding } from '../../checkers/raft/monitor/monitor.ts'
 import { createRaftMonitor } from '../../checkers/raft/monitor/raft-monitor.ts'
 import { watchCluster } from '../../checkers/raft/monitor/watch.ts'
@@ -22,7 +25,7 @@ import { SCENARIO } from './simulate.ts'
 
 export type BugTrace = {
   readonly story: InsideRecord | undefined
-  /** Of the play alone, and of the one with a recorder. */
+  /** The event hashes of the run without the recorder and of the run with it. */
   readonly hashes: readonly [string, string]
 }
 
@@ -55,7 +58,7 @@ export function bugTrace(bug: Bug, seed: number): BugTrace {
       }),
     }
   }
-  const monitor = createRaftMonitor({ words: RAFT_KV_INSIDE.words })
+  const monitor = createRaftMonitor({ describeCommand: RAFT_KV_INSIDE.words })
   const { cluster, played } = play(watchCluster(RAFT_KV_INSIDE, monitor))
   const { history } = played.evidence
   const record: RunRecord = judge(

@@ -1,4 +1,6 @@
-/** What cases are drawn for in tests that run nothing: a table of settings and promises as a system has them. */
+/**
+ * A stand-in for raft-kv with only settings and guarantees, for tests that draw campaign cases without running them.
+ */
 import type { CampaignSubject } from '../../harness/campaign/draw/draw-options.ts'
 
 const HEALTHY = 'bug=none'

@@ -1,4 +1,4 @@
-/** A browser for tests of the page, where the machine has one. */
+/** Starts Chromium for the tests of the HTML reports, if it is installed. */
 import { existsSync } from 'node:fs'
 import type { Browser } from 'playwright-core'
 import { chromium } from 'playwright-core'
@@ -6,11 +6,11 @@ import { chromium } from 'playwright-core'
 const PATHS = ['/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome']
 const found = PATHS.find((path) => existsSync(path))
 
-/** Why there are no tests in a browser; undefined where there is one. */
+/** The reason for skipping the browser tests. It is undefined if Chromium is installed. */
 export const NO_BROWSER: string | undefined =
   found === undefined ? 'no Chromium on this machine: apt-get install chromium' : undefined
 
-/** Without its sandbox, which root may not use; it only ever opens our own pages. */
+/** Starts Chromium without its sandbox, which root cannot use. The browser opens only our own pages. */
 export function launchBrowser(): Promise<Browser> {
   return chromium.launch({ ...(found === undefined ? {} : { executablePath: found }), args: ['--no-sandbox'] })
 }

@@ -1,4 +1,7 @@
-/** A socket in front of the container engine: shows a test what is asked, and answers nothing, or is gone, when told to. */
+/**
+ * A proxy socket in front of the container engine. A test can observe the requests, and make the engine seem to hang or
+ * disappear.
+ */
 import { once } from 'node:events'
 import { rmSync } from 'node:fs'
 import { connect, createServer, type Socket } from 'node:net'
@@ -6,17 +9,19 @@ import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import { temporaryFolder } from './ordeal-command.ts'
 
-/** The engine of the tests: where DOCKER_HOST names another kind of address, these tests have nothing to stand in front of. */
+/**
+ * The path of the real engine's socket. The proxy does not work if DOCKER_HOST names anything other than a Unix socket.
+ */
 const ENGINE = (process.env['DOCKER_HOST'] ?? 'unix:///var/run/docker.sock').replace(/^unix:\/\//, '')
 
 export type EngineGateway = {
-  /** For DOCKER_HOST. */
+  /** The address of the proxy, as a value for DOCKER_HOST. */
   readonly address: string
-  /** Resolves when a request with this in its first line is sent from now on, as 'DELETE /containers'. */
+  /** Resolves when the next request that matches is sent, for example 'DELETE /containers'. */
   asked(request: string | RegExp): Promise<void>
-  /** From now on nothing is answered, and new connections are taken all the same. */
+  /** Stops forwarding data. New connections are still accepted. */
   hang(): void
-  /** From now on there is no such socket, and every connection is broken. */
+  /** Removes the socket and breaks every open connection. */
   vanish(): void
 }
 
@@ -35,7 +40,7 @@ export async function openGateway(): Promise<EngineGateway> {
       from.on('error', () => {})
       from.on('close', () => {
         sockets.delete(from)
-        to.destroy() // an engine that hung learns of it when it continues
+        to.destroy() // The other side must see the close even while the proxy forwards no data.
       })
       from.on('data', (bytes) => {
         if (from === client) for (const each of waiting) if (each.isMet(String(bytes))) each.resolve()

@@ -1,4 +1,7 @@
-/** What `ordeal clean` and the reaper ask of a container engine, over a real socket, from objects that a test puts in. */
+/**
+ * A fake container engine on a real socket. It serves the requests of `ordeal clean` and the reaper from objects that a
+ * test provides.
+ */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
@@ -15,7 +18,7 @@ export type FakeContainer = {
   readonly createdAtMs?: number
 }
 type Named = { readonly name: string; readonly labels: Labels }
-/** `layers`: of its base first. */
+/** An image lists its `layers` with those of its base image first. */
 export type FakeImage = {
   readonly id: string
   readonly tag?: string
@@ -24,7 +27,7 @@ export type FakeImage = {
 }
 
 type Reply = { readonly status: number; readonly body: unknown }
-/** Until the engine answers that a container was created, which it is from the beginning. */
+/** The engine delays its answer to a create request by this long, although the container exists at once. */
 const CREATE_MS = 300
 const refused = (status: number, message: string): Reply => ({ status, body: { message } })
 
@@ -33,11 +36,11 @@ export class FakeEngine {
   networks: Named[] = []
   volumes: Named[] = []
   images: FakeImage[] = []
-  /** Called before each answer, with the request's method and path. */
+  /** This is called before each answer, with the request's method and path. */
   onRequest: (request: string) => void = () => {}
   readonly #server: Server = createServer((request, response) => this.#answer(request, response))
 
-  /** By a socket file, or for `tcp` as a remote engine is reached. Returns what DOCKER_HOST has to be. */
+  /** Listens on a Unix socket, or on TCP like a remote engine. Returns the value for DOCKER_HOST. */
   async listen(how: 'unix' | 'tcp' = 'unix'): Promise<string> {
     const path = join(temporaryFolder(), 'engine.sock')
     await new Promise<void>((resolve) =>

@@ -1,10 +1,10 @@
-/** Small generators and worker lists that generator tests are put together from. */
+/** Small generators and lists of workers, from which the tests of generators are built. */
 
 import type { Generator, Worker } from '../../harness/contracts/generator.ts'
 import { Random } from '../../harness/core/random.ts'
 import { source } from '../../harness/generator/source.ts'
 
-/** `count` clients and the nemesis. */
+/** Returns `count` client workers and the nemesis. */
 export function workersAndNemesis(count: number): Worker[] {
   return [...clientWorkers(count), 'nemesis']
 }
@@ -13,7 +13,9 @@ export function clientWorkers(count: number): Worker[] {
   return Array.from({ length: count }, (_, worker) => worker)
 }
 
-/** f 1, f 2, f 3, ... without end, each by a free client drawn from the seed. */
+/**
+ * Generates the operation `f` with the values 1, 2, 3 and so on without end. The seed chooses a free client for each.
+ */
 export function counting(f: string, seed = 1): Generator {
   return source({
     random: Random.stream(seed, f),
@@ -22,17 +24,17 @@ export function counting(f: string, seed = 1): Generator {
   })
 }
 
-/** Tells how many ok completions the run had by the time of each operation, whoever did them. */
+/** Generates operations whose value is the number of ok completions that all clients have had so far. */
 export function listening(f: string): Generator {
   return source({
     random: Random.stream(1, f),
     state: 0,
-    draw: (heard) => ({ request: { f, value: heard }, state: heard }),
-    observe: (heard, event) => (event.type === 'ok' ? heard + 1 : heard),
+    draw: (okCount) => ({ request: { f, value: okCount }, state: okCount }),
+    observe: (okCount, event) => (event.type === 'ok' ? okCount + 1 : okCount),
   })
 }
 
-/** Done from the start. */
+/** This generator is done from the start. */
 export const nothing: Generator = {
   next: () => ({ type: 'done' }),
   update() {
@@ -40,7 +42,7 @@ export const nothing: Generator = {
   },
 }
 
-/** Never done, and never with anything to do: what a buggy or waiting member looks like to a combinator. */
+/** This generator never ends and never produces an operation, like one that waits or has a bug. */
 export const waiting: Generator = {
   next() {
     return { type: 'pending', next: this }

@@ -1,6 +1,6 @@
 /**
- * Golden files: text that is looked at by a person once and then held. `UPDATE_GOLDEN=1` rewrites them; commit only what
- * you understand.
+ * Compares text with a golden file, whose content was reviewed once and must not change. `UPDATE_GOLDEN=1` rewrites the
+ * files. Commit only changes that you understand.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { expect } from 'vitest'

@@ -1,6 +1,7 @@
 /**
- * A Raft cluster of puppets: a test says what each node does, and whoever looks on is told as by the simulator. Nothing
- * is computed, so puppets can also break every rule. States are views, messages are those of harness/core/raft/message.ts.
+ * A scripted Raft cluster: the test dictates what each node does, and the observer is notified as it would be by the
+ * simulator. No Raft logic runs, so the nodes can break any rule. A node's state is a RaftView, and messages are those
+ * of harness/core/raft/message.ts.
  */
 
 import type { SimEvent, SimRaft } from '../../harness/contracts/sim-system.ts'
@@ -55,7 +56,10 @@ export class PuppetCluster {
     return this
   }
 
-  /** With the log that it had, and nothing committed; `log` is what its disk kept of it. */
+  /**
+   * Starts a node with its previous log and nothing committed. `log` limits the number of entries that survived on its
+   * disk.
+   */
   start(node: string, kept: Change & { readonly log?: number } = {}): this {
     const before = this.#puppets.get(node)
     const life = (this.#lives.get(node) ?? 0) + 1
@@ -82,7 +86,7 @@ export class PuppetCluster {
     return this
   }
 
-  /** It stands for election in this term, these vote for it, and it becomes leader. */
+  /** Makes the node a candidate in this term, has the voters vote for it, and makes it leader. */
   elect(node: string, term: number, voters: readonly string[]): this {
     this.set(node, { role: 'candidate', term, vote: node })
     for (const voter of voters) {
@@ -101,14 +105,17 @@ export class PuppetCluster {
     return this
   }
 
-  /** It puts these commands behind its log, in its own term. */
+  /** Appends these commands to the node's log, in its current term. */
   append(node: string, ...whats: readonly string[]): this {
     const { entries, view } = this.#puppet(node)
     this.#step(node, {}, [...entries, ...whats.map((what) => ({ term: view.term, command: { what } }))])
     return this
   }
 
-  /** The others get the sender's entries from `from` on, and acknowledge them; what they had there is overwritten. */
+  /**
+   * Sends the sender's entries from index `from` on. Each receiver overwrites its own entries from there, and
+   * acknowledges.
+   */
   replicate(sender: string, to: readonly string[], from: number, change: Change = {}): this {
     const { entries, view } = this.#puppet(sender)
     const sent = entries.slice(from - 1)
@@ -123,21 +130,21 @@ export class PuppetCluster {
     return this
   }
 
-  /** It drops its log from this index on. */
+  /** Truncates the node's log from this index on. */
   cut(node: string, from: number): this {
     this.#step(node, {}, this.#puppet(node).entries.slice(0, from - 1))
     return this
   }
 
-  /** Each of these knows so much to be committed, and has applied it. */
+  /** Sets the commit index and the applied index of each of these nodes. */
   commit(nodes: readonly string[], index: number): this {
     for (const node of nodes) this.set(node, { commit: index, applied: index })
     return this
   }
 
-  /** It arrives after 2 ms, or is lost. */
-  send(from: string, to: string, says: Partial<RaftMessage> & Pick<RaftMessage, 'type' | 'term'>, lost?: Lost): this {
-    const message: RaftMessage = { from, to, index: 0, logTerm: 0, commit: 0, reject: false, entries: [], ...says }
+  /** Sends a message that arrives after 2 ms, or is lost for the given reason. */
+  send(from: string, to: string, fields: Partial<RaftMessage> & Pick<RaftMessage, 'type' | 'term'>, lost?: Lost): this {
+    const message: RaftMessage = { from, to, index: 0, logTerm: 0, commit: 0, reject: false, entries: [], ...fields }
     this.#observer.sent?.(from, to, message, this.#nowUs)
     this.#nowUs += LATENCY_US
     if (lost === undefined) this.#observer.delivered?.(from, to, message, this.#nowUs)

@@ -1,14 +1,14 @@
-/** The Markdown of the docs, read as far as the house tests need it: links, headings, code. */
+/** Parses the Markdown of the docs as far as the house tests need it: links, headings and code. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ROOT } from './source-files.ts'
 
 export type Page = { readonly path: string; readonly text: string }
 
-/** A block of code, fenced or indented. `language` is empty where none is named. */
+/** A fenced or indented block of code. `language` is empty if the block names none. */
 export type CodeBlock = { readonly language: string; readonly code: string }
 
-/** README.md, everything in docs/, and the README of the package beside them. */
+/** Returns the Markdown pages at the top of the project and in docs/, and the READMEs of the two checker packages. */
 export function pages(): readonly Page[] {
   const inDocs = readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.md'))
@@ -16,6 +16,7 @@ export function pages(): readonly Page[] {
   return [
     'README.md',
     'CHANGELOG.md',
+    'CONTRIBUTING.md',
     'checkers/isolation-ts/README.md',
     'checkers/porcupine-ts/README.md',
     ...inDocs.sort(),
@@ -33,22 +34,22 @@ export function codeBlocks({ text }: Page): readonly CodeBlock[] {
   return [...fenced, ...indented.map(([code]) => ({ language: '', code: code.replace(/^ {4}/gm, '') }))]
 }
 
-/** The text without its blocks of code. */
+/** Returns the text of a page without its code blocks. */
 export function prose({ text }: Page): string {
   return text.replace(FENCED, '').replace(/(?<=\n\n)(?: {4}.*\n|\n(?= {4}))+/g, '')
 }
 
-/** What stands between backticks on one line. */
+/** Returns the code spans of a page: the texts between backticks within one line. */
 export function inlineCode(page: Page): readonly string[] {
   return [...prose(page).matchAll(/`([^`\n]+)`/g)].map(([, code = '']) => code)
 }
 
-/** Targets of `[text](target)`. */
+/** Returns the targets of the page's links, which have the form `[text](target)`. */
 export function links(page: Page): readonly string[] {
   return [...prose(page).matchAll(/\]\(([^)\s]+)\)/g)].map(([, target = '']) => target)
 }
 
-/** Anchors of the page's headings, as the usual renderers make them. */
+/** Returns the anchors of the page's headings, as common Markdown renderers derive them. */
 export function anchors(page: Page): readonly string[] {
   return [...prose(page).matchAll(/^#+ (.*)$/gm)].map(([, heading = '']) =>
     heading

@@ -1,6 +1,6 @@
 /**
- * The smallest runtime that keeps the contract of ports.ts for processes, links and wall clocks: nodes in a state, and
- * drops and skews kept by fault. In it no time passes.
+ * A minimal in-memory runtime that implements the ports for processes, links and wall clocks. It keeps the state of
+ * each node, and the dropped links and clock skews of each fault. It has no notion of time.
  */
 import { isDeepStrictEqual } from 'node:util'
 import {
@@ -15,12 +15,12 @@ import type { WallSkew } from '../../harness/core/faults/wall-skew.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { cutPairs } from '../../nemesis/grudge.ts'
 
-/** `picture`: everything a fault can have done to it. */
+/** The ports have an extra method, `picture`, which returns all state that a fault can have changed. */
 export type ModelPorts = SimPorts & { picture(): Json }
 
 type State = 'running' | 'dead' | 'paused'
 
-/** What becomes of a process; what is not listed stays as it is. */
+/** This maps each step and the state of a process to its next state. A state that is not listed stays unchanged. */
 const BECOMES: { readonly [step: string]: { readonly [before in State]?: State } } = {
   kill: { running: 'dead', paused: 'dead' },
   start: { dead: 'running' },

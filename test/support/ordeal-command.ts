@@ -1,9 +1,9 @@
-/** The command as a person runs it, its shim in a process of its own; or, far quicker, its main function in this one. */
+/** Runs the `ordeal` command, either in a child process as a user does, or much faster in the test's own process. */
 import { spawn } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, vi } from 'vitest'
+import { onTestFinished, vi } from 'vitest'
 import { main } from '../../harness/cli/main.ts'
 import { ROOT } from './source-files.ts'
 
@@ -14,14 +14,14 @@ export type Ended = { readonly exitCode: number | null; readonly stdout: string;
 export type CommandOptions = {
   readonly cwd?: string
   readonly env?: Readonly<Record<string, string>>
-  /** Another Node than the one that runs the tests. */
+  /** The path of the Node executable to use. By default it is the one that runs the tests. */
   readonly node?: string
 }
 
-/** Runs `ordeal` with these words to its end. */
-export function ordeal(words: readonly string[], options: CommandOptions = {}): Promise<Ended> {
+/** Runs `ordeal` with these arguments in a child process, and waits for it to end. */
+export function ordeal(args: readonly string[], options: CommandOptions = {}): Promise<Ended> {
   const { cwd = ROOT, env = {}, node = process.execPath } = options
-  const child = spawn(node, [SHIM, ...words], { cwd, env: { ...process.env, NO_COLOR: '1', ...env } })
+  const child = spawn(node, [SHIM, ...args], { cwd, env: { ...process.env, NO_COLOR: '1', ...env } })
   let [stdout, stderr] = ['', '']
   child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text))
   child.stderr.setEncoding('utf8').on('data', (text: string) => (stderr += text))
@@ -31,12 +31,12 @@ export function ordeal(words: readonly string[], options: CommandOptions = {}): 
   })
 }
 
-/** The same without a process: what main prints is caught. Calls must not overlap. */
-export async function ordealHere(words: readonly string[], env: CommandOptions['env'] = {}): Promise<Ended> {
+/** Runs `ordeal` in this process, and captures what it prints. Calls must not overlap. */
+export async function ordealHere(args: readonly string[], env: CommandOptions['env'] = {}): Promise<Ended> {
   for (const [name, value] of Object.entries({ NO_COLOR: '1', ...env })) vi.stubEnv(name, value)
   const [stdout, stderr] = [caught(process.stdout), caught(process.stderr)]
   try {
-    const exitCode = await main(words)
+    const exitCode = await main(args)
     return { exitCode, stdout: stdout.text(), stderr: stderr.text() }
   } finally {
     stdout.release()
@@ -51,15 +51,9 @@ function caught(stream: NodeJS.WriteStream): { text(): string; release(): void }
   return { text: () => written.join(''), release: () => spy.mockRestore() }
 }
 
-const folders: string[] = []
-
-/** A folder that is removed when the test is over. */
+/** Returns a new folder, which is removed when the current test ends. */
 export function temporaryFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'ordeal-test-'))
-  folders.push(folder)
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
   return folder
 }
-
-afterEach(() => {
-  for (const folder of folders.splice(0)) rmSync(folder, { recursive: true, force: true })
-})

@@ -1,16 +1,19 @@
 /**
- * How operations end in simulated tests of generators; after jepsen.generator.test: perfect-info and imperfect. That all
- * are ok, its perfect, is what the simulation does by itself.
+ * Outcomes for operations in simulated tests of generators, modelled on perfect-info and imperfect in
+ * jepsen.generator.test. Without one of these, every operation succeeds.
  */
 import type { OpRequest } from '../../harness/contracts/generator.ts'
 import type { Outcome } from './simulate-generator.ts'
 
-/** Nobody ever learns what became of anything. */
+/** Ends every operation as info, with an unknown outcome. */
 export function perfectInfo({ value }: OpRequest): Outcome {
   return { type: 'info', value }
 }
 
-/** Each worker's operations fail, end unknown, succeed, and so on in turn. Made anew for each simulation. */
+/**
+ * Makes each worker's operations end as fail, info and ok in turn. The result has state, so create one for each
+ * simulation.
+ */
 export function imperfect(): (op: OpRequest) => Outcome {
   const types = ['fail', 'info', 'ok'] as const
   const done = new Map<OpRequest['worker'], number>()

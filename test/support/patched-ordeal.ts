@@ -1,39 +1,52 @@
-/** The command from a copy of its sources with a defect in them: what a person sees who works on a system of their own. */
+/** Runs the `ordeal` command with a bug patched into its sources, to show what the author of a buggy system would see. */
 import { spawn } from 'node:child_process'
-import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Ended, temporaryFolder } from './ordeal-command.ts'
+import { pathToFileURL } from 'node:url'
+import { type Ended, SHIM, temporaryFolder } from './ordeal-command.ts'
 import { ROOT } from './source-files.ts'
 
-const SOURCES = ['harness', 'systems', 'nemesis', 'checkers', 'reports', 'package.json']
-
-/** In `file`, each text is replaced by another; it must be there. */
+/** A patch replaces texts in one source file. Each text must occur in the file. */
 export type Patch = { readonly file: string; readonly replace: readonly (readonly [text: string, by: string])[] }
 
-/** The path of the command of the copy. */
-export function patchedOrdeal(patches: readonly Patch[]): string {
-  const folder = temporaryFolder()
-  for (const source of SOURCES) cpSync(join(ROOT, source), join(folder, source), { recursive: true })
-  symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'))
-  for (const { file, replace } of patches) {
-    const path = join(folder, file)
-    let text = readFileSync(path, 'utf8')
-    for (const [old, by] of replace) {
-      if (!text.includes(old)) throw new Error(`${file} has no '${old}'`)
-      text = text.replace(old, () => by)
-    }
-    writeFileSync(path, text)
-  }
-  return join(folder, 'harness/cli/ordeal.js')
+/** The environment variables with which the command is started. */
+export type Command = Readonly<Record<string, string>>
+
+export const UNPATCHED: Command = {}
+
+/**
+ * Returns a command that patches the files as Node loads them, also in worker threads. A patched copy of the sources would
+ * miss the compile cache, and take several seconds to start.
+ */
+export function patchedOrdeal(patches: readonly Patch[]): Command {
+  const sources = Object.fromEntries(patches.map((patch) => [pathToFileURL(join(ROOT, patch.file)), patched(patch)]))
+  const hook = join(temporaryFolder(), 'patch.cjs')
+  writeFileSync(
+    hook,
+    `const sources = ${JSON.stringify(sources)}
+require('node:module').registerHooks({
+  load: (url, context, next) => (url in sources ? { ...next(url, context), source: sources[url] } : next(url, context)),
+})`,
+  )
+  return { NODE_OPTIONS: `--require ${JSON.stringify(hook)}` }
 }
 
-/** Runs it to its end; `onOutput` is given all that was said on stderr until now, and may send a signal. */
+function patched({ file, replace }: Patch): string {
+  let text = readFileSync(join(ROOT, file), 'utf8')
+  for (const [old, by] of replace) {
+    if (!text.includes(old)) throw new Error(`${file} has no '${old}'`)
+    text = text.replace(old, () => by)
+  }
+  return text
+}
+
+/** Runs the command to its end. `onOutput` receives everything printed on stderr so far, and may send a signal. */
 export function runCommand(
-  command: string,
-  words: readonly string[],
-  onOutput: (said: string, kill: (signal: NodeJS.Signals) => void) => void = () => {},
+  command: Command,
+  args: readonly string[],
+  onOutput: (stderr: string, kill: (signal: NodeJS.Signals) => void) => void = () => {},
 ): Promise<Ended> {
-  const child = spawn(process.execPath, [command, ...words], { env: { ...process.env, NO_COLOR: '1' } })
+  const child = spawn(process.execPath, [SHIM, ...args], { env: { ...process.env, NO_COLOR: '1', ...command } })
   let [stdout, stderr] = ['', '']
   child.stdout.setEncoding('utf8').on('data', (text: string) => (stdout += text))
   child.stderr.setEncoding('utf8').on('data', (text: string) => {

@@ -3,7 +3,7 @@ import { tallyLine, tallyOf } from './plain-line-reporter.ts'
 
 type State = 'passed' | 'failed' | 'skipped' | 'pending'
 
-/** A test file as vitest reports it, as far as the reporter looks. */
+/** Fakes a vitest test module, with only the members that the reporter uses. */
 function file(states: readonly State[], errors: { own?: number; suite?: number } = {}): never {
   const many = (count = 0) => Array.from({ length: count }, () => ({ message: 'x' }))
   return {
@@ -15,13 +15,13 @@ function file(states: readonly State[], errors: { own?: number; suite?: number }
   } as never
 }
 
-describe('the plain line at the end', () => {
+describe('the summary line at the end of a test run', () => {
   it.each([
     [{ passed: 12, failed: 0, skipped: 0 }, '12 passed, 0 failed'],
     [{ passed: 12, failed: 1, skipped: 3 }, '12 passed, 1 failed, 3 skipped'],
-  ])('of %j is %j', (tally, line) => expect(tallyLine(tally)).toBe(line))
+  ])('prints the counts %j as %j', (tally, line) => expect(tallyLine(tally)).toBe(line))
 
-  it('counts tests, and every error outside of one as a failure', () => {
+  it('counts tests by result, and counts each error outside a test as a failure', () => {
     const files = [
       file(['passed', 'failed', 'skipped', 'pending']),
       file([], { own: 1 }),

@@ -1,6 +1,6 @@
 /**
- * Plain workloads played against objects in memory: each operation takes effect at one moment, its completion. Some end with an
- * unknown outcome, and of these every second one took effect.
+ * Runs the plain workloads against objects in memory. Each operation takes effect at the moment of its completion. Some
+ * operations end with an unknown outcome, and about half of those take effect.
  */
 import type { OpRequest } from '../../harness/contracts/generator.ts'
 import type { Workload } from '../../harness/contracts/workload.ts'
@@ -18,14 +18,17 @@ import { type Outcome, type Played, simulate } from './simulate-generator.ts'
 
 const SECOND_NS = 1e9
 
-/** Applies an operation to the object of its key, and answers as an ordinary client does; undefined: refused, it did not happen. */
+/**
+ * Applies an operation to the object of its key, and returns the answer. It returns undefined if the operation is
+ * refused and has no effect.
+ */
 export type Apply = (op: OpRequest) => Json | undefined
 
 export type Load = {
   readonly seconds: number
   readonly perSecond?: number
   readonly concurrency?: number
-  /** Of so many operations one has an unknown outcome; absent: none. */
+  /** One in this many operations ends with an unknown outcome. By default none does. */
   readonly crashes?: number
   readonly seed?: number
   readonly functions?: readonly string[]
@@ -64,7 +67,7 @@ export function playObjects(workload: Workload, apply: Apply, load: Load): reado
   ).operations
 }
 
-/** As a run records it. A process ends with an unknown outcome, and its worker continues as another. */
+/** Turns simulated operations into a history. After an unknown outcome, the worker continues as a new process. */
 export function historyOf(operations: readonly Played[], concurrency = 12): History {
   const incarnations = new Map<number, number>()
   const builder = new HistoryBuilder()
@@ -72,7 +75,7 @@ export function historyOf(operations: readonly Played[], concurrency = 12): Hist
     { at: played.atNs, n, played, type: 'invoke' as const },
     { at: played.completedNs, n, played, type: played.type },
   ])
-  // A completion comes before what its worker begins at the same time.
+  // A completion comes before an invocation with the same timestamp.
   events.sort((a, b) => a.at - b.at || Number(a.type === 'invoke') - Number(b.type === 'invoke') || a.n - b.n)
   for (const { at, played, type } of events) {
     const worker = played.worker as number
@@ -93,7 +96,7 @@ export function historyOf(operations: readonly Played[], concurrency = 12): Hist
   return builder.finish()
 }
 
-/** One state for each key. */
+/** Applies each operation to a separate state for its key. */
 export function keyed<State>(fresh: () => State, apply: (state: State, op: OpRequest) => Json | undefined): Apply {
   const states = new Map<string, State>()
   return (op) => {

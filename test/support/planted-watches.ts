@@ -1,4 +1,4 @@
-/** The anomaly that shows each watch defect of raft-kv. */
+/** This maps each watch bug of raft-kv to the anomaly that exposes it. */
 export const PLANTED_IN_WATCHES = {
   'watch-skips-snapshot': 'missing-event',
   'watch-replays-after-snapshot': 'duplicate-event',

@@ -1,6 +1,6 @@
 /**
- * A driver of scripts without a cluster: answers each command as a healthy cluster would that does what the script wants,
- * and keeps what was asked of it. n1 leads in term 3 with 16 entries; whoever is waited for is elected at once.
+ * Drives a scenario script without a cluster. It answers each command as a healthy, cooperative cluster would, and
+ * records the commands. n1 leads in term 3 with 16 entries, and a node that the script waits for is elected at once.
  */
 
 import type { Completion } from '../../harness/contracts/client.ts'
@@ -13,7 +13,7 @@ import {
 } from '../../harness/contracts/script.ts'
 import type { MessagePattern, TraceRecord } from '../../harness/core/raft/message.ts'
 
-/** What became of the script, and the story it told until then. */
+/** The commands that a script issued, the notes that it took, and the reason if it did not reach its situation. */
 export type Performance = {
   readonly commands: readonly ScriptCommand[]
   readonly notReached?: string
@@ -23,7 +23,7 @@ export type Performance = {
   readonly moments: readonly string[]
 }
 
-/** An answer that differs from the healthy one; undefined for the healthy one. */
+/** Overrides the answer to a command. It returns undefined to keep the answer of a healthy cluster. */
 export type Twist = (command: ScriptCommand, commands: readonly ScriptCommand[]) => Partial<ScriptAnswer> | undefined
 
 const TERM = 3
@@ -51,23 +51,23 @@ export function perform(
     },
   })
   const commands: ScriptCommand[] = []
-  const told = () => ({ commands, roles, numbers, operations, moments })
+  const notes = () => ({ commands, roles, numbers, operations, moments })
   let answer: ScriptAnswer = { timeNs: 0 }
   try {
     for (let steps = 0; steps < STEPS_MAX; steps++) {
       const { done, value } = script.next(answer)
-      if (done === true) return told()
+      if (done === true) return notes()
       commands.push(value)
       answer = { timeNs: steps * 1e6, ...healthy(value, commands, nodes), ...twist(value, commands) }
     }
     throw new Error(`the script has not ended after ${STEPS_MAX} commands`)
   } catch (error) {
     if (!(error instanceof NotReached)) throw error
-    return { ...told(), notReached: error.message }
+    return { ...notes(), notReached: error.message }
   }
 }
 
-/** The invocation with this index is the command with this index. */
+/** Returns a healthy cluster's answer to a command. An operation's index is the index of the command that began it. */
 function healthy(
   command: ScriptCommand,
   commands: readonly ScriptCommand[],
@@ -109,7 +109,7 @@ function completed(begun: ScriptCommand | undefined, commands: readonly ScriptCo
   if (f === 'send') return { type: 'ok', value: [sent.indexOf(value), value] }
   if (f === 'poll')
     return { type: 'ok', value: { from: 0, next: sent.length, records: sent.map((each, offset) => [offset, each]) } }
-  // The first that was not killed, in an epoch for each kill.
+  // The leader is the first node that was not killed, and each kill starts a new epoch.
   const kills = commands.filter((each) => each.do === 'kill').length
   if (f === 'leader') return { type: 'ok', value: [kills + 1, kills] }
   return f === 'write' ? { type: 'ok', value: [5, value] } : { type: 'ok', value: [5, 1] }

@@ -1,10 +1,13 @@
 /**
- * Evidence made by hand, in a short notation, to hold facts and checkers against what a cluster never did.
+ * Builds Raft evidence from a short notation, to test facts and checkers against behaviour that no real cluster
+ * produced.
  *
- *     E1:2=7   the entry (1, 2) that writes 7 to the script's key; without a value a no-op. What it overwrites is told before it
- *     H2,1     a hard state: term 2, commit 1; H2,1,b with a vote
+ *     E1:2=7   an entry of term 1 at index 2 that writes 7 to the script's key; without a value it is a no-op
+ *     H2,1     a hard state with term 2 and commit index 1; H2,1,b also has a vote for b
  *     S9,3     a snapshot up to index 9 of term 3
- *     Ia       the member's identity: a
+ *     Ia       the member's identity is a
+ *
+ * An entry that overwrites others is preceded by a truncation event for each of them.
  */
 
 import type { ClientRequest } from '../../harness/contracts/client.ts'
@@ -62,7 +65,10 @@ export function memberLog(node: string, notation: string, end: 'clean' | 'torn' 
   return { node, events: [...events, { type: 'end', state: end, place: { file: 'wal', offset: 8 * notation.length } }] }
 }
 
-/** `7`, or `x/7` for another key, or `?7` for a conditional write; `7@s` names the command. */
+/**
+ * Parses a write: `7` writes 7, `x/7` writes it to the key x, `?7` is a conditional write, and `7@s` gives the command
+ * the id s.
+ */
 function requestOf(text: string): LogRequest {
   const [value = '', once] = text.split('@')
   const [key, written] = value.includes('/') ? value.split('/') : [SCRIPT_KEY, value]
@@ -80,7 +86,10 @@ export function logged({ f, key = SCRIPT_KEY, value }: ClientRequest): LoggedWri
   return f === 'write' ? { key: `r/${key}`, value: String(value) } : undefined
 }
 
-/** 'append n1>n2 t1 i1 c1 e1:2 dropped @30': type, link, term, index, commit, entries, `reject`, fate, time in ms. */
+/**
+ * Parses a message such as 'append n1>n2 t1 i1 c1 e1:2 dropped @30': its type, link, term, index, commit index,
+ * entries, an optional `reject`, its fate, and its time in ms.
+ */
 export function traceRecord(notation: string, n: number): TraceRecord {
   const [type = '', link = '', ...words] = notation.split(' ')
   const [from = '', to = ''] = link.split('>')
@@ -110,7 +119,10 @@ export function traceRecord(notation: string, n: number): TraceRecord {
   }
 }
 
-/** One operation after the other, 10 ms each. `type` open: it never ends. */
+/**
+ * An operation in a made-up history. Operations start 10 ms apart and do not overlap. One with the type 'open' never
+ * completes.
+ */
 export type ForgedOp = {
   readonly name: string
   readonly node: string
@@ -158,6 +170,9 @@ export function forged({ roles, numbers, moments, logs, trace, ops, atRest = tru
       : { trace: { records: trace.map(traceRecord), counts: {}, unknownFrames: 0, notKept: 0 } }),
     atRest,
   }
-  const told = Object.entries(moments).map(([name, ms]) => ({ name, timeNs: ms * 1e6 }))
-  return { story: { roles, numbers, operations, moments: told }, evidence: { history: builder.finish(), raft, logged } }
+  const timedMoments = Object.entries(moments).map(([name, ms]) => ({ name, timeNs: ms * 1e6 }))
+  return {
+    story: { roles, numbers, operations, moments: timedMoments },
+    evidence: { history: builder.finish(), raft, logged },
+  }
 }

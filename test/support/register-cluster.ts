@@ -1,4 +1,7 @@
-/** Correct versioned registers in memory, as the outcome function of a simulation: an operation takes effect when it completes. */
+/**
+ * Returns an outcome function that simulates correct versioned registers in memory. An operation takes effect when it
+ * completes.
+ */
 
 import type { OpRequest } from '../../harness/contracts/generator.ts'
 import type { Json } from '../../harness/core/json.ts'

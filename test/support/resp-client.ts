@@ -1,21 +1,19 @@
-/**
- * A client of RespServer, honest unless it is told to lie in one way.
- */
+/** A client for RespServer. It reports outcomes correctly, unless it is configured with one of these bugs. */
 import { connect, type Socket } from 'node:net'
 import type { AsyncClient, ClientRequest, Completion } from '../../harness/contracts/client.ts'
 
 export type Lie =
   | 'none'
-  /** Sends again what was under way when the connection broke. */
+  /** The client sends a request again if the connection broke while it was in flight. */
   | 'resends'
-  /** Takes a broken connection for proof that nothing happened. */
+  /** The client reports a request as failed if the connection broke, although it may have taken effect. */
   | 'lost-is-fail'
-  /** Takes a request that was not answered in time for one that never arrived. */
+  /** The client reports a request as failed if it timed out, although it may have taken effect. */
   | 'timeout-is-fail'
   | 'timeout-is-ok'
   | 'throws'
   | 'ignores-deadlines'
-  /** Stays on a connection on which an answer is still to come, and takes it for the next one. */
+  /** The client reuses a connection on which an answer is overdue, and mistakes that answer for the next one. */
   | 'takes-any-answer'
   | 'never-reconnects'
 

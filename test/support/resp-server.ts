@@ -1,5 +1,6 @@
 /**
- * A correct server for the client check in this process: SET and GET of Redis's protocol, and how often each key was set.
+ * A correct in-process server for tests of the client check. It supports SET and GET of the Redis protocol, and counts
+ * how often each key was set.
  */
 import { createServer, type Server, type Socket } from 'node:net'
 import { resp } from '../../harness/client-check/request-splitters.ts'

@@ -1,6 +1,6 @@
 /**
- * A made-up but plausible history of the register workload: workers, keys, slow and unknown operations while a fault acts,
- * and operations planted by hand whose indices are told. For the tests of reports; no system made it.
+ * Builds a made-up but plausible history of the register workload, for the tests of reports. Operations are slow or
+ * have unknown outcomes during faults. Tests can plant further operations, and get their indices back.
  */
 import type { FaultPhase } from '../../harness/core/faults/fault.ts'
 import type { History } from '../../harness/core/history/history.ts'
@@ -14,7 +14,10 @@ export const MS = 1e6
 export const SECOND = 1e9
 const KEYS = 6
 
-/** One operation put in by hand. `witness` names the anomaly whose ops its two events belong to. */
+/**
+ * An operation that a test adds to the history. `witness` names the anomaly that its invocation and completion are
+ * evidence for.
+ */
 export type Planted = {
   readonly process: number
   readonly node: string
@@ -22,7 +25,7 @@ export type Planted = {
   readonly f: string
   readonly value: Json
   readonly startMs: number
-  /** Absent: it never completes. */
+  /** The time of the completion. It is absent if the operation never completes. */
   readonly endMs?: number
   readonly type?: 'ok' | 'fail' | 'info'
   readonly result?: Json
@@ -65,7 +68,10 @@ export function sampleHistory(plan: HistoryPlan): SampleHistory {
   return { history: builder.finish(), witnesses }
 }
 
-/** Each worker does one thing after the other; the k-th effect gets revision k, so values look right. */
+/**
+ * Draws the background operations, which each worker runs in sequence. A write by the k-th operation gets revision k,
+ * so the values look plausible.
+ */
 function drawn({ seed, workers, nodes, operations, mainNs, faults }: HistoryPlan): Operation[] {
   const random = Random.stream(seed, 'sample')
   const pauseNs = operations === 0 ? 0 : (mainNs * workers) / operations

@@ -1,4 +1,7 @@
-/** A story from inside in which every string tries to do harm, and numbers are what no cluster has. */
+/**
+ * Builds a record of a cluster's internals in which every string is an injection attempt, and the numbers are
+ * implausible.
+ */
 import type { InsideMessage, InsideRecord, InsideSpan } from '../../harness/core/results/inside-record.ts'
 
 export function hostileInside(hostile: string): InsideRecord {

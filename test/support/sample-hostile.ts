@@ -1,6 +1,7 @@
 /**
- * A run in which every string that comes from outside tries to do harm: markup, quotes, template and XML syntax, terminal
- * escapes, bidirectional overrides, half surrogates, names of Object.prototype, and values of a megabyte.
+ * A sample run in which every string from outside is an injection attempt. The strings contain markup, quotes, template
+ * and XML syntax, terminal escapes, bidirectional overrides, lone surrogates and names from Object.prototype. One value
+ * has a megabyte.
  */
 import type { FaultSummary } from '../../harness/core/results/record.ts'
 import type { CheckResult } from '../../harness/core/verdict.ts'
@@ -13,7 +14,7 @@ import { recordOf } from './sample-run.ts'
 export const HOSTILE =
   '<script src="https://evil.example/x.js">alert(1)</script>\'"><img src=//evil.example onerror=alert(2)> ${1} ]]> &amp; \u001b[2J\u0007\u0000\u202e\ud800 --> </style></title>'
 
-/** `hostile`: what each of its strings is. */
+/** Builds a run that has the text `hostile` in place of every string from outside. */
 export function hostileRun(hostile: string = HOSTILE): SampleRun {
   const common = { node: hostile, key: hostile, f: hostile, value: { [hostile]: [hostile], __proto__x: hostile } }
   const planted: readonly Planted[] = [

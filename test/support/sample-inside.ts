@@ -1,6 +1,6 @@
 /**
- * Violations seen from inside: puppets play them before the recorder, and a history goes with each. Used by all tests of
- * what the page shows of a simulated run, and a picture book for whoever changes it.
+ * Sample runs with a violation and a record of the nodes' internals, produced by a scripted cluster. They serve the
+ * tests of the report for simulated runs, and as examples when you change that report.
  */
 
 import type { InsideRecord } from '../../harness/core/results/inside-record.ts'
@@ -27,7 +27,7 @@ type Plot = {
 
 const KEY = 'k4'
 
-/** A run whose record holds the story of its violation. */
+/** Builds a run whose record includes what happened inside the nodes around its violation. */
 function sample(plot: Plot): SampleRun {
   const nodes = Array.from({ length: plot.size }, (_, i) => `n${i + 1}`)
   const { history, witnesses } = sampleHistory({
@@ -93,7 +93,7 @@ function fault(
   }
 }
 
-/** Noise as a healthy cluster makes it: a leader, a few entries everywhere. */
+/** Adds the start of a healthy cluster: it elects a leader and commits a few entries on all nodes. */
 function quietStart(cluster: PuppetCluster, leader: string, entries: number): void {
   const others = cluster.nodes.filter((node) => node !== leader)
   cluster.at(120).elect(leader, 1, others).append(leader, 'no-op')
@@ -101,7 +101,7 @@ function quietStart(cluster: PuppetCluster, leader: string, entries: number): vo
   cluster.replicate(leader, others, 1).commit(cluster.nodes, entries)
 }
 
-/** A leader that was cut off continues answering reads. */
+/** In this run, a leader that was partitioned away continues to answer reads. */
 export function staleReadRun(): SampleRun {
   return sample({
     size: 5,
@@ -133,7 +133,9 @@ export function staleReadRun(): SampleRun {
   })
 }
 
-/** Figure 8 of the extended Raft paper, with a leader that counts copies of an old term's entry. */
+/**
+ * This run is Figure 8 of the extended Raft paper: a leader commits an entry of an old term by counting its replicas.
+ */
 export function figure8Run(): SampleRun {
   return sample({
     size: 5,
@@ -183,7 +185,7 @@ export function figure8Run(): SampleRun {
   })
 }
 
-/** A value is seen that was applied before it was committed, and is then rolled back. */
+/** In this run, a read sees a value that was applied before it was committed and is later rolled back. */
 export function rolledBackRun(): SampleRun {
   return sample({
     size: 3,
@@ -219,7 +221,7 @@ export function rolledBackRun(): SampleRun {
   })
 }
 
-/** A write is acknowledged by its leader alone, which then loses power. */
+/** In this run, the leader acknowledges a write that only it has, and then loses power. */
 export function lostWriteRun(): SampleRun {
   return sample({
     size: 3,

@@ -1,6 +1,6 @@
 /**
- * Sample runs in which messages and records come to grief, with the verdicts of the checkers themselves, under faults and a change
- * of leader: a message lost, one delivered out of order, an event that a subscriber missed, a record lost.
+ * Sample runs of queues and logs with anomalies: a lost message, a reordered one, an event that a subscriber missed,
+ * and a lost record. The runs have a fault and a change of leader, and their verdicts come from the real checkers.
  */
 
 import { logChecker } from '../../checkers/log/log.ts'

@@ -1,6 +1,6 @@
 /**
- * Sample runs with every kind of content a report can meet: used by all tests of reports, and a picture book for whoever
- * changes one. A record here agrees with its history.
+ * Sample runs with every kind of content that a report can show. They serve the tests of reports, and as examples when
+ * you change a report. Each record is consistent with its history.
  */
 import type { Fault, FaultPhase, Target } from '../../harness/core/faults/fault.ts'
 import type { History } from '../../harness/core/history/history.ts'
@@ -64,13 +64,16 @@ const VALID_RESULTS: readonly CheckResult[] = [
   { checker: 'queue-order', verdict: 'not-applicable', reason: 'this workload has no queue', anomalies: [], stats: {} },
 ]
 
-/** Nothing wrong: six thousand operations, faults of every state, a note on what was left out. */
+/** Builds a valid run with six thousand operations, faults in every state, and a note on faults that were left out. */
 export function validRun(): SampleRun {
   const sample = sampleHistory(plan())
   return { record: recordOf(sample, { results: VALID_RESULTS }), history: sample.history }
 }
 
-/** Several anomalies: near and far in time, with an unknown operation, white-box, and many of one name. */
+/**
+ * Builds a run with several anomalies: short and long in time, one with an unknown outcome, a white-box one, and many
+ * of the same name.
+ */
 export function invalidRun(): SampleRun {
   const sample = sampleHistory(
     plan({ planted: [...SAMPLE_CONTEXT, ...SAMPLE_WITNESSES.flatMap(({ operations }) => operations)] }),
@@ -95,7 +98,9 @@ export function invalidRun(): SampleRun {
   return { record: recordOf(sample, { verdict: 'invalid', results }), history: sample.history }
 }
 
-/** A function that never succeeded, a fault that never took hold, a checker that ran out of its budget. */
+/**
+ * Builds a run with the verdict unknown: the requested faults never took effect, and a checker ran out of its budget.
+ */
 export function unknownRun(): SampleRun {
   const faults = SAMPLE_FAULTS.slice(4, 6)
   const sample = sampleHistory(plan({ faults }))
@@ -111,7 +116,7 @@ export function unknownRun(): SampleRun {
   return { record: recordOf(sample, { verdict: 'unknown', reasons, results, faults }), history: sample.history }
 }
 
-/** Nothing was ever recorded. */
+/** Builds a run without any operation. */
 export function emptyRun(): SampleRun {
   const sample = sampleHistory(plan({ operations: 0, faults: [] }))
   const reasons = ['no operation was recorded']
@@ -121,7 +126,10 @@ export function emptyRun(): SampleRun {
   }
 }
 
-/** `operations` operations, and one anomaly whose witness is a tenth of them. */
+/**
+ * Builds a run with this many operations, 1000 faults, and 500 anomalies whose witnesses each have a tenth of the
+ * operations.
+ */
 export function largeRun(operations: number): SampleRun {
   const sample = sampleHistory(plan({ operations }))
   const ops = Array.from({ length: Math.floor(operations / 10) }, (_, i) => i * 10)
@@ -183,7 +191,7 @@ export function recordOf({ history }: Pick<SampleHistory, 'history'>, changes: P
 }
 
 function countsOf(history: History): RunRecord['counts'] {
-  // A map: a function may be named like a member of Object.prototype.
+  // This is a Map because a function may have the name of a member of Object.prototype.
   const byFunction = new Map<string, OpCounts>()
   let all: OpCounts = { ok: 0, fail: 0, info: 0 }
   for (const { invocation, outcome } of history.operations()) {

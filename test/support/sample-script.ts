@@ -1,4 +1,4 @@
-/** Records of plays as their reports get them, made from forged evidence: no cluster made them. */
+/** Sample records of attempts at directed scenarios, for the tests of reports. They are built from made-up evidence. */
 import { compose } from '../../checkers/compose.ts'
 import { concludeFacts } from '../../harness/core/fact.ts'
 import type { History } from '../../harness/core/history/history.ts'
@@ -55,7 +55,7 @@ function sample(scenario: string, form: string, forgery: Forgery, stopped?: stri
 
 export const heldScript = () => sample('old-term-entry-overwritten', 'figure-8d', OVERWRITTEN_8D)
 
-/** The survivors keep another entry in place of the acknowledged one. */
+/** In this attempt, the surviving nodes have another entry in place of the acknowledged one. */
 export const violatedScript = () =>
   sample('leader-crash-after-commit', 'full', {
     ...S1_FULL,

@@ -1,4 +1,4 @@
-/** A run of the watch workload on raft-kv, in which nodes fall behind and get snapshots. */
+/** Returns a scenario for the watch workload on raft-kv, in which nodes fall behind and receive snapshots. */
 import { resolveSettings } from '../../harness/contracts/options.ts'
 import type { Scenario } from '../../harness/core/scenario.ts'
 import { raftKv } from '../../systems/raft-kv/system.ts'

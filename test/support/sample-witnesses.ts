@@ -1,13 +1,13 @@
 /**
- * Witnesses planted into the sample histories: each an anomaly with the operations that show it. Process numbers from 900
- * on are nobody else's.
+ * Witnesses to plant in the sample histories. Each is an anomaly with the operations that show it. They use process
+ * numbers from 900 on, which no other operation has.
  */
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import type { Planted } from './sample-history.ts'
 
 export type SampleWitness = { readonly anomaly: Omit<Anomaly, 'ops'>; readonly operations: readonly Planted[] }
 
-/** Sentences are unique and name the witness. */
+/** Builds a witness. The anomaly's sentence identifies it, so each sentence must be unique. */
 function witness(anomaly: Omit<Anomaly, 'ops'>, operations: readonly Omit<Planted, 'key'>[]): SampleWitness {
   const key = anomaly.key ?? 'r8'
   const sentence = anomaly.sentence
@@ -92,7 +92,7 @@ const REPEATED = Array.from({ length: 7 }, (_, i) =>
   ]),
 )
 
-/** Others at work on the same keys meanwhile: a report shows them pale. */
+/** These operations touch the same keys as the witnesses at the same time. A report shows them faded, as context. */
 export const SAMPLE_CONTEXT: readonly Planted[] = [
   { process: 930, node: 'n2', key: 'r7', f: 'read', value: null, startMs: 29_930, endMs: 29_996, result: [9001, 701] },
   {

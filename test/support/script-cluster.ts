@@ -1,6 +1,6 @@
 /**
- * A cluster of one register in memory, for plays of scripts without an engine: n1 leads, everything is committed at once,
- * and each node's log is kept in the notation of raft-evidence.ts.
+ * An in-memory cluster of registers, for running scenario scripts without a container engine. n1 is the leader, every
+ * write is committed at once, and each node's log uses the notation of raft-evidence.ts.
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -12,7 +12,7 @@ import { logged, memberLog } from './raft-evidence.ts'
 
 export type ScriptCluster = AsyncCluster & { readonly stopped: () => boolean; readonly opened: () => number }
 
-/** `answer` may change what a client is told. */
+/** Creates the cluster. `answer` can alter each completion before the client receives it. */
 export function scriptCluster(
   count: number,
   answer: (completion: Completion) => Completion = (completion) => completion,

@@ -1,6 +1,6 @@
 /**
- * A simulated cluster of one register, for plays of scripts without a simulator: n1 leads, a request takes 2 ms and is
- * committed at once, and each node's log is kept in the notation of raft-evidence.ts. Nothing else happens in its world.
+ * A fake simulated cluster of registers, for running scenario scripts without the simulator. n1 is the leader, a
+ * request takes 2 ms and is committed at once, and each node's log uses the notation of raft-evidence.ts.
  */
 
 import type { ClientRequest, Completion } from '../../harness/contracts/client.ts'
@@ -16,15 +16,15 @@ const REQUEST_NS = 2e6
 type Happening = { readonly timeNs: number; readonly order: number; readonly happen: () => void }
 
 export type ScriptSimCluster = SimCluster & {
-  /** Lets something happen at this time. */
+  /** Schedules a function at this simulated time. */
   at(timeNs: number, happen: () => void): void
-  /** Adds a record to the trace. */
+  /** Adds a record to the trace of messages. */
   say(record: TraceRecord): void
-  /** Replaces what the nodes say of themselves. */
+  /** Overrides the statuses that the nodes report. */
   stand(statuses: readonly NodeStatus[]): void
 }
 
-/** `answer` may change what a client is told; undefined: it is told nothing before its deadline. */
+/** Creates the cluster. `answer` can alter each completion, or return undefined to make the request time out. */
 export function scriptSimCluster(
   count: number,
   answer: (completion: Completion, request: ClientRequest) => Completion | undefined = (completion) => completion,
@@ -52,7 +52,7 @@ export function scriptSimCluster(
   }
   return {
     nodes,
-    // Message rules are taken and have no effect: its nodes say nothing to one another.
+    // Message rules are accepted but have no effect, because these nodes exchange no messages.
     ports: {
       names: ['process', 'links', 'messages'],
       perform: (step) => (step.port === 'messages' ? undefined : ports.perform(step)),
@@ -62,14 +62,14 @@ export function scriptSimCluster(
     nowNs: () => nowNs,
     invoke(_, request, deadlineMs, done) {
       let isOpen = true
-      const tell = (completion: Completion | undefined) => {
+      const complete = (completion: Completion | undefined) => {
         if (!isOpen || completion === undefined) return
         isOpen = false
         done(completion)
       }
       const error = { code: 'deadline', message: 'no answer within the deadline' }
-      at(nowNs + REQUEST_NS, () => tell(answer(carryOut(request), request)))
-      at(nowNs + deadlineMs * 1e6, () => tell({ type: 'info', value: request.value, error }))
+      at(nowNs + REQUEST_NS, () => complete(answer(carryOut(request), request)))
+      at(nowNs + deadlineMs * 1e6, () => complete({ type: 'info', value: request.value, error }))
     },
     wakeAt: at,
     ready: () => true,

@@ -1,5 +1,6 @@
 /**
- * A client as a command of `ordeal client-check`: operations from stdin, answers on stdout, one JSON object a line.
+ * Serves a client as a command for `ordeal client-check`. It reads operations from stdin and writes answers to stdout,
+ * one JSON object per line.
  */
 import { createInterface } from 'node:readline'
 import type { AsyncClient, ClientRequest } from '../../harness/contracts/client.ts'

@@ -1,4 +1,4 @@
-/** Everything that an observer of the simulated world is told, as plain values in order. */
+/** An observer that records the events of a simulation as a list of plain values. */
 
 import type { ClientRequest, Completion } from '../../harness/contracts/client.ts'
 import type { Ending, Loss, SimObserver } from '../../harness/runtime/sim/observer.ts'
@@ -19,23 +19,23 @@ export type TraceEvent = At &
     | { readonly type: 'completion'; readonly request: number; readonly completion: Completion }
   )
 
-export function recorder(heard: TraceEvent[]): SimObserver {
+export function recorder(events: TraceEvent[]): SimObserver {
   return {
     step: (node, _state, timeUs, event) => {
-      if (event.type === 'timer') heard.push({ type: 'timer', timeUs, node, timer: event.timer })
+      if (event.type === 'timer') events.push({ type: 'timer', timeUs, node, timer: event.timer })
       if (event.type === 'synced' || event.type === 'sync-failed')
-        heard.push({ type: event.type, timeUs, node, ticket: event.ticket })
+        events.push({ type: event.type, timeUs, node, ticket: event.ticket })
     },
-    sent: (node, to, message, timeUs) => heard.push({ type: 'send', timeUs, node, to, message }),
-    delivered: (from, node, message, timeUs) => heard.push({ type: 'deliver', timeUs, node, from, message }),
-    lost: (from, node, message, timeUs, lost) => heard.push({ type: 'lose', timeUs, node, from, message, lost }),
-    started: (node, timeUs, life) => heard.push({ type: 'start', timeUs, node, life }),
+    sent: (node, to, message, timeUs) => events.push({ type: 'send', timeUs, node, to, message }),
+    delivered: (from, node, message, timeUs) => events.push({ type: 'deliver', timeUs, node, from, message }),
+    lost: (from, node, message, timeUs, lost) => events.push({ type: 'lose', timeUs, node, from, message, lost }),
+    started: (node, timeUs, life) => events.push({ type: 'start', timeUs, node, life }),
     ended: (node, timeUs, how, reason) =>
-      heard.push({ type: 'end', timeUs, node, how, ...(reason === undefined ? {} : { reason }) }),
-    paused: (node, timeUs) => heard.push({ type: 'pause', timeUs, node }),
-    resumed: (node, timeUs) => heard.push({ type: 'resume', timeUs, node }),
-    requested: (node, request, body, timeUs) => heard.push({ type: 'request', timeUs, node, request, body }),
+      events.push({ type: 'end', timeUs, node, how, ...(reason === undefined ? {} : { reason }) }),
+    paused: (node, timeUs) => events.push({ type: 'pause', timeUs, node }),
+    resumed: (node, timeUs) => events.push({ type: 'resume', timeUs, node }),
+    requested: (node, request, body, timeUs) => events.push({ type: 'request', timeUs, node, request, body }),
     completed: (node, request, completion, timeUs) =>
-      heard.push({ type: 'completion', timeUs, node, request, completion }),
+      events.push({ type: 'completion', timeUs, node, request, completion }),
   }
 }

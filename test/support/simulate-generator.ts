@@ -1,6 +1,6 @@
 /**
- * Plays a generator over virtual time: a pure loop in place of conductor and cluster. Tests compare what it returns, the
- * whole schedule, as a value.
+ * Runs a generator in virtual time, with a simple loop in place of the conductor and the cluster. It returns the whole
+ * schedule as a value that tests can compare.
  */
 
 import type { Context, Generator, OpRequest, Step, Worker } from '../../harness/contracts/generator.ts'
@@ -8,7 +8,7 @@ import { InternalError } from '../../harness/core/errors.ts'
 import type { CompletionType } from '../../harness/core/history/op.ts'
 import type { Json } from '../../harness/core/json.ts'
 
-/** One operation as it went. */
+/** A completed operation, with its times and its outcome. */
 export type Played = {
   readonly atNs: number
   readonly worker: Worker
@@ -20,30 +20,30 @@ export type Played = {
   readonly completedNs: number
 }
 
-/** What becomes of an operation; `applies` is called when it completes. */
+/** The type and the value with which an operation completes. */
 export type Outcome = { readonly type: CompletionType; readonly value: Json }
 
 export type Simulation = {
   readonly workers: readonly Worker[]
-  /** From invocation to completion; default 10. `n` counts the operations from 0. */
+  /** Returns the time from invocation to completion, 10 by default. `n` numbers the operations from 0. */
   readonly latencyNs?: (op: OpRequest, n: number) => number
-  /** Asked when the operation completes; default ok with the request's value. */
+  /** Decides the outcome when an operation completes. By default it is ok, with the value of the request. */
   readonly outcome?: (op: OpRequest, n: number, atNs: number) => Outcome
-  /** How late a wake-up comes; default 0. */
+  /** The delay with which each wake-up happens. The default is 0. */
   readonly latenessNs?: number
   readonly startNs?: number
-  /** No operation begins later than this; default none. */
+  /** No operation begins later than this time. By default there is no limit. */
   readonly untilNs?: number
-  /** Sees each question with its answer, before the generator is used further. */
+  /** This is called with each step that the generator returns, before the simulation acts on it. */
   readonly onAsk?: (generator: Generator, context: Context, step: Step) => void
 }
 
 export type Playback = {
-  /** In the order of invocation. */
+  /** The operations, in the order of invocation. */
   readonly operations: readonly Played[]
-  /** When the generator said done, or `untilNs` was reached. */
+  /** The time at which the generator was done, or at which the simulation stopped because of `untilNs`. */
   readonly endNs: number
-  /** As it was left. */
+  /** The generator in its final state. */
   readonly generator: Generator
 }
 
@@ -97,7 +97,10 @@ export function simulate(initial: Generator, simulation: Simulation): Playback {
   return { operations, endNs, generator }
 }
 
-/** One line an operation: when it began, who, what. For tests that compare schedules at a glance. */
+/**
+ * Formats each operation as one line with its start time, worker and request, so that tests can compare schedules
+ * easily.
+ */
 export function schedule({ operations }: Playback): string[] {
   return operations.map(
     ({ atNs, worker, f, key, value }) =>

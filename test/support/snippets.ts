@@ -1,4 +1,7 @@
-/** TypeScript in the docs: type-checked as if it lay where its first line says, and run with a package in reach. */
+/**
+ * Type-checks and runs the TypeScript snippets in the docs. A snippet is checked as if it were the file that its first
+ * line names.
+ */
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire, stripTypeScriptTypes } from 'node:module'
@@ -7,7 +10,7 @@ import { dirname, join } from 'node:path'
 import { codeBlocks, type Page } from './markdown.ts'
 import { ROOT } from './source-files.ts'
 
-/** `file` is where it would lie in the project: its first line `// FILE`, or a name made up. */
+/** A snippet's `file` is its path in the project. The path comes from a first line `// FILE`, or else is made up. */
 export type Snippet = { readonly page: string; readonly file: string; readonly code: string }
 
 export function snippetsOf(page: Page): readonly Snippet[] {
@@ -19,7 +22,7 @@ export function snippetsOf(page: Page): readonly Snippet[] {
     })
 }
 
-/** What the compiler says of them, by the project's own settings; empty if they are sound. */
+/** Returns the compiler's errors for the snippets under the project's settings, or an empty string. */
 export function typeErrors(snippets: readonly Snippet[]): string {
   const folder = mkdtempSync(join(tmpdir(), 'ordeal-snippets-'))
   try {
@@ -35,7 +38,10 @@ export function typeErrors(snippets: readonly Snippet[]): string {
   }
 }
 
-/** The folder lies over the project: relative imports find what is beside the snippet there. */
+/**
+ * Returns a tsconfig that overlays the folder on the project, so that a snippet's relative imports find the project's
+ * files.
+ */
 function settings(folder: string): object {
   return {
     extends: join(ROOT, 'tsconfig.json'),
@@ -51,7 +57,7 @@ function settings(folder: string): object {
         'isolation-ts': [join(ROOT, 'checkers/isolation-ts/src/index.ts')],
         'porcupine-ts': [join(ROOT, 'checkers/porcupine-ts/src/index.ts')],
       },
-      // A snippet that is run may end in what it found.
+      // A snippet may end with a variable that only shows its result.
       noUnusedLocals: false,
     },
     include: [folder],
@@ -59,7 +65,10 @@ function settings(folder: string): object {
   }
 }
 
-/** Runs it with what it imports from `name` taken from `exported`. It throws if it finds something other than it says. */
+/**
+ * Runs a snippet, and supplies its imports from the package `name` out of `exported`. Errors of the snippet are not
+ * caught.
+ */
 export function runSnippet(code: string, name: string, exported: object): void {
   const script = stripTypeScriptTypes(code)
   const [statement = '', names] = new RegExp(`import \\{([^}]*)\\} from '${name}'`).exec(script) ?? []

@@ -1,21 +1,21 @@
-/** The project's TypeScript files and what they import, for the house tests. */
+/** Lists the project's TypeScript files and their imports, for the house tests. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { dirname, join, posix } from 'node:path'
 
 export const ROOT: string = join(import.meta.dirname, '../..')
 
 export type SourceFile = {
-  /** Relative to the project's root, with slashes. */
+  /** The path relative to the project's root, with forward slashes. */
   readonly path: string
   readonly text: string
   readonly lines: number
   readonly imports: readonly Import[]
 }
 
-/** A relative import's `target` is a path from the root; another's is the specifier itself. */
+/** The `target` of a relative import is a path from the project's root. For any other import it is the specifier. */
 export type Import = { readonly target: string; readonly relative: boolean; readonly typeOnly: boolean }
 
-/** All .ts files below these folders of the project, without build output and installed packages. */
+/** Returns all .ts files below these folders, except build output and installed packages. */
 export function sourceFiles(folders: readonly string[]): readonly SourceFile[] {
   return folders.flatMap((folder) =>
     readdirSync(join(ROOT, folder), { recursive: true, withFileTypes: true })

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { parseTimeline } from './timeline.ts'
 
-it('reads intervals by column, crashed ones without a return', () => {
+it('parseTimeline takes the times of operations from their columns, and gives a crashed operation no return', () => {
   expect(
     parseTimeline(`
       A: |--w1--|  |-r2-|
@@ -15,10 +15,10 @@ it('reads intervals by column, crashed ones without a return', () => {
   ])
 })
 
-it('refuses text outside of the bars', () => {
+it('parseTimeline rejects text outside the bars of an operation', () => {
   expect(() => parseTimeline('A: |--w1--| w2')).toThrow(/outside/)
 })
 
-it('refuses a row without a process', () => {
+it('parseTimeline rejects a row that does not name its process', () => {
   expect(() => parseTimeline('|--w1--|')).toThrow(/process/)
 })

@@ -1,11 +1,11 @@
 /**
- * Histories as pictures: one row per process, columns are moments, a `~` or the end of the row in place of the closing
- * bar is a crash.
+ * Parses histories drawn as text, with one row per process and one column per moment. An operation has crashed if a `~`
+ * or the end of the row replaces its closing bar.
  *
  *     A: |--w1--|      |--r2--|
  *     B:    |----w2----~
  *
- * Calls and returns in the same column are concurrent. What the text between the bars means is for the caller to say.
+ * Calls and returns in the same column are concurrent. The caller interprets the text between the bars.
  */
 export type TimelineInterval = {
   readonly process: string
@@ -14,7 +14,10 @@ export type TimelineInterval = {
   readonly return?: number
 }
 
-/** In order of call, then of rows. Throws for a row that is neither empty nor `NAME: ...`, or has text outside bars. */
+/**
+ * Returns the operations ordered by call time, then by row. Throws if a row does not begin with `NAME:`, or has text
+ * outside the bars.
+ */
 export function parseTimeline(picture: string): readonly TimelineInterval[] {
   const rows = picture.split('\n').filter((row) => row.trim() !== '')
   const margin = Math.min(...rows.map((row) => row.search(/\S/)))

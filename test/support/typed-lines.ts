@@ -1,4 +1,4 @@
-/** Lines of a page in the docs, typed into a shell as a reader would. */
+/** Runs command lines from the docs in a shell, as a reader would type them. */
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, symlinkSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -6,14 +6,14 @@ import { expect } from 'vitest'
 import { SHIM } from './ordeal-command.ts'
 import { ROOT } from './source-files.ts'
 
-/** What `npm install ordeal` would do, from this clone: the package in reach, and its command. */
+/** Imitates `npm install ordeal` by linking this clone and its command into the folder's node_modules. */
 export function installFromHere(folder: string): void {
   mkdirSync(join(folder, 'node_modules/.bin'), { recursive: true })
   symlinkSync(ROOT, join(folder, 'node_modules/ordeal'))
   symlinkSync(SHIM, join(folder, 'node_modules/.bin/ordeal'))
 }
 
-/** Runs a line and returns what it printed; `# exit N` says how it must end. */
+/** Runs a line and returns its stdout. The exit code must be 0, or N if the line ends with `# exit N`. */
 export function typeLine(line: string, folder: string): string {
   if (line.startsWith('npm install')) {
     installFromHere(folder)

@@ -1,4 +1,7 @@
-/** Reads XML strictly enough for tests: one root, matched tags, quoted attributes, no character that XML 1.0 forbids. */
+/**
+ * A small XML parser for tests. It requires one root, matched tags, quoted attributes, and no character that XML 1.0
+ * forbids.
+ */
 
 export type XmlElement = {
   readonly name: string
@@ -61,7 +64,7 @@ function unescaped(text: string): string {
   })
 }
 
-/** All elements of that name below `element`. */
+/** Returns all descendants of `element` that have this name. */
 export function elements(element: XmlElement, name: string): readonly XmlElement[] {
   return element.children.flatMap((child) => [...(child.name === name ? [child] : []), ...elements(child, name)])
 }

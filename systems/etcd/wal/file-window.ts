@@ -6,13 +6,14 @@ const WINDOW_BYTES = 1 << 20
 export class FileWindow {
   readonly size: number
   readonly #file: number
-  #window: Buffer = Buffer.allocUnsafe(WINDOW_BYTES)
+  #window: Buffer
   #start = 0
   #length = 0
 
   constructor(path: string) {
     this.#file = openSync(path, 'r')
     this.size = fstatSync(this.#file).size
+    this.#window = Buffer.allocUnsafe(Math.min(this.size, WINDOW_BYTES))
   }
 
   /**

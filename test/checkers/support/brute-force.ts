@@ -1,6 +1,7 @@
 /**
- * The naive twin of the search: every order of the completed operations and any subset of the crashed ones that keeps
- * real time, one after the other, without memo, without isReadOnly, equals, hash or split. For up to 7 operations.
+ * Decides linearizability naively, as a reference for the search. It tries every order that respects real time, of the
+ * completed operations and any subset of the crashed ones. It uses no memo and none of isReadOnly, equals, hash or
+ * split, so it suits at most 7 operations.
  */
 import { ILLEGAL, type Model, type Operation } from 'porcupine-ts'
 
@@ -21,8 +22,8 @@ export function isLinearizableByBruteForce<State, Input, Output>(
 }
 
 /**
- * The same for the versioned register, but with the register itself in place of the model: every revision is a concrete
- * number, and a crashed change is tried with each revision up to the highest that matters.
+ * Decides linearizability of a versioned register by brute force, with a real register in place of the model. Every
+ * revision is a concrete number, and a crashed change is tried with each revision up to `revisionMax`.
  */
 export function isVersionedLinearizableByBruteForce(
   operations: readonly ConcreteOperation[],
@@ -49,7 +50,10 @@ export function isVersionedLinearizableByBruteForce(
   return explore({ revision: 0, value: null }, operations)
 }
 
-/** An observation has `seen`; a change has `change`, and `revision` if it is known; a cas has `from`. */
+/**
+ * An operation that observed the register has `seen`. One that changed it has `change`, and `revision` if that is
+ * known. A cas also has `from`.
+ */
 export type ConcreteOperation = {
   readonly call: number
   readonly return?: number
@@ -64,15 +68,16 @@ function upTo(last: number): number[] {
 }
 
 /**
- * All that can be reached, one operation more at a time: which operations are done, and the state. For up to some 12
- * operations. Knows nothing of a model but `init` and `step`; states are told apart by their text.
+ * Decides linearizability by enumerating, breadth first, every reachable pair of a state and a set of applied
+ * operations. It suits about 12 operations. It uses only the model's `init` and `step`, and compares states by their
+ * JSON text.
  */
 export function isLinearizableByEnumeration<State, Input, Output>(
   { init, step }: Pick<Model<State, Input, Output>, 'init' | 'step'>,
   operations: readonly Operation<Input, Output>[],
 ): boolean {
   const text = (state: State) => JSON.stringify(state instanceof Map ? [...state].sort() : state)
-  /** By operation: those that returned before it was called. */
+  /** For each operation, this holds a bit mask of the operations that returned before it was called. */
   const before = operations.map(({ call }) =>
     operations.reduce((mask, { return: end }, i) => (end !== undefined && end < call ? mask | (1 << i) : mask), 0),
   )

@@ -1,7 +1,7 @@
 /**
- * Contradictions planted in legal histories of the shipped models. Each can be proved from few operations, or by counting,
- * whatever else happened and whatever became of crashed operations. So a history with one is illegal by construction.
- * A plant gives undefined where the history has no room for it.
+ * Contradictions that tests plant in legal histories of the built-in models. Each can be proved from a few operations
+ * or by counting, regardless of the other operations and of the outcome of crashed ones. A history that contains one is
+ * therefore illegal by construction. A plant returns undefined if the history has no suitable place for it.
  */
 import type { Operation } from 'porcupine-ts'
 import type { Random } from '../../../harness/core/random.ts'
@@ -16,7 +16,7 @@ const returned = (each: Each) => each.return !== undefined
 const answering = (history: History, changed: Each, output: unknown) =>
   history.map((each) => (each === changed ? { ...each, output } : each))
 
-/** The first of the random candidates for which there is something. */
+/** Tries the candidates in random order, and returns the first result of `find` that is defined. */
 function firstOf<Found>(random: Random, candidates: History, find: (each: Each) => Found | undefined) {
   for (const each of random.shuffle(candidates)) {
     const found = find(each)
@@ -26,8 +26,8 @@ function firstOf<Found>(random: Random, candidates: History, find: (each: Each) 
 }
 
 /**
- * An answer that was over comes back: `early` saw something, then a change returned that cannot be undone, and then `late`
- * sees the same as `early`. `asks`: only of operations that ask the same. `ends`: whether the change ends what `early` saw.
+ * Plants an outdated answer: the read `early` sees a value, an irreversible change returns, and then the read `late`,
+ * which has the same input, sees that value again. `ends` decides whether a change invalidates what `early` saw.
  */
 const backAgain =
   (isRead: (each: Each) => boolean, ends: (change: Each, early: Each) => boolean): Contradiction =>
@@ -45,7 +45,7 @@ const backAgain =
 
 const asksSame = (a: Each, b: Each) => JSON.stringify(a.input) === JSON.stringify(b.input)
 
-/** A read sees the initial value after a change returned that leaves another one; nothing leads back to it. */
+/** Makes a read see the initial value after a change has returned, although no operation can restore that value. */
 const initialAgain =
   (initial: unknown, isChange: (each: Each) => boolean): Contradiction =>
   (random, history) =>
@@ -59,7 +59,10 @@ const initialAgain =
 const isRead = ({ input: { f } }: Each) => f === 'read' || f === 'get'
 const isWrite = ({ input: { f } }: Each) => f === 'write'
 
-/** A read sees a value though each operation that can have written it returned before another write was called. */
+/**
+ * Makes a read see an overwritten value: every operation that can have written it returned before a later write was
+ * called.
+ */
 const staleRead: Contradiction = (random, history) =>
   firstOf(
     random,
@@ -76,7 +79,7 @@ const staleRead: Contradiction = (random, history) =>
     },
   )
 
-/** What is put in and taken out: one that was put so often comes out once more. */
+/** Makes a value come out of a collection once more than it was put in. */
 const takenTwice: Contradiction = (random, history) => {
   const takes = history.filter((each) => each.input.value === null && returned(each))
   return firstOf(random, takes, (take) => {
@@ -91,7 +94,10 @@ const takenTwice: Contradiction = (random, history) => {
   })
 }
 
-/** A take finds nothing, though more was put in before it than all others can have taken out. */
+/**
+ * Makes a take find the collection empty, although more values were put in before it than all other takes can have
+ * removed.
+ */
 const emptyTooSoon: Contradiction = (random, history) =>
   firstOf(
     random,
@@ -107,7 +113,10 @@ const emptyTooSoon: Contradiction = (random, history) =>
     },
   )
 
-/** Two values, both there when the first of two takes was called, come out in the wrong order. `isFirst`: of their puts. */
+/**
+ * Makes two values come out in the wrong order, although both were present when the first take was called. `isFirst`
+ * receives the two puts, and decides whether the value of the first must come out first.
+ */
 const swapped =
   (isFirst: (a: Each, b: Each) => boolean): Contradiction =>
   (random, history) => {
@@ -124,7 +133,7 @@ const swapped =
     })
   }
 
-/** Permits are taken that cannot be free, or given back that nobody can hold: by a client of its own, at one moment. */
+/** Adds a new client that acquires a permit when none can be free, or releases one when nobody can hold one. */
 const lockedTwice =
   (f: 'acquire' | 'release', permits: number): Contradiction =>
   (random, history) => {
@@ -143,7 +152,7 @@ const lockedTwice =
     return undefined
   }
 
-/** A fence that is not above that of an acquire that had returned. */
+/** Gives an acquire a fencing token that is not greater than the token of an earlier, completed acquire. */
 const oldFence: Contradiction = (random, history) => {
   const acquires = history.filter((each) => each.input.f === 'acquire' && returned(each))
   return firstOf(random, acquires, (late) => {
@@ -152,7 +161,7 @@ const oldFence: Contradiction = (random, history) => {
   })
 }
 
-/** A sum that no choice of the increments called by then can have. */
+/** Makes a read of a counter return more than any subset of the increments called so far can add up to. */
 const sumTooHigh: Contradiction = (random, history) =>
   firstOf(
     random,
@@ -169,7 +178,7 @@ const sumTooHigh: Contradiction = (random, history) =>
     },
   )
 
-/** An element is missed by a read, though it was added before and nobody removed it by then. */
+/** Makes a read miss an element that was added before the read and that nobody had begun to remove. */
 const missed: Contradiction = (random, history) =>
   firstOf(
     random,
@@ -191,7 +200,7 @@ const missed: Contradiction = (random, history) =>
     },
   )
 
-/** An element is seen before anybody began to add it. */
+/** Makes a read see an element before anybody began to add it. */
 const tooEarly: Contradiction = (random, history) =>
   firstOf(
     random,
@@ -204,7 +213,7 @@ const tooEarly: Contradiction = (random, history) =>
     },
   )
 
-/** Two appends get one offset. */
+/** Gives two appends the same offset. */
 const offsetTwice: Contradiction = (random, history) => {
   const appends = history.filter((each) => each.input.f === 'append' && returned(each))
   return firstOf(random, appends, (append) => {
@@ -213,13 +222,13 @@ const offsetTwice: Contradiction = (random, history) => {
   })
 }
 
-/** Of transactions: the whole answer of one that only reads comes back, though each value it saw was overwritten for good. */
+/** Returns true for a transaction that only reads. */
 const readsOnly = ({ input }: Each) => input.value.every(([f]: readonly string[]) => f === 'r')
 const writes = (change: Each, keys: readonly string[]) =>
   change.input.value.some(([f, key]: readonly string[]) => f !== 'r' && keys.includes(key as string))
 const keysOf = ({ input }: Each) => input.value.map(([, key]: readonly string[]) => key)
 
-/** A transaction reads null of a register after one that writes it returned. */
+/** Makes a transaction read null from a register after a transaction that wrote the register has returned. */
 const nullAgain: Contradiction = (random, history) =>
   firstOf(
     random,
@@ -237,7 +246,7 @@ const LIFO = (first: Each, second: Each) => isBefore(second, first)
 const GREATEST = (first: Each, second: Each) => first.input.value > second.input.value
 const isOfPieces = (history: History) => history.every(({ input }) => input.f === 'get' || input.value.endsWith(';'))
 
-/** Only where every value is written once. */
+/** Applies the plant only to histories in which no value is written twice. */
 const ifOnce =
   (plant: Contradiction): Contradiction =>
   (random, history) => {

@@ -1,13 +1,16 @@
 /**
- * What is wrong with the core of a violation, by an account of its own of what may be weakened: the core must be illegal, made of
- * the history by steps that keep a legal history legal, and legal after any one step more.
+ * Checks the core of a violation, independently of the code that computed it. The core must be illegal, must follow
+ * from the history by weakening steps that keep a legal history legal, and must become legal after any further step.
  */
 import type { Explanation, Model, Operation } from 'porcupine-ts'
 
 type AnyModel = Model<unknown, unknown, unknown>
 type AnyOperations = readonly Operation<unknown, unknown>[]
 
-/** `isLegal` is asked for what is left of the history, and that once more for every step. Undefined: nothing is wrong. */
+/**
+ * Returns what is wrong with the core, or undefined. `isLegal` is called for the core, and again for each possible
+ * further weakening.
+ */
 export function coreProblem(
   model: AnyModel,
   history: AnyOperations,
@@ -28,7 +31,10 @@ export function coreProblem(
   return further === -1 ? undefined : `operation ${further} of the core can be weakened further`
 }
 
-/** Of the prefix, effects are all there, and what is there is as it was, or its return or its answer is not known any more. */
+/**
+ * Checks that the core keeps every state-changing operation of the failing prefix, and that each operation in it is
+ * unchanged or has only lost its return or its answer.
+ */
 function unsoundStep(model: AnyModel, history: AnyOperations, failed: number, weakened: AnyOperations) {
   const byCall = new Map(weakened.map((operation) => [operation.call, operation]))
   if (byCall.size !== weakened.length || weakened.length > history.length) return 'an operation came twice'

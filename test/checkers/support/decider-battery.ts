@@ -1,4 +1,6 @@
-/** What each decider is put to. */
+/**
+ * Compares each decider (a fast algorithm for one data type) with the general search, on random and directed histories.
+ */
 import {
   checkOperations,
   type Decision,
@@ -53,11 +55,13 @@ export type DeciderUnderTest = {
   readonly name: string
   readonly model: Model<unknown, unknown, unknown>
   readonly decide: Decide
-  /** Where it is in a copy of porcupine-ts, and how to take it from there. */
+  /**
+   * The module that holds the decider in a copy of porcupine-ts. `pick` takes the decider from that module's exports.
+   */
   readonly module: string
   pick(copy: Record<string, unknown>): Decide
   histories(count: number): Generator<AnyOperations>
-  /** Finds violations only, and declines all else. */
+  /** This is set if the decider only finds violations, and declines every other history. */
   readonly isPartial?: true
 }
 
@@ -145,15 +149,15 @@ function ofModel(model: { readonly name: string }, decide: unknown, name: string
   )
 }
 
-/** Whose proofs contradict themselves, with no regard to what else happened. */
+/** For these deciders, the operations that a proof names are illegal on their own, without the rest of the history. */
 const SELF_CONTAINED = ['fifo-queue', 'owner-mutex', 'stack', 'priority-queue', 'append-log', 'fenced-mutex']
 
 const DIRECTED = new Set([...QUEUES, ...Object.values(HELD).flat(), ...Object.values(LAYERED).flat()])
 
-/** What the search says of a history; undefined if that would take too long. */
+/** A history with the verdict of the search. The verdict is undefined if the search ran out of steps. */
 type Case = { readonly history: AnyOperations; readonly searched: 'linearizable' | 'violation' | undefined }
 
-/** The first ones of each decider, with what the search said: every planted error is put to them. */
+/** This many cases of each decider are cached, because every planted error is tested against the same ones. */
 const KEPT = 6000
 const kept = new Map<string, Case[]>()
 
@@ -173,8 +177,8 @@ function* casesOf({ name, model, histories }: DeciderUnderTest, count: number): 
 }
 
 /**
- * The first of `count` histories on which `decide` and the search differ; adds up in `tally`, also those that took the search
- * too long to compare.
+ * Describes the first of `count` histories on which `decide` and the search disagree, or returns undefined. It counts
+ * the outcomes in `tally`, including the histories that the search could not finish.
  */
 export function deciderDisagreement(
   decider: DeciderUnderTest,
@@ -191,7 +195,7 @@ export function deciderDisagreement(
     if (each.searched === undefined) tally.unsearched++
     if (history.some((operation) => operation.return === undefined)) tally.crashed++
     const problem = problemWith(decider, each, decision)
-    // None of the directed ones is to be declined.
+    // A decider must not decline a directed history.
     if (decision.type === 'declined' && DIRECTED.has(history)) return `${name} ${i}: ${decision.reason}`
     if (problem !== undefined) return `${name} ${i}: ${problem}: ${JSON.stringify(history)}`
     i++

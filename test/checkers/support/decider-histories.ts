@@ -1,4 +1,7 @@
-/** Random histories for the deciders: crashed operations, answers falsified, and what no client would have recorded. */
+/**
+ * Random histories for the deciders, with crashed operations, falsified answers, and records that no real client would
+ * produce.
+ */
 import type { Operation } from 'porcupine-ts'
 import { Random } from '../../../harness/core/random.ts'
 import { objectHistory, type Shape } from './object-histories.ts'
@@ -8,7 +11,7 @@ import { SHIPPED } from './shipped-objects.ts'
 
 export type AnyOperations = readonly Operation<unknown, unknown>[]
 
-/** Now and then something that no client of the object would have recorded; positions that coincide. */
+/** Sometimes alters a history in ways that no real client would record, and sometimes makes timestamps coincide. */
 function distorted(random: Random, history: AnyOperations): AnyOperations {
   let operations = history
   if (random.fraction() < 0.3) operations = operations.map(shifted(random, random.integer(0, operations.length - 1)))
@@ -16,7 +19,7 @@ function distorted(random: Random, history: AnyOperations): AnyOperations {
   return random.fraction() < 0.3 ? operations.map(coarse) : operations
 }
 
-/** One operation earlier or later. */
+/** Moves one operation earlier or later in time. */
 function shifted(random: Random, victim: number) {
   const by = random.integer(-12, 12)
   return (operation: Operation<unknown, unknown>, index: number) => {
@@ -26,7 +29,7 @@ function shifted(random: Random, victim: number) {
   }
 }
 
-/** One operation asks for something else. */
+/** Changes the request of one operation: acquire and release are swapped, and a cas expects another value. */
 function bent(random: Random, victim: number) {
   return (operation: Operation<unknown, unknown>, index: number) => {
     if (index !== victim) return operation
@@ -51,7 +54,7 @@ export function* ofObject(object: AnyObject, count: number): Generator<AnyOperat
   for (let i = 0; i < count; i++) yield distorted(random, objectHistory(random, object, shapeOf(random)))
 }
 
-/** Of some crashed operations the answer is known all the same. */
+/** Gives about half of the crashed operations a known answer. */
 function overheard(random: Random, history: AnyOperations): AnyOperations {
   return history.map((operation) => {
     if (operation.return !== undefined || random.fraction() < 0.5) return operation
@@ -76,7 +79,10 @@ function shapeOf(random: Random, values = 0): Shape {
   }
 }
 
-/** Of one of these objects each, with values up to `values` (0: every one once); now and then a crash with a known answer. */
+/**
+ * Generates histories, each of one of the given objects. Values go up to `values`, where 0 means that all are distinct.
+ * Some histories have a crashed operation whose answer is known.
+ */
 export function ofLayers(name: string, ...kinds: readonly { readonly object: unknown; readonly values: number }[]) {
   return function* (count: number): Generator<AnyOperations> {
     yield* LAYERED[name] ?? []
@@ -89,7 +95,7 @@ export function ofLayers(name: string, ...kinds: readonly { readonly object: unk
   }
 }
 
-/** One operation without its return. */
+/** Removes the return of one operation. */
 function unreturned(victim: number) {
   return (operation: Operation<unknown, unknown>, index: number) => {
     if (index !== victim) return operation
@@ -121,7 +127,10 @@ const crashedDequeue = (call: number) => ({ input: { f: 'dequeue', value: null }
 
 const knownDequeue = (output: number, call: number) => ({ ...crashedDequeue(call), output })
 
-/** Two values that must be out at different times, and two crashed dequeues. */
+/**
+ * Builds a history in which two values must have left the queue by different times, and only two crashed dequeues can
+ * have taken them.
+ */
 const twoStuck = (first: number, second: number): AnyOperations => [
   enqueue(1, 0, 1),
   enqueue(2, 2, 3),
@@ -133,13 +142,14 @@ const twoStuck = (first: number, second: number): AnyOperations => [
   dequeue(4, 35, 40),
 ]
 
-/** What random histories of a queue hit too seldom. */
+/** These queue histories cover cases that random histories reach too rarely. */
 export const QUEUES: readonly AnyOperations[] = [
   twoStuck(10, 30),
   twoStuck(21, 30),
-  // A dequeue that took 1 or nothing comes in time for the empty answer, if that was late enough; one of unknown answer, too.
+  // Two crashed dequeues, one with the answer 1 and one with no known answer, both begin in time to explain the empty
+  // answer.
   [enqueue(1, 0, 2), dequeue(null, 3, 15), knownDequeue(1, 4), crashedDequeue(5)],
-  // 1 must be out by the empty answer, and then nobody is left to take 2; but somebody did.
+  // The value 1 must be gone before the empty answer, so the dequeue of 2 has to come after that answer.
   [
     crashedDequeue(0),
     enqueue(1, 1, 4),
@@ -148,7 +158,8 @@ export const QUEUES: readonly AnyOperations[] = [
     dequeue(2, 11, 20),
     knownDequeue(1, 13),
   ],
-  // The later moment of the first answer leaves two dequeues of unknown answer for 2 and 3; a third one has to take 5.
+  // Placing the first empty answer late leaves the two dequeues without a known answer for 2 and 3. A third one has to
+  // take 5.
   [
     crashedDequeue(0),
     crashedDequeue(1),
@@ -166,7 +177,7 @@ export const QUEUES: readonly AnyOperations[] = [
     dequeue(4, 40, 42),
     knownDequeue(5, 60),
   ],
-  // 2 was not in the queue yet when the answer was called, but 1 was.
+  // When the dequeue that found nothing was called, 1 was already in the queue but 2 was not.
   [
     crashedDequeue(0),
     enqueue(1, 1, 2),
@@ -175,7 +186,7 @@ export const QUEUES: readonly AnyOperations[] = [
     dequeue(1, 10, 12),
     knownDequeue(2, 30),
   ],
-  // The queue can have been empty at each answer, but not at both.
+  // The queue can have been empty at either of the two empty answers, but not at both.
   [
     enqueue(2, 1, 4),
     crashedDequeue(2),
@@ -186,19 +197,21 @@ export const QUEUES: readonly AnyOperations[] = [
     dequeue(null, 12, 15),
     knownDequeue(2, 13),
   ],
-  // Empty between a value that is over and one that began before it.
+  // The empty answer must fall after 2 has left the queue and before 1, whose enqueue was called earlier, enters it.
   [enqueue(1, 0, 20), enqueue(2, 2, 4), dequeue(2, 5, 30), dequeue(null, 10, 12), dequeue(1, 13, 22)],
 ]
 
 const took = (f: string, output: number | null, call: number, end: number) => operation(f, null, output, call, end)
 const put = (f: string, value: number, call: number, end: number) => operation(f, value, null, call, end)
 
-/** What takes of unknown answer must have taken, or cannot. */
+/**
+ * These histories test which values a crashed take without a known answer must have removed, or cannot have removed.
+ */
 export const HELD: { readonly [name: string]: readonly AnyOperations[] } = {
   'unordered-queue': [
-    // The value is definitely dequeued later, so nobody else took it.
+    // The value is definitely dequeued later, so the crashed dequeue cannot have taken it.
     [put('enqueue', 1, 0, 1), crashedDequeue(2), took('dequeue', null, 3, 4), took('dequeue', 1, 5, 6)],
-    // It is empty only once the dequeue of the value has begun.
+    // The queue can be empty only after the dequeue that returns the value has begun.
     [put('enqueue', 1, 0, 1), crashedDequeue(2), took('dequeue', null, 3, 10), took('dequeue', 1, 5, 8)],
     [took('dequeue', 1, 0, 1), put('enqueue', 1, 2, 3)],
   ],
@@ -208,7 +221,10 @@ export const HELD: { readonly [name: string]: readonly AnyOperations[] } = {
   'priority-queue': [[put('enqueue', 1, 0, 1), put('enqueue', 2, 2, 3), crashedDequeue(4), took('dequeue', 1, 5, 6)]],
 }
 
-/** Strings that cannot have come about, though each piece was written. */
+/**
+ * In these histories a get returns a string that no order of the writes can produce, although each piece of it was
+ * written.
+ */
 const CONTRADICTORY: { readonly [name: string]: readonly AnyOperations[] } = {
   kv: [
     [
@@ -226,7 +242,10 @@ export function* ofQueues(count: number): Generator<AnyOperations> {
   yield* ofHeldValues(queueObject)(count)
 }
 
-/** Of a shipped model's objects, with values used once, and with three that are repeated unless `isOnce`. */
+/**
+ * Generates histories of a built-in model. Values are distinct, or, unless `isOnce` is set, drawn repeatedly from
+ * three.
+ */
 export function ofShipped(name: string, isOnce = false) {
   return function* (count: number): Generator<AnyOperations> {
     yield* HELD[name] ?? CONTRADICTORY[name] ?? []
@@ -252,9 +271,9 @@ export function* ofVersions(count: number): Generator<AnyOperations> {
   }
 }
 
-/** What random histories of logs and sets hit too seldom. */
+/** These histories of logs, locks and sets cover cases that random histories reach too rarely. */
 export const LAYERED: { readonly [name: string]: readonly AnyOperations[] } = {
-  // The earlier of two crashed appends of one value is needed where nobody saw the value.
+  // Two crashed appends have the same value, and the earlier one must fill an offset that nobody read.
   'append-log': [
     [
       { input: { f: 'append', value: 1 }, call: 0 },
@@ -263,9 +282,9 @@ export const LAYERED: { readonly [name: string]: readonly AnyOperations[] } = {
       operation('read', 2, [1], 30, 31),
     ],
   ],
-  // Nobody acquired: no layer at all.
+  // Nobody acquires the lock, so there are no fencing tokens to order the operations by.
   'fenced-mutex': [[operation('release', null, null, 0, 1), operation('release', null, null, 2, 3)]],
-  // The second read came after 1 was removed, and the third before.
+  // The second read must take effect after 1 was removed, and the third read before.
   set: [
     [
       operation('add', 1, null, 0, 1),
@@ -276,7 +295,7 @@ export const LAYERED: { readonly [name: string]: readonly AnyOperations[] } = {
       operation('read', null, [], 7, 20),
       operation('read', null, [1, 2, 3], 8, 21),
     ],
-    // Elements of every kind.
+    // The set holds elements of different types.
     [
       operation('add', 'a', null, 0, 1),
       operation('add', 1e9, null, 2, 3),
@@ -284,14 +303,14 @@ export const LAYERED: { readonly [name: string]: readonly AnyOperations[] } = {
       operation('add', false, null, 6, 7),
       operation('read', null, [-1, 'a', 1e9, false], 8, 9),
     ],
-    // A crashed add that was seen before the remove was called.
+    // A crashed add is seen by a read before the remove is called.
     [
       { input: { f: 'add', value: 1 }, call: 0 },
       operation('read', null, [1], 1, 2),
       operation('remove', 1, null, 3, 4),
       operation('read', null, [], 5, 6),
     ],
-    // A read from before the add was over to after the remove was called, which took effect only later.
+    // A read begins before the add returns and ends after the remove is called, but the remove takes effect only later.
     [
       operation('add', 1, null, 0, 20),
       operation('read', null, [], 5, 25),

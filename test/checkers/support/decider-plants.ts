@@ -1,4 +1,4 @@
-/** Errors planted in the rules of the deciders. */
+/** Errors that tests plant in the source of the deciders, to show that the tests would catch them. */
 import type { Plant } from './planted.ts'
 
 export type DeciderPlant = Plant & { readonly decider: string }

@@ -1,4 +1,4 @@
-/** Errors planted in the explanation of violations. */
+/** Errors that tests plant in the code that explains a violation, to show that the tests would catch them. */
 import type { Plant } from './planted.ts'
 
 const plant = (name: string, from: string, to: string): Plant => ({ name, file: 'explain.ts', from, to })

@@ -1,4 +1,4 @@
-/** Errors planted in the rules of the deciders of the stack and the priority queue. */
+/** Errors that tests plant in the deciders for stacks and priority queues, to show that the tests would catch them. */
 import { type DeciderPlant, plantIn } from './decider-plants.ts'
 
 export const HELD_VALUE_PLANTS: readonly DeciderPlant[] = [

@@ -1,4 +1,7 @@
-/** Errors planted in the deciders of objects whose answers tell the order: logs, fences, sets. */
+/**
+ * Errors that tests plant in the deciders for objects whose answers reveal the order of operations: logs, fenced locks
+ * and sets.
+ */
 import { type DeciderPlant, plantIn } from './decider-plants.ts'
 
 const log = (file: string, name: string, from: string, to: string) => plantIn('append-log', file, name, from, to)

@@ -1,7 +1,7 @@
 /**
- * Objects whose answers tell the order of what they did, for random histories of their deciders: logs with offsets, locks
- * with fences, sets that are read as a whole. Few values, where that is allowed, so that crashed operations can stand in
- * for one another.
+ * Test objects whose answers reveal the order of their operations: logs with offsets, locks with fencing tokens, and
+ * sets that are read as a whole. They use few distinct values where possible, so that one crashed operation can stand
+ * in for another.
  */
 import {
   type AppendLogInput,
@@ -20,7 +20,7 @@ import type { TestObject } from './objects.ts'
 
 const valuesIn = (items: string) => (items === '' ? [] : items.trim().split('\n').map(Number))
 
-/** One value too many, too few, or another. */
+/** Falsifies a list by adding, removing or replacing one value. */
 function spoilt(random: Random, values: readonly number[]): readonly number[] {
   const at = random.integer(0, values.length)
   const change = random.pick(['less', 'more', 'other'] as const)
@@ -53,7 +53,7 @@ export const grownSetObject: TestObject<string, SetInput, SetOutput> = {
   falsify: (random, { f }, output) => (f === 'read' ? spoilt(random, output as number[]) : output),
 }
 
-/** Mostly what is there is removed, and once. */
+/** This set also has removes. Most of them remove an element that is present. */
 export const shrinkingSetObject: TestObject<string, SetInput, SetOutput> = {
   ...grownSetObject,
   input: (random, _, fresh, __, state) => {

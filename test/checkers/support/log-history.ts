@@ -1,12 +1,12 @@
 /**
- * Histories of one log, one operation after another, from short lines:
+ * Builds a sequential history of one log from short lines:
  *
- *     0 send 7 @3        process 0 sends 7 and is told offset 3
- *     0 send 7 @?        is told none
- *     0 send 7 fail      (or info)
- *     1 poll 0-3 1 2 3   process 1 polls on, from offset 0 to before 3, and is shown these values from offset 0 on
- *     1 poll 0-4 1 _ 3@3 `_` is nothing at that offset; `@` gives the offset
- *     1 seek 0-2 1 2     the same from the beginning
+ *     0 send 7 @3        process 0 sends 7, which is acknowledged at offset 3
+ *     0 send 7 @?        the acknowledgement has no offset
+ *     0 send 7 fail      the send fails (or ends as info)
+ *     1 poll 0-3 1 2 3   process 1 continues at offset 0 and receives these values; its next offset is 3
+ *     1 poll 0-4 1 _ 3@3 `_` skips an offset, and `@` sets the offset of a value
+ *     1 seek 0-2 1 2     a poll that starts from the beginning
  *     1 seek fail        a poll from the beginning that fails
  *     final              the final phase begins
  */

@@ -1,6 +1,7 @@
 /**
- * Random histories of an object: clients that call, take effect at a random moment, return or crash; legal by
- * construction unless an answer is falsified, or an operation that had to wait was let through.
+ * Generates random histories of an object. Each operation is called, takes effect at a random moment, and returns or
+ * crashes. A history is legal by construction, unless an answer is falsified or an operation that should block is let
+ * through.
  */
 import { ILLEGAL, type Operation } from 'porcupine-ts'
 import type { Random } from '../../../harness/core/random.ts'
@@ -9,13 +10,15 @@ import type { TestObject } from './objects.ts'
 export type Shape = {
   readonly operations: number
   readonly clients: number
-  /** Values are drawn from 1 to this; 0: every value once. */
+  /** Values are drawn from 1 to this number. With 0, all values are distinct. */
   readonly values: number
-  /** Chance that a client crashes when it is its turn and an operation runs. */
+  /** The probability that a client with a running operation crashes on its turn. */
   readonly crashRate: number
-  /** Chance that an answer is falsified, or a waiting operation let through. */
+  /** The probability that an answer is falsified, or that an operation that should block is let through. */
   readonly lieRate: number
-  /** Chance that a turn goes to a client with nothing to do, which then calls; the higher, the more overlap. */
+  /**
+   * The probability that a client with a running operation skips its turn. Higher values make more operations overlap.
+   */
   readonly eagerness?: number
 }
 
@@ -56,7 +59,7 @@ export function objectHistory<State, Input, Output>(
       client.last = undefined
       client.name = names++
     } else if (random.fraction() < (shape.eagerness ?? 0)) {
-      // Not yet.
+      // The client skips this turn, so its operation stays open for longer.
     } else if (running.answer === undefined) {
       const lies = random.fraction() < shape.lieRate
       const output = object.answer(state, running.input)

@@ -1,6 +1,6 @@
 /**
- * Sequential objects, each with its model and with how random clients use it and how its answers are falsified: what
- * random histories for porcupine-ts are made of. Written for tests, and simply.
+ * Simple sequential objects from which the random histories for porcupine-ts are generated. Each has a model, a way to
+ * draw requests, and a way to falsify answers.
  */
 import {
   casRegister,
@@ -23,16 +23,20 @@ import type { Random } from '../../../harness/core/random.ts'
 
 export type TestObject<State, Input, Output> = {
   readonly model: Model<State, Input, Output>
-  /** `fresh` gives a value never used before, or one of a few, as the history wants; `held`: the client's last answer. */
+  /**
+   * Draws a client's next request. `fresh` returns a value to write, and `last` is the client's last completed request.
+   */
   input(random: Random, client: number, fresh: () => number, last: Input | undefined, state: State): Input
-  /** The answer in this state, ILLEGAL where the operation has to wait. */
+  /** Returns the correct answer in this state, or ILLEGAL if the operation has to block. */
   answer(state: State, input: Input): Output | typeof ILLEGAL
   falsify(random: Random, input: Input, output: Output, values: number): Output
-  /** Whether its client may crash now, before or after it took effect. Default: at any time. */
+  /**
+   * Decides whether the client may crash now. `isDone` is true once the operation has taken effect. By default it may
+   * always crash.
+   */
   mayCrash?(input: Input, isDone: boolean, state: State): boolean
 }
 
-// Arrow functions and not methods, so that objects of different types fit one list.
 export type AnyObject = TestObject<unknown, unknown, unknown>
 
 function registerAnswer(state: unknown, input: RegisterInput): RegisterOutput {
@@ -59,13 +63,13 @@ export const casObject: TestObject<unknown, RegisterInput, RegisterOutput> = {
     const f = random.pick(['read', 'read', 'write', 'cas'] as const)
     if (f === 'read') return { f, value: null }
     if (f === 'write') return { f, value: fresh() }
-    // Mostly one that succeeds.
+    // Most compare-and-sets expect the current value, so that they succeed.
     const from = typeof state === 'number' && random.fraction() < 0.8 ? state : random.integer(1, 3)
     return { f, value: [from, fresh()] }
   },
 }
 
-/** The same without refusals: where a compare-and-set would be refused it waits. */
+/** This register never refuses a compare-and-set. The operation blocks until the expected value is there. */
 export const appliedCasObject: TestObject<unknown, RegisterInput, RegisterOutput> = {
   ...casObject,
   answer: (state, input) => (input.f === 'cas' && state !== input.value[0] ? ILLEGAL : registerAnswer(state, input)),
@@ -106,7 +110,7 @@ export const stackObject: TestObject<string, StackInput, StackOutput> = {
     f === 'push' ? output : random.fraction() < 0.3 ? null : random.integer(1, values),
 }
 
-/** Fresh numbers grow, so they are put out of order: a permutation of 1 to 12. */
+/** Permutes the numbers 1 to 12, because fresh values ascend and would make a priority queue behave like a stack. */
 const scattered = (number: number) => (number <= 12 ? (number * 7) % 13 : number)
 
 export const priorityObject: TestObject<readonly number[], PriorityQueueInput, PriorityQueueOutput> = {
@@ -170,7 +174,10 @@ export const counterObject: TestObject<number, CounterInput, number> = {
   falsify: (random, { f }, output) => (f === 'read' ? Math.max(0, output + random.integer(-1, 1)) : output),
 }
 
-/** Strings of few letters, so that what a get saw can come about in several ways. With look-ahead. */
+/**
+ * This object uses few letters, so that several orders of writes can explain what a get returned. Its model has a
+ * look-ahead.
+ */
 export const kvObject: TestObject<string, KvInput, KvOutput> = {
   model: kv,
   input: (random, _, fresh) => {

@@ -1,4 +1,5 @@
-/** Every error that tests plant in porcupine-ts, as a page of Markdown. */
+/** Renders a Markdown page that lists every error that the tests plant in porcupine-ts. */
+import { markdownTableLines } from '../../../reports/text/table.ts'
 import { DECIDER_PLANTS, type DeciderPlant } from './decider-plants.ts'
 import { EXPLAIN_PLANTS } from './explain-plants.ts'
 import { HELD_VALUE_PLANTS } from './held-value-plants.ts'
@@ -8,7 +9,7 @@ import { TAKER_PLANTS } from './taker-plants.ts'
 
 type Row = readonly [rule: string, error: string, file: string]
 
-/** `search`: those in the rules of the search, named `rule: error`. */
+/** `search` lists the errors planted in the search. Their names have the form `rule: error`. */
 export function plantedPage(search: readonly Plant[]): string {
   const deciders: readonly DeciderPlant[] = [...DECIDER_PLANTS, ...HELD_VALUE_PLANTS, ...LAYER_PLANTS, ...TAKER_PLANTS]
   const ofSearch = search.map(({ name, file }): Row => {
@@ -46,7 +47,8 @@ ${table(['rule', 'error', 'in'], ofExplanation)}
 }
 
 function table(head: Row, rows: readonly Row[]): string {
-  const cells = (row: readonly string[]) => `| ${row.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`
-  const lines = rows.map(([rule, error, file]) => cells([rule, error, `\`${file}\``]))
-  return [cells(head), cells(head.map(() => '---')), ...lines].join('\n')
+  const cells = rows.map(([rule, error, file]) =>
+    [rule, error, `\`${file}\``].map((cell) => cell.replaceAll('|', '\\|')),
+  )
+  return markdownTableLines(head, cells).join('\n')
 }

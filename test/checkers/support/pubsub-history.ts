@@ -1,17 +1,17 @@
 /**
- * Histories of subscribers as rows, one operation each, one after the other. A row is a worker, and then
+ * Builds a publish/subscribe history from rows, one operation per row. A row is a worker's number followed by one of:
  *
- * | text              | operation                                                                          |
- * |-------------------|------------------------------------------------------------------------------------|
- * | s q fanout        | queue q is bound to the fanout exchange; `s q a.*`: to the topic exchange           |
- * | s q a.* info      | of unknown outcome; `fail`: definitely not                                             |
- * | e3 fanout, e3 a.b | event 3 is emitted to the fanout exchange, or to the topic exchange, and confirmed |
- * | e3 a.b info       | of unknown outcome; `fail`: definitely not                                             |
- * | c q 1 2           | a consumer of queue q receives 1 and 2; `c q deadline`: the harness gave it up     |
- * | d q 1 / 0 2       | a drain of q receives 1, and then 0 are ready and 2 held; `? ?`: nobody says       |
+ * | text              | operation                                                                                |
+ * |-------------------|------------------------------------------------------------------------------------------|
+ * | s q fanout        | queue q is bound to the fanout exchange; `s q a.*` binds it to the topic exchange        |
+ * | s q a.* info      | the outcome of the binding is unknown; with `fail` it definitely failed                  |
+ * | e3 fanout, e3 a.b | event 3 is emitted to the fanout exchange, or to the topic exchange, and confirmed       |
+ * | e3 a.b info       | the outcome of the emit is unknown; with `fail` it definitely failed                     |
+ * | c q 1 2           | a consumer of queue q receives 1 and 2; with `c q deadline` it times out                 |
+ * | d q 1 / 0 2       | a drain of q receives 1, and leaves 0 ready and 2 held; with `? ?` the counts are unknown |
  *
- * A row that begins with `(` begins its operation, and one with `)` of the same worker ends it. Worker n is process n, and 10
- * more after each info. All are on node n0, but `1@n2 e3 fanout` is sent to n2.
+ * A row that begins with `(` only invokes its operation, and a row with `)` and the same worker completes it. Worker n
+ * is process n, plus 10 after each info. Requests go to node n0, unless the row names another, as in `1@n2 e3 fanout`.
  */
 import type { History } from '../../../harness/core/history/history.ts'
 import { HistoryBuilder } from '../../../harness/core/history/history-builder.ts'

@@ -1,16 +1,17 @@
 /**
- * Histories of one queue as rows, one operation each, one after the other. A row is a worker, and then
+ * Builds a sequential history of one queue from rows, one operation per row. A row is a worker's number followed by one
+ * of:
  *
- * | text      | operation                                                                    |
- * |-----------|------------------------------------------------------------------------------|
- * | p3        | 3 is published and confirmed; `p3 fail`, `p3 info`, `p3 sent`: it is not     |
- * | c 1 2r    | a consumer receives 1, and 2 with the redelivered flag                       |
- * | c 1x      | ... and crashes before it acknowledges it                                    |
- * | c info    | of unknown outcome; `c deadline`: the harness gave it up                     |
- * | d 1 / 0 2 | a drain receives 1, and then 0 are ready and 2 held; `? ?`: nobody says      |
- * | d 1 5d /  | ... and 5 from the dead letters                                              |
+ * | text      | operation                                                                              |
+ * |-----------|----------------------------------------------------------------------------------------|
+ * | p3        | 3 is published and confirmed; with `p3 fail`, `p3 info` or `p3 sent` it is unconfirmed |
+ * | c 1 2r    | a consumer receives 1, and 2 with the redelivered flag                                 |
+ * | c 1x      | a consumer receives 1, and crashes before it acknowledges it                           |
+ * | c info    | the outcome of a consume is unknown; with `c deadline` it timed out                    |
+ * | d 1 / 0 2 | a drain receives 1, and leaves 0 ready and 2 held; with `? ?` the counts are unknown   |
+ * | d 1 5d /  | a drain receives 1, and 5 from the dead letters                                        |
  *
- * Worker 0 is on node n0, worker 1 on n1, and so on by twos. Its process is its number, and 10 more after each info.
+ * Even workers use node n0, and odd ones n1. Worker n is process n, plus 10 after each info.
  */
 import type { History } from '../../../harness/core/history/history.ts'
 import { HistoryBuilder } from '../../../harness/core/history/history-builder.ts'

@@ -1,6 +1,6 @@
 /**
- * Small random histories: an execution of a real register by a few clients, legal by construction, in which then, in
- * four of five, one answer is falsified. Values come from a small set, so that repeated values are frequent.
+ * Generates small random histories. A few clients use a correct register, and in four of five histories one answer is
+ * then falsified. Values come from a small set, so they often repeat.
  */
 import type { Operation, RegisterInput, RegisterOutput, VersionedOutput } from 'porcupine-ts'
 import type { Random } from '../../../harness/core/random.ts'
@@ -10,7 +10,10 @@ export type HistoryShape = {
   readonly operationsMax: number
   readonly clients: number
   readonly values: number
-  /** Chance at each moment that a running operation crashes; default 0.12, which is one operation in five. */
+  /**
+   * The probability that a running operation crashes on its turn. The default, 0.12, crashes about one operation in
+   * five.
+   */
   readonly crashRate?: number
 }
 
@@ -20,7 +23,7 @@ type Answer = {
   readonly revision: number
 }
 
-/** `answer` is absent if crashed. */
+/** An operation that crashed has no `answer`. */
 export type RandomOperation = {
   readonly input: RegisterInput
   readonly call: number
@@ -39,7 +42,7 @@ export function randomHistory(
   return random.fraction() < 0.8 ? falsify(random, operations, shape.values) : operations
 }
 
-/** What a register did, in order of return. */
+/** Returns a legal history of a register, with the operations in the order in which they ended. */
 export function executedHistory(
   random: Random,
   functions: readonly RegisterInput['f'][],
@@ -92,7 +95,7 @@ function take(register: Omit<Answer, 'applied'>, input: RegisterInput, growth: n
   return { ...register, applied: false }
 }
 
-/** Another value or revision in one answer; a claim that a cas took effect, or did not, is turned round. */
+/** Falsifies one answer: it changes the value or the revision, or flips whether a cas was applied. */
 function falsify(random: Random, operations: readonly RandomOperation[], values: number): RandomOperation[] {
   const victim = random.integer(0, operations.length - 1)
   return operations.map((operation, i) => {

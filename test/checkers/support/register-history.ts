@@ -1,6 +1,7 @@
 /**
- * Whole histories from timelines in the notation of register-notation.ts. A text may begin with its key (`a/w1@3`) and end
- * with `x` if the operation failed. Row A is process 0 on node n0, row B process 1 on n1, ...; a column is 0.1 s.
+ * Builds histories from timelines in the notation of register-notation.ts. An operation may begin with its key
+ * (`a/w1@3`), and ends with `x` if it failed. Row A is process 0 on node n0, row B is process 1 on n1, and so on. One
+ * column is 0.1 s.
  */
 import type { History } from '../../../harness/core/history/history.ts'
 import { HistoryBuilder } from '../../../harness/core/history/history-builder.ts'
@@ -11,12 +12,12 @@ import { timelineEvents } from './timeline-events.ts'
 
 const NS_PER_COLUMN = 1e8
 
-/** With the values of the register workload. */
+/** Builds a history whose values carry revisions, as those of the register workload do. */
 export function versionedHistory(picture: string): History {
   return historyOf(picture, (text) => versionedOutput(parseRegisterText(text)))
 }
 
-/** With Jepsen's values. */
+/** Builds a history with plain values, as Jepsen records them. */
 export function jepsenHistory(picture: string): History {
   return historyOf(picture, (text) => {
     const { input, value } = parseRegisterText(text)

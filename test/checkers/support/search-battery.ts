@@ -1,6 +1,7 @@
 /**
- * What the search is put to: random histories of many objects against the plain search, and shapes whose steps are
- * bounded. Takes the search as a value, so that one with an error planted in it can be put to the same.
+ * The tests of the linearizability search. Random histories of many objects compare it with a plain reference search,
+ * and special histories bound its number of steps. The search is a parameter, so that a copy with a planted error can
+ * take the same tests.
  */
 import {
   type CheckOptions,
@@ -29,7 +30,7 @@ import {
 import { randomHistory, versioned } from './random-histories.ts'
 import { wingGongLowe } from './wing-gong-lowe.ts'
 
-/** A porcupine-ts, or a copy of it. */
+/** The exports of porcupine-ts, or of a copy with a planted error. */
 export type Checker = {
   readonly ILLEGAL: unknown
   checkOperations<State, Input, Output>(
@@ -41,10 +42,13 @@ export type Checker = {
 
 const RECHECK_STEPS = 4_000
 const STEPS = 40_000
-/** Histories of more operations are wide, and may be too hard for either. */
+/** A history with more operations than this counts as wide. Either search may leave a wide history undecided. */
 const WIDE = 40
 
-/** What the twin said, and of how many histories; `widest`: the most operations that were open at once. */
+/**
+ * Counts the histories by expected verdict and by kind. `widest` is the largest number of operations that were open at
+ * once.
+ */
 export type Tally = {
   linearizable: number
   violation: number
@@ -54,8 +58,11 @@ export type Tally = {
   widest: number
 }
 
-/** What is wrong with the answers for `count` random histories of the object, or undefined. Adds up in `tally`. `steps`: of
- * the search, which the twin must not decide in far fewer; `again`: of a second try, where it did. */
+/**
+ * Checks `count` random histories of the object, counts them in `tally`, and describes the first wrong result, if any.
+ * `steps` is the budget of the search. If that is too little for a history that the reference search decides, the
+ * search gets a second try with the budget `again`.
+ */
 export function disagreement<State, Input, Output>(
   checker: Checker,
   object: TestObject<State, Input, Output>,
@@ -68,11 +75,11 @@ export function disagreement<State, Input, Output>(
   let i = -1
   for (const { history, isTrue } of historiesOf(object, seed, count)) {
     i++
-    // What no lie was told in is legal by construction.
-    const twin = isTrue || twinOf(object.model, history)
-    const problem = problemWith(checker, object.model, history, twin, steps, again)
+    // A history without a falsified answer is legal by construction.
+    const expected = isTrue || referenceVerdict(object.model, history)
+    const problem = problemWith(checker, object.model, history, expected, steps, again)
     if (problem !== undefined) return `${object.model.name} ${i}: ${problem}: ${JSON.stringify(history)}`
-    tally[twin === undefined ? 'undecided' : twin ? 'linearizable' : 'violation']++
+    tally[expected === undefined ? 'undecided' : expected ? 'linearizable' : 'violation']++
     if (history.some((operation) => operation.return === undefined)) tally.crashed++
     if (history.length > WIDE) tally.wide++
     tally.widest = Math.max(tally.widest, openAtOnce(history))
@@ -80,7 +87,7 @@ export function disagreement<State, Input, Output>(
   return undefined
 }
 
-/** Crashed operations stay open to the end. */
+/** Returns the largest number of concurrent operations. A crashed operation stays open to the end of the history. */
 function openAtOnce(history: readonly Operation<unknown, unknown>[]): number {
   const returns = history.flatMap(({ return: end }) => (end === undefined ? [] : [end])).sort((a, b) => a - b)
   let returned = 0
@@ -94,7 +101,10 @@ function openAtOnce(history: readonly Operation<unknown, unknown>[]): number {
 
 type Made<Input, Output> = { readonly history: readonly Operation<Input, Output>[]; readonly isTrue: boolean }
 
-/** The first ones of each object and seed, which every planted error is put to, and what the plain search said of them. */
+/**
+ * This many histories are cached for each object and seed, with their reference verdicts, because every planted error
+ * is tested against the same ones.
+ */
 const KEPT = 250
 const kept = new Map<string, Made<unknown, unknown>[]>()
 const verdicts = new WeakMap<object, Map<string, boolean | undefined>>()
@@ -120,8 +130,11 @@ function* historiesOf<State, Input, Output>(
   }
 }
 
-/** What the plain search says of a history, or of its `part` up to some moment; undefined if that takes too long. */
-function twinOf<State, Input, Output>(
+/**
+ * Returns the cached verdict of the reference search on a history, or on the prefix that `cut` selects and `part`
+ * names. The verdict is undefined if the search runs out of steps.
+ */
+function referenceVerdict<State, Input, Output>(
   model: Model<State, Input, Output>,
   history: readonly Operation<Input, Output>[],
   part = 'all',
@@ -145,37 +158,43 @@ function shapeOf(random: Random): Shape {
   return { operations: random.integer(3, 22), clients, values: random.integer(1, 4), crashRate, lieRate }
 }
 
-/** `twin`: the right verdict, undefined if it is not known. */
+/**
+ * Describes what is wrong with the search's result for one history. `expected` is the correct verdict, or undefined if
+ * that is unknown.
+ */
 function problemWith<State, Input, Output>(
   checker: Checker,
   model: Model<State, Input, Output>,
   history: readonly Operation<Input, Output>[],
-  twin: boolean | undefined,
+  expected: boolean | undefined,
   steps = STEPS,
   again = steps,
 ): string | undefined {
   const outcome = checker.checkOperations(translated(checker, model), history, { steps, decide: false })
   if (outcome.type === 'undecided') {
-    const isHard = history.length > WIDE || twinOf(model, history) === undefined
+    const isHard = history.length > WIDE || referenceVerdict(model, history) === undefined
     if (isHard) return undefined
-    return again > steps ? problemWith(checker, model, history, twin, again) : 'undecided'
+    return again > steps ? problemWith(checker, model, history, expected, again) : 'undecided'
   }
   if (outcome.type === 'linearizable') {
     const problem = replayProblem(model, history, outcome.order)
     if (problem !== undefined) return problem
-    return twin === false ? 'linearizable, against the twin' : undefined
+    return expected === false ? 'linearizable, against the reference' : undefined
   }
-  if (twin === true) return 'violation, against the twin'
+  if (expected === true) return 'violation, against the reference'
   const end = history[outcome.failed]?.return
   if (end === undefined) return 'a crashed operation failed'
-  if (twinOf(model, history, `before ${end}`, (all) => before(all, end)) === false)
+  if (referenceVerdict(model, history, `before ${end}`, (all) => before(all, end)) === false)
     return 'the failing prefix is not the shortest'
-  if (twinOf(model, history, `through ${end}`, (all) => through(all, end)) === true)
+  if (referenceVerdict(model, history, `through ${end}`, (all) => through(all, end)) === true)
     return 'the failing prefix is legal'
   return undefined
 }
 
-/** The history up to just before position `end`; what returns later is open, with its answer known. */
+/**
+ * Returns the history up to just before position `end`. An operation that returns later loses its return but keeps its
+ * answer.
+ */
 export function before<Input, Output>(history: readonly Operation<Input, Output>[], end: number) {
   return through(history, end - 0.5)
 }
@@ -189,7 +208,7 @@ export function through<Input, Output>(history: readonly Operation<Input, Output
   })
 }
 
-/** The model with the copy's own ILLEGAL. */
+/** Adapts a model to a copy of porcupine-ts, which recognises only its own ILLEGAL symbol. */
 function translated<State, Input, Output>(
   { ILLEGAL: illegal }: Checker,
   model: Model<State, Input, Output>,
@@ -206,7 +225,7 @@ function translated<State, Input, Output>(
 const VERSIONED = { operationsMax: 9, clients: 3, values: 3, crashRate: 0.2 }
 const versionedHistories: (readonly Operation<RegisterInput, VersionedOutput>[])[] = []
 
-/** A model whose read-only operations narrow states. */
+/** Tests the search with the versioned register, in which even a read can narrow down the state. */
 function versionedDisagreement(checker: Checker, count: number): string | undefined {
   if (versionedHistories.length < count) {
     versionedHistories.length = 0
@@ -215,14 +234,14 @@ function versionedDisagreement(checker: Checker, count: number): string | undefi
       versionedHistories.push(randomHistory(random, ['read', 'write', 'cas'], VERSIONED).map(versioned))
   }
   for (const [i, history] of versionedHistories.slice(0, count).entries()) {
-    const twin = twinOf(versionedRegister, history)
-    const problem = problemWith(checker, versionedRegister, history, twin)
+    const expected = referenceVerdict(versionedRegister, history)
+    const problem = problemWith(checker, versionedRegister, history, expected)
     if (problem !== undefined) return `versioned ${i}: ${problem}: ${JSON.stringify(history)}`
   }
   return undefined
 }
 
-/** Shapes that only the rules of the search keep small, and how many steps each may take. */
+/** Checks step limits on histories that the search can only decide quickly with its pruning rules. */
 function tooManySteps(checker: Checker): string | undefined {
   const read = (value: number, call: number) => ({
     input: { f: 'read', value: null } as const,
@@ -303,7 +322,7 @@ function tooManySteps(checker: Checker): string | undefined {
 
 const crashedHistories = new Map<number, readonly (readonly Operation<RegisterInput, RegisterOutput>[])[]>()
 
-/** Longer histories in which many operations crash. */
+/** Returns longer histories in which many operations crash. */
 function crashed(lieRate: number) {
   const known = crashedHistories.get(lieRate)
   if (known !== undefined) return known
@@ -314,7 +333,7 @@ function crashed(lieRate: number) {
   return made
 }
 
-/** Of histories that are legal by construction. */
+/** Names the first history that is legal by construction but for which the search gives a wrong result. */
 function notFoundLegal(checker: Checker): string | undefined {
   const wrong = crashed(0).findIndex((history) => problemWith(checker, casObject.model, history, true) !== undefined)
   return wrong === -1 ? undefined : `legal history ${wrong} of many crashed operations`
@@ -322,7 +341,10 @@ function notFoundLegal(checker: Checker): string | undefined {
 
 const varied: Made<RegisterInput, RegisterOutput>[] = []
 
-/** Every value another one: more kinds of operations than the search keeps steps of in a dense table. */
+/**
+ * Tests histories in which all values differ. They have too many kinds of operations for the search's dense table of
+ * transitions.
+ */
 function variedDisagreement(checker: Checker): string | undefined {
   const random = Random.stream(13, 'varied')
   for (let i = varied.length; i < 12; i++) {
@@ -331,8 +353,8 @@ function variedDisagreement(checker: Checker): string | undefined {
     varied.push({ history: objectHistory(random, casObject, shape), isTrue: lieRate === 0 })
   }
   for (const [i, { history, isTrue }] of varied.entries()) {
-    const twin = isTrue || twinOf(casObject.model, history)
-    const problem = problemWith(checker, casObject.model, history, twin)
+    const expected = isTrue || referenceVerdict(casObject.model, history)
+    const problem = problemWith(checker, casObject.model, history, expected)
     if (problem !== undefined) return `varied ${i}: ${problem}`
   }
   return undefined
@@ -348,7 +370,7 @@ export const OBJECTS = [
   counterObject,
 ] as unknown as readonly TestObject<unknown, unknown, unknown>[]
 
-/** The first thing that is wrong with the search, or undefined. */
+/** Runs all tests on the search, and describes the first failure. It returns undefined if all pass. */
 export function failing(checker: Checker, count: number): string | undefined {
   const quick = tooManySteps(checker) ?? versionedDisagreement(checker, count)
   if (quick !== undefined) return quick

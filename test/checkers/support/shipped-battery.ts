@@ -1,6 +1,6 @@
 /**
- * What every shipped model is put to. Small random histories, false answers among them, against plain enumeration; long ones that
- * are legal by construction, or illegal by a planted contradiction.
+ * Test cases for every built-in model. Small random histories, some with false answers, get their expected verdict from
+ * plain enumeration. Long histories are legal by construction, or illegal because of a planted contradiction.
  */
 import { type CheckOutcome, checkOperations, replayProblem } from 'porcupine-ts'
 import { Random } from '../../../harness/core/random.ts'
@@ -14,15 +14,15 @@ export type Case = {
   readonly history: History
   readonly model: AnyObject['model']
   readonly expected: 'linearizable' | 'violation'
-  /** How it was made. */
+  /** A description of how the case was generated, for failure messages. */
   readonly about: string
 }
 
-/** The share of operations that crash; an operation has about two turns. */
+/** These are the shares of operations that crash. An operation has about two turns on which it can crash. */
 const CRASHED = [0, 0.02, 0.1]
 const TURNS = 2
 
-/** Up to 12 operations, judged by plain enumeration. */
+/** Generates histories of up to 12 operations, whose expected verdict comes from plain enumeration. */
 export function* smallCases(name: string, count: number, seed = 1): Generator<Case> {
   const random = Random.stream(seed, `small ${name}`)
   const objects = objectsOf(name)
@@ -38,8 +38,9 @@ export function* smallCases(name: string, count: number, seed = 1): Generator<Ca
 }
 
 /**
- * 60 to 460 operations of 2 to 14 clients; every second one with a contradiction. Values are used once each, or `repeated`: then
- * most objects are NP-hard to decide. None if the object has no such values.
+ * Generates histories of 60 to 460 operations by 2 to 14 clients. Every second one contains a contradiction. Values are
+ * distinct unless `isRepeated` is set, which makes most objects NP-hard to decide. It yields nothing if the model has
+ * no test object with such values.
  */
 export function* longCases(name: string, isRepeated: boolean, count: number, seed = 1): Generator<Case> {
   const random = Random.stream(seed, `long ${name} ${isRepeated}`)
@@ -75,7 +76,10 @@ function objectsOf(name: string) {
 
 export type Judged = { readonly outcome: CheckOutcome; readonly problem: string | undefined }
 
-/** A `problem` is a wrong verdict, or an order that cannot be replayed; undecided is none. */
+/**
+ * Checks a case, and reports a wrong verdict or an order that cannot be replayed as a `problem`. An undecided result is
+ * not a problem.
+ */
 export function judged({ history, model, expected }: Case, options: Parameters<typeof checkOperations>[2]): Judged {
   const outcome = checkOperations(model, history, options)
   if (outcome.type === 'undecided') return { outcome, problem: undefined }

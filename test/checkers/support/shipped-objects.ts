@@ -1,6 +1,6 @@
 /**
- * An object for every shipped model: what random clients ask of it, and what it answers. Most are those of objects.ts, here with
- * the shipped model. `values`: how many different ones there are; 0: each is used once, which is what most deciders need.
+ * Test objects for every built-in model, which define the requests of random clients and the correct answers. Many come
+ * from objects.ts. `values` is the number of distinct values. With 0 no value repeats, which most deciders require.
  */
 import {
   type CounterInput,
@@ -51,7 +51,7 @@ const versionedObject: Omit<TestObject<VersionedState, RegisterInput, VersionedO
 
 const KEYS = ['x', 'y', 'z']
 
-/** Transactions of one or two steps on three registers, half of them reads. */
+/** This object runs transactions of one or two steps on three registers. Half of the steps are reads. */
 const multiObject: Omit<TestObject<MultiRegisterState, MultiRegisterInput, readonly RegisterStep[]>, 'model'> = {
   input(random, _, fresh) {
     const steps = Array.from({ length: random.integer(1, 2) }, (): RegisterStep => {
@@ -71,7 +71,7 @@ const multiObject: Omit<TestObject<MultiRegisterState, MultiRegisterInput, reado
     output.map(([f, key, seen]) => [f, key, f === 'w' ? seen : random.integer(1, values)] as const),
 }
 
-/** Transactions of one or two steps on one list. */
+/** This object runs transactions of one or two steps on one list. */
 const listObject: Omit<TestObject<string, ListAppendInput, readonly ListStep[]>, 'model'> = {
   input(random, _, fresh) {
     const steps = Array.from({ length: random.integer(1, 2) }, () => random.fraction() < 0.5)
@@ -92,8 +92,8 @@ const listObject: Omit<TestObject<string, ListAppendInput, readonly ListStep[]>,
 type LockInput = { readonly f: 'acquire' | 'release'; readonly value: number | null; readonly owner: number }
 
 /**
- * Clients that acquire and release by turns. Whoever holds the lock does not crash, since nobody could release it then: an
- * acquire crashes only before it takes effect, a release only after.
+ * Makes a lock whose clients alternately acquire and release it. The holder never crashes, because nobody could release
+ * the lock then: an acquire crashes only before it takes effect, and a release only after.
  */
 const lockObject = (
   permits: (random: Random) => number | null,
@@ -105,7 +105,7 @@ const lockObject = (
   mayCrash: ({ f }, isDone) => isDone === (f === 'release'),
 })
 
-/** Its owner acquires it again now and then. */
+/** The holder of this lock sometimes acquires it again. */
 const reentrantObject: Omit<TestObject<OwnerState, LockInput, true>, 'model'> = {
   ...lockObject(() => null),
   input(random, owner, _, __, { count, owner: holder }) {
@@ -117,7 +117,10 @@ const reentrantObject: Omit<TestObject<OwnerState, LockInput, true>, 'model'> = 
 
 type HeldInput = { readonly f: string; readonly value: number | null }
 
-/** What is put in and taken out. The share of puts decides how often it is empty; `next`: which of the items comes out. */
+/**
+ * Makes a collection with a put and a take. `share` is the share of puts, which decides how often it is empty. `next`
+ * chooses the item that a take returns.
+ */
 const heldObject = (
   put: string,
   take: string,
@@ -132,20 +135,20 @@ const heldObject = (
     f === put ? output : random.fraction() < 0.3 ? null : scatter(random.integer(1, values)),
 })
 
-/** Of states that are texts, sets of these, or lists. */
+/** Returns the items in a model's state, which is a string, a list of strings or a list of numbers. */
 function itemsOf(state: unknown): readonly number[] {
   if (typeof state === 'string') return valuesIn(state)
   const [first] = state as readonly unknown[]
   return typeof first === 'string' ? valuesIn(first) : (state as readonly number[])
 }
 
-/** Numbers that grow, out of order; 10 007 is a prime. */
+/** Maps ascending numbers to distinct ones in a scattered order. 10 007 is a prime. */
 const scattered = (value: number) => (value * 7919) % 10_007
 
-/** Emptied all the time, now and then, and hardly ever. */
+/** With these shares of puts a collection is empty often, sometimes, and hardly ever. */
 const SHARES = [0.4, 0.5, 0.6]
 
-/** Strings of which every piece is another one. */
+/** This key-value object never writes or appends the same string twice. */
 const piecesObject = {
   ...kvObject,
   input(random: Random, _: number, fresh: () => number): KvInput {
@@ -154,14 +157,14 @@ const piecesObject = {
   },
 }
 
-/** Amounts of either sign, which are as hard as repeated values. */
+/** This counter adds positive and negative amounts, which is as hard to check as repeated values. */
 const amountsObject = {
   ...counterObject,
   input: (random: Random): CounterInput =>
     random.fraction() < 0.5 ? { f: 'add', value: random.integer(-2, 5) } : { f: 'read', value: null },
 }
 
-/** Few values, where an object's values may be repeated. */
+/** The number of distinct values in histories whose values may repeat. */
 const FEW = 5
 
 const both = (...objects: readonly unknown[]) => [...of(0, ...objects), ...of(FEW, ...objects)]
@@ -208,7 +211,7 @@ const OBJECTS: { readonly [model: string]: readonly { object: Omit<AnyObject, 'm
   ),
 }
 
-/** Every shipped model, with the objects that its histories are recorded from. */
+/** Lists every built-in model, with the test objects from which its histories are generated. */
 export const SHIPPED: readonly { readonly name: string; readonly objects: readonly ShippedObject[] }[] = Object.entries(
   OBJECTS,
 ).map(([name, objects]) => {
@@ -216,7 +219,7 @@ export const SHIPPED: readonly { readonly name: string; readonly objects: readon
   return { name, objects: objects.map(({ object, values }) => ({ object: waiting({ ...object, model }), values })) }
 })
 
-/** Where the model says that an operation cannot take effect now, it waits. */
+/** Makes an operation block for as long as the model does not allow it to take effect. */
 function waiting(object: AnyObject): AnyObject {
   const answer = (state: unknown, input: unknown) => {
     const output = object.answer(state, input)

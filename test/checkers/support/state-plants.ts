@@ -1,4 +1,4 @@
-/** Errors planted in what the search keeps of the model: states, and the steps between them. */
+/** Errors that tests plant in the search's caches of model states and of transitions between them. */
 import type { Plant } from './planted.ts'
 
 const plant = (file: string, name: string, from: string, to: string, also?: Plant['also']): Plant => ({

@@ -1,4 +1,7 @@
-/** Errors planted in the rules that say who took a value, and in those of deciders that rest on another one. */
+/**
+ * Errors that tests plant in the rules that decide which operation removed a value, and in deciders that build on
+ * another decider.
+ */
 import { type DeciderPlant, plantIn } from './decider-plants.ts'
 
 const fifo = (file: string, name: string, from: string, to: string) => plantIn('fifo-queue', file, name, from, to)

@@ -1,4 +1,4 @@
-/** Calls and returns of a timeline's operations in order; a text that ends with `x` is of an operation that failed. */
+/** Turns a timeline into a sequence of calls and returns. An operation whose text ends with `x` has failed. */
 import type { TimelineInterval } from '../../support/timeline.ts'
 
 export type TimelineEvent = {
@@ -7,7 +7,7 @@ export type TimelineEvent = {
   readonly interval: TimelineInterval
 }
 
-/** In one column calls come first. */
+/** Returns the events in order of time. Within one column, calls come before returns. */
 export function timelineEvents(intervals: readonly TimelineInterval[]): readonly TimelineEvent[] {
   const events = intervals.flatMap((interval): TimelineEvent[] => {
     const call: TimelineEvent = { at: interval.call, type: 'invoke', interval }

@@ -1,14 +1,17 @@
 /**
- * The plain search of Wing & Gong ("Testing and verifying concurrent objects", JPDC 1993) with Lowe's memo ("Testing for
- * linearizability", CCPE 2017), in the order in which Porcupine explores: a twin of the search of porcupine-ts that shares
- * nothing with it but the model's `step`, and takes exactly Porcupine's number of steps where every operation returns.
- * An operation without return is optional: it has no return in the list, so nothing ever forces it.
+ * The plain search of Wing & Gong ("Testing and verifying concurrent objects", JPDC 1993) with Lowe's memo ("Testing
+ * for linearizability", CCPE 2017). It is the reference for the search of porcupine-ts, and shares only the model's
+ * `step` with it. It explores in Porcupine's order, so it takes exactly Porcupine's number of steps if every operation
+ * returns. An operation without a return is optional, because nothing ever forces the search to apply it.
  */
 import { ILLEGAL, type Model, type Operation } from 'porcupine-ts'
 
 type Node = { readonly operation: number; readonly isCall: boolean; previous: Node; next: Node }
 
-/** `name` tells equal states: the same text for the same state. `steps`: calls of `step`; undecided above `stepsMax`. */
+/**
+ * Decides linearizability, and counts the calls of `step`. It gives up after `stepsMax` calls. `name` must return the
+ * same text for equal states.
+ */
 export function wingGongLowe<State, Input, Output>(
   model: Pick<Model<State, Input, Output>, 'init' | 'step'>,
   operations: readonly Operation<Input, Output>[],

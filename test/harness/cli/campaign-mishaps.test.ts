@@ -4,8 +4,8 @@ import { describe, expect, it } from 'vitest'
 import type { Case } from '../../../harness/core/case.ts'
 import type { CampaignRecord } from '../../../harness/core/results/campaign-record.ts'
 import type { CaseResult } from '../../../harness/core/results/case-result.ts'
-import { ordealHere, SHIM, temporaryFolder } from '../../support/ordeal-command.ts'
-import { type Patch, patchedOrdeal, runCommand } from '../../support/patched-ordeal.ts'
+import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
+import { type Patch, patchedOrdeal, runCommand, UNPATCHED } from '../../support/patched-ordeal.ts'
 
 /** n2 throws when it takes its tenth snapshot; in these seeds that happens to some. */
 const TENTH_SNAPSHOT: Patch = {
@@ -72,8 +72,8 @@ describe('a node that throws in a campaign', { timeout: TIMEOUT_MS }, () => {
 describe('a campaign that cannot continue', { timeout: TIMEOUT_MS }, () => {
   it('prints its tally after an interrupt', async () => {
     const words = ['explore', '--seeds', '1000000', '--out', temporaryFolder()]
-    const { exitCode, stdout } = await runCommand(SHIM, words, (said, kill) => {
-      if (/^\d+ of 1000000 seeds/m.test(said)) kill('SIGINT')
+    const { exitCode, stdout } = await runCommand(UNPATCHED, words, (stderr, kill) => {
+      if (/^\d+ of 1000000 seeds/m.test(stderr)) kill('SIGINT')
     })
     expect(exitCode).toBe(130)
     expect(stdout).toMatch(/^✓ VALID {2}raft-kv · \d+ seeds? .*cut off: 1\s000\s000 were wanted/m)

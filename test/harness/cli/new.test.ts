@@ -15,7 +15,9 @@ function testsIn(folder: string) {
   writeFileSync(test, readFileSync(test, 'utf8').replace("time: '10s'", "time: '3s'"))
   symlinkSync(join(ROOT, 'node_modules/vitest'), join(folder, 'node_modules/vitest'))
   const resolve = { conditions: ['ordeal-source', 'node', 'import', 'module', 'default'] }
-  writeFileSync(join(folder, 'vitest.config.mjs'), `export default ${JSON.stringify({ resolve, ssr: { resolve } })}`)
+  // Node loads ordeal itself, as it loads an installed package. Vite would transform a thousand files for each test.
+  const config = { resolve, ssr: { resolve }, test: { server: { deps: { external: [ROOT] } } } }
+  writeFileSync(join(folder, 'vitest.config.mjs'), `export default ${JSON.stringify(config)}`)
   const words = [join(ROOT, 'node_modules/vitest/vitest.mjs'), 'run', '--root', folder, '--reporter=verbose']
   const env = { ...process.env, NODE_OPTIONS: '--conditions=ordeal-source' }
   return spawnSync(process.execPath, words, { cwd: folder, encoding: 'utf8', env })

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import type { Browser } from 'playwright-core'
+import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { indexPage } from '../../../reports/html/index-page.ts'
 import { htmlReport } from '../../../reports/html/page.ts'
@@ -81,7 +81,7 @@ function hostileLogs({ record, history }: (typeof RUNS)['hostile']): readonly Lo
 }
 
 /** Run inside the page. Axe is put in by the test alone. */
-const VIOLATIONS = `axe.run(document).then(({ violations, passes }) => ({
+const VIOLATIONS = `axe.run(document, { resultTypes: ['violations'] }).then(({ violations, passes }) => ({
   violations: violations.map(({ id, nodes }) => id + ': ' + nodes.map(({ html }) => html.slice(0, 120)).join(' | ')),
   passes: passes.length,
 }))`
@@ -91,8 +91,12 @@ describe.skipIf(NO_BROWSER !== undefined)(
   `the page in a browser${NO_BROWSER === undefined ? '' : ` (${NO_BROWSER})`}`,
   () => {
     let browser: Browser
+    /** The accessibility tests share one tab, because a new tab costs as much as the test itself. */
+    let shared: { readonly page: Page; readonly heard: string[] }
     beforeAll(async () => {
       browser = await launchBrowser()
+      // bypassCSP lets axe in. A later test shows that the page works under its own policy.
+      shared = await quiet({ bypassCSP: true })
     })
     afterAll(() => browser.close())
 
@@ -112,9 +116,11 @@ describe.skipIf(NO_BROWSER !== undefined)(
     }
 
     it.each(CASES)('of the %s, %s, %i px wide, is accessible and quiet', async (name, colorScheme, width) => {
-      // bypassCSP lets axe in; that the page itself needs nothing is shown by the next test.
-      const viewport = { width, height: 900 }
-      const { context, page, heard } = await quiet({ viewport, colorScheme, bypassCSP: true })
+      const { page, heard } = shared
+      await page.goto('about:blank') // setContent alone would keep the globals and listeners of the previous page.
+      await page.setViewportSize({ width, height: 900 })
+      await page.emulateMedia({ colorScheme })
+      heard.length = 0
       await page.setContent(PAGES[name] ?? '')
       await expect.poll(() => page.evaluate(LIVE_OR_STILL), { timeout: 20_000 }).toBe(true)
       expect(await page.evaluate(SIDEWAYS)).toBe(0)
@@ -123,7 +129,6 @@ describe.skipIf(NO_BROWSER !== undefined)(
       expect(violations).toEqual([])
       expect(passes).toBeGreaterThan(15)
       expect(heard).toEqual([])
-      await context.close()
     })
 
     it('of all runs shows those of one verdict, those with the words searched for, and where two runs differ', async () => {

@@ -2,18 +2,20 @@ import { createServer } from 'node:net'
 import { describe, expect, it } from 'vitest'
 import type { ClientRequest } from '../../../harness/contracts/client.ts'
 import { ERROR_ROWS } from '../../../systems/etcd/outcomes.ts'
-import { all, client, closeLater, DEADLINE_MS, etcd, lossyProxy } from './etcd-client.ts'
+import { all, client, closeLater, DEADLINE_MS, etcd, lossyProxy, useFakeEtcd } from './etcd-client.ts'
+
+useFakeEtcd()
 
 const READ: ClientRequest = { f: 'read', key: 'x', value: null }
 const WRITE: ClientRequest = { f: 'write', key: 'x', value: 7 }
 const CAS: ClientRequest = { f: 'cas', key: 'x', value: [7, 8] }
 
-describe('answers', () => {
+describe('the etcd client', () => {
   it('reads a register that was never written as [0, null]', async () => {
     expect(await all([READ])).toEqual([{ type: 'ok', value: [0, null] }])
   })
 
-  it('writes and reads with the revision of the write', async () => {
+  it('returns the revision of a write, and reads it back with the value', async () => {
     expect(await all([WRITE, { ...WRITE, key: 'y' }, READ])).toEqual([
       { type: 'ok', value: [2, 7] },
       { type: 'ok', value: [3, 7] },
@@ -21,7 +23,7 @@ describe('answers', () => {
     ])
   })
 
-  it('applies a compare-and-set with the revision it made', async () => {
+  it('returns the new revision of a successful compare-and-set', async () => {
     expect(await all([WRITE, CAS, READ])).toEqual([
       { type: 'ok', value: [2, 7] },
       { type: 'ok', value: { applied: true, revision: 3 } },
@@ -29,7 +31,7 @@ describe('answers', () => {
     ])
   })
 
-  it('takes a refused compare-and-set for an observation', async () => {
+  it('reports a refused compare-and-set as ok, with the value that it saw', async () => {
     expect(await all([CAS, { ...WRITE, value: 5 }, CAS])).toEqual([
       { type: 'ok', value: { applied: false, seen: [0, null] } },
       { type: 'ok', value: [2, 5] },
@@ -37,7 +39,7 @@ describe('answers', () => {
     ])
   })
 
-  it('keeps its keys under r/ and asks for linearizable reads unless told otherwise', async () => {
+  it('stores its keys under r/, and reads linearizably unless set to serializable', async () => {
     await client().invoke(READ, DEADLINE_MS)
     await client(etcd.target, 'serializable').invoke(READ, DEADLINE_MS)
     expect(etcd.received.Range.map(({ key, serializable }) => [key.toString(), serializable])).toEqual([
@@ -46,12 +48,12 @@ describe('answers', () => {
     ])
   })
 
-  it('never reads serializably inside a compare-and-set', async () => {
+  it('never uses a serializable read inside a compare-and-set', async () => {
     await client(etcd.target, 'serializable').invoke(CAS, DEADLINE_MS)
     expect(etcd.received.Txn[0]?.failure).toMatchObject([{ request_range: { serializable: false } }])
   })
 
-  it('hands on a value no client can have written, for the schema to refuse', async () => {
+  it('passes on a value that no client can have written, so that the schema rejects it', async () => {
     etcd.script = message({ kvs: [{ key: Buffer.from('r/x'), mod_revision: '9', value: Buffer.from('gar') }] })
     expect(await all([READ])).toEqual([{ type: 'ok', value: [9, 'gar'] }])
   })
@@ -60,30 +62,30 @@ describe('answers', () => {
     ['without a header', {}],
     ['with a revision beyond 2^53', { header: { revision: '9007199254740993', member_id: '1', raft_term: '1' } }],
     ['with revision 0', { header: { revision: '0', member_id: '1', raft_term: '1' } }],
-  ])('calls a write unknown whose answer comes %s', async (_, answer) => {
+  ])('reports an unknown outcome for a write whose reply comes %s', async (_, answer) => {
     etcd.script = message(answer)
     expect(await all([WRITE])).toMatchObject([{ type: 'info', value: 7, error: { code: 'MALFORMED_ANSWER' } }])
   })
 
-  it('refuses a function it does not know, as the breach of contract that it is', async () => {
+  it('throws for a function that it does not support', async () => {
     await expect(client().invoke({ f: 'enqueue', key: 'x', value: 1 }, DEADLINE_MS)).rejects.toThrow('functions')
   })
 })
 
-describe('errors that the server answers', () => {
+describe('the etcd client, when the server returns an error,', () => {
   const answered = ERROR_ROWS.filter(({ code }) => code !== 'NO_ANSWER').map((row) => ({
     ...row,
     details: row.match === 'whole' ? row.text : `${row.text}${row.text === '' ? 'x' : ' x'}`,
   }))
 
-  it.each(answered)('completes a write on $code "$details" as $completion, sent once', async (row) => {
+  it.each(answered)('sends a write once and completes it as $completion for $code "$details"', async (row) => {
     etcd.script = { type: 'error', code: row.code, details: row.details }
     const completion = await client().invoke(WRITE, DEADLINE_MS)
     expect(completion).toEqual({ type: row.completion, value: 7, error: { code: row.code, message: row.details } })
     expect(etcd.received.Put).toHaveLength(1)
   })
 
-  it('completes a compare-and-set by the same table, and a read always as fail', async () => {
+  it('classifies a compare-and-set like a write, and a read always as fail', async () => {
     etcd.script = { type: 'error', code: 'UNAVAILABLE', details: 'etcdserver: leader changed' }
     expect(await all([CAS, READ])).toMatchObject([
       { type: 'info', value: [7, 8] },
@@ -94,8 +96,8 @@ describe('errors that the server answers', () => {
   })
 })
 
-describe('a lossy network', () => {
-  it('calls a write unknown whose answer was lost with the connection, and sends it once', async () => {
+describe('the etcd client on a lossy network', () => {
+  it('sends a write once, and reports an unknown outcome if the reply is lost with the connection', async () => {
     const proxy = await lossyProxy()
     const worker = client(proxy.address)
     expect(await worker.invoke({ ...WRITE, value: 6 }, DEADLINE_MS)).toMatchObject({ type: 'ok' })
@@ -109,7 +111,7 @@ describe('a lossy network', () => {
     expect(etcd.received.Put).toHaveLength(2)
   })
 
-  it('calls a read failed whose answer was lost', async () => {
+  it('reports a read as failed if its reply is lost', async () => {
     const proxy = await lossyProxy()
     const worker = client(proxy.address)
     await worker.invoke(READ, DEADLINE_MS)
@@ -121,7 +123,7 @@ describe('a lossy network', () => {
     expect(await lost).toMatchObject({ type: 'fail', value: null })
   })
 
-  it('calls a write unknown that vanished on an open connection, when the deadline comes', async () => {
+  it('reports an unknown outcome at the deadline if a write is dropped on an open connection', async () => {
     const proxy = await lossyProxy()
     const worker = client(proxy.address)
     await worker.invoke(WRITE, DEADLINE_MS)
@@ -130,7 +132,7 @@ describe('a lossy network', () => {
     expect(etcd.received.Put).toHaveLength(1)
   })
 
-  it('calls a write unknown that the server took and never answered', async () => {
+  it('reports an unknown outcome for a write that the server received but never answered', async () => {
     const worker = client()
     await worker.invoke(READ, DEADLINE_MS)
     etcd.script = { type: 'silence' }
@@ -138,15 +140,16 @@ describe('a lossy network', () => {
     expect(etcd.received.Put).toHaveLength(1)
   })
 
-  it('calls a write failed that never left, since the connection was refused', async () => {
+  it('reports a write as failed if the connection was refused', async () => {
     const port = await refusingPort()
     const completion = await client(`127.0.0.1:${port}`).invoke(WRITE, DEADLINE_MS)
     expect(completion).toMatchObject({ type: 'fail', value: 7, error: { code: 'UNAVAILABLE' } })
     expect(completion.error?.message).toMatch(/^No connection established/)
   })
 
-  it('calls a write failed that never left, since no connection came about by the deadline', async () => {
-    // It accepts connections but never speaks HTTP/2, so the channel stays connecting, as towards a dead address.
+  it('reports a write as failed if no connection was established by the deadline', async () => {
+    // This server accepts connections but never speaks HTTP/2, so the gRPC channel keeps connecting, as it would to a
+    // dead address.
     const mute = createServer(() => {})
     await new Promise<void>((resolve) => mute.listen(0, '127.0.0.1', resolve))
     closeLater(() => {
@@ -159,7 +162,7 @@ describe('a lossy network', () => {
     expect(completion.error?.message).toContain('Waiting for LB pick')
   })
 
-  it('works again after the node came back, without a new client', async () => {
+  it('reconnects by itself after the connection was cut', async () => {
     const proxy = await lossyProxy()
     const worker = client(proxy.address)
     await worker.invoke(WRITE, DEADLINE_MS)
@@ -170,7 +173,7 @@ describe('a lossy network', () => {
     expect(proxy.accepted()).toBe(2)
   })
 
-  it('ends the operations under way when it is closed', async () => {
+  it('ends its pending operations when it is closed', async () => {
     const worker = client()
     etcd.script = { type: 'silence' }
     const carriedOut = etcd.nextRequest()
@@ -185,7 +188,7 @@ function message(answer: object) {
   return { type: 'message', message: answer } as const
 }
 
-/** A port of the loopback that nobody listens on: one that was just given back. */
+/** Returns a loopback port on which nothing listens, by opening and closing one. */
 async function refusingPort(): Promise<number> {
   const server = createServer()
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))

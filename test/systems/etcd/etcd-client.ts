@@ -12,14 +12,16 @@ export const DEADLINE_MS = 20_000
 export let etcd: FakeEtcd
 let opened: (() => Promise<void> | void)[]
 
-beforeEach(async () => {
-  etcd = await FakeEtcd.start()
-  opened = [() => etcd.stop()]
-})
-
-afterEach(async () => {
-  for (const close of opened.reverse()) await close()
-})
+/** Call this at the top of a test file. Hooks at the top of this module would only apply to the first file that imports it. */
+export function useFakeEtcd(): void {
+  beforeEach(async () => {
+    etcd = await FakeEtcd.start()
+    opened = [() => etcd.stop()]
+  })
+  afterEach(async () => {
+    for (const close of opened.reverse()) await close()
+  })
+}
 
 /** When the test has ended. */
 export function closeLater(close: () => Promise<void> | void): void {

@@ -1,13 +1,15 @@
 import { describe, expect, it } from 'vitest'
 import type { ClientRequest, Completion } from '../../../harness/contracts/client.ts'
 import { ERROR_ROWS } from '../../../systems/etcd/outcomes.ts'
-import { all, client, DEADLINE_MS, etcd, lossyProxy } from './etcd-client.ts'
+import { all, client, DEADLINE_MS, etcd, lossyProxy, useFakeEtcd } from './etcd-client.ts'
 import type { FakeEtcd } from './fake-etcd.ts'
+
+useFakeEtcd()
 
 const READ: ClientRequest = { f: 'read-list', key: 'x', value: null }
 const add = (value: number): ClientRequest => ({ f: 'append', key: 'x', value })
 
-/** Answers the read, and gives the transaction that follows it `script`. */
+/** Starts an append, lets its read succeed, and answers the following transaction according to `script`. */
 async function whileAdding(script: FakeEtcd['script'], deadlineMs = DEADLINE_MS): Promise<Completion> {
   const worker = client()
   const read = etcd.nextRequest()
@@ -17,12 +19,12 @@ async function whileAdding(script: FakeEtcd['script'], deadlineMs = DEADLINE_MS)
   return adding
 }
 
-describe('a list', () => {
-  it('is empty at revision 0 until something was added', async () => {
+describe('a list in etcd', () => {
+  it('is empty at revision 0 until the first append', async () => {
     expect(await all([READ])).toEqual([{ type: 'ok', value: [0, []] }])
   })
 
-  it('grows by each add, with the revision of the add', async () => {
+  it('grows with each append, which returns its revision', async () => {
     expect(await all([add(5), add(7), { ...add(9), key: 'y' }, READ])).toEqual([
       { type: 'ok', value: [2, 5] },
       { type: 'ok', value: [3, 7] },
@@ -31,7 +33,7 @@ describe('a list', () => {
     ])
   })
 
-  it('is one key under a/, read as the setting says, but always linearizably before an add', async () => {
+  it('is stored under a/ and read in the configured mode, but always linearizably before an append', async () => {
     const worker = client(etcd.target, 'serializable')
     await worker.invoke(add(5), DEADLINE_MS)
     await worker.invoke(READ, DEADLINE_MS)
@@ -42,15 +44,15 @@ describe('a list', () => {
     expect(etcd.received.Txn.map(({ success }) => success.length)).toEqual([1])
   })
 
-  it('is refused an add that another overtook, and then holds the other alone', async () => {
+  it('rejects an append that another append overtook, and keeps only the other one', async () => {
     await all([add(6)])
-    // The read before the add is answered as it was before that.
+    // The fake server answers the append's read with the list's earlier, empty state.
     etcd.script = { type: 'message', message: { kvs: [] } }
     expect(await whileAdding({ type: 'answer' })).toMatchObject({ type: 'fail', error: { code: 'COMPARE_FAILED' } })
     expect(await all([READ])).toEqual([{ type: 'ok', value: [2, [6]] }])
   })
 
-  it('that holds what no client can have put is handed on as text', async () => {
+  it('is returned as text if it holds a value that no client can have written', async () => {
     const kv = { key: Buffer.from('a/x'), mod_revision: '9', value: Buffer.from('gar') }
     etcd.script = { type: 'message', message: { kvs: [kv] } }
     expect(await all([READ, add(7)])).toMatchObject([
@@ -61,8 +63,8 @@ describe('a list', () => {
   })
 })
 
-describe('an add that goes wrong', () => {
-  it('failed, if the read before it did: nothing was sent that writes', async () => {
+describe('an append to an etcd list', () => {
+  it('completes as fail if its initial read fails, because no write was sent', async () => {
     etcd.script = { type: 'error', code: 'UNAVAILABLE', details: 'etcdserver: request timed out' }
     expect(await all([add(7), READ])).toMatchObject([
       { type: 'fail', value: 7 },
@@ -72,25 +74,28 @@ describe('an add that goes wrong', () => {
   })
 
   const rows = ERROR_ROWS.filter(({ code, match }) => code !== 'NO_ANSWER' && match === 'whole')
-  it.each(rows)('is $completion on $code "$text", with the write sent once', async ({ code, text, completion }) => {
-    expect(await whileAdding({ type: 'error', code, details: text })).toMatchObject({ type: completion, value: 7 })
-    expect(etcd.received.Txn).toHaveLength(1)
-  })
+  it.each(rows)(
+    'sends its write once and completes as $completion for $code "$text"',
+    async ({ code, text, completion }) => {
+      expect(await whileAdding({ type: 'error', code, details: text })).toMatchObject({ type: completion, value: 7 })
+      expect(etcd.received.Txn).toHaveLength(1)
+    },
+  )
 
-  it('is unknown if the answer never came, and ends by its one deadline', async () => {
+  it('has an unknown outcome if its write is not answered by the deadline', async () => {
     await all([READ])
     expect(await whileAdding({ type: 'silence' }, 300)).toMatchObject({ type: 'info', value: 7 })
     expect(etcd.received.Txn).toHaveLength(1)
   })
 
-  it('is unknown, and no refusal, if the answer has no header', async () => {
+  it('has an unknown outcome if the reply to its write has no header', async () => {
     expect(await whileAdding({ type: 'message', message: {} })).toMatchObject({
       type: 'info',
       error: { code: 'MALFORMED_ANSWER' },
     })
   })
 
-  it('failed if it was lost with the connection while it read', async () => {
+  it('completes as fail if the connection is lost during its initial read', async () => {
     const proxy = await lossyProxy()
     const worker = client(proxy.address)
     await worker.invoke(READ, DEADLINE_MS)

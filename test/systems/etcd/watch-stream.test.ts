@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest'
 import type { StreamRequest } from '../../../harness/core/watch.ts'
-import { client, DEADLINE_MS, etcd } from './etcd-client.ts'
+import { client, DEADLINE_MS, etcd, useFakeEtcd } from './etcd-client.ts'
+
+useFakeEtcd()
 
 const kv = (revision: number, value = '') => ({
   key: Buffer.from('w/k'),
@@ -10,7 +12,7 @@ const kv = (revision: number, value = '') => ({
 const stream = (value: Omit<StreamRequest, 'ms'>) =>
   client().invoke({ f: 'watch-stream', value: { ...value, ms: DEADLINE_MS } }, DEADLINE_MS)
 
-it('sends the options, and records fragments, deletes and foreign values as they came', async () => {
+it('a watch stream sends its options, and records fragments, deletes and unexpected values as received', async () => {
   etcd.watched = [
     { watch_id: 1, fragment: true, events: [{ kv: kv(5, '7   '), prev_kv: kv(2, 'junk') }] },
     { watch_id: 1, events: [{ type: 'DELETE', kv: kv(4) }] },
@@ -36,7 +38,7 @@ it('sends the options, and records fragments, deletes and foreign values as they
   })
 })
 
-it('requests progress when all watches exist, and gives the answer to each', async () => {
+it('a watch stream requests progress once all watches exist, and records the reply for each watch', async () => {
   const { value } = await stream({
     watches: [
       { key: 'a', start: 0 },
@@ -49,12 +51,12 @@ it('requests progress when all watches exist, and gives the answer to each', asy
   expect(value).toEqual({ watches: [watched, watched] })
 })
 
-it('cancels a watch', async () => {
+it('a watch stream cancels a watch after the given time', async () => {
   const { value } = await stream({ watches: [{ key: 'a', start: 0, cancelAfterMs: 1 }] })
   expect(value).toEqual({ watches: [{ created: 1, messages: [{ sent: 'cancel' }, { canceled: '' }] }] })
 })
 
-it('keeps what it saw when the stream breaks, and fails if it saw nothing', async () => {
+it('a watch stream that breaks keeps what it received, and fails only if no watch was created', async () => {
   const request = { watches: [{ key: 'a', start: 0 }], progressEveryMs: 5 }
   const open = stream(request)
   await expect.poll(() => etcd.received.Watch.length, { timeout: DEADLINE_MS }).toBeGreaterThan(1)

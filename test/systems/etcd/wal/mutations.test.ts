@@ -2,12 +2,14 @@
  * Ten thousand damaged WALs: none makes the reader throw or run on, and each either shows its damage or is what an earlier
  * moment of the same log was, which no reader can tell.
  */
-import { rmSync } from 'node:fs'
+import { mkdtempSync, rmSync, unlinkSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import type { RaftLogEvent } from '../../../../harness/core/raft/log.ts'
 import { Random } from '../../../../harness/core/random.ts'
 import { etcdRaftLog } from '../../../../systems/etcd/wal/read-wal.ts'
-import { put, type Segment, sampleWal, WalWriter, writeSegments } from './wal-writer.ts'
+import { put, type Segment, sampleWal, WalWriter } from './wal-writer.ts'
 
 const CASES = 10_000
 const CHUNK = 500
@@ -96,23 +98,28 @@ const MUTATIONS: readonly Mutation[] = [
 const plain = (events: readonly RaftLogEvent[]) =>
   events.map(({ place: _, ...event }) => JSON.stringify({ ...event, oldPlace: 0 }))
 
-const directories: string[] = []
+const directory = mkdtempSync(join(tmpdir(), 'ordeal-wal-'))
+afterAll(() => rmSync(directory, { recursive: true }))
+let onDisk: readonly Segment[] = []
+
+/** Makes the directory hold exactly these segments. It writes only those that changed, because writing takes most of the time. */
+function store(segments: readonly Segment[]): void {
+  for (const old of onDisk) if (!segments.includes(old)) unlinkSync(join(directory, old.name))
+  for (const segment of segments)
+    if (!onDisk.includes(segment)) writeFileSync(join(directory, segment.name), Uint8Array.from(segment.content))
+  onDisk = segments
+}
+
 function eventsOf(segments: readonly Segment[]): readonly RaftLogEvent[] {
-  const directory = writeSegments(segments)
-  directories.push(directory)
+  store(segments)
   const bound = 10 + segments.reduce((sum, { content }) => sum + content.length, 0)
   const events: RaftLogEvent[] = []
   for (const event of etcdRaftLog.read(directory)) {
     events.push(event)
     if (events.length > bound) throw new Error('more events than bytes')
   }
-  rmSync(directory, { recursive: true })
   return events
 }
-
-afterAll(() => {
-  for (const directory of directories) rmSync(directory, { recursive: true, force: true })
-})
 
 describe('a damaged WAL', () => {
   const wholes = ORIGINALS.map((segments) => plain(eventsOf(segments)))
@@ -155,7 +162,7 @@ describe('a damaged WAL', () => {
           )
           const events = eventsOf(flipped)
           if (JSON.stringify(plain(events)) === JSON.stringify(whole)) unseen.push(`${which}:${at}.${bit}`)
-          else expect(events.at(-1)?.type === 'corruption' || events.at(-1)).toBeTruthy()
+          else expect(events.at(-1)?.type).toMatch(/^(corruption|end)$/)
         }
     expect(unseen).toEqual([])
   })

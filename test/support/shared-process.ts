@@ -1,0 +1,39 @@
+/**
+ * Runs before each test file that shares its process with other files. It undoes the file's stubs afterwards, and fails the
+ * file if it has changed state that the next file would inherit.
+ */
+import { afterAll, expect, vi } from 'vitest'
+import { CHECKERS, OWN_MODELS } from '../../checkers/index.ts'
+import { ignoreSignals } from '../../harness/cli/terminal/interruptible.ts'
+import { SCENARIOS } from '../../harness/directed/index.ts'
+import { linkRefusals } from '../../harness/runtime/docker/quality/link-support.ts'
+import { WORKLOADS } from '../../harness/workloads/index.ts'
+import { FAULT_FAMILIES } from '../../nemesis/index.ts'
+import { SYSTEMS } from '../../systems/index.ts'
+
+const ADVICE =
+  'This file changes its process for good. Undo the change, or add the file to OWN_PROCESS in vitest.unit.config.ts'
+const REGISTRIES = [CHECKERS, OWN_MODELS, SCENARIOS, WORKLOADS, FAULT_FAMILIES, SYSTEMS]
+const [environment, refusals] = [{ ...process.env }, linkRefusals()]
+
+function sharedState(): object {
+  return {
+    registered: REGISTRIES.flatMap((registry) => registry.map(({ name }) => name)),
+    // Only the names are compared, so that a failure prints no secret.
+    changedVariables: Object.keys({ ...environment, ...process.env }).filter(
+      (name) => process.env[name] !== environment[name],
+    ),
+    folder: process.cwd(),
+    hasProbedLinks: linkRefusals() !== refusals,
+  }
+}
+
+const before = sharedState()
+
+afterAll(() => {
+  vi.useRealTimers()
+  vi.unstubAllEnvs()
+  vi.unstubAllGlobals()
+  ignoreSignals()
+  expect(sharedState(), ADVICE).toEqual(before)
+})
