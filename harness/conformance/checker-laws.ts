@@ -27,7 +27,7 @@ const CUTS = 12
 
 export const CHECKER_LAWS: readonly CheckerLaw[] = [
   {
-    name: 'finds the same in the same history, and in its copy from a file',
+    name: 'returns the same result for the same history, also after a round trip through a file',
     holds: (checker, sample) => {
       const first = resultOf(checker, sample)
       expect(resultOf(checker, sample)).toEqual(first)
@@ -38,7 +38,7 @@ export const CHECKER_LAWS: readonly CheckerLaw[] = [
     },
   },
   {
-    name: 'gives a result that is plain JSON under its own name',
+    name: 'returns a result that is plain JSON and carries its own name',
     holds: (checker, sample) => {
       for (const each of [sample, ...degenerate(sample)]) {
         const result = resultOf(checker, each)
@@ -48,13 +48,13 @@ export const CHECKER_LAWS: readonly CheckerLaw[] = [
     },
   },
   {
-    name: 'throws at no history that is empty, has faults alone, or has open invocations alone, and calls each unknown',
+    name: 'returns unknown, without throwing, if the history is emptied or keeps only faults or open invocations',
     holds: (checker, sample) => {
       for (const each of degenerate(sample)) expect(resultOf(checker, each).verdict, each.name).toBe('unknown')
     },
   },
   {
-    name: 'says why where it cannot say more, and names anomalies where it says invalid, and only there',
+    name: 'gives a reason for an unknown verdict, and reports anomalies exactly if the verdict is invalid',
     holds: (checker, sample) => {
       for (const each of [sample, ...degenerate(sample)]) {
         const { verdict, reason, anomalies } = resultOf(checker, each)
@@ -64,7 +64,7 @@ export const CHECKER_LAWS: readonly CheckerLaw[] = [
     },
   },
   {
-    name: 'gives anomalies with a name, a sentence, and ops of the history in order, each once',
+    name: 'reports anomalies with a name, a sentence, and distinct ops of the history in ascending order',
     holds: (checker, sample) => {
       for (const { name, sentence, ops } of resultOf(checker, sample).anomalies) {
         expect(name).toMatch(/^[a-z]+(-[a-z]+)*$/)
@@ -84,7 +84,7 @@ export const CHECKER_LAWS: readonly CheckerLaw[] = [
     },
   },
   {
-    name: 'within a smaller budget finds the same or nothing, and never the contrary',
+    name: 'returns the same verdict or unknown with a smaller budget, and never the opposite verdict',
     holds: (checker, sample) => {
       const { verdict } = resultOf(checker, sample)
       const budgets = [
@@ -95,7 +95,7 @@ export const CHECKER_LAWS: readonly CheckerLaw[] = [
     },
   },
   {
-    name: 'finds no anomaly in a prefix of a history without one: once broken, broken forever',
+    name: 'finds every longer prefix invalid once it has found an anomaly in a prefix',
     holds: (checker, sample) => {
       const ops = opsOf(sample.history)
       let before = 'valid'

@@ -34,7 +34,7 @@ export type FaultLaw = {
 
 export const FAULT_LAWS: readonly FaultLaw[] = [
   {
-    name: 'asks for ports that it says it needs, names nodes of the cluster alone, and is always measured',
+    name: 'uses only the ports that it declares and the nodes of the cluster, and has at least one check',
     async check(family, applied) {
       const done = family.apply(applied).flatMap(portPart)
       const steps = [...done, ...family.verify(applied), ...family.heal(applied)]
@@ -59,7 +59,7 @@ export const FAULT_LAWS: readonly FaultLaw[] = [
     },
   },
   {
-    name: 'applied twice is the same as once',
+    name: 'has the same effect whether it is applied once or twice',
     async check(family, applied, rig) {
       await perform(rig, family.apply(applied))
       const once = await rig.picture()

@@ -14,7 +14,7 @@ import {
 
 export const LAWS_UNDER_FAULTS: readonly SystemLaw[] = [
   {
-    name: 'the client of a killed node gets no ok, whatever it asks; once started, the node answers with all that was acknowledged',
+    name: 'the client of a killed node gets no ok, and the restarted node returns every acknowledged write',
     holds: async (session) => {
       for (const victim of await leaderAndFollower(session)) {
         const [client, key] = [session.open(victim), session.freshKey()]
@@ -30,7 +30,7 @@ export const LAWS_UNDER_FAULTS: readonly SystemLaw[] = [
     },
   },
   {
-    name: 'operations under way when their node is killed end in time; what was acknowledged of them is there',
+    name: 'operations under way when their node is killed meet their deadline, and the acknowledged ones survive',
     holds: async (session) => {
       const victim = at(await leaderAndFollower(session), 0)
       const keys = Array.from({ length: 8 }, () => session.freshKey())
@@ -48,7 +48,7 @@ export const LAWS_UNDER_FAULTS: readonly SystemLaw[] = [
     },
   },
   {
-    name: 'a node cut off from all others acknowledges nothing and reads nothing; an unknown write happens once or not at all',
+    name: 'a node cut off from all others completes no operation, and a write with an unknown outcome happens at most once',
     holds: async (session) => {
       for (const victim of await leaderAndFollower(session)) {
         const [client, near] = [session.open(victim), session.open(otherThan(session, victim))]
@@ -69,7 +69,7 @@ export const LAWS_UNDER_FAULTS: readonly SystemLaw[] = [
     },
   },
   {
-    name: 'what was acknowledged before and amid kills and cuts is there afterwards, exactly once',
+    name: 'writes acknowledged before and during kills and partitions are present afterwards, exactly once',
     holds: async (session) => {
       const acknowledged = new Map<string, Versioned>()
       const write = async (client: SessionClient): Promise<void> => {
@@ -90,7 +90,7 @@ export const LAWS_UNDER_FAULTS: readonly SystemLaw[] = [
     },
   },
   {
-    name: 'what was acknowledged survives the kill of all nodes at once',
+    name: 'an acknowledged write survives killing all nodes at once',
     holds: async (session) => {
       const key = session.freshKey()
       const written = await session.open(at(session.rig.nodes, 0)).write(key, 1)
@@ -100,7 +100,7 @@ export const LAWS_UNDER_FAULTS: readonly SystemLaw[] = [
     },
   },
   {
-    name: 'its leader, if it has leaders, is one of its nodes, and another one after that was killed',
+    name: 'its leader, if it has one, is one of its nodes, and another node takes over when the leader is killed',
     holds: async (session) => {
       const old = await session.leaderOtherThan()
       if (old === undefined) return

@@ -5,7 +5,7 @@ import { at, everyClient, type SystemLaw, type Versioned } from './system-sessio
 
 export const LAWS_WHILE_HEALTHY: readonly SystemLaw[] = [
   {
-    name: 'a register that was never written reads as [0, null], and a compare-and-set there is refused with that',
+    name: 'a register that was never written reads as [0, null], and a compare-and-set on it is refused',
     holds: async (session) => {
       const key = session.freshKey()
       for (const client of everyClient(session)) {
@@ -42,7 +42,7 @@ export const LAWS_WHILE_HEALTHY: readonly SystemLaw[] = [
     },
   },
   {
-    name: 'an applied compare-and-set is a change; a refused one tells what it saw and changes nothing',
+    name: 'an applied compare-and-set creates a revision, and a refused one returns the current value and changes nothing',
     holds: async (session) => {
       const key = session.freshKey()
       const clients = everyClient(session)
@@ -69,7 +69,7 @@ export const LAWS_WHILE_HEALTHY: readonly SystemLaw[] = [
     },
   },
   {
-    name: 'the operations of one client take effect in its order',
+    name: 'the operations of one client take effect in the order in which it sent them',
     holds: async (session) => {
       for (const client of everyClient(session)) {
         const key = session.freshKey()

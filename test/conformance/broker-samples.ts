@@ -1,4 +1,7 @@
-/** Histories of brokers for the laws of their checkers, which no simulated system can play: written by hand. */
+/**
+ * Sample histories for the laws of the broker checkers. They are written out here, because no simulated system is a
+ * broker.
+ */
 
 import type { Sample } from '../../harness/conformance/checker-laws.ts'
 import type { RunFacts } from '../../harness/contracts/checker.ts'
@@ -20,7 +23,7 @@ function samples(schema: RunFacts['schema'], of: Named): readonly Sample[] {
 const QUEUE = ['0 p1', '0 p2', '1 p3 info', '1 p4', '0 p5 fail', '2 c 1 2', '3 c 4 1r', '0 p6', '2 c info', '3 c 3']
 const FINAL = ['0 d 6 / 0 0', '1 d / 0 0', '0 d / 0 0']
 
-/** By the checker's name: of each a history that it calls valid, and one that it calls invalid. */
+/** One valid and one invalid history for each broker checker, by the checker's name. */
 export const BROKER_SAMPLES: { readonly [checker: string]: readonly Sample[] } = {
   'total-queue': samples(QUEUE_SCHEMA, {
     healthy: queueHistory([...QUEUE, ...FINAL]),

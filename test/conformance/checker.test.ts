@@ -24,7 +24,9 @@ function sample(name: string, overrides: Partial<Scenario>): Sample {
   return { name, history: play(scenario).history, facts }
 }
 
-/** Evidence that settles nothing: what a checker of settled histories then says is what clients saw. */
+/**
+ * Empty white-box evidence. It settles no unknown outcome, so settled-linearizability checks only what the clients saw.
+ */
 const NOTHING_INSIDE = { raft: { members: [], atRest: false }, logged: () => undefined }
 
 const BUG = resolveSettings(raftKv.options, { bug: 'leader-local-read', 'check-quorum': 'off' })
@@ -32,11 +34,11 @@ const HEALTHY = sample('healthy', { timeMs: 10_000 })
 const BROKEN = sample('broken', { settings: BUG, nemeses: [{ family: 'partition', target: 'leader' }], timeMs: 30_000 })
 const SAMPLES = [HEALTHY, sample('without faults', { nemeses: [], timeMs: 3_000 }), BROKEN]
 
-describe('the samples', () => {
+describe('the sample register histories', () => {
   it.each([
     [HEALTHY, 'valid'],
     [BROKEN, 'invalid'],
-  ] as const)('$0.name is $1', ({ history, facts }, verdict) => {
+  ] as const)('the $0.name history is $1', ({ history, facts }, verdict) => {
     expect(linearizability.check(history, facts, { steps: 1e7, bytes: 1e9 }).verdict).toBe(verdict)
   })
 })
@@ -52,18 +54,18 @@ const OF_SETS = [
   }),
 ]
 
-describe('the samples of sets', () => {
+describe('the sample set histories', () => {
   it.each(OF_SETS.map((each, i) => [each, ['valid', 'valid', 'invalid'][i]] as const))(
-    '$0.name is $1',
+    'the history of $0.name is $1',
     ({ history, facts }, verdict) => {
       expect(setFull.check(history, facts, { steps: 1e7, bytes: 1e9 }).verdict).toBe(verdict)
     },
   )
 })
 
-describe('the samples of brokers', () => {
+describe('the sample broker histories', () => {
   it.each(CHECKERS.flatMap((checker) => (BROKER_SAMPLES[checker.name] ?? []).map((each) => ({ checker, ...each }))))(
-    '$checker.name: $name',
+    '$checker.name gives the $name history its expected verdict',
     ({ checker, name, history, facts }) => {
       const { verdict } = checker.check(history, facts, { steps: 1e7, bytes: 1e9 })
       expect(verdict).toBe(name === 'healthy' ? 'valid' : 'invalid')
@@ -92,14 +94,17 @@ const OF_TRANSACTIONS = [
   }),
 ]
 
-it('the samples of transactions are valid and invalid', () => {
+it('the healthy sample of transactions is valid, and the broken one is invalid', () => {
   const results = OF_TRANSACTIONS.map(({ history, facts }) =>
     isolation.check(history, facts, { steps: 1e7, bytes: 1e9 }),
   )
   expect(results.map(({ verdict }) => verdict)).toEqual(['valid', 'invalid'])
 })
 
-/** Judged from evidence alone; only their declared samples have any. More tests are in test/checkers/raft/. */
+/**
+ * These checkers use only white-box evidence, which only their declared samples have. test/checkers/raft/ tests them
+ * further.
+ */
 const OF_EVIDENCE = ['raft-log', 'state-hash']
 for (const checker of CHECKERS) {
   if (OF_EVIDENCE.includes(checker.name)) checkerLaws(checker)
@@ -112,7 +117,7 @@ for (const checker of CHECKERS) {
 
 type Change = (result: CheckResult, history: History, budget: Budget) => CheckResult
 
-/** The checker with a mistake. */
+/** Returns the linearizability checker with a planted bug that changes its results. */
 function mistaken(change: Change): Checker {
   return {
     ...linearizability,
@@ -125,26 +130,30 @@ const ofAnomalies = (change: (anomaly: Anomaly) => Anomaly): Checker =>
 
 let calls = 0
 
-describe('the laws of checkers notice', () => {
+describe('the laws of checkers catch', () => {
   it.each<readonly [string, string, Checker]>([
     [
       'a result that changes from call to call',
-      'the same in',
+      'the same result',
       mistaken((result) => ({ ...result, stats: { n: calls++ } })),
     ],
-    ['a result that no file can hold', 'plain JSON', mistaken((result) => ({ ...result, stats: { ns: Number.NaN } }))],
+    ['a result that is not valid JSON', 'plain JSON', mistaken((result) => ({ ...result, stats: { ns: Number.NaN } }))],
     ['a result under another name', 'plain JSON', mistaken((result) => ({ ...result, checker: 'other' }))],
     [
       'an empty history that is refused',
-      'throws at no',
+      'without throwing',
       mistaken((result, { length }) => {
         if (length === 0) throw new Error('nothing to judge')
         return result
       }),
     ],
-    ['an empty history that is praised', 'throws at no', mistaken((result) => ({ ...result, verdict: 'valid' }))],
-    ['a verdict of invalid without an anomaly', 'says why', mistaken((result) => ({ ...result, anomalies: [] }))],
-    ['an unknown without a reason', 'says why', mistaken(({ reason: _, ...result }) => result)],
+    [
+      'an empty history that is called valid',
+      'without throwing',
+      mistaken((result) => ({ ...result, verdict: 'valid' })),
+    ],
+    ['a verdict of invalid without an anomaly', 'gives a reason', mistaken((result) => ({ ...result, anomalies: [] }))],
+    ['an unknown without a reason', 'gives a reason', mistaken(({ reason: _, ...result }) => result)],
     ['a witness out of order', 'anomalies with', ofAnomalies((found) => ({ ...found, ops: [...found.ops].reverse() }))],
     [
       'a witness outside the history',
@@ -152,14 +161,14 @@ describe('the laws of checkers notice', () => {
       ofAnomalies((found) => ({ ...found, ops: [...found.ops, 1e9] })),
     ],
     ['an anomaly that is not declared', 'it declares', ofAnomalies((found) => ({ ...found, name: 'other' }))],
-    ['an anomaly without words', 'anomalies with', ofAnomalies((found) => ({ ...found, sentence: '' }))],
+    ['an anomaly without a sentence', 'anomalies with', ofAnomalies((found) => ({ ...found, sentence: '' }))],
     [
-      'a budget spent that is called valid',
+      'a valid verdict when the budget has run out',
       'smaller budget',
       mistaken((result, _, { steps }) => (steps < 100 ? { ...result, verdict: 'valid' } : result)),
     ],
     [
-      'an anomaly seen only in the beginning',
+      'an anomaly that is reported only for a prefix',
       'in a prefix',
       mistaken((result, { length }) =>
         length < BROKEN.history.length ? { ...result, verdict: 'invalid' } : { ...result, verdict: 'valid' },
@@ -172,12 +181,12 @@ describe('the laws of checkers notice', () => {
   })
 })
 
-describe('declared samples notice', () => {
+describe('a checker’s declared samples catch', () => {
   it.each<readonly [string, Checker]>([
     ['a checker that finds nothing', mistaken((result) => ({ ...result, verdict: 'valid' }))],
     ['a checker that accepts nothing', mistaken((result) => ({ ...result, verdict: 'invalid' }))],
     ['an anomaly under the wrong name', ofAnomalies((found) => ({ ...found, name: 'stale-read' }))],
-    ['a twin that misses the anomaly', { ...linearizability, twin: () => [] }],
+    ['a recheck that misses the anomaly', { ...linearizability, twin: () => [] }],
   ])('%s', (_, checker) => {
     expect(() => declaredSamples(checker).map((sample) => expectAsDeclared(checker, sample))).toThrow()
   })

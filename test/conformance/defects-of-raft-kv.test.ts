@@ -1,4 +1,4 @@
-/** Deliberate defects of raft-kv, each shown to clients as the anomaly that it is, by one of a few seeds. */
+/** Tests that deliberate defects of raft-kv show up as the expected anomaly within a few seeds. */
 import { describe, expect, it } from 'vitest'
 import { resolveSettings } from '../../harness/contracts/options.ts'
 import type { Target } from '../../harness/core/faults/fault.ts'
@@ -14,7 +14,7 @@ type Defect = {
   readonly settings?: { readonly [name: string]: string }
 }
 
-/** Names of what this checker found, in the first run in which it found something. */
+/** Returns the names of the anomalies that the checker finds with the first seed for which it finds any. */
 function foundBy(checker: string, { bug, workload, nemesis, settings = {} }: Defect): readonly string[] {
   for (const seed of SEEDS) {
     const { record } = play({
@@ -32,7 +32,7 @@ function foundBy(checker: string, { bug, workload, nemesis, settings = {} }: Def
   return []
 }
 
-describe('a defect of raft-kv', () => {
+describe('a deliberate defect of raft-kv', () => {
   it.each<readonly [anomaly: string, checker: string, Defect]>([
     [
       'lost-element',
@@ -56,13 +56,16 @@ describe('a defect of raft-kv', () => {
       'acknowledged-writes',
       { bug: 'log-before-fsync', workload: 'register', nemesis: { family: 'power' } },
     ],
-  ])('is seen as a %s by %s: %j', (anomaly, checker, defect) => {
+  ])('is reported as %s by the checker %s: %j', (anomaly, checker, defect) => {
     expect(foundBy(checker, defect)).toContain(anomaly)
   })
 
-  it.each(['set', 'register'])('is seen in no healthy run of the workload %s under the same faults', (workload) => {
-    const families = ['partition', 'power', 'packet'].map((family) => ({ family }))
-    const { record } = play({ nemeses: families, nodes: 3, rate: 200, timeMs: 15_000, workload, seed: 4 })
-    expect(record.results.flatMap(({ anomalies }) => anomalies)).toEqual([])
-  })
+  it.each(['set', 'register'])(
+    'is not reported for correct raft-kv with the workload %s under the same faults',
+    (workload) => {
+      const families = ['partition', 'power', 'packet'].map((family) => ({ family }))
+      const { record } = play({ nemeses: families, nodes: 3, rate: 200, timeMs: 15_000, workload, seed: 4 })
+      expect(record.results.flatMap(({ anomalies }) => anomalies)).toEqual([])
+    },
+  )
 })

@@ -1,4 +1,4 @@
-/** Ports and families broken on purpose: each law is seen to fail at mistakes of its own kind, so that none is empty words. */
+/** Breaks ports and families on purpose, to show that each law of fault families can fail. */
 import { describe, expect, it } from 'vitest'
 import { checkLaw, FAULT_LAWS, planLaw } from '../../harness/conformance/fault-family-laws.ts'
 import { simulatedRig } from '../../harness/conformance/simulated-rig.ts'
@@ -30,17 +30,17 @@ const clientWays =
   (targets) => ({ clientWays: { ...targets.clientWays, ...broken } })
 const nothing = () => {}
 
-/** Family, mistake, and what of the world the ports do not get hold of. */
+/** Each row has a family, a description of a planted bug in its port, and the function that plants that bug. */
 const PORTS: readonly (readonly [family: string, mistake: string, Break])[] = [
-  ['kill', 'kills nobody', processes({ kill: nothing })],
-  ['kill', 'starts nobody', processes({ start: nothing })],
+  ['kill', 'kills no node', processes({ kill: nothing })],
+  ['kill', 'starts no node', processes({ start: nothing })],
   ['power', 'cuts no power', processes({ power: nothing })],
-  ['restart-storm', 'kills nobody', processes({ kill: nothing })],
-  ['restart-storm', 'starts nobody', processes({ start: nothing })],
-  ['rolling-restart', 'kills nobody', processes({ kill: nothing })],
-  ['rolling-restart', 'starts nobody', processes({ start: nothing })],
-  ['pause', 'pauses nobody', processes({ pause: nothing })],
-  ['pause', 'resumes nobody', processes({ resume: nothing })],
+  ['restart-storm', 'kills no node', processes({ kill: nothing })],
+  ['restart-storm', 'starts no node', processes({ start: nothing })],
+  ['rolling-restart', 'kills no node', processes({ kill: nothing })],
+  ['rolling-restart', 'starts no node', processes({ start: nothing })],
+  ['pause', 'pauses no node', processes({ pause: nothing })],
+  ['pause', 'resumes no node', processes({ resume: nothing })],
   ['pause', 'kills instead', (targets) => processes({ pause: targets.processes.kill })(targets)],
   ['partition', 'cuts nothing', ({ links }) => ({ links: { ...bound(links), cut: nothing } })],
   ['partition', 'restores nothing', ({ links }) => ({ links: { ...bound(links), restore: nothing } })],
@@ -92,14 +92,14 @@ const PORTS: readonly (readonly [family: string, mistake: string, Break])[] = [
   ['clock', 'sets no clock', ({ clocks }) => ({ clocks: { ...clocks, setRate: nothing } })],
   [
     'clock',
-    'does not set it right again',
+    'never resets the clock',
     ({ clocks }) => ({
       clocks: { ...clocks, setRate: (node, ratePpm) => ratePpm !== 0 && clocks.setRate(node, ratePpm) },
     }),
   ],
   ['clock-jump', 'lets no clock jump', ({ clocks }) => ({ clocks: { ...clocks, jump: nothing } })],
   ['wall-jump', 'sets no clock', wallClocks({ set: nothing })],
-  ['wall-jump', 'does not set it right again', wallClocks({ reset: nothing })],
+  ['wall-jump', 'never resets the clock', wallClocks({ reset: nothing })],
   ['wall-drift', 'sets no clock', wallClocks({ set: nothing })],
   [
     'wall-drift',
@@ -122,11 +122,11 @@ const PORTS: readonly (readonly [family: string, mistake: string, Break])[] = [
   ['disk', 'resets nothing', disks({ reset: nothing })],
   ['lying-disk', 'does not lie', disks({ lie: nothing })],
   ['bit-flip', 'damages nothing', disks({ flip: nothing })],
-  ['transfer', 'asks nobody', () => ({ operator: { askLeader: () => undefined, after: nothing } })],
-  ['members', 'asks nobody', () => ({ operator: { askLeader: () => undefined, after: nothing } })],
+  ['transfer', 'never asks the leader', () => ({ operator: { askLeader: () => undefined, after: nothing } })],
+  ['members', 'never asks the leader', () => ({ operator: { askLeader: () => undefined, after: nothing } })],
 ]
 
-/** Methods of a class are not copied by a spread. */
+/** Copies the methods into a plain object, because a spread does not copy the methods of a class. */
 function bound(links: PortTargets['links']): PortTargets['links'] {
   return {
     cut: (fault, from, to) => links.cut(fault, from, to),
@@ -142,20 +142,20 @@ async function brokenLaws(family: FaultFamily, broken: Break): Promise<readonly 
   return fallen
 }
 
-describe('a broken port of the simulator', () => {
-  it('is shown for every family that the simulator can do', () => {
+describe('the laws of fault families, given a broken simulator port,', () => {
+  it('are tested with at least one broken port for every family that the simulator supports', () => {
     const { names } = simulatedRig(3).ports
     const possible = FAULT_FAMILIES.filter(({ needs }) => needs.every((port) => names.includes(port)))
     expect(new Set(PORTS.map(([name]) => name))).toEqual(new Set(possible.map(({ type }) => type)))
   })
 
-  it.each(PORTS)('of %s: %s', async (name, _, broken) => {
+  it.each(PORTS)('fail for %s if its port %s', async (name, _, broken) => {
     expect(await brokenLaws(faultFamily(name), () => ({}))).toEqual([])
     expect(await brokenLaws(faultFamily(name), broken)).not.toEqual([])
   })
 })
 
-describe('a broken family', () => {
+describe('the laws of fault families catch a family', () => {
   const kill = faultFamily('kill')
   const partition = faultFamily('partition')
   const [needs, inForce, twice, nothingLeft, other] = FAULT_LAWS.map(({ name }) => name)
@@ -163,17 +163,17 @@ describe('a broken family', () => {
   it.each<[string, FaultFamily, string | undefined]>([
     ['needs a port it does not name', { ...kill, needs: [] }, needs],
     ['is not measured', { ...kill, verify: () => [] }, needs],
-    ['names a node that is none', { ...kill, heal: () => [{ port: 'process', do: 'start', nodes: ['n9'] }] }, needs],
+    ['names an unknown node', { ...kill, heal: () => [{ port: 'process', do: 'start', nodes: ['n9'] }] }, needs],
     ['does nothing', { ...kill, apply: () => [] }, inForce],
     ['measures what holds anyway', { ...kill, verify: () => [{ port: 'links', grudge: {} }] }, inForce],
     ['is not healed', { ...kill, heal: () => [] }, nothingLeft],
-    ['applied again undoes itself', toggled(kill), twice],
-    ['heals whatever fault there is', { ...partition, heal: () => restoreAll() }, other],
+    ['undoes itself when it is applied again', toggled(kill), twice],
+    ['also heals other faults', { ...partition, heal: () => restoreAll() }, other],
   ])('that %s', async (_, family, law) => {
     expect(await brokenLaws(family, () => ({}))).toContain(law)
   })
 
-  it('that plans by something else than its stream', () => {
+  it('whose plan depends on something other than its random stream', () => {
     let faults = 0
     const plan: FaultFamily['plan'] = (_, target) => ({ type: 'kill', target, parameters: { number: faults++ } })
     expect(() => planLaw({ ...kill, plan }, 'one')).toThrow()

@@ -1,4 +1,4 @@
-/** Every fault family on the simulator's own ports. */
+/** Checks the laws of fault families for every family that the simulator's ports support. */
 
 import { faultFamilyLaws } from '../../harness/conformance/fault-family-laws.ts'
 import { simulatedRig } from '../../harness/conformance/simulated-rig.ts'

@@ -1,6 +1,6 @@
 /**
- * What every generator must keep to, checked while it is played: the conductor and all combinators rely on it.
- * A new generator joins the table in generator.test.ts.
+ * The laws that every generator must obey, which the conductor and all combinators rely on. Add each new generator to
+ * the table in generator.test.ts.
  */
 import { expect } from 'vitest'
 import type { Context, Generator, GeneratorEvent, Step, Worker } from '../../harness/contracts/generator.ts'
@@ -8,18 +8,18 @@ import { type Playback, type Simulation, simulate } from '../support/simulate-ge
 
 type Asked = { readonly generator: Generator; readonly context: Context; readonly step: Step }
 
-/** So many of its answers are asked for again; all would make long playbacks quadratic. */
+/** Only this many of a generator's answers are requested a second time, to keep long simulations fast. */
 const ASKED_AGAIN_MAX = 300
 
 /**
- * Plays the generator and throws at the first law it breaks:
- * 1. an operation is for a free worker of the context;
- * 2. pending always has a next, and something to wait for: a later wake-up, or an operation under way;
- * 3. asking again without a new event or later time gets the same answer;
- * 4. the same value and context give the same answer, even after all that came later (nothing was changed in place);
- * 5. after done always done, whatever it hears and how late it is.
+ * Simulates the generator, and throws at the first law that it breaks:
+ * 1. An operation goes to a free worker.
+ * 2. A pending generator has something to wait for: a later wake-up or a running operation.
+ * 3. Asking again, without a new event or a later time, gives the same answer.
+ * 4. A generator is immutable: it gives the same answer for the same context, even after its successors have been used.
+ * 5. A generator that is done stays done, whatever events follow and however late it is.
  */
-export function playByTheLaws(generator: Generator, simulation: Simulation): Playback {
+export function simulateLawfully(generator: Generator, simulation: Simulation): Playback {
   const asked: Asked[] = []
   const playback = simulate(generator, {
     ...simulation,
@@ -37,7 +37,7 @@ export function playByTheLaws(generator: Generator, simulation: Simulation): Pla
   return playback
 }
 
-/** An answer without the generator that follows, which is compared by what it answers. */
+/** Returns a step without its successor generator, so that steps can be compared. */
 function answer(step: Step): unknown {
   if (step.type === 'op') return { type: 'op', op: step.op }
   return step.type === 'done' ? step : { type: 'pending', wakeAtNs: step.wakeAtNs }
@@ -49,11 +49,11 @@ function holdsStill(next: Generator, context: Context, step: Step): void {
 
 function staysDone(generator: Generator, context: Context): void {
   const events = context.workers.flatMap((worker) => [event(worker, 'invoke'), event(worker, 'ok')])
-  let told = generator
+  let updated = generator
   for (const [i, one] of events.entries()) {
-    told = told.update(one)
+    updated = updated.update(one)
     const later = { ...context, free: context.workers, timeNs: context.timeNs + i * 1_000_000 }
-    expect(told.next(later), 'after done always done').toEqual({ type: 'done' })
+    expect(updated.next(later), 'after done always done').toEqual({ type: 'done' })
   }
 }
 

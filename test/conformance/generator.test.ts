@@ -35,7 +35,7 @@ import { WORKLOADS } from '../../harness/workloads/index.ts'
 import { nemesisGenerator } from '../../nemesis/nemesis-generator.ts'
 import { counting, listening, nothing, workersAndNemesis } from '../support/generators.ts'
 import { simulate } from '../support/simulate-generator.ts'
-import { playByTheLaws } from './generator-laws.ts'
+import { simulateLawfully } from './generator-laws.ts'
 
 const random = Random.stream(11, 'laws')
 const FAULT = { type: 'kill', target: 'one', parameters: {} } as const
@@ -57,7 +57,7 @@ const keys = (generatorFor: Keys['generatorFor']): Keys => ({
 
 const odd = ({ value }: { readonly value: unknown }): boolean => Number(value) % 2 === 1
 
-/** Ends when its fifth operation does. */
+/** Wraps a generator so that it ends when the operation with the value 5 completes. */
 const untilFifth = (inner: Generator): Generator =>
   onUpdate((self, { type, value }) => (type !== 'invoke' && value === 5 ? nothing : self), inner)
 
@@ -121,7 +121,7 @@ const NAMED: readonly (readonly [string, Generator])[] = [
   }),
 ]
 
-/** For the generators that read their answers. */
+/** Result values for the workloads whose generators read the results of their operations. */
 const ANSWERS: { readonly [f: string]: Json } = {
   leads: { token: 1 },
   change: { revision: 2, previous: [] },
@@ -130,7 +130,7 @@ const ANSWERS: { readonly [f: string]: Json } = {
 
 const OUTCOMES = ['ok', 'fail', 'info'] as const
 
-/** Generators of any shape, leaves first; all of them end, for the sources are limited. */
+/** Arbitrary trees of generator combinators. Every tree ends, because its leaves are limited. */
 const anyGenerator = fc.letrec<{ tree: Generator }>((tie) => {
   const tree = tie('tree')
   const number = fc.integer({ min: 0, max: 60 })
@@ -179,9 +179,9 @@ const anyGenerator = fc.letrec<{ tree: Generator }>((tie) => {
   }
 }).tree
 
-describe('every generator keeps the laws', () => {
+describe('the laws of generators hold for', () => {
   it.each(NAMED)('%s', (_, generator) => {
-    const { operations } = playByTheLaws(generator, {
+    const { operations } = simulateLawfully(generator, {
       workers: workersAndNemesis(3),
       latencyNs: (_op, n) => (n * 7) % 40,
       outcome: (op, n) => ({ type: OUTCOMES[n % 3] ?? 'ok', value: ANSWERS[op.f] ?? op.value }),
@@ -189,15 +189,16 @@ describe('every generator keeps the laws', () => {
     expect(operations.length).toBeLessThan(2000)
   })
 
-  it('in any combination, with any latency', () => {
+  it('random combinations of generators, with random latencies', () => {
     fc.assert(
       fc.property(
         anyGenerator,
         fc.array(fc.integer({ min: 0, max: 90 }), { minLength: 1, maxLength: 9 }),
         fc.integer({ min: 0, max: 5 }),
         (generator, latencies, latenessNs) => {
-          // Under clients(), since a copy of eachWorker for the nemesis would have a source that nobody works for.
-          playByTheLaws(clients(generator), {
+          // clients() keeps the nemesis out. Otherwise eachWorker would give it a copy of a generator that only clients
+          // can run.
+          simulateLawfully(clients(generator), {
             workers: workersAndNemesis(2),
             latencyNs: (_op, n) => latencies[n % latencies.length] ?? 0,
             latenessNs,
@@ -209,7 +210,7 @@ describe('every generator keeps the laws', () => {
   })
 })
 
-/** Answers every question alike, and learns nothing. */
+/** Returns a generator that always gives the same kind of answer, and ignores all events. */
 function always(answer: (self: Generator) => Step): Generator {
   return {
     next() {
@@ -221,7 +222,7 @@ function always(answer: (self: Generator) => Step): Generator {
   }
 }
 
-describe('the laws catch', () => {
+describe('the laws of generators catch', () => {
   let calls = 0
   const request = { worker: 0, f: 'a', value: null } as const
   const undead: Generator = { next: () => ({ type: 'done' }), update: () => counting('a') }
@@ -229,16 +230,20 @@ describe('the laws catch', () => {
     ['an operation for a busy worker', 'for a free worker', always((next) => ({ type: 'op', op: request, next }))],
     ['waiting for nothing', 'pending forever', always((next) => ({ type: 'pending', next }))],
     ['a wake-up in the past', 'has passed', always((next) => ({ type: 'pending', wakeAtNs: 0, next }))],
-    ['an impatient answer', 'until something', always((next) => ({ type: 'pending', wakeAtNs: ++calls, next }))],
-    ['an end that is none', 'always done', undead],
+    [
+      'a pending answer that changes without an event',
+      'until something',
+      always((next) => ({ type: 'pending', wakeAtNs: ++calls, next })),
+    ],
+    ['a generator that resumes after it was done', 'always done', undead],
   ])('%s', (_, message, generator) => {
-    expect(() => playByTheLaws(generator, { workers: [0], latencyNs: () => 5 })).toThrow(message)
+    expect(() => simulateLawfully(generator, { workers: [0], latencyNs: () => 5 })).toThrow(message)
   })
 
-  it('a value that is changed in place', () => {
+  it('a generator that mutates its own state', () => {
     let n = 0
     const counter = always((next) => ({ type: 'op', op: { ...request, value: n++ }, next }))
-    expect(() => playByTheLaws(limit(1, counter), { workers: [0] })).toThrow('same answer')
+    expect(() => simulateLawfully(limit(1, counter), { workers: [0] })).toThrow('same answer')
     expect(() => simulate(limit(1, counter), { workers: [0] })).not.toThrow()
   })
 })

@@ -1,6 +1,6 @@
 /**
- * Faults planted in the harness itself. Each is a mistake somebody could make in a recorder, driver, client, port or
- * generator; each must be noticed, and never by a green run.
+ * Plants bugs in the harness itself: in the recorder, a client, a port or the run's phases. Each bug must be detected,
+ * so no such run may end as valid.
  */
 import { describe, expect, it } from 'vitest'
 import type { ClientRequest, Completion } from '../../harness/contracts/client.ts'
@@ -9,7 +9,7 @@ import type { Op } from '../../harness/core/history/op.ts'
 import { isClientOp } from '../../harness/core/history/op.ts'
 import { play, type Sabotage } from '../support/simulate.ts'
 
-/** A client that does `change` to each completion. */
+/** Sabotages the client by applying `change` to each completion. */
 function client(change: (completion: Completion, request: ClientRequest, node: string) => Completion): Sabotage {
   return {
     cluster: (cluster) => ({
@@ -20,7 +20,7 @@ function client(change: (completion: Completion, request: ClientRequest, node: s
   }
 }
 
-/** Ports that forget to do some steps. */
+/** Sabotages the ports, so that they silently skip some steps. */
 function forgetful(forgets: (step: Parameters<SimCluster['ports']['perform']>[0]) => boolean): Sabotage {
   return {
     cluster: (cluster) => ({
@@ -36,7 +36,7 @@ function forgetful(forgets: (step: Parameters<SimCluster['ports']['perform']>[0]
   }
 }
 
-/** Does `change` to the first op that it is meant for. */
+/** Returns a filter that applies `change` to the first op that matches `meant`, and passes all others through. */
 function once(meant: (op: Op) => boolean, change: (op: Op) => readonly Op[]): (op: Op) => readonly Op[] {
   let done = false
   return (op) => {
@@ -58,7 +58,7 @@ const renumbered = (drop: (op: Op) => boolean): ((op: Op) => readonly Op[]) => {
 
 const refused = (why: RegExp) => ({ code: 'HISTORY_MALFORMED', message: expect.stringMatching(why) })
 
-describe('the healthy harness', () => {
+describe('the harness without a planted bug', () => {
   it('finds a correct system valid', () => {
     const { record } = play()
     expect(record.reasons).toEqual([])
@@ -66,7 +66,7 @@ describe('the healthy harness', () => {
   })
 })
 
-describe('a mistake of the recorder', () => {
+describe('with a bug in the history recorder,', () => {
   const thrown = (sabotage: Sabotage, overrides = {}) => {
     try {
       play(overrides, sabotage)
@@ -76,11 +76,11 @@ describe('a mistake of the recorder', () => {
     return undefined
   }
 
-  it('an op lost on the way to the history leaves a gap in the numbers', () => {
+  it('a lost op is detected as a gap in the indexes', () => {
     expect(thrown({ recorder: once(completed('ok'), () => []) })).toMatchObject(refused(/its index is/))
   })
 
-  it('a completion dropped with the numbers closed up leaves a process with two open invocations', () => {
+  it('a dropped completion is detected even after renumbering, because its process has two open invocations', () => {
     let dropped = false
     const recorder = renumbered((op) => {
       const drop = !dropped && completed('ok')(op)
@@ -90,36 +90,36 @@ describe('a mistake of the recorder', () => {
     expect(thrown({ recorder })).toMatchObject(refused(/open invocation already/))
   })
 
-  it('a time shifted back is refused', () => {
+  it('a timestamp that goes backwards is rejected', () => {
     const recorder = once(completed('ok'), (op) => [{ ...op, time: op.time - 1_000_000_000 }])
     expect(thrown({ recorder })).toMatchObject(refused(/time goes back/))
   })
 
-  it('a process used again after info is refused', () => {
+  it('a process that is reused after an info outcome is rejected', () => {
     const process = (op: Op) => (isClientOp(op) ? { ...op, process: op.process % 10 } : op)
     expect(thrown({ recorder: (op) => [process(op)] })).toMatchObject(refused(/acts again after its info/))
   })
 
-  it('a completion recorded twice is refused', () => {
+  it('a completion that is recorded twice is rejected', () => {
     const recorder = once(completed('ok'), (op) => [op, { ...op, index: op.index + 1 }])
     expect(thrown({ recorder })).toMatchObject(refused(/completion without an invocation/))
   })
 
-  it('a completion of another function is refused', () => {
+  it('a completion whose function differs from its invocation’s is rejected', () => {
     const recorder = once(completed('ok'), (op) => [{ ...op, f: op.f === 'read' ? 'write' : 'read' } as Op])
     expect(thrown({ recorder })).toMatchObject(refused(/completes/))
   })
 
-  it('invocations stamped late, at their completion, make a correct history inexplicable', () => {
-    // Dense enough that operations on one register overlap.
+  it('invocations that are timestamped at their completion keep a correct system from being found valid', () => {
+    // The rate is high enough that operations on one register overlap.
     const { record } = play({ rate: 2_000, timeMs: 5_000, concurrency: 30 }, { recorder: lateInvocations() })
     expect(record.verdict).not.toBe('valid')
   })
 })
 
-describe('a mistake of the client', () => {
-  it('info counted as fail: a write that was said not to have happened is seen', () => {
-    // A deadline so short that many operations take effect after it.
+describe('with a bug in the client,', () => {
+  it('reporting info as fail makes the run invalid, because a supposedly failed write is read', () => {
+    // The deadline is so short that many operations take effect after it.
     const { record } = play(
       { deadlineMs: 4 },
       client((completion) => (completion.type === 'info' ? { ...completion, type: 'fail' } : completion)),
@@ -127,14 +127,14 @@ describe('a mistake of the client', () => {
     expect(record.verdict).toBe('invalid')
   })
 
-  it('fail counted as ok: a write that was acknowledged is lost', () => {
+  it('reporting a failed write as ok makes the run invalid, because the write is lost', () => {
     const acknowledged = client((completion, { f, value }) =>
       completion.type === 'ok' || f !== 'write' ? completion : { type: 'ok', value: [1_000_000, value] },
     )
     expect(play({}, acknowledged).record.verdict).toBe('invalid')
   })
 
-  it('a read answered from a cache is stale', () => {
+  it('answering reads from a cache is reported as a stale read', () => {
     const cache = new Map<string, Completion>()
     const caching = client((completion, { f, key = '' }, node) => {
       if (f !== 'read' || completion.type !== 'ok') return completion
@@ -147,7 +147,7 @@ describe('a mistake of the client', () => {
     expect(record.results.flatMap(({ anomalies }) => anomalies.map(({ name }) => name))).toContain('stale-read')
   })
 
-  it('a hidden retry applies a write twice', () => {
+  it('a hidden retry that applies a write twice makes the run invalid', () => {
     const retrying: Sabotage = {
       cluster: (cluster) => ({
         ...cluster,
@@ -160,25 +160,26 @@ describe('a mistake of the client', () => {
     expect(play({}, retrying).record.verdict).toBe('invalid')
   })
 
-  it('a value of the wrong shape is the client’s breach, not the system’s anomaly', () => {
+  it('a result of the wrong shape is reported as a client error, and not as an anomaly of the system', () => {
     const broken = client((completion, { f }) =>
       f === 'read' && completion.type === 'ok' ? { ...completion, value: 'x' } : completion,
     )
     expect(() => play({}, broken)).toThrow(expect.objectContaining({ code: 'CLIENT_BREACH', exitCode: 4 }))
   })
 
-  it('a function that never succeeds makes the run unknown', () => {
+  it('a function that never succeeds keeps the run from being valid', () => {
     const refusing = client((completion, { f, value }) =>
       f === 'cas' ? { type: 'fail', value, error: { code: 'refused', message: '' } } : completion,
     )
     const { record } = play({ nemeses: [] }, refusing)
-    // What the cas did all the same is seen by reads, so this is worse than unknown; without effects it is unknown.
+    // The refused compare-and-sets still take effect and reads see that, so the verdict may be invalid instead of
+    // unknown.
     expect(record.verdict).not.toBe('valid')
   })
 })
 
-describe('a mistake of the nemesis', () => {
-  it('a kill that did not happen is impugned, and the run unknown', () => {
+describe('with a bug in fault injection,', () => {
+  it('a kill that did not happen is not confirmed, and the verdict is unknown', () => {
     const { record } = play(
       {},
       forgetful((step) => step.port === 'process' && step.do === 'kill'),
@@ -187,7 +188,7 @@ describe('a mistake of the nemesis', () => {
     expect(record.reasons.join()).toMatch(/kill/)
   })
 
-  it('a cut that did not happen is impugned, and the run unknown', () => {
+  it('a partition that did not happen is not confirmed, and the verdict is unknown', () => {
     const { record } = play(
       {},
       forgetful((step) => step.port === 'links' && step.do === 'drop'),
@@ -196,7 +197,7 @@ describe('a mistake of the nemesis', () => {
     expect(record.reasons.join()).toMatch(/partition/)
   })
 
-  it('a heal of the network that was forgotten is seen: the cluster does not recover', () => {
+  it('a partition that is never healed makes the verdict unknown', () => {
     const { record } = play(
       {},
       forgetful((step) => step.port === 'links' && step.do === 'restore'),
@@ -204,7 +205,7 @@ describe('a mistake of the nemesis', () => {
     expect(record.verdict).toBe('unknown')
   })
 
-  it('a start that was forgotten is seen: the cluster does not recover', () => {
+  it('a killed node that is never restarted makes the verdict unknown, because the cluster does not recover', () => {
     const { record } = play(
       {},
       forgetful((step) => step.port === 'process' && step.do === 'start'),
@@ -214,14 +215,17 @@ describe('a mistake of the nemesis', () => {
   })
 })
 
-describe('a mistake of the program', () => {
-  it('without final reads the run is unknown', () => {
+describe('with a bug in the phases of the run,', () => {
+  it('omitting the final reads makes the verdict unknown', () => {
     const sabotage: Sabotage = { program: (program) => ({ ...program, phases: program.phases.slice(0, 2) }) }
     expect(play({}, sabotage).record.verdict).toBe('unknown')
   })
 })
 
-/** Holds back each invocation until its completion: intervals narrowed to nothing, the order of the numbers kept legal. */
+/**
+ * Returns a recorder that holds back each invocation until its completion. The operations then have zero duration, but
+ * the history stays well-formed.
+ */
 function lateInvocations(): (op: Op) => readonly Op[] {
   const held = new Map<number, Op>()
   let index = 0

@@ -1,4 +1,4 @@
-/** Systems broken on purpose: each law is seen to fail at a mistake of its own kind, so that none is empty words. */
+/** Breaks systems on purpose, to show that each law of systems can fail. */
 import { describe, expect, it } from 'vitest'
 import { runLaw, SYSTEM_LAWS } from '../../harness/conformance/system-laws.ts'
 import type { SystemLaw, SystemRig } from '../../harness/conformance/system-session.ts'
@@ -14,7 +14,9 @@ import { asyncSimCluster } from '../support/async-sim-cluster.ts'
 type Break = (cluster: SimCluster) => Partial<SimCluster>
 type Change = (completion: Completion, request: ClientRequest, node: string) => Completion
 
-/** A client that does `change` to each completion; a cluster for each law, so `make` is asked for a new one. */
+/**
+ * Breaks the client by changing each completion. Each law has its own cluster, so `make` creates a new change for each.
+ */
 const client =
   (make: () => Change): Break =>
   (cluster) => {
@@ -33,7 +35,7 @@ const okOf = (f: string, change: (value: Json, request: ClientRequest) => Json) 
         : completion,
   )
 
-/** Answers from what this node's clients saw first. */
+/** A broken client that answers every read with the first result that it saw for that node and key. */
 const cached = client(() => {
   const cache = new Map<string, Completion>()
   return (completion, { f, key = '' }, node) => {
@@ -66,7 +68,7 @@ const late: Break = (cluster) => ({
     ),
 })
 
-/** A compare-and-set that is refused, and writes all the same. */
+/** A broken system that writes the new value even when it refuses a compare-and-set. */
 const writesRefused: Break = (cluster) => ({
   invoke: (node, request, deadlineMs, done) =>
     cluster.invoke(node, request, deadlineMs, (completion) => {
@@ -78,13 +80,13 @@ const writesRefused: Break = (cluster) => ({
     }),
 })
 
-/** Names forever the leader it knew first. */
+/** A broken system that always reports its first leader. */
 const stubborn: Break = (cluster) => {
   const first = cluster.leader?.() ?? ''
   return { leader: () => first }
 }
 
-/** Finds nothing on its disk, whatever it wrote there. */
+/** A broken system that finds its disk empty at every start. */
 const volatile: SimSystem = {
   ...raftKv,
   step: (state, event, context) =>
@@ -98,7 +100,10 @@ function rigOf({ breaks = () => ({}), settings = {}, system = raftKv }: Broken):
 
 type Broken = { readonly breaks?: Break; readonly settings?: Settings; readonly system?: SimSystem }
 
-/** What is wrong, how, and the laws that must notice, by their beginnings. */
+/**
+ * Each row has the description of a bug, the way to plant it, and the beginnings of the names of the laws that must
+ * catch it.
+ */
 const BROKEN: readonly (readonly [string, Broken, readonly string[]])[] = [
   [
     'a register that was never written reads as a value',
@@ -106,12 +111,12 @@ const BROKEN: readonly (readonly [string, Broken, readonly string[]])[] = [
     ['a register that was never written'],
   ],
   [
-    'a write tells a revision that is not its own',
+    'a write that returns a wrong revision',
     { breaks: okOf('write', (_, { value }) => [7, value]) },
-    ['a write is seen', 'revisions grow', 'the operations of one client', 'what was acknowledged before'],
+    ['a write is seen', 'revisions grow', 'the operations of one client', 'writes acknowledged before'],
   ],
   ['a read is answered from a cache', { breaks: cached }, ['revisions grow', 'the operations of one client']],
-  ['a hidden retry', { breaks: writtenTwice }, ['revisions grow', 'a node cut off', 'what was acknowledged before']],
+  ['a hidden retry', { breaks: writtenTwice }, ['revisions grow', 'a node cut off', 'writes acknowledged before']],
   ['a refused compare-and-set writes', { breaks: writesRefused }, ['an applied compare-and-set', 'of several']],
   [
     'every compare-and-set claims to be applied',
@@ -135,11 +140,12 @@ const BROKEN: readonly (readonly [string, Broken, readonly string[]])[] = [
     ['the client of a killed node'],
   ],
   ['a read of the wrong shape', { breaks: okOf('read', () => 'x') }, ['a write is seen']],
-  ['a leader that reads alone', { settings: { bug: 'leader-local-read' } }, ['a node cut off']],
-  // Where one node at a time is killed, the others still know: only some elections show it.
-  ['a disk that keeps nothing', { system: volatile }, ['what was acknowledged survives']],
-  ['a leader that is named forever', { breaks: stubborn }, ['its leader']],
-  ['a leader that is no node', { breaks: () => ({ leader: () => 'n9' }) }, ['its leader']],
+  ['a leader that serves reads without a quorum', { settings: { bug: 'leader-local-read' } }, ['a node cut off']],
+  // If only one node at a time is killed, the others still have the data, so only killing all nodes reliably reveals an
+  // empty disk.
+  ['a disk that keeps nothing', { system: volatile }, ['an acknowledged write survives']],
+  ['a reported leader that never changes', { breaks: stubborn }, ['its leader']],
+  ['a reported leader that is not a node', { breaks: () => ({ leader: () => 'n9' }) }, ['its leader']],
 ]
 
 async function isBroken(law: SystemLaw, broken: Broken): Promise<boolean> {
@@ -155,12 +161,12 @@ const lawNamed = (beginning: string): SystemLaw => {
   return law
 }
 
-describe('the laws of systems notice', () => {
+describe('the laws of systems catch', () => {
   it.each(BROKEN)('%s', async (_, broken, noticing) => {
     for (const name of noticing) expect(await isBroken(lawNamed(name), broken), name).toBe(true)
   })
 
-  it('something, each of them', () => {
+  it('at least one planted bug each', () => {
     const noticing = BROKEN.flatMap(([, , names]) => names.map(lawNamed))
     expect(SYSTEM_LAWS.filter((law) => !noticing.includes(law)).map(({ name }) => name)).toEqual([])
   })

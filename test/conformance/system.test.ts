@@ -9,7 +9,10 @@ import { asyncSimCluster } from '../support/async-sim-cluster.ts'
 
 const RUNTIMES_WITH_LAWS = ['sim', 'containers']
 
-/** For directed scenarios alone, or for one system; tested with the client of the system that has them. */
+/**
+ * The laws do not cover these functions, which serve only directed scenarios or one system. That system's client tests
+ * cover them.
+ */
 const WITHOUT_LAWS = [
   ...['slow-write', 'start-compaction'],
   ...['read-local', 'write-after-range', 'compact', 'watch', 'change', 'watch-stream', 'delete', 'defragment'],
@@ -18,12 +21,16 @@ const WITHOUT_LAWS = [
 ]
 
 describe('the laws of systems', () => {
-  it.each(SYSTEMS)('cover $name: its runtime and every function of its client', ({ runtime, functions }) => {
-    expect(RUNTIMES_WITH_LAWS).toContain(runtime) // this file, and test/containers/conformance/system.test.ts
-    if (!hasRegisters({ functions })) return
-    const lawful = functions.filter((f) => !WITHOUT_LAWS.includes(f))
-    expect([...lawful].sort()).toEqual([...FUNCTIONS_WITH_LAWS].sort())
-  })
+  it.each(SYSTEMS)(
+    'cover the runtime of $name and, if it has registers, every function that is not exempt',
+    ({ runtime, functions }) => {
+      // This file covers the simulator, and test/containers/conformance/system.test.ts covers containers.
+      expect(RUNTIMES_WITH_LAWS).toContain(runtime)
+      if (!hasRegisters({ functions })) return
+      const lawful = functions.filter((f) => !WITHOUT_LAWS.includes(f))
+      expect([...lawful].sort()).toEqual([...FUNCTIONS_WITH_LAWS].sort())
+    },
+  )
 })
 
 function simRig(system: SimSystem, nodes: number, seed: number): SystemRig {

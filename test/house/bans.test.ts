@@ -2,9 +2,10 @@ import { execFileSync } from 'node:child_process'
 import { describe, expect, it } from 'vitest'
 import { ROOT, sourceFiles } from '../support/source-files.ts'
 
-/** What is banned, and the only places that may use it, each for the reason given. */
+/** Each ban has a pattern of forbidden code, and lists in `but` the only paths that may contain it. */
 const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly but: readonly string[] }[] = [
-  // The clock of a run is read at its edges: the wiring of a run, the engine's side of a cluster, deadlines of clients.
+  // Real clocks are read only at the edges of a run: where it is set up, where real clusters are managed, and for
+  // client deadlines.
   {
     what: 'wall and monotonic clocks',
     pattern: /\b(Date\.now|new Date\(\)|performance\.now|hrtime)\b/,
@@ -20,7 +21,7 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
       'harness/client-check/',
       'harness/command-client/',
       'systems/',
-      'checkers/porcupine-ts/src/interruption.ts', // of a check with a deadline
+      'checkers/porcupine-ts/src/interruption.ts', // This file reads the clock for checks that have a deadline.
     ],
   },
   {
@@ -58,7 +59,7 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
       'harness/plugins/',
     ],
   },
-  // What is printed may be text of the system under test, which output.ts makes harmless.
+  // Output may contain text from the system under test, so all of it must pass through output.ts, which sanitises it.
   {
     what: 'printing',
     pattern: /\bconsole\.\w+\(|\bprocess\.std(out|err)\.write\(/,
@@ -98,24 +99,24 @@ function offenders(ban: (typeof BANS)[number]): readonly string[] {
     )
 }
 
-describe('bans', () => {
+describe('the bans on source code', () => {
   it('recognise the simulated systems, which may read no clock and set no timer', () => {
     expect(SIMULATED_SYSTEMS).toEqual(
       expect.arrayContaining(['systems/elections/', 'systems/raft-kv/', 'systems/txn-kv/']),
     )
   })
 
-  it.each(BANS)('$what stay where they belong', (ban) => {
+  it.each(BANS)('allow $what only in the listed places', (ban) => {
     expect(offenders(ban)).toEqual([])
   })
 
-  it.each(BANS)('$what: no place is on the list for nothing', ({ pattern, but }) => {
+  it.each(BANS)('list no exception for $what that is no longer needed', ({ pattern, but }) => {
     const files = sourceFiles(['harness', 'systems', 'checkers'])
     const idle = but.filter((place) => !files.some(({ path, text }) => path.startsWith(place) && pattern.test(text)))
     expect(idle).toEqual([])
   })
 
-  it('no tracked file names a registry’s host, a private range of addresses, or a folder of some machine', () => {
+  it('keep registry hosts, private IP addresses and machine-specific folders out of all tracked files', () => {
     const files = execFileSync('git', ['ls-files'], { cwd: ROOT, encoding: 'utf8' }).trim().split('\n')
     const pattern = String.raw`(ghcr|quay|gcr|docker)\.io|registry\.npmjs|proxy\.golang|maven\.org|deb\.debian|192\.168\.[0-9]|\b10\.[0-9]+\.[0-9]+\.[0-9]+\b|/work/(main|shared)`
     const scanned = files.filter((file) => !file.startsWith('test/house/') && file !== 'package-lock.json')

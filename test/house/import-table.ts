@@ -1,6 +1,6 @@
 /**
- * Who may import whom. The row with the longest `of` that a file's path starts with holds for it. `may` lists paths or
- * path prefixes in the project, packages, and node: modules. An entry that no file uses is stale and fails the test.
+ * Defines which files may import which. A file is governed by the row with the longest `of` that its path starts with.
+ * `may` lists path prefixes in the project, packages, and node: modules. An entry that no file uses fails the test.
  * Change this table only in a commit about the table.
  */
 import manifest from '../../package.json' with { type: 'json' }
@@ -8,7 +8,7 @@ import manifest from '../../package.json' with { type: 'json' }
 export type ImportRow = { readonly of: string; readonly may: readonly string[] }
 
 const CORE = 'harness/core/'
-/** Types, and the rules of their use: all that a plugin may import, besides the core. */
+/** The contracts and the core are all that a plugin may import. */
 const CONTRACTS = 'harness/contracts/'
 const CLIENT_LIBRARIES = Object.keys(manifest.optionalDependencies)
 
@@ -113,7 +113,7 @@ export const IMPORT_TABLE: readonly ImportRow[] = [
     of: 'systems/raft-kv/',
     may: [CORE, CONTRACTS, 'systems/fault-groups.ts'],
   },
-  // A deliberate defect brings the script that exposes it.
+  // Each deliberate defect includes the script that exposes it, so it needs the contracts of scripts.
   {
     of: 'systems/raft-kv/bugs/',
     may: [CORE, 'systems/', CONTRACTS],
@@ -142,7 +142,7 @@ export const IMPORT_TABLE: readonly ImportRow[] = [
   { of: 'reports/write', may: [CORE, 'reports/', 'node:'] },
   { of: 'reports/read-', may: [CORE, 'reports/', 'node:'] },
   { of: 'reports/html/keys/key-data.ts', may: [CORE, 'reports/', 'node:zlib'] },
-  // A page allows its one script by its hash.
+  // The report's content security policy allows its one script by hash, which needs node:crypto.
   { of: 'reports/html/document.ts', may: ['reports/html/markup.ts', 'node:crypto'] },
   {
     of: 'harness/run/',
@@ -150,7 +150,7 @@ export const IMPORT_TABLE: readonly ImportRow[] = [
   },
   { of: 'harness/run/store', may: [CORE, 'node:'] },
   { of: 'harness/run/bundle.ts', may: ['harness/run/', 'node:', 'tar-stream'] },
-  // Evidence lies in files, as histories do; here is all that knows which.
+  // This is the only module that knows which files hold a run's evidence, so it may use the file system.
   {
     of: 'harness/run/evidence.ts',
     may: [CORE, CONTRACTS, 'harness/run/', 'node:'],

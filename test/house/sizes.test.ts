@@ -35,7 +35,7 @@ function withoutExample(text: string): readonly string[] {
   )
 }
 
-describe('sizes', () => {
+describe('size limits', () => {
   const files = sourceFiles(['harness', 'systems', 'nemesis', 'checkers', 'reports', 'test'])
 
   it(`no file has more than ${FILE_LINES_MAX} lines`, () => {

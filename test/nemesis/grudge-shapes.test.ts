@@ -16,11 +16,11 @@ const listed = (grudge: Grudge) =>
     .sort()
 const reversed = (pairs: readonly string[]) => pairs.map((pair) => pair.split('>').reverse().join('>')).sort()
 
-/** Whom each node hears, itself included. */
-const heardBy = (order: readonly string[], grudge: Grudge) =>
+/** Returns, for each node, the nodes that it receives packets from, including itself. */
+const sourcesOf = (order: readonly string[], grudge: Grudge) =>
   order.map((at) => order.filter((from) => !(grudge[at] ?? []).includes(from)))
 
-/** Groups that are connected both ways, largest last. */
+/** Returns the groups of nodes that are connected by two-way links, with the largest last. */
 function groups(order: readonly string[], grudge: Grudge): readonly (readonly string[])[] {
   const left = new Set(order)
   const found: string[][] = []
@@ -39,8 +39,8 @@ function groups(order: readonly string[], grudge: Grudge): readonly (readonly st
   return found.sort((a, b) => a.length - b.length)
 }
 
-describe('halves', () => {
-  it('are two whole groups that differ by one node at most, the first of the order in the smaller', () => {
+describe('the partition into halves', () => {
+  it('forms two connected groups whose sizes differ by at most one, with the first node in the smaller', () => {
     fc.assert(
       fc.property(orderOf(2), (order) => {
         const grudge = halves(order)
@@ -55,8 +55,8 @@ describe('halves', () => {
   })
 })
 
-describe('a bridge', () => {
-  it('is the first node, cut from nobody; without it two halves are left', () => {
+describe('the bridge partition', () => {
+  it('keeps the first node connected to all others, and splits the others into two halves', () => {
     fc.assert(
       fc.property(orderOf(3), ([first = '', ...others]) => {
         const grudge = bridge([first, ...others])
@@ -71,8 +71,8 @@ describe('a bridge', () => {
   })
 })
 
-describe('a minority third', () => {
-  it('is as many as are fewer than a third, the first of the order, whole and cut from all others both ways', () => {
+describe('the minority-third partition', () => {
+  it('cuts off, in both directions, the largest group of first nodes that is smaller than a third', () => {
     fc.assert(
       fc.property(orderOf(4), (order) => {
         const [third = [], others = []] = groups(order, minorityThird(order))
@@ -84,28 +84,28 @@ describe('a minority third', () => {
     )
   })
 
-  it('is nobody of three', () => {
+  it('cuts nothing in a cluster of three', () => {
     expect(minorityThird(['n1', 'n2', 'n3'])).toEqual({})
   })
 })
 
-describe('a majorities ring', () => {
-  it('lets every node hear a majority, itself included, and no two the same one', () => {
+describe('the majorities-ring partition', () => {
+  it('lets every node receive from a majority that includes itself, and gives no two nodes the same majority', () => {
     fc.assert(
       fc.property(orderOf(3, 11), (order) => {
-        const heard = heardBy(order, majoritiesRing(order))
-        for (const [i, nodes] of heard.entries()) {
+        const sources = sourcesOf(order, majoritiesRing(order))
+        for (const [i, nodes] of sources.entries()) {
           expect(nodes).toContain(order[i])
           expect(2 * nodes.length).toBeGreaterThan(order.length)
           expect(nodes.length).toBeLessThan(order.length)
         }
-        expect(new Set(heard.map((nodes) => [...nodes].sort().join())).size).toBe(order.length)
+        expect(new Set(sources.map((nodes) => [...nodes].sort().join())).size).toBe(order.length)
       }),
     )
   })
 
-  it('of five is the ring in which each hears its neighbours, of three and four as far as a majority needs', () => {
-    expect(heardBy(names(5), majoritiesRing(names(5))).map((nodes) => nodes.join(' '))).toEqual([
+  it('connects each of five nodes to its two neighbours, and leaves three or four nodes just a majority each', () => {
+    expect(sourcesOf(names(5), majoritiesRing(names(5))).map((nodes) => nodes.join(' '))).toEqual([
       'n1 n2 n5',
       'n1 n2 n3',
       'n2 n3 n4',
@@ -116,19 +116,19 @@ describe('a majorities ring', () => {
     expect(listed(majoritiesRing(names(4)))).toEqual(['n1>n3', 'n2>n4', 'n3>n1', 'n4>n2'])
   })
 
-  it('above five cuts both ways only, from no node much more than from another', () => {
+  it('has only two-way cuts with more than five nodes, and gives all nodes about the same number of links', () => {
     fc.assert(
       fc.property(orderOf(6, 11), (order) => {
         const grudge = majoritiesRing(order)
         expect(reversed(listed(grudge))).toEqual(listed(grudge))
-        const counts = heardBy(order, grudge).map((nodes) => nodes.length)
+        const counts = sourcesOf(order, grudge).map((nodes) => nodes.length)
         expect(Math.max(...counts) - Math.min(...counts)).toBeLessThanOrEqual(2)
         expect(majoritiesRing(order)).toEqual(grudge)
       }),
     )
   })
 
-  it('is another one for another order', () => {
+  it('depends on the order of the nodes', () => {
     const random = Random.stream(1, 'rings')
     const rings = Array.from({ length: 30 }, () => listed(majoritiesRing(random.shuffle(names(5)))).join())
     expect(new Set(rings).size).toBeGreaterThan(6)

@@ -4,7 +4,7 @@ import { cutPairs, DIRECTIONS, isolate, separate, union } from '../../nemesis/gr
 
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5']
 
-/** A cluster of 1 to 7 nodes and some of them. */
+/** Generates a cluster of 1 to 7 nodes, together with a subset of them to hit. */
 const hitAndNodes = fc
   .integer({ min: 1, max: 7 })
   .map((count) => Array.from({ length: count }, (_, i) => `n${i + 1}`))
@@ -19,18 +19,18 @@ describe('isolate', () => {
     ['both', { n1: ['n3'], n2: ['n3'], n3: ['n1', 'n2'] }],
     ['inbound', { n1: ['n3'], n2: ['n3'] }],
     ['outbound', { n3: ['n1', 'n2'] }],
-  ] as const)('cuts a group off: %s', (direction, grudge) => {
+  ] as const)('cuts a group of nodes off from the others in the direction %s', (direction, grudge) => {
     expect(isolate(['n1', 'n2'], ['n1', 'n2', 'n3'], direction)).toEqual(grudge)
   })
 
-  it('cuts nothing where nobody or everybody is hit', () => {
+  it('cuts nothing if no node or every node is hit', () => {
     for (const direction of DIRECTIONS) {
       expect(isolate([], NODES, direction)).toEqual({})
       expect(isolate(NODES, NODES, direction)).toEqual({})
     }
   })
 
-  it('one way cuts exactly the pairs across, in that direction', () => {
+  it('with one direction cuts exactly the links between the group and the others in that direction', () => {
     fc.assert(
       fc.property(hitAndNodes, ([hit, nodes]) => {
         const outside = nodes.filter((node) => !hit.includes(node))
@@ -40,7 +40,7 @@ describe('isolate', () => {
     )
   })
 
-  it('both ways is symmetric, and the union of the two ways', () => {
+  it('with both directions is symmetric, and equals the union of the inbound and outbound cuts', () => {
     fc.assert(
       fc.property(hitAndNodes, ([hit, nodes]) => {
         const both = listed(isolate(hit, nodes, 'both')).sort()
@@ -51,7 +51,7 @@ describe('isolate', () => {
     )
   })
 
-  it('never sets a node against itself, and never lists an empty entry', () => {
+  it('never makes a node drop its own packets, and lists no empty entries or duplicates', () => {
     fc.assert(
       fc.property(hitAndNodes, fc.constantFrom(...DIRECTIONS), ([hit, nodes], direction) => {
         for (const [at, froms] of Object.entries(isolate(hit, nodes, direction))) {
@@ -65,7 +65,7 @@ describe('isolate', () => {
 })
 
 describe('separate', () => {
-  it('leaves every component whole and cuts it from all others both ways', () => {
+  it('keeps each component connected, and cuts it off from all others in both directions', () => {
     const grudge = separate([['n1', 'n2'], ['n3'], ['n4', 'n5']])
     expect(grudge).toEqual({
       n1: ['n3', 'n4', 'n5'],
@@ -76,11 +76,11 @@ describe('separate', () => {
     })
   })
 
-  it('of single nodes leaves no pair open', () => {
+  it('cuts every link if each component is a single node', () => {
     expect(cutPairs(separate(NODES.map((node) => [node])))).toHaveLength(NODES.length * (NODES.length - 1))
   })
 
-  it('of two components is the two-way isolation of either', () => {
+  it('with two components equals isolating one of them in both directions', () => {
     fc.assert(
       fc.property(hitAndNodes, ([hit, nodes]) => {
         const outside = nodes.filter((node) => !hit.includes(node))
@@ -91,7 +91,7 @@ describe('separate', () => {
 })
 
 describe('union', () => {
-  it('adds up cuts and keeps each once', () => {
+  it('combines the cuts of several grudges without duplicates', () => {
     expect(union({ n1: ['n2'] }, { n1: ['n3', 'n2'], n2: ['n3'] }, {})).toEqual({ n1: ['n2', 'n3'], n2: ['n3'] })
     expect(union()).toEqual({})
   })

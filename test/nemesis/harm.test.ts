@@ -13,7 +13,10 @@ const nodesOf = (count: number) => Array.from({ length: count }, (_, i) => `n${i
 const cut = (grudge: Grudge) => ({ down: [], cut: grudge })
 const dead = (...down: readonly string[]) => ({ down, cut: {} })
 
-/** The twin: of all subsets the largest whose nodes are up and drop nothing of one another. */
+/**
+ * A brute-force reference that tries all subsets, and returns the size of the largest whose nodes are up and fully
+ * connected.
+ */
 function largestOfAll(nodes: readonly string[], down: readonly string[], grudge: Grudge): number {
   let largest = 0
   for (let bits = 0; bits < 2 ** nodes.length; bits++) {
@@ -24,8 +27,8 @@ function largestOfAll(nodes: readonly string[], down: readonly string[], grudge:
   return largest
 }
 
-describe('how many nodes work together', () => {
-  it('is told for every shape of a partition, and less where a node dies, too', () => {
+describe('the size of the largest connected group of live nodes', () => {
+  it('is correct for each shape of partition, with and without a dead node', () => {
     const five = nodesOf(5)
     expect(mostTogether(five, [])).toBe(5)
     expect(mostTogether(five, [cut(halves(five))])).toBe(3)
@@ -38,7 +41,7 @@ describe('how many nodes work together', () => {
     expect(mostTogether(five, [dead(...five)])).toBe(0)
   })
 
-  it('agrees with a search of all subsets, whatever is dead and cut', () => {
+  it('agrees with a brute-force search for random dead nodes and cuts', () => {
     const clusters = fc.integer({ min: 1, max: 8 }).chain((count) => {
       const some = fc.subarray(nodesOf(count))
       return fc.tuple(fc.constant(nodesOf(count)), some, fc.dictionary(fc.constantFrom(...nodesOf(count)), some))
@@ -53,7 +56,7 @@ describe('how many nodes work together', () => {
     )
   })
 
-  it('is a majority for all that a family is said to do within limits, whatever is hit and drawn', () => {
+  it('is a majority for every target that reachOf declares safe, whichever nodes and parameters are drawn', () => {
     const families = FAULT_FAMILIES.filter((family) => takesOut(family))
     fc.assert(
       fc.property(fc.nat(), fc.integer({ min: 3, max: 9 }), fc.constantFrom(...families), (seed, count, family) => {

@@ -15,7 +15,7 @@ describe('parseNemesis', () => {
     ['partition:leader', { family: 'partition', target: 'leader' }],
     [' kill : all ', { family: 'kill', target: 'all' }],
     [' partition ', { family: 'partition' }],
-  ])("reads '%s'", (text, request) => {
+  ])('parses "%s"', (text, request) => {
     expect(parseNemesis(text)).toEqual(request)
   })
 

@@ -6,12 +6,14 @@ import { resolveTarget } from '../../nemesis/targets.ts'
 
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5']
 const LEADER = 'n3'
-/** Where these nodes are dead, and the next fault kills, too. */
+/**
+ * Describes a situation in which these nodes are already dead, and the next fault also kills the nodes that it hits.
+ */
 const dead = (out: readonly string[]) => ({
   inForce: out.length === 0 ? [] : [{ down: out, cut: {} }],
   harmOf: (hit: readonly string[]) => [{ down: hit, cut: {} }],
 })
-/** What is hit in many draws while these nodes are out. */
+/** Returns the nodes that the target resolves to in each of 100 draws, while the nodes in `out` are dead. */
 const hits = (
   target: Target,
   out: readonly string[],
@@ -25,20 +27,20 @@ const nodesOf = (all: readonly (readonly string[] | undefined)[]) =>
   [...new Set(all.flatMap((hit) => hit ?? ['nobody']))].sort()
 
 describe('resolveWithinMinority', () => {
-  it('is as without limits while nobody is out', () => {
+  it('behaves like resolveTarget while no node is down', () => {
     for (const target of ['one', 'minority', 'majority', 'leader', 'follower', 'all'] as const)
       expect(resolveWithinMinority(target, NODES, LEADER, Random.stream(1, 'same'), dead([]))).toEqual(
         resolveTarget(target, NODES, LEADER, Random.stream(1, 'same')),
       )
   })
 
-  it('takes any node while there is room, and then those that are out already', () => {
+  it('picks any node while a majority would remain, and otherwise only nodes that are already down', () => {
     expect(nodesOf(hits('one', ['n1']))).toEqual(NODES)
     expect(nodesOf(hits('one', ['n1', 'n2']))).toEqual(['n1', 'n2'])
     expect(nodesOf(hits('one', ['n1'], ['n1', 'n2', 'n3']))).toEqual(['n1'])
   })
 
-  it('makes up a minority with those that are out', () => {
+  it('picks a minority that is still a minority together with the nodes that are already down', () => {
     for (const hit of hits('minority', ['n1'])) {
       expect(hit?.length).toBeGreaterThan(0)
       expect(new Set([...(hit ?? []), 'n1']).size).toBeLessThanOrEqual(2)
@@ -47,7 +49,7 @@ describe('resolveWithinMinority', () => {
     expect(nodesOf(hits('minority', ['n1', 'n2']))).toEqual(['n1', 'n2'])
   })
 
-  it('hits a role if there is room or it is out already, else nobody', () => {
+  it('hits the leader or a follower only if a majority remains or that node is already down', () => {
     expect(nodesOf(hits('leader', ['n1']))).toEqual([LEADER])
     expect(nodesOf(hits('leader', ['n1', 'n2']))).toEqual(['nobody'])
     expect(nodesOf(hits('leader', ['n1', LEADER]))).toEqual([LEADER])
@@ -56,7 +58,7 @@ describe('resolveWithinMinority', () => {
     expect(resolveWithinMinority('leader', NODES, undefined, Random.stream(1, 'none'), dead(['n1']))).toBeUndefined()
   })
 
-  it('lets a total outage be', () => {
+  it('does not limit a fault that targets all nodes', () => {
     expect(hits('all', ['n1', 'n2'])[0]).toEqual(NODES)
   })
 })
@@ -67,21 +69,21 @@ describe('resolveAmongUsable', () => {
     return nodesOf(Array.from({ length: 100 }, () => resolveAmongUsable(target, NODES, leader, random, out)))
   }
 
-  it('leaves alone what others have taken out', () => {
+  it('avoids the nodes that other faults have taken down', () => {
     expect(hit('one', ['n1', 'n2'])).toEqual(['n3', 'n4', 'n5'])
     expect(hit('all', ['n1'])).toEqual(['n2', 'n3', 'n4', 'n5'])
     expect(hit('follower', ['n1', 'n2'])).toEqual(['n4', 'n5'])
     expect(hit('one', [])).toEqual(NODES)
   })
 
-  it('always hits somebody, however few are left', () => {
+  it('still hits a node when few are left, unless the target is impossible in the whole cluster', () => {
     expect(hit('minority', ['n1', 'n2', LEADER])).toEqual(['n4', 'n5'])
     expect(hit('follower', ['n1', 'n2', 'n4', 'n5'])).toEqual(['n1', 'n2', 'n4', 'n5'])
     const random = Random.stream(1, 'of two')
     expect(resolveAmongUsable('minority', ['n1', 'n2'], 'n1', random, [])).toBeUndefined()
   })
 
-  it('hits the leader wherever it is, and anyone where all are out', () => {
+  it('hits the leader even if it is down, and any node if all are down', () => {
     expect(hit('leader', [LEADER])).toEqual([LEADER])
     expect(hit('one', NODES)).toEqual(NODES)
   })

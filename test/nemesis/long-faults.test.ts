@@ -7,7 +7,7 @@ import { planFaults } from '../../nemesis/plan-faults.ts'
 const plan = (time: string) =>
   planFaults(scenarioFromOptions({ time }, 1), [{ family: kill }, { family: pause }], true, 20_000)
 
-it('long faults take turns, one at a time', () => {
+it('families with long faults take turns, with one fault at a time', () => {
   const schedule = plan('90s')
   const firstNs = schedule[0]?.atNs ?? 0
   expect(schedule.map(({ fault, atNs, durationNs }) => [fault.type, atNs - firstNs, durationNs])).toEqual([
@@ -17,7 +17,7 @@ it('long faults take turns, one at a time', () => {
   ])
 })
 
-it('a run that is too short for one fault of each family is refused', () => {
+it('a run that is too short for one long fault of each family is refused', () => {
   expect(() => plan('40s')).toThrow(expect.objectContaining({ hint: expect.stringContaining('--time 56s') }))
   expect(plan('56s')).toHaveLength(2)
 })

@@ -11,12 +11,12 @@ const planned = (id: number, atNs: number, durationNs: number): PlannedFault => 
   fault: { type: 'kill', target: 'one', parameters: {} },
 })
 
-const play = (faults: readonly PlannedFault[], latencyNs: number) =>
+const operationsOf = (faults: readonly PlannedFault[], latencyNs: number) =>
   schedule(simulate(nemesisGenerator(faults), { workers: workersAndNemesis(2), latencyNs: () => latencyNs }))
 
 describe('nemesisGenerator', () => {
-  it('applies and heals each fault when its time has come', () => {
-    expect(play([planned(0, 100, 50), planned(1, 120, 100)], 5)).toEqual([
+  it('applies and heals each fault at its scheduled time', () => {
+    expect(operationsOf([planned(0, 100, 50), planned(1, 120, 100)], 5)).toEqual([
       '100 nemesis apply 0',
       '120 nemesis apply 1',
       '150 nemesis heal 0',
@@ -24,8 +24,8 @@ describe('nemesisGenerator', () => {
     ])
   })
 
-  it('takes the lower id first at equal times, so what ends goes before what begins', () => {
-    expect(play([planned(0, 10, 90), planned(1, 20, 80), planned(2, 100, 10)], 1).slice(2)).toEqual([
+  it('orders simultaneous operations by fault id, so earlier faults are healed before a new one is applied', () => {
+    expect(operationsOf([planned(0, 10, 90), planned(1, 20, 80), planned(2, 100, 10)], 1).slice(2)).toEqual([
       '100 nemesis heal 0',
       '101 nemesis heal 1',
       '102 nemesis apply 2',
@@ -33,12 +33,12 @@ describe('nemesisGenerator', () => {
     ])
   })
 
-  it('applies before it heals even a fault of no duration', () => {
-    expect(play([planned(0, 10, 0)], 1)).toEqual(['10 nemesis apply 0', '11 nemesis heal 0'])
+  it('applies a fault of zero duration before it heals it', () => {
+    expect(operationsOf([planned(0, 10, 0)], 1)).toEqual(['10 nemesis apply 0', '11 nemesis heal 0'])
   })
 
-  it('does what is late at once and in the planned order', () => {
-    expect(play([planned(0, 10, 10), planned(1, 30, 10)], 40)).toEqual([
+  it('runs overdue operations at once, in the planned order', () => {
+    expect(operationsOf([planned(0, 10, 10), planned(1, 30, 10)], 40)).toEqual([
       '10 nemesis apply 0',
       '50 nemesis heal 0',
       '90 nemesis apply 1',
@@ -46,8 +46,8 @@ describe('nemesisGenerator', () => {
     ])
   })
 
-  it('is done after the last heal, and at once without faults', () => {
-    expect(play([], 1)).toEqual([])
+  it('is done after the last heal, or immediately if there are no faults', () => {
+    expect(operationsOf([], 1)).toEqual([])
     expect(simulate(nemesisGenerator([planned(0, 10, 20)]), { workers: ['nemesis'] }).endNs).toBe(30)
   })
 })

@@ -11,8 +11,8 @@ const applied = (hit: readonly string[], nodes: readonly string[], direction: st
   nodes,
 })
 
-describe('partition', () => {
-  it('is one-way in a third of the cases, inbound and outbound alike', () => {
+describe('the fault family partition', () => {
+  it('plans a third of its faults as one-way, half of them inbound and half outbound', () => {
     const random = Random.stream(1, 'partition')
     const drawn = Array.from({ length: 3000 }, () => partition.plan(random, 'one').parameters['direction'])
     const share = (direction: string) => drawn.filter((one) => one === direction).length / drawn.length
@@ -21,12 +21,12 @@ describe('partition', () => {
     expect(share('outbound')).toBeCloseTo(1 / 6, 1)
   })
 
-  it('of all nodes is always both ways, since no pair is left to cut one way', () => {
+  it('always cuts both directions if it targets all nodes', () => {
     const random = Random.stream(1, 'partition')
     for (let i = 0; i < 50; i++) expect(partition.plan(random, 'all').parameters).toEqual({ direction: 'both' })
   })
 
-  it('draws as many numbers for each target', () => {
+  it('consumes the same number of random draws for every target', () => {
     const after = TARGETS.map((target) => {
       const random = Random.stream(1, 'partition')
       partition.plan(random, target)
@@ -35,7 +35,7 @@ describe('partition', () => {
     expect(new Set(after).size).toBe(1)
   })
 
-  it('drops under its own number, measures the same grudge, and restores that number', () => {
+  it('drops packets under its fault id, verifies the same grudge, and heals by that id', () => {
     const fault = applied(['n1'], ['n1', 'n2', 'n3'], 'inbound')
     const grudge = { n1: ['n2', 'n3'] }
     expect(partition.apply(fault)).toEqual([{ port: 'links', do: 'drop', fault: 7, grudge }])
@@ -46,11 +46,11 @@ describe('partition', () => {
   it.each([
     ['all of three', ['n1', 'n2', 'n3'], 'both', { n1: ['n2', 'n3'], n2: ['n1', 'n3'], n3: ['n1', 'n2'] }],
     ['a majority that is all', ['n1', 'n2'], 'inbound', { n1: ['n2'], n2: ['n1'] }],
-  ])('leaves every node alone where nobody is outside: %s', (_, nodes, direction, grudge) => {
+  ])('isolates every node from all others if all are hit: %s', (_, nodes, direction, grudge) => {
     expect(partition.verify(applied(nodes, nodes, direction))).toEqual([{ port: 'links', grudge }])
   })
 
-  it('refuses parameters that are not its own', () => {
+  it('rejects an invalid direction parameter', () => {
     expect(() => partition.apply(applied(['n1'], ['n1', 'n2'], 'sideways'))).toThrow(
       expect.objectContaining({ code: 'FAULT_PARAMETERS' }),
     )

@@ -8,7 +8,10 @@ import { play } from '../support/simulate.ts'
 
 const NODES = ['n1', 'n2', 'n3']
 
-/** What applying the fault asks of a driver, as short texts; the driver answers what `answer` says. */
+/**
+ * Applies the fault, and returns each request that it makes of the driver as a short text. `answer` supplies the
+ * driver's replies.
+ */
 function asked(
   family: FaultFamily,
   fault: Fault,
@@ -36,7 +39,7 @@ const rolling: Fault = { type: 'rolling-restart', target: 'all', parameters: { o
 const dead: Measurement = { holds: false, detail: 'dead' }
 
 describe('a restart storm', () => {
-  it('kills and starts the nodes round by round, measures each, and leaves them dead', () => {
+  it('kills and restarts the nodes in rounds, verifies each step, and leaves them dead', () => {
     const round = ['kill n2', 'n2 dead?', 'wait 50', 'start n2', 'n2 running?', 'wait 20']
     expect(asked(restartStorm, storm, ['n2'])).toEqual([
       'planned',
@@ -49,7 +52,7 @@ describe('a restart storm', () => {
     ])
   })
 
-  it('is impugned if one of its starts did not come about, though it ends as it should', () => {
+  it('is not confirmed if one of its restarts fails, even though the nodes end up dead as planned', () => {
     const answer = (ask: Ask): Answer => {
       const failed = ask.ask === 'measure' && 'state' in ask.check && ask.check.state === 'running'
       return { measurement: failed ? dead : { holds: true, detail: null } }
@@ -57,7 +60,7 @@ describe('a restart storm', () => {
     expect(asked(restartStorm, storm, ['n2'], answer).at(-1)).toBe('impugned')
   })
 
-  it('refuses parameters that are not its own', () => {
+  it('rejects parameters that are out of range', () => {
     const fault = { ...storm, parameters: { rounds: 0, downMs: 0, upMs: 0 } }
     expect(() => restartStorm.apply({ id: 0, fault, hit: ['n1'], nodes: NODES })).toThrow(
       expect.objectContaining({ code: 'FAULT_PARAMETERS' }),
@@ -66,7 +69,7 @@ describe('a restart storm', () => {
 })
 
 describe('a rolling restart', () => {
-  it('takes one node after another down, waits for all to answer, and leaves the last one dead', () => {
+  it('restarts one node after another, waits each time until all answer, and leaves the last node dead', () => {
     const asks = asked(rollingRestart, rolling, NODES)
     const killed = asks.filter((ask) => ask.startsWith('kill ')).map((ask) => ask.slice(5))
     expect([...killed].sort()).toEqual(NODES)
@@ -91,15 +94,15 @@ describe('a rolling restart', () => {
     ])
   })
 
-  it('continues when some do not answer in time', () => {
+  it('continues if the nodes do not answer in time', () => {
     const answer = (ask: Ask): Answer =>
       ask.ask === 'ready' ? { failure: 'no leader' } : { measurement: { holds: true, detail: null } }
     expect(asked(rollingRestart, rolling, NODES, answer).at(-1)).toBe('verified')
   })
 })
 
-describe('restarts in a simulated run', () => {
-  it('take the time that they say, are in force, and leave a valid history', () => {
+describe('restart storms and rolling restarts in a simulated run', () => {
+  it('take a plausible time to apply, are verified and healed, and leave a valid history', () => {
     const nemeses = [{ family: 'restart-storm' }, { family: 'rolling-restart' }]
     const { record } = play({ nemeses, timeMs: 30_000, nodes: 3 })
     expect(record.verdict).toBe('valid')

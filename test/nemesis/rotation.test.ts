@@ -28,7 +28,7 @@ function family(type: string, needs: readonly PortName[], targets: readonly Targ
   }
 }
 
-/** As many as there may be of each kind in practice: 20, a third of them on one port. */
+/** A realistic mix of 20 fault families, about a third of which share one port. */
 const FAMILIES: readonly FaultFamily[] = [
   ...['kill', 'pause', 'storm', 'rolling'].map((type) => family(type, ['process'])),
   ...['partition', 'halves', 'client-cut'].map((type) => family(type, ['links'])),
@@ -60,7 +60,7 @@ const intensities = fc.constantFrom(...INTENSITIES)
 const named = (type: string): FaultFamily => FAMILIES.find((each) => each.type === type) as FaultFamily
 const turns = (schedule: Schedule, type: string): number => schedule.filter(({ fault }) => fault.type === type).length
 
-/** Faults grouped by the windows they lie in: those that are connected by being in force at one time. */
+/** Groups the faults into windows, which are chains of faults that overlap in time. */
 function windows(schedule: Schedule): Schedule[] {
   const found: Schedule[] = []
   let endNs = Number.NEGATIVE_INFINITY
@@ -72,15 +72,15 @@ function windows(schedule: Schedule): Schedule[] {
   return found
 }
 
-/** Faults that are in force at the moment one begins. */
-function companies(schedule: Schedule): Schedule[] {
+/** Returns, for the start of each fault, all faults that are in force at that moment. */
+function overlapping(schedule: Schedule): Schedule[] {
   return schedule.map(({ atNs }) =>
     schedule.filter((other) => other.atNs <= atNs && atNs < other.atNs + other.durationNs),
   )
 }
 
 describe('planRotation', () => {
-  it('has every one of 20 families in force at least twice in 180 s, whatever the seed and a normal or harsh pace', () => {
+  it('schedules each of 20 families at least twice in 180 s, for any seed at normal or harsh intensity', () => {
     fc.assert(
       fc.property(seeds, fc.constantFrom<Intensity>('normal', 'harsh'), (seed, intensity) => {
         const schedule = plan(seed, { intensity })
@@ -91,14 +91,14 @@ describe('planRotation', () => {
     )
   })
 
-  it('hands over to a follower: whoever leads would refuse to hand over to itself, and that were no fault', () => {
+  it('always aims a leadership transfer at a follower, because a leader refuses to hand over to itself', () => {
     const targets = Array.from({ length: 100 }, (_, seed) => plan(seed, { families: [transfer] })).flatMap((schedule) =>
       schedule.map(({ fault }) => fault.target),
     )
     expect(new Set(targets)).toEqual(new Set(['follower']))
   })
 
-  it('has every family at least once in a run of any length and intensity', () => {
+  it('schedules every family at least once in a run of any length and intensity', () => {
     fc.assert(
       fc.property(seeds, intensities, fc.double({ min: 1, max: 600, noNaN: true }), (seed, intensity, seconds) => {
         const schedule = plan(seed, { intensity, seconds })
@@ -113,7 +113,7 @@ describe('planRotation', () => {
     )
   })
 
-  it('gives each fault at least 0.75 s in 180 s, so that it can be measured', () => {
+  it('makes each fault of a 180 s run last at least 0.75 s, so that it can be measured', () => {
     fc.assert(
       fc.property(seeds, intensities, (seed, intensity) => {
         for (const { durationNs } of plan(seed, { intensity }))
@@ -127,7 +127,7 @@ describe('planRotation', () => {
     ['normal', 3],
     ['harsh', 4],
   ] as const)(
-    '%s: has at most %i faults at once, that many now and then, and a quiet time after them',
+    'at the intensity %s has up to %i faults at once, with a quiet period between windows',
     (intensity, most) => {
       const all = [1, 2, 3].flatMap((seed) => windows(plan(seed, { intensity, seconds: 300 })))
       expect(Math.max(...all.map(({ length }) => length))).toBe(most)
@@ -139,22 +139,22 @@ describe('planRotation', () => {
     },
   )
 
-  it('never has two families of one port at a time', () => {
+  it('never overlaps two families that use the same port', () => {
     fc.assert(
       fc.property(seeds, intensities, fc.boolean(), (seed, intensity, isLimited) => {
-        for (const company of companies(plan(seed, { intensity, isLimited }))) {
-          const ports = company.flatMap(({ fault }) => named(fault.type).needs)
+        for (const faults of overlapping(plan(seed, { intensity, isLimited }))) {
+          const ports = faults.flatMap(({ fault }) => named(fault.type).needs)
           expect(new Set(ports).size).toBe(ports.length)
         }
       }),
     )
   })
 
-  it('takes out one node with each of several faults, or a majority with one alone', () => {
+  it('aims each fault at a single node if several faults take nodes out at once', () => {
     fc.assert(
       fc.property(seeds, intensities, (seed, intensity) => {
-        for (const company of companies(plan(seed, { intensity }))) {
-          const out = company.filter(({ fault }) => takesOut(named(fault.type)))
+        for (const faults of overlapping(plan(seed, { intensity }))) {
+          const out = faults.filter(({ fault }) => takesOut(named(fault.type)))
           if (out.length < 2) continue
           for (const { fault } of out) expect(['one', 'leader', 'follower']).toContain(fault.target)
         }
@@ -162,7 +162,7 @@ describe('planRotation', () => {
     )
   })
 
-  it('has a majority out now and then, never when calm unless a family can do nothing else, and freely without limits', () => {
+  it('takes out a majority never when calm, sometimes at normal intensity, and more often without limits', () => {
     const share = (asked: Asked) => {
       const faults = [1, 2, 3, 4].flatMap((seed) =>
         plan(seed, { ...asked, families: [named('kill'), named('partition')] }),
@@ -175,7 +175,7 @@ describe('planRotation', () => {
     expect(share({ intensity: 'normal', isLimited: false })).toBeGreaterThan(0.25)
   })
 
-  it('hits nodes by number on the first turn of a family, since nobody may be known to lead', () => {
+  it('avoids the targets leader and follower on a family’s first turn, since the leader may be unknown', () => {
     fc.assert(
       fc.property(seeds, intensities, fc.boolean(), (seed, intensity, isLimited) => {
         const schedule = plan(seed, { intensity, isLimited })
@@ -185,22 +185,22 @@ describe('planRotation', () => {
     )
   })
 
-  it('hits followers, too', () => {
+  it('also targets followers', () => {
     const targets = plan(1, { families: [named('kill')] }).map(({ fault }) => fault.target)
     expect(targets).toContain('follower')
   })
 
-  it('is bearable when calm', () => {
+  it('plans only tolerable faults (planLasting) at calm intensity', () => {
     for (const { fault } of plan(1, { intensity: 'calm' })) expect(fault.parameters).toEqual({ lasting: true })
     for (const { fault } of plan(1)) expect(fault.parameters).toHaveProperty('drawn')
   })
 
-  it('is the same for a seed, and another for another', () => {
+  it('gives the same schedule for the same seed, and a different one for a different seed', () => {
     expect(plan(7)).toEqual(plan(7))
     expect(plan(7)).not.toEqual(plan(8))
   })
 
-  it('is empty without families, and refuses one that can hit nothing here', () => {
+  it('plans nothing without families, and refuses a family that needs more nodes than the cluster has', () => {
     expect(plan(1, { families: [] })).toEqual([])
     const lonely = { ...named('ring'), minNodes: 7 }
     expect(() => plan(1, { families: [lonely] })).toThrow(expect.objectContaining({ code: 'IMPOSSIBLE_FAULT' }))

@@ -27,7 +27,7 @@ const ofFamily = (type: string, schedule: ReturnType<typeof plan>) =>
 const seedAndSeconds = [fc.nat({ max: 2 ** 32 - 1 }), fc.double({ min: 0.01, max: 300, noNaN: true })] as const
 
 describe('planSchedule', () => {
-  it('is in order of time with ids in the same order, and every fault ends in time', () => {
+  it('sorts the faults by time, numbers them in that order, and ends each before the run does', () => {
     fc.assert(
       fc.property(...seedAndSeconds, (seed, seconds) => {
         let lastNs = 0
@@ -77,7 +77,7 @@ describe('planSchedule', () => {
     )
   })
 
-  it('has at least 12 faults in a minute of kill and partition, at least 6 of one of them', () => {
+  it('plans at least 12 faults, at least 6 of them kills, for a minute of kill and partition', () => {
     fc.assert(
       fc.property(seedAndSeconds[0], (seed) => {
         const schedule = plan(seed, 60)
@@ -87,7 +87,7 @@ describe('planSchedule', () => {
     )
   })
 
-  it('keeps to the pace: quiet at first, between and during faults as long as it says', () => {
+  it('keeps the durations of faults and quiet periods within the bounds of the default pace', () => {
     const within = (ns: number, { minNs, maxNs }: { minNs: number; maxNs: number }) => ns >= minNs && ns <= maxNs
     for (const seed of [1, 2, 3, 4, 5, 6, 7, 8]) {
       const faults = ofFamily('kill', plan(seed, 120))
@@ -100,7 +100,7 @@ describe('planSchedule', () => {
     }
   })
 
-  it('gives every target of a family its turn before one comes back', () => {
+  it('uses every target of a family once before it repeats any', () => {
     fc.assert(
       fc.property(seedAndSeconds[0], (seed) => {
         const schedule = plan(seed, 60, EVERY)
@@ -129,7 +129,7 @@ describe('planSchedule', () => {
     expect(planned.length).toBeLessThan(10)
   })
 
-  it('leaves out targets that the cluster does not have', () => {
+  it('leaves out targets that are impossible in the cluster', () => {
     const targets = (cluster: typeof CLUSTER) =>
       new Set(plan(1, 120, [{ family: kill }], cluster).map(({ fault }) => fault.target))
     expect(targets({ nodes: 3, hasLeader: false })).toEqual(new Set(['one', 'minority', 'majority', 'all']))
@@ -144,19 +144,19 @@ describe('planSchedule', () => {
     expect(() => plan(1, 60, [request], cluster)).toThrow(expect.objectContaining({ code: 'IMPOSSIBLE_FAULT' }))
   })
 
-  it('is the same for the same stream, and draws nothing from it', () => {
+  it('gives the same schedule for the same random stream, without advancing that stream', () => {
     const random = Random.stream(9, 'schedule')
     const once = planSchedule({ random, requests: BOTH, cluster: CLUSTER, timeNs: 60 * SECOND_NS })
     expect(planSchedule({ random, requests: BOTH, cluster: CLUSTER, timeNs: 60 * SECOND_NS })).toEqual(once)
     expect(plan(10, 60)).not.toEqual(plan(9, 60))
   })
 
-  it('plans a family alike whatever else is requested', () => {
+  it('plans the same faults for a family whichever other families are requested', () => {
     const withoutId = (schedule: ReturnType<typeof plan>) => schedule.map(({ id: _, ...fault }) => fault)
     expect(withoutId(ofFamily('kill', plan(4, 60)))).toEqual(withoutId(plan(4, 60, [{ family: kill }])))
   })
 
-  it('plans a fault alike however many numbers the one before drew', () => {
+  it('plans the same fault however many random numbers the previous fault drew', () => {
     const drawing = (count: number): FaultFamily => ({
       ...kill,
       plan(random, target) {

@@ -7,7 +7,7 @@ import { bridge, halves, majoritiesRing, minorityThird, oneWay } from '../../nem
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5']
 const random = Random.stream(1, 'shapes')
 
-/** The grudges of many planned faults. */
+/** Plans 40 faults of the family, and returns their grudges. */
 function grudges(family: FaultFamily, target: Target, hit: readonly string[], nodes = NODES): readonly Grudge[] {
   return Array.from({ length: 40 }, () => {
     const applied = { id: 7, fault: family.plan(random, target), hit, nodes }
@@ -22,8 +22,8 @@ function grudges(family: FaultFamily, target: Target, hit: readonly string[], no
 
 const different = (all: readonly Grudge[]) => new Set(all.map((grudge) => JSON.stringify(grudge))).size
 
-describe('partitions of a shape', () => {
-  it('halves of all bisect the nodes in their order; of the leader, it is in the smaller half with anybody', () => {
+describe('among the shaped partitions,', () => {
+  it('halves:all splits the nodes in their order, and halves:leader puts the leader into the smaller half with a random node', () => {
     const bisected = { n1: ['n3', 'n4', 'n5'], n2: ['n3', 'n4', 'n5'], n3: ['n1', 'n2'] }
     for (const grudge of grudges(halves, 'all', NODES)) expect(grudge).toMatchObject(bisected)
     const around = grudges(halves, 'leader', ['n4'])
@@ -31,7 +31,7 @@ describe('partitions of a shape', () => {
     expect(different(around)).toBe(4)
   })
 
-  it('a bridge is the node hit', () => {
+  it('bridge makes the hit node the one that connects both halves', () => {
     const all = grudges(bridge, 'leader', ['n2'])
     for (const grudge of all) {
       expect(grudge['n2']).toBeUndefined()
@@ -40,19 +40,19 @@ describe('partitions of a shape', () => {
     expect(different(all)).toBeGreaterThan(2)
   })
 
-  it('a minority third holds the node hit', () => {
+  it('minority-third includes the hit node in the group that it cuts off', () => {
     for (const grudge of grudges(minorityThird, 'one', ['n3']))
       expect(grudge).toMatchObject({ n3: ['n1', 'n2', 'n4', 'n5'] })
     const seven = [...NODES, 'n6', 'n7']
     expect(different(grudges(minorityThird, 'leader', ['n3'], seven))).toBe(6)
   })
 
-  it('a ring goes through all, in any order', () => {
+  it('majorities-ring involves every node', () => {
     const all = grudges(majoritiesRing, 'all', NODES)
     for (const grudge of all) expect(Object.keys(grudge).sort()).toEqual(NODES)
   })
 
-  it('one way is inbound as often as outbound', () => {
+  it('one-way cuts inbound about as often as outbound', () => {
     const all = grudges(oneWay, 'one', ['n1'])
     const inbound = all.filter((grudge) => grudge['n1'] !== undefined)
     expect(inbound.length).toBeGreaterThan(8)
@@ -61,7 +61,7 @@ describe('partitions of a shape', () => {
     expect(different(all)).toBe(2)
   })
 
-  it('refuse parameters that are not their own', () => {
+  it('halves rejects an order parameter that is out of range', () => {
     const fault = { type: 'halves', target: 'one', parameters: { order: -1 } } as const
     expect(() => halves.apply({ id: 1, fault, hit: ['n1'], nodes: NODES })).toThrow(
       expect.objectContaining({ code: 'FAULT_PARAMETERS' }),

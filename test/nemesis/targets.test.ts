@@ -5,7 +5,10 @@ import { isPossibleTarget, resolveTarget, targetsOf } from '../../nemesis/target
 
 const nodes = (count: number) => Array.from({ length: count }, (_, i) => `n${i + 1}`)
 
-/** How many nodes a target hits over many draws, in ascending order; undefined where it is never possible. */
+/**
+ * Returns the distinct numbers of nodes that a target hits over many draws, in ascending order, or undefined if it is
+ * never possible.
+ */
 function sizes(target: Target, count: number): number[] | undefined {
   const random = Random.stream(1, `${target} ${count}`)
   const drawn = Array.from({ length: 200 }, () => resolveTarget(target, nodes(count), 'n1', random)?.length)
@@ -21,18 +24,18 @@ describe('resolveTarget', () => {
     ['leader', [[1], [1], [1], [1], [1]]],
     ['follower', [undefined, [1], [1], [1], [1]]],
     ['all', [[1], [2], [3], [4], [5]]],
-  ] as const)('%s hits so many of 1 to 5 nodes', (target, expected) => {
+  ] as const)('resolves the target %s to the expected number of nodes in clusters of 1 to 5', (target, expected) => {
     expect([1, 2, 3, 4, 5].map((count) => sizes(target, count))).toEqual(expected)
   })
 
-  it('never leaves less than a majority outside a minority, and never a majority outside a majority', () => {
+  it('always leaves a majority unharmed for the target minority, and never for the target majority', () => {
     for (let count = 3; count <= 9; count++) {
       for (const size of sizes('minority', count) ?? []) expect(count - size).toBeGreaterThan(count / 2)
       for (const size of sizes('majority', count) ?? []) expect(count - size).toBeLessThan(count / 2)
     }
   })
 
-  it('names nodes of the cluster, each once and in order, and gets round to all of them', () => {
+  it('returns distinct nodes in cluster order, and eventually picks every eligible node', () => {
     const random = Random.stream(1, 'order')
     for (const target of TARGETS) {
       const seen = new Set<string>()
@@ -45,21 +48,21 @@ describe('resolveTarget', () => {
     }
   })
 
-  it('hits the leader of the moment, and nobody while there is none', () => {
+  it('resolves leader to the current leader, and to nothing while there is none', () => {
     const random = Random.stream(1, 'leader')
     expect(resolveTarget('leader', nodes(3), 'n2', random)).toEqual(['n2'])
     expect(resolveTarget('leader', nodes(3), undefined, random)).toBeUndefined()
     expect(resolveTarget('one', nodes(3), undefined, random)).toHaveLength(1)
   })
 
-  it('hits any follower of the moment, never the leader, and nobody while it is not known who leads', () => {
+  it('resolves follower to any node but the leader, and to nothing while the leader is unknown', () => {
     const random = Random.stream(1, 'follower')
     const hit = Array.from({ length: 50 }, () => resolveTarget('follower', nodes(3), 'n2', random)?.[0])
     expect(new Set(hit)).toEqual(new Set(['n1', 'n3']))
     expect(resolveTarget('follower', nodes(3), undefined, random)).toBeUndefined()
   })
 
-  it('blames the system for a leader that is no node', () => {
+  it('throws LEADER_NOT_A_NODE if the system reports a leader that is not in the cluster', () => {
     expect(() => resolveTarget('leader', nodes(3), 'n9', Random.stream(1, 'leader'))).toThrow(
       expect.objectContaining({ code: 'LEADER_NOT_A_NODE' }),
     )
@@ -67,7 +70,7 @@ describe('resolveTarget', () => {
 })
 
 describe('isPossibleTarget', () => {
-  it('says beforehand what can never be hit', () => {
+  it('identifies the targets that a cluster of a given size, with or without a leader, can never have', () => {
     const impossible = (cluster: { nodes: number; hasLeader: boolean }) =>
       EVERY_TARGET.filter((target) => !isPossibleTarget(target, cluster))
     expect(impossible({ nodes: 1, hasLeader: true })).toEqual(['minority', 'follower'])
@@ -77,7 +80,7 @@ describe('isPossibleTarget', () => {
 })
 
 describe('targetsOf', () => {
-  it('adds every role to the targets of a family that can hit the leader, and none to those of another', () => {
+  it('adds follower to the targets of a family only if it can hit the leader', () => {
     expect(targetsOf({ targets: TARGETS })).toEqual(EVERY_TARGET)
     expect(targetsOf({ targets: ['leader'] })).toEqual(['leader', 'follower'])
     expect(targetsOf({ targets: ['one', 'all'] })).toEqual(['one', 'all'])

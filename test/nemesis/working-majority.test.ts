@@ -1,4 +1,7 @@
-/** Rotations of every family that takes nodes out, played through and held to a twin that tries all subsets of the nodes. */
+/**
+ * Steps through rotations of all families that take nodes out, and checks by brute force that a working majority always
+ * remains.
+ */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { InForce } from '../../harness/conductor/nemesis-script.ts'
@@ -17,7 +20,7 @@ const familiesFor = (count: number) => OUT.filter(({ minNodes = 1 }) => minNodes
 
 type Applied = { readonly family: FaultFamily; readonly fault: Fault; readonly hit: readonly string[] }
 
-/** Every subset of more than half the nodes is tried. */
+/** Returns whether a majority of the nodes is up and fully connected under these faults, by trying every subset. */
 function hasWorkingMajority(nodes: readonly string[], faults: readonly Applied[]): boolean {
   const dead = new Set<string>()
   const grudges: Grudge[] = []
@@ -38,8 +41,8 @@ function hasWorkingMajority(nodes: readonly string[], faults: readonly Applied[]
   return false
 }
 
-/** What is in force whenever a fault of a rotation has been applied. */
-function companies(seed: number, count: number, families: readonly FaultFamily[]): Applied[][] {
+/** Returns the faults that are in force after each fault of a harsh rotation has been applied. */
+function overlapping(seed: number, count: number, families: readonly FaultFamily[]): Applied[][] {
   const nodes = nodesOf(count)
   const schedule = planRotation({
     random: Random.stream(seed, 'schedule'),
@@ -66,11 +69,11 @@ function companies(seed: number, count: number, families: readonly FaultFamily[]
   })
 }
 
-describe('faults in force at the same time', () => {
-  it('leave a majority that is up and hears one another, whatever shapes the partitions have', () => {
+describe('the simultaneous faults of a rotation', () => {
+  it('leave a majority that is up and connected, whatever shapes the partitions have', () => {
     fc.assert(
       fc.property(fc.nat(), fc.integer({ min: 3, max: 7 }), (seed, count) => {
-        for (const faults of companies(seed, count, familiesFor(count)))
+        for (const faults of overlapping(seed, count, familiesFor(count)))
           if (faults.length > 1)
             expect([faults.map(({ fault, hit }) => [fault, hit]), hasWorkingMajority(nodesOf(count), faults)]).toEqual([
               expect.anything(),
@@ -81,10 +84,10 @@ describe('faults in force at the same time', () => {
     )
   })
 
-  it('are planned alone where one of them leaves none, as halves of an even number of nodes do', () => {
+  it('never include a fault that leaves no majority by itself, such as halves with an even number of nodes', () => {
     const [halves, kill] = ['halves', 'kill'].map((type) => OUT.find((family) => family.type === type) as FaultFamily)
     const alone = (count: number) =>
-      [1, 2, 3, 4, 5].flatMap((seed) => companies(seed, count, [halves as FaultFamily, kill as FaultFamily]))
+      [1, 2, 3, 4, 5].flatMap((seed) => overlapping(seed, count, [halves as FaultFamily, kill as FaultFamily]))
     expect(Math.max(...alone(4).map(({ length }) => length))).toBe(1)
     expect(Math.max(...alone(5).map(({ length }) => length))).toBe(2)
   })

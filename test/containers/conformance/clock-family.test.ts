@@ -1,6 +1,6 @@
 /**
- * The families of clocks on real containers. The picture is what the servers' processes hold, read past the ports under
- * test; one target is enough, since what it means is not the port's business.
+ * Checks the laws of the clock faults on real containers. The picture reads the clocks from the servers' processes,
+ * bypassing the ports under test. One target is enough, because the ports see only the resolved nodes.
  */
 import { setTimeout as later } from 'node:timers/promises'
 import { afterAll, beforeAll } from 'vitest'
@@ -19,9 +19,9 @@ import { LISTENER, optionsOf } from '../runtime/listener-system.ts'
 import { describeWithWallClocks } from '../wall-clock-gate.ts'
 
 const PERIOD_MS = 20
-/** Numbers of faults that a law may use. */
+/** The fault ids that the laws may use. */
 const FAULTS = Array.from({ length: 12 }, (_, i) => [i, i + 100]).flat()
-/** Long enough to see both sides of a strobe. */
+/** There are enough samples to see both states of a strobing clock. */
 const SAMPLES = Array.from({ length: 20 })
 const quickStrobe: FaultFamily = {
   ...wallStrobe,
@@ -31,7 +31,7 @@ const quickStrobe: FaultFamily = {
   },
 }
 
-describeWithWallClocks('fault families of clocks on containers', () => {
+describeWithWallClocks('clock faults on containers', () => {
   let cluster: AsyncCluster
   let clocks: readonly ProcessClock[] = []
   beforeAll(async () => {
@@ -65,13 +65,14 @@ describeWithWallClocks('fault families of clocks on containers', () => {
           for (const _ of SAMPLES) {
             for (const [i, held] of clocks.entries()) {
               const { wall, monotonic } = held.read()
-              // Under a rate the line is drawn anew from where it is: its slope is what lasts.
+              // A drifting clock's offset depends on when the drift began, so the picture records only its rate.
               const wallIs = wall.rate === 0n ? `off ${wall.off}` : `rate ${wall.rate}`
               seen[i]?.add(`${wallIs}, monotonic rate ${monotonic.rate}`)
             }
             await later(PERIOD_MS / 5)
           }
-          // What a monotonic clock has gained stays, so a jump is known by its fault alone.
+          // A monotonic clock keeps its offset after a jump is healed, so the picture asks the port which jumps are in
+          // force.
           const jumped = await Promise.all(
             nodes.flatMap((node) =>
               FAULTS.map((jumpedBy) => ports.measure({ port: 'clock', nodes: [node], jumpedBy })),

@@ -1,6 +1,6 @@
 /**
- * Every fault family on real containers. One cluster for all laws; the picture is what the engine and the kernel say, asked
- * past the ports under test.
+ * Checks the laws of fault families on real containers, with one cluster for all laws. The picture reads the state from
+ * the engine and the kernel, bypassing the ports under test.
  */
 import { afterAll, beforeAll } from 'vitest'
 import { type FaultRig, faultFamilyLaws } from '../../../harness/conformance/fault-family-laws.ts'
@@ -18,7 +18,7 @@ describeWithEngine('fault families on containers', () => {
   })
   afterAll(() => listeners?.cluster.stop())
 
-  // One fault of each at one target, since a law on containers takes a second a fault.
+  // Each family is tested with one fault at one target, because a law on containers takes a second per fault.
   const facts = { ports: CONTAINER_PORTS, nodes: 3, faultsMax: 1, firstOf: ['one', 'all'] } as const
   faultFamilyLaws('three containers', FAULT_FAMILIES, facts, async (): Promise<FaultRig> => {
     const { docker } = await connectEngine()
@@ -41,7 +41,7 @@ describeWithEngine('fault families on containers', () => {
       nodes,
       ports,
       picture: () => Promise.all(nodes.map(nodePicture)),
-      // What a law that failed left would break those after it.
+      // Everything is healed here, because faults left by a failed law would break the laws after it.
       close: async () => {
         for (let fault = 0; fault < 12; fault++) {
           await ports.perform({ port: 'links', do: 'restore', fault })
@@ -58,7 +58,7 @@ describeWithEngine('fault families on containers', () => {
   })
 })
 
-/** The rules that hand packets to a queue, without their counters. */
+/** Returns the iptables rules that pass packets to an NFQUEUE. */
 function queued(saved: string): string {
   return saved
     .split('\n')

@@ -1,6 +1,6 @@
 /**
- * The whole line on etcd, from the command line, cut off in the middle: what was recorded is whole, and nothing stays in the
- * engine but what is not ours.
+ * Interrupts `ordeal run` on etcd in its main phase. The recorded history must stay readable, and clean-up must remove
+ * all of the run's containers, networks and volumes and no others.
  */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -22,12 +22,12 @@ import { nextRun } from '../runtime/listener-system.ts'
 
 const COMMAND = join(import.meta.dirname, '../../../harness/cli/ordeal.js')
 const NODES = 3
-/** Some hundreds of ops: well within the main phase, which would continue for a minute. */
+/** A history of this size has a few hundred ops, so the run is well into its main phase of one minute. */
 const RECORDED_BYTES = 40_000
 
-/** Starts the command; `ended` resolves with its exit code or the signal that killed it, and what it wrote. */
-function ordeal(...words: readonly string[]) {
-  const child = spawn(process.execPath, [COMMAND, ...words], { stdio: ['ignore', 'pipe', 'pipe'] })
+/** Starts the ordeal command. `ended` resolves with its output, and with its exit code or the signal that killed it. */
+function ordeal(...args: readonly string[]) {
+  const child = spawn(process.execPath, [COMMAND, ...args], { stdio: ['ignore', 'pipe', 'pipe'] })
   onTestFinished(() => void child.kill('SIGKILL'))
   let output = ''
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (data) => (output += String(data)))
@@ -35,7 +35,7 @@ function ordeal(...words: readonly string[]) {
   return { child, ended }
 }
 
-/** A run in its main phase, with ops on disk. */
+/** Starts a run, and waits until it is in its main phase and has written ops to disk. */
 async function runUnderWay() {
   const out = await mkdtemp(join(tmpdir(), 'ordeal-interrupted-'))
   const choices = ['--system', 'etcd', '--nodes', String(NODES), '--time', '60s', '--rate', '200', '--seed', '7']
@@ -63,7 +63,9 @@ async function runUnderWay() {
   return { child, ended, directory, run }
 }
 
-/** The whole name of a run in the engine: it ends with a random part. */
+/**
+ * Returns the full name under which the engine knows a run. It must be looked up, because it ends with a random suffix.
+ */
 async function runNamed(beginning: string): Promise<string> {
   const { docker } = await connectEngine()
   const containers = await docker.listContainers({ all: true, filters: { label: ['ordeal.run'] } })
@@ -71,7 +73,7 @@ async function runNamed(beginning: string): Promise<string> {
   return [...names].find((name) => name.startsWith(beginning)) ?? `no run ${beginning}`
 }
 
-/** How many containers, networks and volumes the engine has under this name or label. */
+/** Returns the numbers of containers, networks and volumes that match the name or label. */
 async function count(filters: { readonly label?: string[]; readonly name?: string[] }): Promise<readonly number[]> {
   const { docker } = await connectEngine()
   const [containers, networks, { Volumes }] = await Promise.all([
@@ -83,12 +85,12 @@ async function count(filters: { readonly label?: string[]; readonly name?: strin
 }
 
 const ofRun = (run: string) => count({ label: [`ordeal.run=${run}`] })
-/** Two containers a node, and that of the lease. */
+/** A running cluster has two containers per node plus one for the lease, one network, and one volume per node. */
 const WHOLE = [2 * NODES + 1, 1, NODES]
 const NOTHING = [0, 0, 0]
 
-/** One container, network and volume that carry no label of ours, though the name looks like it. */
-async function makeForeign(): Promise<string> {
+/** Creates a container, a network and a volume whose names look like ordeal's, but which lack its labels. */
+async function makeUnrelated(): Promise<string> {
   const { docker } = await connectEngine()
   const name = `ordeal-foreign-${nextRun()}`
   const container = await docker.createContainer({ name, Image: await buildImage(docker, LINKS_IMAGE) })
@@ -112,8 +114,8 @@ describeWithEngine('a run on etcd that is interrupted', () => {
     await buildImage(docker, etcd.image(version))
   })
 
-  it('by SIGKILL leaves a history that can be judged, and nothing that `ordeal clean` does not remove', async () => {
-    const foreign = await makeForeign()
+  it('by SIGKILL leaves a history that can be checked, and `ordeal clean` then removes the run’s containers and no others', async () => {
+    const foreign = await makeUnrelated()
     const { child, ended, directory, run } = await runUnderWay()
     expect(await ofRun(run)).toEqual(WHOLE)
     expect((await ordeal('clean').ended).end).toBe(0)
@@ -136,15 +138,18 @@ describeWithEngine('a run on etcd that is interrupted', () => {
   it.each([
     ['SIGINT', 130],
     ['SIGTERM', 143],
-  ] as const)('by %s removes all that it made, keeps what it recorded, and exits with %d', async (signal, exitCode) => {
-    const { child, ended, directory, run } = await runUnderWay()
-    expect(await ofRun(run)).toEqual(WHOLE)
-    child.kill(signal)
-    const { end, output } = await ended
-    expect(end, output).toBe(exitCode)
-    expect(await ofRun(run)).toEqual(NOTHING)
-    const { tornBytes, history } = readHistoryFile(join(directory, HISTORY_FILE))
-    expect(tornBytes).toBe(0)
-    expect(history.length).toBeGreaterThan(100)
-  })
+  ] as const)(
+    'by %s removes everything that it created, keeps its history, and exits with %d',
+    async (signal, exitCode) => {
+      const { child, ended, directory, run } = await runUnderWay()
+      expect(await ofRun(run)).toEqual(WHOLE)
+      child.kill(signal)
+      const { end, output } = await ended
+      expect(end, output).toBe(exitCode)
+      expect(await ofRun(run)).toEqual(NOTHING)
+      const { tornBytes, history } = readHistoryFile(join(directory, HISTORY_FILE))
+      expect(tornBytes).toBe(0)
+      expect(history.length).toBeGreaterThan(100)
+    },
+  )
 })

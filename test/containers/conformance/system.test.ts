@@ -1,6 +1,6 @@
 /**
- * Every system in containers, in its default version and settings, held to the laws of systems. One cluster for all laws:
- * each leaves it healed.
+ * Checks the laws of systems for every system in containers that has registers, in its default version and settings.
+ * All laws share one cluster, and each leaves it healed.
  */
 import { setTimeout as later } from 'node:timers/promises'
 import { afterAll, beforeAll } from 'vitest'
@@ -29,7 +29,7 @@ async function start(system: ContainerSystem): Promise<AsyncCluster> {
 }
 
 for (const system of SYSTEMS) {
-  // The laws are of registers.
+  // These laws need registers. run-law.test.ts covers the other systems.
   if (system.runtime !== 'containers' || !hasRegisters(system)) continue
   describeWithEngine(`${system.name} in containers`, () => {
     let cluster: AsyncCluster

@@ -1,4 +1,4 @@
-/** Clients of a user's system that are commands: their replacement takes no time from the next operation. */
+/** Tests that a client command is started in advance, so that replacing a client does not delay the next operation. */
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as later } from 'node:timers/promises'
@@ -6,32 +6,37 @@ import { expect, it } from 'vitest'
 import { commandClient } from '../../../harness/plugins/command-system-client.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 
-/** Answers every operation with how long its program has been running, in ms. */
+/** A client program that answers every operation with the time since it started, in ms. */
 const AGE = `
   require('node:readline').createInterface({ input: process.stdin }).on('line', (line) => {
     console.log(JSON.stringify({ id: JSON.parse(line).id, type: 'ok', value: Math.round(performance.now()) }))
   })`
 const WAIT_MS = 1_000
 
-it.each([1, 3])('%i clients of a node that are replaced together were all started before', async (count) => {
-  const open = commandClient([process.execPath, '-e', AGE])
-  const opened = () => Array.from({ length: count }, () => open({ host: '127.0.0.1', port: 1 }, process.cwd(), {}))
-  const ages = (clients: ReturnType<typeof opened>) =>
-    Promise.all(clients.map(async (client) => Number((await client.invoke({ f: 'read', value: null }, 20_000)).value)))
-  const first = opened()
-  await ages(first)
-  await later(WAIT_MS)
-  // As the run does it: each is closed, and the next one is opened at once.
-  const closing = first.map((client) => client.close())
-  const second = opened()
-  try {
-    expect(Math.min(...(await ages(second)))).toBeGreaterThan(WAIT_MS / 2)
-  } finally {
-    await Promise.all([...closing, ...second.map((client) => client.close())])
-  }
-})
+it.each([1, 3])(
+  'when %i clients of a node are replaced together, all their successors are already running',
+  async (count) => {
+    const open = commandClient([process.execPath, '-e', AGE])
+    const opened = () => Array.from({ length: count }, () => open({ host: '127.0.0.1', port: 1 }, process.cwd(), {}))
+    const ages = (clients: ReturnType<typeof opened>) =>
+      Promise.all(
+        clients.map(async (client) => Number((await client.invoke({ f: 'read', value: null }, 20_000)).value)),
+      )
+    const first = opened()
+    await ages(first)
+    await later(WAIT_MS)
+    // Like a run, this closes each client and opens its successor without waiting.
+    const closing = first.map((client) => client.close())
+    const second = opened()
+    try {
+      expect(Math.min(...(await ages(second)))).toBeGreaterThan(WAIT_MS / 2)
+    } finally {
+      await Promise.all([...closing, ...second.map((client) => client.close())])
+    }
+  },
+)
 
-it('a client that ended before it was used, since its node was down, is not used', async () => {
+it('a spare client that exited while its node was down is never used', async () => {
   const down = join(temporaryFolder(), 'down')
   const open = commandClient(['sh', '-c', `test ! -e '${down}' && exec '${process.execPath}' -e "$0"`, AGE])
   const server = { host: '127.0.0.1', port: 1 }

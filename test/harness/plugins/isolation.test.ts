@@ -1,4 +1,4 @@
-/** The isolation level that a user's system promises. */
+/** Tests how a user's system declares the isolation level that it promises. */
 import { expect, it } from 'vitest'
 import type { Settings } from '../../../harness/contracts/options.ts'
 import { parseScenario } from '../../../harness/core/scenario.ts'
@@ -21,18 +21,18 @@ it.each([
   ['name', 'read-atomic', [], 'read-atomic'],
   ['function', ({ level }: Settings) => level, ['level=prefix'], 'prefix'],
   ['setting', 'read-atomic', ['check=causal'], 'causal'],
-])('a %s gives the level to check', (name, isolation, set, level) => {
+])('a %s determines the isolation level that is checked', (name, isolation, set, level) => {
   expect(runFacts(scenarioWith(name, isolation, set), workloadNamed('append')).isolation).toBe(level)
 })
 
 it.each([
   ['wrong-name', 'snapshot'],
   ['wrong-function', () => 'snapshot'],
-])('an unknown level is refused before the run: %s', (name, isolation) => {
+])('an unknown isolation level is refused before the run starts: %s', (name, isolation) => {
   expect(() => scenarioWith(name, isolation)).toThrow(/isolation.*snapshot-isolation/)
 })
 
-it('a stored run keeps its level where the definition is not loaded', () => {
+it('a stored run keeps its isolation level even if its system’s definition is not loaded', () => {
   const stored = parseScenario({ ...scenarioWith('stored', 'read-atomic'), system: 'not-loaded' })
   expect(runFacts(stored, workloadNamed('append')).isolation).toBe('read-atomic')
 })

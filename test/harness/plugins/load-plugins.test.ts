@@ -8,7 +8,7 @@ import { defineSystem } from '../../../harness/plugins/define-system.ts'
 import type { SystemDefinition } from '../../../harness/plugins/system-definition.ts'
 import { ordeal, ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 
-/** Files of a user in an empty folder. */
+/** Creates a temporary folder with these files, and returns its path. */
 function folderWith(files: { readonly [name: string]: string }): string {
   const folder = temporaryFolder()
   for (const [name, text] of Object.entries(files)) {
@@ -20,7 +20,9 @@ function folderWith(files: { readonly [name: string]: string }): string {
 
 const DEFINITION = { name: 'mykv', image: 'mykv:1', port: 7100, client: commandClient(['true']) }
 
-/** Reads of one key by the register workload of ordeal, judged by a checker of the user's that imports a file. */
+/**
+ * The source of a plugin with a workload that reads one key, and a checker whose verdict comes from an imported file.
+ */
 const WORKLOAD = `
 import { generators } from 'ordeal'
 import * as v from 'valibot'
@@ -45,11 +47,11 @@ describe('a plugin', () => {
     ['export const system = 1', 'PLUGIN_NO_DEFAULT', 'no default export'],
     ['export default {', 'PLUGIN_NOT_LOADED', 'could not be loaded'],
     ["export default { generator() {}, name: 'mine' }", 'PLUGIN_SHAPE', 'workload: summary: '],
-  ])('is refused before anything starts: %#', async (text, code, words) => {
+  ])('with a malformed export is refused before anything starts: %#', async (text, code, message) => {
     const folder = folderWith({ 'mine.ts': text })
     const { exitCode, stderr } = await ordealHere(['run', '--system', join(folder, 'mine.ts'), '--out', folder])
     expect([exitCode, stderr]).toEqual([4, expect.stringContaining(code)])
-    expect(stderr).toContain(words)
+    expect(stderr).toContain(message)
   })
 
   it.each([
@@ -57,10 +59,10 @@ describe('a plugin', () => {
     [{ prot: 7100 }, "prot: there is no such field; did you mean 'port'?"],
     [{ client: 'client.py' }, "client: commandClient(['python3'"],
     [{ name: 'My KV' }, 'name: small letters'],
-  ])('with the definition %j of a system is refused', (part, words) => {
+  ])('whose system definition has the invalid field %j is refused', (part, message) => {
     const define = () => defineSystem({ ...DEFINITION, ...part } as unknown as SystemDefinition)
     expect(define).toThrow(PluginError)
-    expect(define).toThrow(words)
+    expect(define).toThrow(message)
   })
 
   it.each([
@@ -75,40 +77,40 @@ describe('a plugin', () => {
       },
       'mykv: start() threw: no peers',
     ],
-  ])('whose start() is wrong is told so, and not a mistake in ordeal: %#', (part, words) => {
+  ])('whose start() throws or returns a wrong shape is reported as a plugin error: %#', (part, message) => {
     const system = defineSystem({ ...DEFINITION, ...part } as unknown as SystemDefinition)
     const node = { name: 'n1', address: '198.18.0.2' }
     const start = () => system.container({ run: 'r', nodes: [node], settings: {} }, node)
     expect(start).toThrow(PluginError)
-    expect(start).toThrow(words)
+    expect(start).toThrow(message)
   })
 
-  it('whose client is none is told so', () => {
+  it('whose client() returns no valid client gets an error that names the missing method', () => {
     const system = defineSystem({ ...DEFINITION, client: () => ({}) } as unknown as SystemDefinition)
     expect(() => system.open({ name: 'n1', address: '198.18.0.2' }, {})).toThrow('client(): invoke: ')
   })
 
-  it('whose workload names a checker that there is not is refused before anything starts', async () => {
+  it('whose workload names an unknown checker is refused before anything starts', async () => {
     const text = WORKLOAD.replace("checkers: ['never-sure']", "checkers: ['linearizabilty']")
     const folder = folderWith({ 'mine.ts': text, 'lib/verdict.ts': "export const VERDICT = 'valid'" })
-    const words = ['run', '--system', 'raft-kv', '--workload', join(folder, 'mine.ts'), '--time', '1s', '--out', folder]
-    const { exitCode, stderr } = await ordeal(words)
+    const args = ['run', '--system', 'raft-kv', '--workload', join(folder, 'mine.ts'), '--time', '1s', '--out', folder]
+    const { exitCode, stderr } = await ordeal(args)
     expect([exitCode, stderr]).toEqual([2, expect.stringContaining("Did you mean 'linearizability'?")])
   })
 
-  it('with the name of a system that is there is refused, in a process of its own', async () => {
+  it('whose system has the name of a built-in system is refused', async () => {
     const text = `import { commandClient, defineSystem } from 'ordeal'
       export default defineSystem({ name: 'etcd', image: 'mine:1', port: 7100, client: commandClient(['true']) })`
     const { exitCode, stderr } = await ordeal(['run', '--system', join(folderWith({ 'mine.ts': text }), 'mine.ts')])
     expect([exitCode, stderr]).toEqual([4, expect.stringContaining("another system named 'etcd'")])
   })
 
-  it('that is not there is told with its path', async () => {
+  it('that does not exist is reported with its path', async () => {
     const { exitCode, stderr } = await ordealHere(['run', '--workload', './nowhere.ts'])
     expect([exitCode, stderr]).toEqual([2, expect.stringContaining('nowhere.ts')])
   })
 
-  it('named in ordeal.config.ts is known by its name', async () => {
+  it('that is listed in ordeal.config.ts can be used by its name', async () => {
     const config = `import { defineConfig } from 'ordeal'\nexport default defineConfig({ plugins: ['./mine.ts'] })`
     const files = {
       'mine.ts': WORKLOAD,
@@ -121,7 +123,7 @@ describe('a plugin', () => {
     })
     expect(exitCode, stderr).toBe(0)
     expect((await ordeal(['list', 'workloads'], { cwd })).stdout).toContain('only-reads')
-    // Another spelling of its path is the same file.
+    // A different spelling of the path must count as the same plugin.
     const spelt = await ordeal(['run', '--workload', 'mine.ts', '--time', '1s', '--seed', '1'], { cwd })
     expect(spelt.exitCode, spelt.stderr).toBe(0)
     const stale = folderWith({ 'ordeal.config.ts': "export default { plugins: ['./gone.ts'] }" })
@@ -131,26 +133,25 @@ describe('a plugin', () => {
     expect([refused.exitCode, refused.stderr]).toEqual([4, expect.stringContaining('CONFIG_SHAPE')])
   })
 
-  it('that is a package is not kept with the run, which finds it again by its name', async () => {
+  it('that is an npm package is not stored with the run, and a repeat finds it again by its name', async () => {
     const cwd = folderWith({
       'node_modules/mine/package.json': '{ "name": "mine", "type": "module", "main": "index.js" }',
-      // Node runs no TypeScript in packages.
+      // The types are stripped, because Node does not run TypeScript inside node_modules.
       'node_modules/mine/index.js': stripTypeScriptTypes(WORKLOAD).replace('verdict.ts', 'verdict.js'),
       'node_modules/mine/lib/verdict.js': "export const VERDICT = 'valid'",
     })
-    const words = ['--plugin', 'mine', '--workload', 'only-reads', '--nemesis', 'none', '--time', '1s', '--seed', '1']
-    expect((await ordeal(['run', ...words], { cwd })).exitCode).toBe(0)
+    const args = ['--plugin', 'mine', '--workload', 'only-reads', '--nemesis', 'none', '--time', '1s', '--seed', '1']
+    expect((await ordeal(['run', ...args], { cwd })).exitCode).toBe(0)
     expect(existsSync(join(cwd, 'runs/latest/plugins.json'))).toBe(false)
     const again = await ordeal(['run', 'runs/latest'], { cwd })
     expect([again.exitCode, again.stdout], again.stderr).toEqual([0, expect.stringContaining('never-sure valid')])
   })
 
-  it('brings a workload and a checker; the run keeps its files, and is judged by them when they are gone', async () => {
+  it('with a workload and a checker is stored with the run, and the stored copy is used after the original changes', async () => {
     const verdict = (word: string) => ({ 'lib/verdict.ts': `export const VERDICT: string = '${word}'` })
     const folder = folderWith({ 'mine.ts': WORKLOAD, ...verdict('valid') })
     const state = temporaryFolder()
-    const here = (words: readonly string[], home = state) =>
-      ordeal(words, { cwd: folder, env: { XDG_STATE_HOME: home } })
+    const here = (args: readonly string[], home = state) => ordeal(args, { cwd: folder, env: { XDG_STATE_HOME: home } })
     const ran = await here(['run', '--workload', './mine.ts', '--nemesis', 'none', '--time', '1s', '--seed', '1'])
     expect([ran.exitCode, ran.stdout], ran.stderr).toEqual([0, expect.stringContaining('never-sure valid')])
 
@@ -160,7 +161,7 @@ describe('a plugin', () => {
     const again = await here(['run', 'runs/latest'])
     expect([again.exitCode, again.stdout], again.stderr).toEqual([0, expect.stringContaining('never-sure valid')])
 
-    // Somebody changed the code in the folder, or sent the whole of it: another machine has another key.
+    // The stored code is no longer trusted on a machine with another key, or after somebody has changed it.
     const elsewhere = await here(['run', 'runs/latest'], temporaryFolder())
     expect([elsewhere.exitCode, elsewhere.stderr]).toEqual([2, expect.stringContaining('--trust-plugins')])
     writeFileSync(join(folder, 'runs/latest/plugins/lib/verdict.ts'), "export const VERDICT = 'invalid'")

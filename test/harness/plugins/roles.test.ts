@@ -1,4 +1,4 @@
-/** Systems and running clusters whose nodes have roles: from the definition to the faults of a run. */
+/** Tests systems and attached clusters whose nodes have roles, from the definition to the faults of a run. */
 import { describe, expect, it } from 'vitest'
 import type { NodeAddress } from '../../../harness/contracts/container-system.ts'
 import { PluginError } from '../../../harness/core/errors.ts'
@@ -40,8 +40,8 @@ const [STORE, WORKER] = [{ role: 'store' }, { role: 'worker', clients: false } a
 const ROLES = [STORE, STORE, STORE, WORKER]
 const NODES: readonly NodeAddress[] = ROLES.map((role, i) => ({ name: `n${i + 1}`, address: '127.0.0.1', ...role }))
 
-describe('a definition with roles', () => {
-  it('starts each node as its role says, and else as all', () => {
+describe('a system definition with roles', () => {
+  it('starts each node with its role’s start(), or else with the system’s', () => {
     const plan = { run: 'r', nodes: NODES, settings: {} }
     const commands = NODES.map((node) => SHOP.container(plan, node).command.join(' '))
     expect(commands).toEqual([...Array(3).fill('serve store store store store worker'), 'work'])
@@ -53,7 +53,7 @@ describe('a definition with roles', () => {
     })
   })
 
-  it('asks a node without clients only by a `ready` of its role', async () => {
+  it('checks the readiness of a node without clients only with its role’s own `ready`', async () => {
     const asked: string[] = []
     const ready = (whose: string) => async () => void asked.push(whose)
     const { store, worker } = { store: { nodes: 3 }, worker: { nodes: 1, clients: false } }
@@ -72,26 +72,26 @@ describe('a definition with roles', () => {
     [{ roles: { worker: { nodes: 1, clients: false } } }, 'roles: clients must call at least one role'],
     [{ nodes: { min: 1, max: 3 } }, 'nodes: leave it out'],
     [{ leader: 'n1' }, 'leader: '],
-  ])('with the mistake %j is refused', (part, words) => {
+  ])('with the mistake %j is refused', (part, message) => {
     const define = () => defineSystem({ ...DEFINITION, ...part } as unknown as SystemDefinition)
     expect(define).toThrow(PluginError)
-    expect(define).toThrow(words)
+    expect(define).toThrow(message)
   })
 
   it.each<readonly [string, SystemDefinition['leader'], string | undefined]>([
-    ['that is known', async ([first]) => first?.name, 'n1'],
-    ['of nodes that fail', () => Promise.reject(new Error('no answer')), undefined],
-    ['of nodes that hang', () => new Promise(() => {}), undefined],
-  ])('has a leader %s', async (_, leader, name) => {
+    ['that names a node', async ([first]) => first?.name, 'n1'],
+    ['that rejects', () => Promise.reject(new Error('no answer')), undefined],
+    ['that hangs', () => new Promise(() => {}), undefined],
+  ])('handles a leader() function %s', async (_, leader, name) => {
     const system = defineSystem({ ...DEFINITION, ...(leader && { leader }) })
     expect(await system.leader?.(NODES, 20, {})).toBe(name)
   })
 })
 
-describe('a scenario of nodes with roles', () => {
+describe('a scenario whose nodes have roles', () => {
   const made = (options: ScenarioOptions) => scenarioFromOptions({ system: 'shop', ...options }, 1)
 
-  it('has the nodes of the definition, and clients only for those that they call', () => {
+  it('has the definition’s nodes, and creates clients only for the roles that have clients', () => {
     const scenario = made({ nemesis: 'kill:worker,kill:store', concurrency: '2n' })
     expect(scenario).toMatchObject({
       nodes: 4,
@@ -107,7 +107,7 @@ describe('a scenario of nodes with roles', () => {
     expect(replay).toContain(' --nemesis kill:worker,kill:store --concurrency 6 ')
   })
 
-  it('has faults at each role in turn', () => {
+  it('aims its faults at each requested role in turn', () => {
     const rolesHit = (nemesis: string) => {
       const scenario = made({ nemesis, time: '60s' })
       const requests = scenario.nemeses.map((request) => ({ ...request, family: faultFamily(request.family) }))
@@ -120,11 +120,11 @@ describe('a scenario of nodes with roles', () => {
   it.each<readonly [ScenarioOptions, string, string]>([
     [{ nemesis: 'kill:wroker' }, 'UNKNOWN_TARGET', 'one, minority, majority, leader, all, follower, store, worker'],
     [{ nodes: '5' }, 'NODES_OF_ROLES', 'Leave out --nodes'],
-  ])('is refused with %j', (options, code, hint) => {
+  ])('is refused with the options %j', (options, code, hint) => {
     expect(() => made(options)).toThrow(expect.objectContaining({ code, hint: expect.stringContaining(hint) }))
   })
 
-  it('is refused where a file has a role that is not there, or those of another definition', () => {
+  it('is refused if it names an unknown role, or if its roles differ from the definition’s', () => {
     const scenario = made({})
     const aimed = { ...scenario, nemeses: [{ family: 'kill', target: 'one' as const, role: 'cache' }] }
     expect(() => checkScenario(aimed)).toThrow(expect.objectContaining({ code: 'UNKNOWN_TARGET' }))
@@ -134,7 +134,7 @@ describe('a scenario of nodes with roles', () => {
     expect(() => parseScenario({ ...scenario, nemeses: [{ family: 'kill', role: 'worker' }] })).toThrow('a role needs')
   })
 
-  it('of a running cluster is made again by its replay command', () => {
+  it('keeps the roles of an attached cluster in its replay command', () => {
     const running: RunningCluster = { attached: { containers: ['a-1', 'a-2', 'a-3', 'w-1'] }, roles: ROLES }
     const scenario = scenarioFromOptions({ system: 'etcd', nemesis: 'kill:worker' }, 1, new Map(), running)
     expect(scenario).toMatchObject({ nodes: 4, ...running, nemeses: [{ target: 'one', role: 'worker' }] })

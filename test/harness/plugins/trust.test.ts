@@ -26,11 +26,11 @@ function signed(folder: string): string {
 
 const PLUGIN = { 'plugins.json': '[]', 'plugins/1/mine.ts': 'export default 1' }
 
-describe('the code of a run', () => {
+describe('the code stored in a run’s folder', () => {
   beforeEach(() => void vi.stubEnv('XDG_STATE_HOME', temporaryFolder()))
   afterEach(() => void vi.unstubAllEnvs())
 
-  it('is trusted where there is none, or where this machine signed it', () => {
+  it('is trusted if there is none, or if this machine signed it', () => {
     expect(isTrusted(run({ 'scenario.json': '{}' }))).toBe(true)
     expect(isTrusted(signed(run(PLUGIN)))).toBe(true)
   })
@@ -43,14 +43,14 @@ describe('the code of a run', () => {
     ['a name that is written otherwise', { 'scenario.json': '{ "attached": { "\\u0063lient": "rm -r x" } }' }],
     ['a command that kills', { 'scenario.json': '{ "attached": { "kill": "rm -r x" } }' }],
     ['a scenario that cannot be read', { 'scenario.json': '{ "attached": ' }],
-  ])('is not trusted with %s', (_, change) => {
+  ])('is no longer trusted after the folder gets %s', (_, change) => {
     const folder = signed(run(PLUGIN))
     for (const [name, text] of Object.entries(change)) writeFileSync(join(folder, name), text)
     expect(isTrusted(folder)).toBe(false)
     expect(() => requireTrust(folder)).toThrow('that no run on this machine wrote')
   })
 
-  it('is also asked for where a scenario file alone holds commands', () => {
+  it('also needs a signature if it is only shell commands in a scenario file', () => {
     const scenario = { attached: { client: './client' } }
     const folder = run({ 'scenario.json': JSON.stringify(scenario) })
     const file = join(folder, 'scenario.json')
@@ -60,13 +60,13 @@ describe('the code of a run', () => {
     expect(() => requireTrustedFile('mine.json', {})).not.toThrow()
   })
 
-  it('is not trusted with the key of another machine', () => {
+  it('is not trusted on a machine with a different key', () => {
     const folder = signed(run(PLUGIN))
     vi.stubEnv('XDG_STATE_HOME', temporaryFolder())
     expect(isTrusted(folder)).toBe(false)
   })
 
-  it('of a run of 0.1.0 is trusted while its file lies here as it was', () => {
+  it('is trusted without a signature for a run of version 0.1.0, as long as its file is unchanged in the working folder', () => {
     const here = run({ 'mine.mjs': 'export default 1' })
     vi.spyOn(process, 'cwd').mockReturnValue(here)
     const list = (from: string) => JSON.stringify([{ from, file: 'nemeses/mine.mjs', sha256: '' }])

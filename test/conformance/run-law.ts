@@ -1,0 +1,47 @@
+/** The one law that applies to every system, whatever its client can do: a short run of its own workload under faults is valid. */
+import { expect, onTestFinished, vi } from 'vitest'
+import type { Settings } from '../../harness/contracts/options.ts'
+import { isLocal, type System } from '../../harness/contracts/system.ts'
+import { unsupported } from '../../harness/contracts/workload.ts'
+import { run } from '../../harness/run.ts'
+import { WORKLOADS } from '../../harness/workloads/index.ts'
+import { temporaryFolder } from '../support/ordeal-command.ts'
+
+/** Returns the system's default workload, or else the first workload that its client supports. */
+function ownWorkload(system: System): string {
+  const workload = system.usual?.workload ?? WORKLOADS.find((each) => unsupported(each, system) === undefined)?.name
+  if (workload === undefined) throw new Error(`${system.name} supports no workload`)
+  return workload
+}
+
+/** A system with leases asks for faults that outlast a lease, which would take minutes. This gives it ordinary short faults. */
+function shortenFaults(system: System): void {
+  const { election } = system
+  if (election === undefined) return
+  const spy = vi.spyOn(system, 'election').mockImplementation((settings) => {
+    const { faultMs: _, ...facts } = election(settings)
+    return facts
+  })
+  onTestFinished(() => spy.mockRestore())
+}
+
+/** Runs the system on up to three nodes. A single server and local processes cannot be partitioned, so they are only killed. */
+export async function expectValidRun(system: System, time: string, set: Settings = {}): Promise<void> {
+  const families = system.nodes.max === 1 || isLocal(system) ? ['kill'] : ['kill', 'partition']
+  shortenFaults(system)
+  const { record } = await run({
+    system: system.name,
+    workload: ownWorkload(system),
+    ...(system.roles === undefined && { nodes: Math.max(system.nodes.min, Math.min(3, system.nodes.max)) }),
+    nemesis: families.map((family) => `${family}:one`).join(),
+    time,
+    rate: 100,
+    set,
+    seed: 1,
+    out: temporaryFolder(),
+  })
+  const { verdict, reasons, faults } = record
+  expect({ verdict, reasons }).toEqual({ verdict: 'valid', reasons: [] })
+  const inForce = faults.filter(({ phases }) => phases.verified !== undefined).map(({ type }) => type)
+  expect(new Set(inForce)).toEqual(new Set(families))
+}

@@ -1,0 +1,11 @@
+/** Checks the law of test/conformance/run-law.ts for the real systems. Systems without versions need a user's image, and are left out. */
+import { it } from 'vitest'
+import { SYSTEMS } from '../../../systems/index.ts'
+import { expectValidRun } from '../../conformance/run-law.ts'
+import { describeWithEngine } from '../engine-gate.ts'
+
+const REAL = SYSTEMS.filter((system) => system.runtime === 'containers' && system.versions.length > 0)
+
+describeWithEngine('a short run of a real system’s own workload under kills and partitions', () => {
+  it.each(REAL)('is valid for $name', (system) => expectValidRun(system, '8s'))
+})
