@@ -1,6 +1,6 @@
 /**
- * Tests that need a container engine: skipped with the reason where there is none, unless ORDEAL_CONTAINERS=required,
- * under which they fail. The name of the skipped block says why, so every reporter shows it.
+ * Skips tests that need a container engine if there is none, or fails them under ORDEAL_CONTAINERS=required. The reason
+ * is part of the skipped block's name, so every reporter shows it.
  */
 import { describe, it } from 'vitest'
 import { EnvironmentError } from '../../harness/core/errors.ts'
@@ -16,12 +16,12 @@ const missing = await connectEngine().then(
 
 const required = process.env['ORDEAL_CONTAINERS'] === 'required'
 
-/** `describe` for tests that need the engine. */
+/** Works like `describe` for tests that need a container engine. */
 export function describeWithEngine(name: string, tests: () => void): void {
   if (missing === undefined) describe(name, tests)
   else if (required)
     describe(name, () => {
-      it('has the engine that ORDEAL_CONTAINERS=required asks for', () => {
+      it('finds a container engine, as ORDEAL_CONTAINERS=required demands', () => {
         throw missing
       })
     })

@@ -1,4 +1,4 @@
-/** Tests that put wall clocks of containers off: skipped with the reason where this machine does not let us. */
+/** Skips tests that skew the wall clocks of containers, and gives the reason, if this machine does not allow that. */
 import { describe } from 'vitest'
 import { wallClockRefusal } from '../../harness/runtime/docker/wall-clock/probe.ts'
 import { describeWithEngine } from './engine-gate.ts'

@@ -4,21 +4,24 @@ import { LEADERSHIP_SCHEMA } from '../../harness/workloads/leadership/schema.ts'
 import { checkedClientOf, checkedSystems } from '../../systems/checked-clients.ts'
 import { SYSTEMS } from '../../systems/index.ts'
 
-/** The check follows an operation by its key, and these have none. coordination/clients.test.ts tests their outcomes. */
+/**
+ * The client check tracks an operation by its key, and leadership operations have none. coordination/clients.test.ts
+ * tests their outcomes instead.
+ */
 const hasKey = (f: string) => !(f in LEADERSHIP_SCHEMA)
 
-describe('the clients that the client check holds to account', () => {
-  it('are those of every system in containers', () => {
+describe('the client check', () => {
+  it('covers every containerized system that has operations with keys', () => {
     const inContainers = SYSTEMS.filter((system) => system.runtime === 'containers' && !isLocal(system))
     expect(checkedSystems()).toEqual(inContainers.filter(({ functions }) => functions.some(hasKey)))
   })
 
-  it.each(checkedSystems())('$name: with every function', async (system) => {
+  it.each(checkedSystems())('covers every function with a key that $name has', async (system) => {
     const { functions } = await checkedClientOf(system.name)
     expect(functions.map(({ f }) => f).sort()).toEqual(system.functions.filter(hasKey).sort())
   })
 
-  it('has no others', async () => {
+  it('rejects a simulated system as unknown', async () => {
     await expect(checkedClientOf('raft-kv')).rejects.toThrow(expect.objectContaining({ code: 'UNKNOWN_SYSTEM' }))
   })
 })

@@ -1,6 +1,6 @@
 /**
- * What images are made from comes through package managers. Here each meets a mirror on loopback that serves a changed file,
- * and must fail. The scripts are those that build the images.
+ * Checks that the package managers which supply the images' contents verify checksums. Each one is pointed at a
+ * loopback mirror that serves a modified file, and must fail. The tests use the real scripts that build the images.
  */
 import { spawn, spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
@@ -15,7 +15,7 @@ import { ROOT } from '../support/source-files.ts'
 
 type Mirror = { readonly url: string; readonly asked: string[] }
 
-/** Answers each path with this text; undefined is 404. */
+/** Starts an HTTP mirror that serves `answer(path)`, or 404 if that is undefined. */
 async function mirror(answer: (path: string) => string | Buffer | undefined): Promise<Mirror> {
   const asked: string[] = []
   const server = createServer(({ url = '' }, response) => {
@@ -29,20 +29,20 @@ async function mirror(answer: (path: string) => string | Buffer | undefined): Pr
 }
 
 function run(command: readonly string[], cwd: string, env: { readonly [name: string]: string } = {}) {
-  const [program = '', ...words] = command
-  const child = spawn(program, words, { cwd, env: { ...process.env, ...env } })
-  let said = ''
+  const [program = '', ...args] = command
+  const child = spawn(program, args, { cwd, env: { ...process.env, ...env } })
+  let output = ''
   for (const stream of [child.stdout, child.stderr])
     stream.setEncoding('utf8').on('data', (text: string) => {
-      said += text
+      output += text
     })
-  return new Promise<{ readonly exitCode: number | null; readonly said: string }>((resolve, reject) => {
+  return new Promise<{ readonly exitCode: number | null; readonly output: string }>((resolve, reject) => {
     child.on('error', reject)
-    child.on('close', (exitCode) => resolve({ exitCode, said }))
+    child.on('close', (exitCode) => resolve({ exitCode, output }))
   })
 }
 
-/** An archive of files that are stored as they are (APPNOTE.TXT of PKZIP, 4.3). */
+/** Builds a ZIP archive of uncompressed files (PKZIP's APPNOTE.TXT, 4.3). */
 function zipOf(files: { readonly [name: string]: string }): Buffer {
   const local: Buffer[] = []
   const central: Buffer[] = []
@@ -74,8 +74,8 @@ function has(tool: string): boolean {
   return spawnSync(tool, ['--help'], { stdio: 'ignore' }).error === undefined
 }
 
-describe('a file that differs from its checksum', () => {
-  it.runIf(has('go'))('stops the build of etcd, also where the checksum database is switched off', async () => {
+describe('a downloaded file that does not match its checksum', () => {
+  it.runIf(has('go'))('stops the build of etcd, even with Go’s checksum database turned off', async () => {
     const goMod = 'module go.etcd.io/etcd/server/v3\n\ngo 1.24\n'
     const changed = zipOf({
       'go.etcd.io/etcd/server/v3@v3.7.3/go.mod': goMod,
@@ -89,17 +89,17 @@ describe('a file that differs from its checksum', () => {
     const isServer = /^\/go\.etcd\.io\/etcd\/server\/v3\/@v\/v3\.7\.3\.(\w+)$/
     const proxy = await mirror((path) => answers[isServer.exec(path)?.[1] ?? ''])
     const folder = temporaryFolder()
-    const { exitCode, said } = await run(['sh', 'prepare.sh', '3.7.3', folder], join(ROOT, 'systems/etcd/image/go'), {
+    const { exitCode, output } = await run(['sh', 'prepare.sh', '3.7.3', folder], join(ROOT, 'systems/etcd/image/go'), {
       GOPROXY: proxy.url,
       GOSUMDB: 'off',
       GOMODCACHE: join(folder, 'modules'),
       GOTOOLCHAIN: 'local',
     })
     expect(exitCode).not.toBe(0)
-    expect(said).toContain('checksum mismatch')
+    expect(output).toContain('checksum mismatch')
   })
 
-  it.runIf(has('mvn'))('stops the build of Kafka: Maven takes nothing from such a repository', async () => {
+  it.runIf(has('mvn'))('stops the build of Kafka before Maven downloads any jar', async () => {
     const repository = await mirror((path) => {
       const [version, artifact, ...group] = path.split('/').slice(1, -1).reverse()
       if (/\.(sha1|md5)$/.test(path)) return '0'.repeat(40)
@@ -111,14 +111,14 @@ describe('a file that differs from its checksum', () => {
     mkdirSync(join(home, '.m2'))
     const settings = `<settings><mirrors><mirror><id>here</id><mirrorOf>*</mirrorOf><url>${repository.url}</url></mirror></mirrors></settings>`
     writeFileSync(join(home, '.m2/settings.xml'), settings)
-    const { exitCode, said } = await run(
+    const { exitCode, output } = await run(
       ['sh', 'prepare.sh', '4.3.1', home],
       join(ROOT, 'systems/kafka/image/server'),
       { MAVEN_OPTS: `-Duser.home=${home} -Dmaven.repo.local=${home}/repository` },
     )
     expect(exitCode).not.toBe(0)
-    expect(said).toContain('Checksum validation failed')
-    // It asks for a program only after it has accepted its description.
+    expect(output).toContain('Checksum validation failed')
+    // Maven requests a jar only after it has accepted the POM that describes it.
     expect(repository.asked.filter((path) => path.endsWith('.pom'))).not.toEqual([])
     expect(repository.asked.filter((path) => path.endsWith('.jar'))).toEqual([])
   })
@@ -135,7 +135,8 @@ describe('a file that differs from its checksum', () => {
     for (const path of ['state/lists/partial', 'cache/archives/partial', 'etc/apt'])
       mkdirSync(join(folder, path), { recursive: true })
     writeFileSync(join(folder, 'status'), '')
-    // Signatures are another test's: apt would not even read this list.
+    // The repository is marked as trusted because this test is not about signatures, and apt would not read an unsigned
+    // list.
     writeFileSync(join(folder, 'etc/apt/sources.list'), `deb [trusted=yes] ${repository.url} ./\n`)
     const options = Object.entries({
       'Dir::Etc': `${folder}/etc/apt`,
@@ -146,24 +147,24 @@ describe('a file that differs from its checksum', () => {
       'Acquire::http::Proxy': 'DIRECT',
     }).flatMap(([name, value]) => ['-o', `${name}=${value}`])
     expect((await run(['apt-get', ...options, 'update'], folder)).exitCode).toBe(0)
-    const { exitCode, said } = await run(['apt-get', ...options, 'download', 'thing'], folder)
-    expect([exitCode, said]).toEqual([100, expect.stringContaining('Hash Sum mismatch')])
+    const { exitCode, output } = await run(['apt-get', ...options, 'download', 'thing'], folder)
+    expect([exitCode, output]).toEqual([100, expect.stringContaining('Hash Sum mismatch')])
   })
 })
 
-describe('the checks of package managers', () => {
-  it('are switched off by no recipe', () => {
+describe('the integrity checks of package managers', () => {
+  it('are not turned off by any image recipe or script', () => {
     const places = ['systems', 'harness/runtime/docker/helpers', 'scripts']
     const off =
       'allow-unauthenticated|trusted=yes|AllowInsecure|force-yes|GOINSECURE|-insecure|lax-checksums|strict-ssl'
     const using = (pattern: string) =>
       spawnSync('git', ['grep', '-lE', pattern, '--', ...places], { cwd: ROOT, encoding: 'utf8' })
     expect(using('apt-get install').stdout).toContain('rabbitmq/image/debian/Dockerfile')
-    // That file downloads nothing: CockroachDB's --insecure starts the tested server without TLS.
+    // The only match is harmless: CockroachDB's --insecure starts the tested server without TLS and downloads nothing.
     expect(using(off).stdout).toBe('systems/cockroachdb/container.ts\n')
   })
 
-  it('have a checksum for each package of npm', () => {
+  it('cover every npm package in the lock file', () => {
     const { packages } = JSON.parse(readFileSync(join(ROOT, 'package-lock.json'), 'utf8')) as {
       readonly packages: { readonly [path: string]: { readonly link?: true; readonly integrity?: string } }
     }

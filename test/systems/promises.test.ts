@@ -1,6 +1,7 @@
 /**
- * The promise tables: each row says where it is written, in words of settings and faults that there are; and where a checker is
- * milder than its guarantee for the sake of a system, a row of that system's says why.
+ * Checks the systems' tables of guarantees. Each row must cite its source and refer only to settings and faults that
+ * exist. Wherever a checker is more lenient than the textbook guarantee for the sake of a system, a row of that system
+ * must justify it.
  */
 import { describe, expect, it } from 'vitest'
 import type { PromiseRow, SystemFacts } from '../../harness/contracts/system-facts.ts'
@@ -10,9 +11,11 @@ import { workloadNamed } from '../../harness/workloads/index.ts'
 import { FAULT_FAMILIES } from '../../nemesis/index.ts'
 import { SYSTEMS, systemNamed } from '../../systems/index.ts'
 
-/** A page, a paper with its year, a specification, or what a program says of itself. */
+/** A citation must name a document: a web page, a paper with its year, a specification, or a program's --help text. */
 const DOCUMENT = /\b[a-z0-9-]+(\.[a-z0-9-]+)+\/\S|\b(19|20)\d\d\b|\bspecification\b|`\w+ --help`/
-/** A heading, a section, a figure; or in the page's own words what it says, or of what it does not speak. */
+/**
+ * A citation must also locate its claim, by a heading, section or figure, or by stating what the page says or omits.
+ */
 const PLACE = /"[^"]+"|\bsections? \d|\b\d+(\.\d+)+:|\bFigure \d|: \S+( \S+){3}|\bspeaks? of\b/
 
 function problem({ citation }: PromiseRow): string | undefined {
@@ -22,13 +25,13 @@ function problem({ citation }: PromiseRow): string | undefined {
 
 const ROWS = SYSTEMS.flatMap(({ name, promises }) => promises.map((row) => ({ system: name, ...row })))
 
-describe.each(SYSTEMS as readonly SystemFacts[])('the promises of $name', ({ promises, options }) => {
-  it('are each cited', () => {
+describe.each(SYSTEMS as readonly SystemFacts[])('the documented guarantees of $name', ({ promises, options }) => {
+  it('each cite a source', () => {
     expect(promises.length).toBeGreaterThan(3)
     expect(promises.flatMap((row) => problem(row) ?? [])).toEqual([])
   })
 
-  it('speak of settings and faults that there are', () => {
+  it('refer only to settings and faults that exist', () => {
     const values = Object.entries(options).flatMap(([name, option]) => option.values.map((value) => `${name}=${value}`))
     const settings = new Set(promises.flatMap((row) => row.settings))
     expect([...settings].filter((setting) => !values.includes(setting))).toEqual([])
@@ -44,18 +47,21 @@ it.each<[string, string | undefined]>([
   ['"Design", "Persistence": nothing is synced', 'no document: "Design", "Persistence": nothing is synced'],
   ['rabbitmq.com/docs/4.0/confirms', 'no place in the document: rabbitmq.com/docs/4.0/confirms'],
   ['everybody knows', 'no document: everybody knows'],
-])('of %s is said: %s', (citation, expected) => {
+])('the check of the citation %s reports: %s', (citation, expected) => {
   const row = { guarantee: '', settings: [], faults: [], promised: 'promised', citation } as const
   expect(problem(row)).toBe(expected)
 })
 
-/** Where a checker lets pass what its guarantee in the literature does not, and the row that allows it. */
+/**
+ * Lists the cases in which a checker accepts behaviour that the textbook guarantee forbids, each with the row that
+ * justifies it.
+ */
 const MILDER: readonly (readonly [
   checker: string,
   system: string,
   guarantee: string,
   promised: string,
-  says: RegExp,
+  cited: RegExp,
 ])[] = [
   ['total-queue: delivered twice', 'rabbitmq', 'each message is delivered once', 'not promised', /at least once/],
   [
@@ -75,12 +81,15 @@ const MILDER: readonly (readonly [
   ['log: polls that lag', 'kafka', 'polls see the newest acknowledged record', 'not promised', /only committed/],
 ]
 
-it.each(MILDER)('%s is allowed by a row of %s', (_checker, system, guarantee, promised, says) => {
-  const row = ROWS.find((each) => each.system === system && each.guarantee === guarantee)
-  expect(row).toMatchObject({ promised, citation: expect.stringMatching(says) })
-})
+it.each(MILDER)(
+  'the checker’s leniency "%s" is justified by a documented guarantee of %s',
+  (_checker, system, guarantee, promised, cited) => {
+    const row = ROWS.find((each) => each.system === system && each.guarantee === guarantee)
+    expect(row).toMatchObject({ promised, citation: expect.stringMatching(cited) })
+  },
+)
 
-it('every setting for which checkers take reads to be old is cited as one whose reads are not promised to be current', () => {
+it('every setting under which checkers accept stale reads has a "not promised" row in its system’s guarantees', () => {
   const old = SYSTEMS.flatMap(({ name, options }) =>
     Object.entries(options).flatMap(([option, { values }]) =>
       values.filter((value) => takesReadsToBeOld(option, value)).map((value) => [name, `${option}=${value}`] as const),

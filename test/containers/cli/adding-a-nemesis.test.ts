@@ -12,15 +12,15 @@ const BLOCKS = codeBlocks(
 )
 
 describeWithEngine('docs/extend/adding-a-nemesis.md', () => {
-  it('followed to the letter in an empty folder, makes a fault family that is in force, and one that is not', () => {
+  it('can be followed in an empty folder, and yields one fault that is verified and one that never takes effect', () => {
     const folder = temporaryFolder()
-    const said: string[] = []
+    const output: string[] = []
     const records: RunRecord[] = []
     for (const { language, code } of BLOCKS) {
       if (language === 'ts') writeFileSync(join(folder, /^\/\/ (\S+)/.exec(code)?.[1] ?? ''), code)
       else if (language === 'sh') {
         for (const line of code.trim().split('\n')) {
-          said.push(typeLine(line, folder))
+          output.push(typeLine(line, folder))
           if (line.startsWith('npx ordeal run'))
             records.push(JSON.parse(readFileSync(join(folder, 'runs/latest/record.json'), 'utf8')) as RunRecord)
         }
@@ -36,6 +36,6 @@ describeWithEngine('docs/extend/adding-a-nemesis.md', () => {
         expect(detail).toEqual([expect.objectContaining({ [node]: { limit: 8, open: expect.any(Number), free: 0 } })])
     }
     expect(forgetful?.reasons.join()).toContain("the fault 'descriptors' was never in force")
-    expect(said.join('\n')).toMatch(/descriptors +\d/)
+    expect(output.join('\n')).toMatch(/descriptors +\d/)
   })
 })

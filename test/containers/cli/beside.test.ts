@@ -11,9 +11,9 @@ import { describeWithEngine } from '../engine-gate.ts'
 const SOCKET = (process.env['DOCKER_HOST'] ?? '/var/run/docker.sock').replace('unix://', '')
 
 describeWithEngine('ordeal beside', () => {
-  it('runs a suite on an engine behind ssh, and returns its exit code, files and summary', async () => {
+  it('runs a suite on a Docker engine reached over ssh, and brings back its exit code, files and summary', async () => {
     const cwd = temporaryFolder()
-    // In place of ssh: runs the remote command on this machine.
+    // This stand-in for ssh runs the remote command on this machine.
     writeFileSync(join(cwd, 'ssh'), '#!/bin/sh\nshift 3\nexec "$@"\n', { mode: 0o755 })
     writeFileSync(
       join(cwd, 'a.yaml'),
@@ -31,24 +31,24 @@ describeWithEngine('ordeal beside', () => {
     expect(readFileSync(env.GITHUB_STEP_SUMMARY, 'utf8')).toContain('a: failed')
   })
 
-  it.each(['SIGTERM', 'SIGKILL'] as const)('leaves nothing running after %s', async (signal) => {
+  it.each(['SIGTERM', 'SIGKILL'] as const)('leaves no container running after it receives %s', async (signal) => {
     const cwd = temporaryFolder()
     const child = spawn(
       process.execPath,
       [SHIM, ...'beside run --system etcd --nodes 1 --nemesis none --time 10m --rate 5'.split(' ')],
       { cwd },
     )
-    let said = ''
-    child.stderr.on('data', (text) => (said += text))
-    const patience = { timeout: 200_000, interval: 500 }
-    await vi.waitFor(() => expect(said).toMatch(/^main /m), patience)
+    let output = ''
+    child.stderr.on('data', (text) => (output += text))
+    const waiting = { timeout: 200_000, interval: 500 }
+    await vi.waitFor(() => expect(output).toMatch(/^main /m), waiting)
     const { docker } = await connectEngine()
-    const name = [`ordeal-beside-${child.pid}-`, /making the network (\S+)/.exec(said)?.[1] ?? 'none']
+    const name = [`ordeal-beside-${child.pid}-`, /making the network (\S+)/.exec(output)?.[1] ?? 'none']
     const running = () => docker.listContainers({ filters: { name } })
     expect(await running()).toHaveLength(4)
     child.kill(signal)
     await once(child, 'exit')
-    await vi.waitFor(async () => expect(await running()).toEqual([]), patience)
+    await vi.waitFor(async () => expect(await running()).toEqual([]), waiting)
     expect(existsSync(join(cwd, 'runs/latest/history.jsonl'))).toBe(signal === 'SIGTERM')
     for (const { Id } of await docker.listContainers({ all: true, filters: { name } }))
       await tolerating([404, 409], docker.getContainer(Id).remove())

@@ -6,18 +6,18 @@ import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 
 describeWithEngine('ordeal bisect', () => {
-  it('finds a fix in etcd, but compares two release branches only on request', async () => {
+  it('finds the etcd version that fixed a bug, but compares two release branches only with --one-branch', async () => {
     expect(await ordeal(['images', 'build', 'etcd:3.5.16'])).toMatchObject({ exitCode: 0 })
     const cwd = temporaryFolder()
-    const words = 'bisect stale-read-after-retry --versions 3.5.16,3.7.3 --reproduces 1'.split(' ')
-    expect(await ordeal(words, { cwd })).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('--one-branch') })
-    expect(await ordeal([...words, '--one-branch'], { cwd })).toMatchObject({
+    const args = 'bisect stale-read-after-retry --versions 3.5.16,3.7.3 --reproduces 1'.split(' ')
+    expect(await ordeal(args, { cwd })).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('--one-branch') })
+    expect(await ordeal([...args, '--one-branch'], { cwd })).toMatchObject({
       exitCode: 0,
       stdout: expect.stringMatching(/FIXED after 3.5.16, at the latest in 3.7.3.*repeat .*--version 3.5.16/s),
     })
   })
 
-  it('leaves missing images undecided for a stored run', async () => {
+  it('reports an image as undecided if it is missing', async () => {
     const cwd = temporaryFolder()
     writeFileSync(join(cwd, 'a.json'), JSON.stringify(scenarioFromOptions({ system: 'etcd' }, 1)))
     expect(

@@ -1,4 +1,4 @@
-/** Confirm on red, on a real cluster: etcd told to answer reads from a node's own state, which goes stale behind a cut. */
+/** Tests --confirm on a real cluster. etcd is set to serializable reads, which become stale during a partition. */
 import { readFileSync, realpathSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
@@ -7,7 +7,7 @@ import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 import { unpacked } from '../../support/unpacked.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 
-/** A user's own partition, both ways. It cuts off a follower, so the other nodes keep writing. */
+/** This user-defined nemesis isolates a follower in both directions, so the other nodes keep accepting writes. */
 const CUT = `export default {
   type: 'mine',
   summary: 'cuts one node off',
@@ -22,16 +22,17 @@ const grudge = ({ hit: [cut], nodes }) =>
   Object.fromEntries(nodes.map((at) => [at, nodes.filter((from) => from !== at && (at === cut || from === cut))]))
 `
 
-describeWithEngine('ordeal run --confirm on a cluster', () => {
-  it('runs a plan again that ended invalid, and freezes all of it, with a nemesis of the user’s own', async () => {
+describeWithEngine('ordeal run --confirm on a real cluster', () => {
+  it('re-runs an invalid run and archives all its files, including the user’s own nemesis', async () => {
     const folder = temporaryFolder()
     const [mine, out] = [join(folder, 'mine.mjs'), join(folder, 'runs')]
     writeFileSync(mine, CUT)
     const planted = ['--system', 'etcd', '--nodes', '3', '--set', 'reads=serializable', '--nemesis', mine]
-    // A client of the cut node waits in each write until the deadline. It must read again while the cut lasts.
+    // The deadline is short because a client of the isolated node blocks in each write, and must get to read again
+    // during the partition.
     const pace = ['--time', '7s', '--rate', '200', '--deadline', '250ms']
-    const words = [...planted, ...pace, '--seed', '1', '--confirm', '1', '--out', out]
-    const { exitCode, stdout, stderr } = await ordeal(['run', ...words])
+    const args = [...planted, ...pace, '--seed', '1', '--confirm', '1', '--out', out]
+    const { exitCode, stdout, stderr } = await ordeal(['run', ...args])
     expect([exitCode, stdout], stderr).toEqual([1, expect.stringContaining('✗ INVALID')])
     const directory = realpathSync(join(out, 'latest'))
     const record = JSON.parse(readFileSync(join(directory, 'record.json'), 'utf8')) as RunRecord

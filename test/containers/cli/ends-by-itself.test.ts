@@ -1,6 +1,6 @@
 /**
- * A process that has made a run ends when nothing is left to do, without being told: the command's shim, which exits at
- * once, would hide a connection or timer that was forgotten.
+ * Checks that a process exits by itself after a run. The test bypasses the command's shim, which calls exit at once and
+ * would hide a leaked connection or timer.
  */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -10,7 +10,10 @@ import { temporaryFolder } from '../../support/ordeal-command.ts'
 import { ROOT } from '../../support/source-files.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 
-/** Says on its stderr what is open when main has resolved, one turn later: also what keeps no process alive, but for its own stderr. */
+/**
+ * This program runs main and, one event-loop turn later, prints its open handles to stderr. That includes handles that
+ * do not keep a process alive, but not its standard streams.
+ */
 const PROGRAM = `
   const { main } = await import(${JSON.stringify(join(ROOT, 'harness/cli/main.ts'))})
   process.exitCode = await main(process.argv.slice(1))
@@ -21,17 +24,17 @@ const PROGRAM = `
   process.stderr.write('\\nopen ' + JSON.stringify({ awake: process.getActiveResourcesInfo().filter((name) => name !== 'PipeWrap'), open }) + '\\n')
 `
 
-describeWithEngine('a process that has made a run', () => {
-  it('has no connection open, and ends by itself', async () => {
+describeWithEngine('a process that has finished a run', () => {
+  it('has no open connection and exits by itself', async () => {
     const run = ['run', '--system', 'etcd', '--nodes', '3', '--rate', '100', '--seed', '3', '--out', temporaryFolder()]
-    const words = [...run, '--nemesis', 'kill,packet,client-stall,client-reset,wall-jump', '--time', '15s']
-    const options = ['--conditions=ordeal-source', '--input-type=module', '-e', PROGRAM, '--', ...words]
+    const args = [...run, '--nemesis', 'kill,packet,client-stall,client-reset,wall-jump', '--time', '15s']
+    const options = ['--conditions=ordeal-source', '--input-type=module', '-e', PROGRAM, '--', ...args]
     const child = spawn(process.execPath, options, { cwd: ROOT, stdio: ['ignore', 'ignore', 'pipe'] })
     onTestFinished(() => void child.kill('SIGKILL'))
-    let said = ''
-    child.stderr.on('data', (data) => (said += String(data)))
+    let output = ''
+    child.stderr.on('data', (data) => (output += String(data)))
     const [exitCode, signal] = await once(child, 'close')
-    expect([[0, 5].includes(exitCode as number), signal], said).toEqual([true, null])
-    expect(JSON.parse(/^open (.*)$/m.exec(said)?.[1] ?? said)).toEqual({ awake: [], open: [] })
+    expect([[0, 5].includes(exitCode as number), signal], output).toEqual([true, null])
+    expect(JSON.parse(/^open (.*)$/m.exec(output)?.[1] ?? output)).toEqual({ awake: [], open: [] })
   })
 })

@@ -11,7 +11,7 @@ afterEach(() => {
   for (const folder of mounted.splice(0)) spawnSync('umount', [folder])
 })
 
-/** A file system of so many kilobytes; undefined where this machine does not let us make one. */
+/** Mounts a file system of the given size. Returns undefined if this machine does not allow that. */
 function smallDisk(kilobytes: number): string | undefined {
   const folder = temporaryFolder()
   const options = ['-t', 'tmpfs', '-o', `size=${kilobytes}k`, 'tmpfs', folder]
@@ -20,9 +20,9 @@ function smallDisk(kilobytes: number): string | undefined {
   return folder
 }
 
-describe('a disk that runs full while a run continues', () => {
+describe('a disk that fills up during a run', () => {
   it.skipIf(process.getuid?.() !== 0)(
-    'ends it with STORE_FULL and exit code 3; the history until then is kept',
+    'ends the run with STORE_FULL and exit code 3, and keeps the history recorded so far',
     async () => {
       const folder = smallDisk(512)
       if (folder === undefined) throw new Error('root cannot mount a tmpfs here')

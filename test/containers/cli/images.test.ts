@@ -7,12 +7,12 @@ import { FakeEngine } from '../../support/fake-engine.ts'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 
 describe('ordeal images build', () => {
-  it('shows a line of progress, and names the file with all lines when a build fails', async () => {
+  it('prints only the last lines of a failed build, and names the file with the full output', async () => {
     const tools = temporaryFolder()
     const lines = Array.from({ length: 500 }, (_, i) => `::error::line ${i}.`)
     writeFileSync(join(tools, 'lines'), `${lines.join('\n')}\n`)
     writeFileSync(join(tools, 'go'), `#!/bin/sh\ncat ${tools}/lines\nexit 1\n`, { mode: 0o755 })
-    // The real engine may have the image already, and then nothing is built.
+    // A fake Docker engine is used because the real one may already have the image, in which case nothing is built.
     const engine = new FakeEngine()
     engine.images = [{ id: 'links', tag: imageTag(LINKS_IMAGE), layers: [] }]
     onTestFinished(() => engine.close())
@@ -22,7 +22,7 @@ describe('ordeal images build', () => {
     const log = /^all that the build printed: (.*)$/m.exec(stderr)?.[1] ?? ''
     expect(readFileSync(log, 'utf8')).toContain(lines.join('\n'))
     rmSync(dirname(log), { recursive: true })
-    // The last 20 are in the error.
+    // The error message includes only the last 20 lines of the build's output.
     expect(stderr.split('\n').length).toBeLessThan(35)
     expect(stderr).toContain('\\u003a:error::line 499.')
     expect(stderr).not.toMatch(/^\s*::error::/m)

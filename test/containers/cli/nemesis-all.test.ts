@@ -1,10 +1,10 @@
-/** The same command on every system: all families of faults that fit take turns, and nothing is found. */
+/** Runs --nemesis all on several systems. All applicable fault families take turns, and no anomaly may be found. */
 import { expect, it } from 'vitest'
 import type { RunRecord } from '../../../harness/core/results/record.ts'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 
-/** In so short a run some have no time to be measured. */
+/** At least this many fault types must be verified. In such a short run, some have no time to be measured. */
 const IN_FORCE_LEAST = 8
 
 describeWithEngine('ordeal run --nemesis all', () => {
@@ -12,9 +12,9 @@ describeWithEngine('ordeal run --nemesis all', () => {
     ['etcd', 'register'],
     ['rabbitmq', 'queue'],
     ['kafka', 'log'],
-  ])('makes %s with the workload %s bear many kinds of faults', async (system, workload) => {
-    const words = ['--system', system, '--workload', workload, '--nemesis', 'all', '--time', '45s', '--seed', '1']
-    const { exitCode, stdout, stderr } = await ordeal(['run', ...words, '--out', temporaryFolder(), '--json'])
+  ])('injects many kinds of faults into %s under the workload %s and finds no anomaly', async (system, workload) => {
+    const args = ['--system', system, '--workload', workload, '--nemesis', 'all', '--time', '45s', '--seed', '1']
+    const { exitCode, stdout, stderr } = await ordeal(['run', ...args, '--out', temporaryFolder(), '--json'])
     expect([0, 5], stderr).toContain(exitCode)
     const { results, faults } = JSON.parse(stdout) as RunRecord
     expect(results.flatMap(({ anomalies }) => anomalies)).toEqual([])

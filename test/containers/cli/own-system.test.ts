@@ -24,19 +24,19 @@ const SUBNET = '198.19.254.0/24'
 const OUT = mkdtempSync(join(tmpdir(), 'ordeal-test-'))
 const NODES = ['shop-kv-1', 'shop-kv-2', 'shop-kv-3']
 
-/** As `docker compose up` starts the service `kv` of the project `shop`. */
+/** Starts the containers as `docker compose up` would start the service `kv` of the project `shop`. */
 function composeUp(): void {
   docker('network', 'create', '--subnet', SUBNET, NETWORK)
   for (const [i, name] of NODES.entries()) {
     const labels = { project: 'shop', service: 'kv', 'container-number': String(i + 1), oneoff: 'False' }
-    const words = Object.entries(labels).flatMap(([key, value]) => ['--label', `com.docker.compose.${key}=${value}`])
+    const args = Object.entries(labels).flatMap(([key, value]) => ['--label', `com.docker.compose.${key}=${value}`])
     const peers = NODES.map((node) => `${node}:7100`).join()
-    docker('run', '--detach', '--name', name, '--network', NETWORK, '--env', `PEERS=${peers}`, ...words, IMAGE)
+    docker('run', '--detach', '--name', name, '--network', NETWORK, '--env', `PEERS=${peers}`, ...args, IMAGE)
   }
 }
 
-function docker(...words: readonly string[]): string {
-  return execFileSync('docker', words, { encoding: 'utf8' })
+function docker(...args: readonly string[]): string {
+  return execFileSync('docker', args, { encoding: 'utf8' })
 }
 
 function recordIn(folder: string): RunRecord {
@@ -55,7 +55,10 @@ export default defineSystem({
   client: commandClient(['python3', 'client.py']),
 })`
 
-/** A write that reached a majority survives the node that acknowledged it. */
+/**
+ * This user-defined directed scenario checks that an acknowledged write survives the death of the node that
+ * acknowledged it.
+ */
 const SURVIVES = `
 import { facts, steps } from 'ordeal'
 const { cut, kill, ready, SCRIPT_KEY: key, succeed } = steps
@@ -98,7 +101,7 @@ describeWithEngine('docs/guide/test-your-own-system.md', () => {
     docker('rmi', '--force', IMAGE, 'ordeal-own/mykv:latest')
   })
 
-  // The right store, in a test of vitest.
+  // This tests the correct variant of the example store through ordeal's vitest integration.
   scenario('a definition is a system of a scenario', {
     system: defineSystem({
       name: 'shop',
@@ -119,7 +122,7 @@ describeWithEngine('docs/guide/test-your-own-system.md', () => {
   it.each([
     ['no', 'violated 1/1', 1],
     ['yes', 'held 1/1', 0],
-  ])('a situation of a user’s own is forced on it, with QUORUM=%s', async (quorum, outcome, exit) => {
+  ])('runs a user-defined directed scenario on the example store with QUORUM=%s', async (quorum, outcome, exit) => {
     const folder = temporaryFolder()
     writeFileSync(join(folder, 'shop.ts'), SHOP.replace('QUORUM', `QUORUM: '${quorum}'`))
     writeFileSync(join(folder, 'client.py'), CLIENT?.code ?? '')
@@ -130,7 +133,7 @@ describeWithEngine('docs/guide/test-your-own-system.md', () => {
     expect([exitCode, stdout.toLowerCase()], stdout + stderr).toEqual([exit, expect.stringContaining(outcome)])
   })
 
-  it('followed to the letter, finds what is wrong with a store that runs, and with one that ordeal starts', () => {
+  it('can be followed to find the example store’s bug, both in running containers and in a cluster that ordeal starts', () => {
     const folder = temporaryFolder()
     installFromHere(folder)
     for (const name of ['Dockerfile', '.dockerignore']) copyFileSync(join(EXAMPLE, name), join(folder, name))
@@ -142,7 +145,8 @@ describeWithEngine('docs/guide/test-your-own-system.md', () => {
       if (language === 'py' || language === 'ts') writeFileSync(join(folder, name ?? ''), code)
       if (language !== 'sh') continue
       for (const line of code.trim().split('\n')) {
-        // What ordeal needs for the last step is in the run.
+        // The system's files are removed before `ordeal check`, because the stored run must contain everything that it
+        // needs.
         if (line.startsWith('npx ordeal check')) for (const gone of ['mykv.ts', 'client.py']) rmSync(join(folder, gone))
         typeLine(line, folder)
         anomalies.push(
@@ -152,7 +156,8 @@ describeWithEngine('docs/guide/test-your-own-system.md', () => {
         )
       }
     }
-    // A cut that begins while a write is on its way leaves nodes that differ: then no single old value explains a read.
+    // Either anomaly may be reported. A partition that starts during a write leaves the nodes with different values,
+    // and then no single stale value explains a read.
     const wrongRead = expect.stringMatching(/^(stale-read|nonlinearizable)$/)
     expect(anomalies).toEqual([wrongRead, wrongRead, wrongRead])
     expect(docker('inspect', '--format', '{{.Id}} {{.State.Status}}', ...NODES)).toBe(before)

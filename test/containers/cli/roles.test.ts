@@ -1,4 +1,7 @@
-/** A store of three nodes that clients call, and a worker that only asks the store: started by ordeal, and running before. */
+/**
+ * Tests a system with two roles: three store nodes that clients call, and a worker that only queries the store. It runs
+ * both in a cluster that ordeal starts and in containers that are already running.
+ */
 import { execFileSync } from 'node:child_process'
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -51,11 +54,11 @@ export default defineSystem({
 })
 `
 
-function docker(...words: readonly string[]): string {
-  return execFileSync('docker', words, { encoding: 'utf8' })
+function docker(...args: readonly string[]): string {
+  return execFileSync('docker', args, { encoding: 'utf8' })
 }
 
-/** As `docker compose up` starts the services of the project `roles`. */
+/** Starts the containers as `docker compose up` would start the services of the project `roles`. */
 function composeUp(): void {
   docker('network', 'create', '--subnet', '198.19.253.0/24', NETWORK)
   const peers = CONTAINERS.slice(0, 3).map((name) => `${name}:7100`)
@@ -70,9 +73,12 @@ function composeUp(): void {
   }
 }
 
-/** Runs it in FOLDER; resolves with its faults in force, as 'kill worker n1', and the nodes that clients called. */
-async function run(...words: readonly string[]) {
-  const { exitCode, stdout, stderr } = await ordeal(['run', ...words], { cwd: FOLDER })
+/**
+ * Runs `ordeal run` in FOLDER. Resolves with the verified faults, such as 'kill worker n1', and the nodes that clients
+ * called.
+ */
+async function run(...args: readonly string[]) {
+  const { exitCode, stdout, stderr } = await ordeal(['run', ...args], { cwd: FOLDER })
   expect(exitCode, stdout + stderr).toBe(0)
   expect(stderr).toContain('client     checked')
   const kept = (file: string) => readFileSync(join(FOLDER, 'runs/latest', file), 'utf8')
@@ -113,7 +119,7 @@ describeWithEngine('nodes with roles', () => {
     docker('rmi', '--force', IMAGE, 'ordeal-own/roles-worker:latest')
   })
 
-  it('are started, called and hit as their roles say, and again when the run is repeated', async () => {
+  it('are started, called by clients and hit by faults according to their roles, also when the run is repeated', async () => {
     const first = await run('--system', './shop.ts', '--nemesis', 'kill:worker,pause:leader', '--time', '20s')
     expect(first).toMatchObject({ faults: ['kill worker n1', 'pause leader n2'], called: ['n2', 'n3', 'n4'] })
     expect(first.kept('nodes/n1/server.log')).toContain('200 OK')
@@ -121,12 +127,12 @@ describeWithEngine('nodes with roles', () => {
     expect(await run('runs/latest')).toMatchObject({ faults: first.faults, called: first.called })
   })
 
-  it('run already: the worker is killed and no client calls it', async () => {
+  it('work in containers that are already running, where the worker is killed and no client calls it', async () => {
     composeUp()
     const before = docker('inspect', '--format', '{{.Id}} {{.State.Status}}', ...CONTAINERS)
     const client = ['--port', '7100', '--client', 'python3 client.py']
-    const words = ['--compose', 'roles:store', '--others', 'worker', '--nemesis', 'kill:worker', '--time', '8s']
-    expect(await run(...words, ...client)).toMatchObject({
+    const args = ['--compose', 'roles:store', '--others', 'worker', '--nemesis', 'kill:worker', '--time', '8s']
+    expect(await run(...args, ...client)).toMatchObject({
       faults: ['kill worker roles-worker-1'],
       called: CONTAINERS.slice(0, 3),
     })

@@ -13,23 +13,23 @@ import { useOwnHostName } from '../own-host-name.ts'
 
 const RUN = ['run', '--system', 'etcd', '--nodes', '3', '--rate', '200', '--seed', '7']
 
-/** A run of an hour whose clients are at work: some ops are recorded and flushed. */
+/** Starts a one-hour run, and resolves once its clients are working and some operations have been flushed to disk. */
 async function startLongRun(out: string): Promise<{ child: ChildProcess; ended: Promise<number | null> }> {
-  const words = [...RUN, '--time', '1h', '--out', out]
-  const child = spawn(process.execPath, [SHIM, ...words], { cwd: ROOT, stdio: ['ignore', 'ignore', 'pipe'] })
+  const args = [...RUN, '--time', '1h', '--out', out]
+  const child = spawn(process.execPath, [SHIM, ...args], { cwd: ROOT, stdio: ['ignore', 'ignore', 'pipe'] })
   const ended = new Promise<number | null>((resolve) => child.on('exit', resolve))
-  let said = ''
+  let output = ''
   await new Promise<void>((resolve, reject) => {
     child.stderr.on('data', (text: Buffer) => {
-      said += text
-      if (said.includes('left ·')) resolve()
+      output += text
+      if (output.includes('left ·')) resolve()
     })
-    void ended.then(() => reject(new Error(`ended before clients were at work:\n${said}`)))
+    void ended.then(() => reject(new Error(`ended before clients were at work:\n${output}`)))
   })
   return { child, ended }
 }
 
-/** Everything in the engine that belongs to the run in this folder, which the process made. */
+/** Counts the containers, networks and volumes that belong to the run which process `pid` stored in this folder. */
 async function leftOf(folder: string, pid: number | undefined): Promise<number> {
   const { docker } = await connectEngine()
   const labelled = { filters: { label: [RUN_LABEL] } }
@@ -46,7 +46,7 @@ async function leftOf(folder: string, pid: number | undefined): Promise<number> 
 useOwnHostName('run-in-containers')
 
 describeWithEngine('ordeal run in containers', () => {
-  it('ends valid under kill and partition, with the nodes’ logs, and its history is judged alike without an engine', async () => {
+  it('is valid under kills and partitions, saves the nodes’ logs, and can be checked again without Docker', async () => {
     const out = temporaryFolder()
     const { exitCode, stdout, stderr } = await ordeal([
       ...RUN,
@@ -65,9 +65,9 @@ describeWithEngine('ordeal run in containers', () => {
     expect([again.exitCode, again.stdout]).toEqual([0, readFileSync(join(folder, 'record.json'), 'utf8')])
   })
 
-  it('loses no element of a set', async () => {
-    const words = [...RUN, '--workload', 'set', '--time', '10s', '--nemesis', 'partition', '--json']
-    const { exitCode, stdout, stderr } = await ordeal([...words, '--out', temporaryFolder()])
+  it('loses no element in the set workload', async () => {
+    const args = [...RUN, '--workload', 'set', '--time', '10s', '--nemesis', 'partition', '--json']
+    const { exitCode, stdout, stderr } = await ordeal([...args, '--out', temporaryFolder()])
     expect([exitCode, stderr]).toEqual([0, expect.any(String)])
     const { results } = JSON.parse(stdout) as RunRecord
     const setFull = results.find(({ checker }) => checker === 'set-full')
@@ -75,15 +75,15 @@ describeWithEngine('ordeal run in containers', () => {
     expect(setFull?.stats['stable']).toBeGreaterThan(10)
   })
 
-  it('says which command gets an image that is missing, with exit code 3', async () => {
-    const words = [...RUN, '--image', 'ordeal/etcd:none', '--out', temporaryFolder()]
-    const { exitCode, stderr } = await ordeal(words)
+  it('exits with code 3 if the image is missing, and names the command that builds it', async () => {
+    const args = [...RUN, '--image', 'ordeal/etcd:none', '--out', temporaryFolder()]
+    const { exitCode, stderr } = await ordeal(args)
     expect(exitCode).toBe(3)
     expect(stderr).toContain("the engine has no image 'ordeal/etcd:none' (IMAGE_MISSING)")
     expect(stderr).toContain('ordeal images build etcd')
   })
 
-  it('that is killed leaves a readable history; ordeal clean removes what it left in the engine', async () => {
+  it('leaves a readable history when it is killed, and ordeal clean then removes its containers', async () => {
     const out = temporaryFolder()
     const { child, ended } = await startLongRun(out)
     child.kill('SIGKILL')
@@ -99,17 +99,14 @@ describeWithEngine('ordeal run in containers', () => {
   it.each([
     ['SIGINT', 130],
     ['SIGTERM', 143],
-  ] as const)(
-    'that is ended by %s removes what it started, keeps its history, and exits with %i',
-    async (signal, exitCode) => {
-      const out = temporaryFolder()
-      const { child, ended } = await startLongRun(out)
-      child.kill(signal)
-      expect(await ended).toBe(exitCode)
-      const folder = realpathSync(join(out, 'latest'))
-      expect(await leftOf(folder, child.pid)).toBe(0)
-      expect(readHistoryFile(join(folder, 'history.jsonl')).history.length).toBeGreaterThan(0)
-      expect(existsSync(join(folder, 'record.json'))).toBe(false)
-    },
-  )
+  ] as const)('removes its containers on %s, keeps its history, and exits with %i', async (signal, exitCode) => {
+    const out = temporaryFolder()
+    const { child, ended } = await startLongRun(out)
+    child.kill(signal)
+    expect(await ended).toBe(exitCode)
+    const folder = realpathSync(join(out, 'latest'))
+    expect(await leftOf(folder, child.pid)).toBe(0)
+    expect(readHistoryFile(join(folder, 'history.jsonl')).history.length).toBeGreaterThan(0)
+    expect(existsSync(join(folder, 'record.json'))).toBe(false)
+  })
 })

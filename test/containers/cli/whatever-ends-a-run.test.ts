@@ -1,4 +1,7 @@
-/** Whatever ends a run of a cluster in containers: nothing of it stays, or what stays is named with the command that removes it. */
+/**
+ * Checks the clean-up after a run in containers ends abnormally. Either nothing is left, or the output names the
+ * command that removes the leftovers.
+ */
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
@@ -17,21 +20,24 @@ import { nextRun } from '../runtime/listener-system.ts'
 
 const RUN = ['run', '--system', 'etcd', '--nodes', '3', '--time', '1s', '--rate', '50', '--seed', '7']
 
-/** The command in a process of its own; `ended` tells how, what it said, and which run it made. */
-function ordeal(words: readonly string[], env: Readonly<Record<string, string>> = {}) {
-  const child = spawn(process.execPath, [SHIM, ...words], { cwd: ROOT, env: { ...process.env, ...env } })
+/**
+ * Runs the command in a separate process. `ended` resolves with its exit code or signal, its output and the name of its
+ * run.
+ */
+function ordeal(args: readonly string[], env: Readonly<Record<string, string>> = {}) {
+  const child = spawn(process.execPath, [SHIM, ...args], { cwd: ROOT, env: { ...process.env, ...env } })
   onTestFinished(() => void child.kill('SIGKILL'))
-  let said = ''
-  for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (said += String(text)))
+  let output = ''
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (output += String(text)))
   const ended = once(child, 'close').then(([code, signal]) => ({
     end: (code ?? signal) as number | string,
-    said,
-    run: /making the network ordeal-(\S+)/.exec(said)?.[1] ?? said,
+    output,
+    run: /making the network ordeal-(\S+)/.exec(output)?.[1] ?? output,
   }))
   return { child, ended }
 }
 
-/** Names of all that the engine has of this run. */
+/** Returns the names of this run's containers, networks and volumes. */
 async function present(run: string): Promise<readonly string[]> {
   const { docker } = await connectEngine()
   const filters = { label: [`ordeal.run=${run}`] }
@@ -49,7 +55,7 @@ afterEach(() => {
   for (const folder of mounted.splice(0)) spawnSync('umount', ['--lazy', folder])
 })
 
-/** A file system of 4 MB. */
+/** Mounts a file system of 4 MB. */
 function smallDisk(): string {
   const folder = temporaryFolder()
   const { status } = spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=4m', 'tmpfs', folder])
@@ -64,7 +70,7 @@ function fill(disk: string): void {
 
 useOwnHostName('whatever-ends-a-run')
 
-describeWithEngine('whatever ends a run', () => {
+describeWithEngine('a run that ends abnormally', () => {
   beforeAll(async () => {
     const { docker } = await connectEngine()
     const [version = ''] = etcd.versions
@@ -73,12 +79,12 @@ describeWithEngine('whatever ends a run', () => {
   })
 
   it.each([
-    ['servers are killed for their logs', '/kill?', 'SIGTERM', 143],
-    ['logs are saved', /\/logs\?(?!\S*follow=true)/, 'SIGHUP', 129],
+    ['the servers are being killed to collect their logs', '/kill?', 'SIGTERM', 143],
+    ['logs are being saved', /\/logs\?(?!\S*follow=true)/, 'SIGHUP', 129],
     ['the cluster is being removed', 'DELETE /containers', 'SIGTERM', 143],
     ['its network is being removed', 'DELETE /networks', 'SIGINT', 130],
   ] as const)(
-    'a signal while %s: all is removed, and the exit code is the signal’s',
+    'cleans up and exits with the signal’s code if a signal arrives while %s',
     async (_, moment, signal, code) => {
       const gateway = await openGateway()
       const { child, ended } = ordeal([...RUN, '--nemesis', 'partition', '--out', temporaryFolder()], {
@@ -86,45 +92,52 @@ describeWithEngine('whatever ends a run', () => {
       })
       await gateway.asked(moment)
       child.kill(signal)
-      const { end, said, run } = await ended
-      expect([end, await present(run)], said).toEqual([code, []])
+      const { end, output, run } = await ended
+      expect([end, await present(run)], output).toEqual([code, []])
     },
   )
 
   it.each([
-    ['answers no more', 'hang', undefined, 3],
-    ['is gone', 'vanish', undefined, 3],
-    ['answers no more, and a signal', 'hang', 'SIGTERM', 143],
-  ] as const)('an engine that %s: the run ends, and names what is left', async (_, how, signal, code) => {
-    const gateway = await openGateway()
-    const { child, ended } = ordeal([...RUN, '--out', temporaryFolder()], { DOCKER_HOST: gateway.address })
-    await gateway.asked('/kill?')
-    const sinceMs = performance.now()
-    gateway[how]()
-    if (signal !== undefined) child.kill(signal)
-    const { end, said, run } = await ended
-    expect(end, said).toBe(code)
-    expect(performance.now() - sinceMs).toBeLessThan(90_000)
-    expect(said).toContain(`remove them with: ordeal clean ${run}`)
-    expect(await present(run)).not.toEqual([])
-    // Its process is dead, and the engine answers again.
-    const cleaned = await ordeal(['clean']).ended
-    expect([cleaned.end, await present(run)], cleaned.said).toEqual([0, []])
-  })
-
-  it.skipIf(process.getuid?.() !== 0)('a disk that is full when evidence is written', async () => {
-    const [gateway, out] = [await openGateway(), smallDisk()]
-    const words = [...RUN, '--nemesis', 'partition', '--out', out]
-    const { ended } = ordeal(words, { DOCKER_HOST: gateway.address })
-    await gateway.asked('/kill?') // of the servers, whose logs are copied then; it is answered through this process
-    fill(out)
-    const { end, said, run } = await ended
-    expect([end, await present(run)], said).toEqual([3, []])
-    expect(said).toContain('STORE_FULL')
-  })
+    ['stops responding', 'hang', undefined, 3],
+    ['disappears', 'vanish', undefined, 3],
+    ['stops responding and a signal arrives', 'hang', 'SIGTERM', 143],
+  ] as const)(
+    'ends and names the command that removes its leftovers if the Docker engine %s',
+    async (_, how, signal, code) => {
+      const gateway = await openGateway()
+      const { child, ended } = ordeal([...RUN, '--out', temporaryFolder()], { DOCKER_HOST: gateway.address })
+      await gateway.asked('/kill?')
+      const sinceMs = performance.now()
+      gateway[how]()
+      if (signal !== undefined) child.kill(signal)
+      const { end, output, run } = await ended
+      expect(end, output).toBe(code)
+      expect(performance.now() - sinceMs).toBeLessThan(90_000)
+      expect(output).toContain(`remove them with: ordeal clean ${run}`)
+      expect(await present(run)).not.toEqual([])
+      // `ordeal clean` now succeeds, because the run's process is dead and the Docker engine is reachable again.
+      const cleaned = await ordeal(['clean']).ended
+      expect([cleaned.end, await present(run)], cleaned.output).toEqual([0, []])
+    },
+  )
 
   it.skipIf(process.getuid?.() !== 0)(
-    'a disk that is full at once: what a dead run left is removed first',
+    'cleans up and reports STORE_FULL if the disk is full when evidence is written',
+    async () => {
+      const [gateway, out] = [await openGateway(), smallDisk()]
+      const args = [...RUN, '--nemesis', 'partition', '--out', out]
+      const { ended } = ordeal(args, { DOCKER_HOST: gateway.address })
+      // The servers are killed just before their logs are copied. That request passes through this process.
+      await gateway.asked('/kill?')
+      fill(out)
+      const { end, output, run } = await ended
+      expect([end, await present(run)], output).toEqual([3, []])
+      expect(output).toContain('STORE_FULL')
+    },
+  )
+
+  it.skipIf(process.getuid?.() !== 0)(
+    'still removes the leftovers of a dead run if the disk is full from the start',
     async () => {
       const name = nextRun()
       const dead = spawn(process.execPath, [join(import.meta.dirname, '../runtime/left-behind.ts'), name])
@@ -134,13 +147,13 @@ describeWithEngine('whatever ends a run', () => {
       expect(await present(name)).not.toEqual([])
       const out = smallDisk()
       fill(out)
-      const { end, said } = await ordeal([...RUN, '--out', out]).ended
-      expect([end, await present(name)], said).toEqual([3, []])
-      expect(said).toContain('STORE_FULL')
+      const { end, output } = await ordeal([...RUN, '--out', out]).ended
+      expect([end, await present(name)], output).toEqual([3, []])
+      expect(output).toContain('STORE_FULL')
     },
   )
 
-  it('an error that a plugin throws when nobody can catch it', async () => {
+  it('cleans up and exits with 70 if a plugin throws an uncaught error from a timer', async () => {
     const file = join(temporaryFolder(), 'late.mjs')
     writeFileSync(
       file,
@@ -152,8 +165,8 @@ describeWithEngine('whatever ends a run', () => {
         heal: () => [],
       }`,
     )
-    const { end, said, run } = await ordeal([...RUN, '--nemesis', file, '--out', temporaryFolder()]).ended
-    expect([end, await present(run)], said).toEqual([70, []])
-    expect(said).toContain('thrown too late')
+    const { end, output, run } = await ordeal([...RUN, '--nemesis', file, '--out', temporaryFolder()]).ended
+    expect([end, await present(run)], output).toEqual([70, []])
+    expect(output).toContain('thrown too late')
   })
 })

@@ -1,6 +1,6 @@
 /**
- * The client check on the client of every system in containers: each operation sent once, no applied write called failed,
- * deadlines kept, usable again. Nothing is let pass, notes included.
+ * Runs the client check on the client of every containerized system. Each operation must be sent once, no applied write
+ * may be reported as failed, deadlines must hold, and the client must stay usable. Even a minor finding fails the test.
  */
 import { it } from 'vitest'
 import { MODES } from '../../../harness/client-check/modes.ts'
@@ -10,10 +10,10 @@ import { checkedClientOf, checkedSystems } from '../../../systems/checked-client
 import { describeWithEngine } from '../engine-gate.ts'
 import { startServer } from './server.ts'
 
-describeWithEngine('the clients of systems in containers', () => {
-  // Each function waits much and works little: the systems take their turns side by side, the functions of one in turn.
+describeWithEngine('the built-in clients of containerized systems', () => {
+  // The checks mostly wait, so the systems run concurrently. The functions of one system run one after another.
   it.concurrent.for(checkedSystems().filter(hasImages))(
-    '$name: each function is honest, whatever happens to it',
+    '$name reports the outcome of each function correctly under every connection failure',
     async ({ name }, { expect }) => {
       const { system, functions, open, view } = await checkedClientOf(name)
       const { cluster, address: server } = await startServer(system)

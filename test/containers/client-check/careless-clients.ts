@@ -1,6 +1,6 @@
 /**
- * Two well-known clients, wrapped as a person would who trusts them: an answer is ok, an error that says nothing was sent is
- * fail, any other is info, and so is none within the deadline.
+ * Wraps two well-known clients as a user who trusts them would. A reply is `ok`, and an error saying that nothing was
+ * sent is `fail`. Any other error, or a timeout, is `info`.
  */
 import { setTimeout as later } from 'node:timers/promises'
 import { Etcd3, type IOptions } from 'etcd3'
@@ -8,7 +8,7 @@ import { Redis } from 'ioredis'
 import type { AsyncClient, ClientRequest, Completion } from '../../../harness/contracts/client.ts'
 import type { Json } from '../../../harness/core/json.ts'
 
-/** Of ioredis's options those that decide what it sends again. */
+/** The options of ioredis that control resending. */
 export type Repeating = {
   readonly maxRetriesPerRequest?: number
   readonly autoResendUnfulfilledCommands?: boolean
@@ -16,7 +16,7 @@ export type Repeating = {
   readonly retryStrategy?: () => number
 }
 
-/** A write is an RPUSH; see redis/system.ts. */
+/** Wraps ioredis as a client whose write is an RPUSH. See redis/system.ts. */
 export function ioredisClient(target: string, options: Repeating): AsyncClient {
   const [host = '', port] = target.split(':')
   const redis = new Redis(Number(port), host, options)

@@ -1,4 +1,4 @@
-/** `ordeal client-check` and its function for tests, in front of an etcd that they start. */
+/** Tests `ordeal client-check` and its library functions against an etcd server that they start. */
 import { symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
@@ -11,7 +11,7 @@ import { ROOT } from '../../support/source-files.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 import { etcd3Client } from './careless-clients.ts'
 
-/** A folder with the program of docs/guide/checking-a-client.md in it, and what it imports in reach. */
+/** Creates a folder with the example program from docs/guide/checking-a-client.md and the packages that it imports. */
 function folderOfThePage(): string {
   const folder = temporaryFolder()
   const page = pages().find(({ path }) => path === 'docs/guide/checking-a-client.md')
@@ -22,10 +22,10 @@ function folderOfThePage(): string {
   return folder
 }
 
-describeWithEngine('a client of etcd checked', () => {
-  it('is found dishonest as the page says, by what the server itself did, and nothing is left behind', async () => {
-    const words = ['client-check', '--system', 'etcd', '--functions', 'write', '--', process.execPath, 'my-client.js']
-    const { exitCode, stdout, stderr } = await ordeal(words, { cwd: folderOfThePage() })
+describeWithEngine('the client check on etcd', () => {
+  it('finds the wrong outcomes of the guide’s example client, and leaves no container behind', async () => {
+    const args = ['client-check', '--system', 'etcd', '--functions', 'write', '--', process.execPath, 'my-client.js']
+    const { exitCode, stdout, stderr } = await ordeal(args, { cwd: folderOfThePage() })
     expect(stdout).toMatch(/write {2}reply-lost +ok {4}2x {4}2x .* sent-again, applied-again\n/)
     expect(stdout).toMatch(/write {2}server-lost +fail {2}1x {4}1x/)
     expect(stdout).toMatch(/fail-though-applied: .* said fail \(.*No connection established.*\), and it was applied\./)
@@ -36,12 +36,12 @@ describeWithEngine('a client of etcd checked', () => {
     expect(await docker.listNetworks({ filters: { name: [network ?? ''] } })).toEqual([])
   })
 
-  it('in a test fails it with the whole report', async () => {
+  it('makes expectHonest throw with the whole report for a faulty client', async () => {
     const check = expectHonest({ system: 'etcd', functions: ['write'], open: (target) => etcd3Client(target, {}) })
     await expect(check).rejects.toThrow(/the client is not honest\n.*f +when +said[\s\S]*fail-though-applied/)
   })
 
-  it('that writes other keys than those it is given cannot be judged', async () => {
+  it('rejects with OTHER_KEY if the client writes different keys than it is given', async () => {
     const open = (target: string) => openClient(target, 'linearizable')
     await expect(checkClient({ system: 'etcd', functions: ['write'], open })).rejects.toMatchObject({
       code: 'OTHER_KEY',

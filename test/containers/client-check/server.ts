@@ -1,4 +1,4 @@
-/** One node of a system in containers, a correct server, and the address with port that clients find it at. */
+/** Starts one node of a containerized system as a correct server, and returns its client address with the port. */
 
 import { addressed } from '../../../harness/client-check/addressed.ts'
 import type { AsyncCluster } from '../../../harness/contracts/cluster.ts'

@@ -1,4 +1,4 @@
-/** Clusters and clients that end with their test. */
+/** Starts clusters and opens clients that are closed automatically when their test ends. */
 import { onTestFinished, vi } from 'vitest'
 import type { AsyncClient } from '../../../harness/contracts/client.ts'
 import type { AsyncCluster } from '../../../harness/contracts/cluster.ts'
@@ -31,12 +31,12 @@ export function open(cluster: AsyncCluster, node: string): AsyncClient {
   return client
 }
 
-/** Repeats the attempt until it does not throw. */
+/** Repeats the function until it does not throw. */
 export function eventually<Result>(attempt: () => Promise<Result>): Promise<Result> {
   return vi.waitFor(attempt, { timeout: 120_000, interval: 100 })
 }
 
-/** The value of the first ok completion. */
+/** Repeats an operation until it completes as `ok`, and returns its value. */
 export function ask<Value = Json>(client: AsyncClient, f: string, value: Json): Promise<Value> {
   return eventually(async () => {
     const completion = await client.invoke({ f, value }, 10_000)

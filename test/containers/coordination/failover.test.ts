@@ -1,4 +1,7 @@
-/** Systems whose own nodes lead, and ZOOKEEPER-4925. Each step waits for a state, not for a time. */
+/**
+ * Tests failover in systems whose own nodes become leader, and reproduces ZOOKEEPER-4925. Each step waits for a state
+ * instead of a fixed time.
+ */
 import { expect, it } from 'vitest'
 import type { AsyncCluster } from '../../../harness/contracts/cluster.ts'
 import type { Claim } from '../../../harness/core/election.ts'
@@ -8,7 +11,7 @@ import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 import { ask, eventually, open, start } from './clusters.ts'
 
-/** A leader that has acted and committed. */
+/** Waits for a leader whose `act` and `commit` both succeed. */
 function workingLeader(cluster: AsyncCluster) {
   return eventually(async () => {
     const node = await cluster.leader?.()
@@ -41,18 +44,19 @@ async function expectFailover(cluster: AsyncCluster): Promise<void> {
 }
 
 describeWithEngine('a failover', () => {
-  it('of the KCL moves the shard, and the resumed worker cannot checkpoint', async () => {
+  it('in the Kinesis Client Library moves the shard’s lease, and the resumed old worker cannot checkpoint', async () => {
     await expectFailover(await start(kcl, 4))
   })
 
-  it('of synchronous Patroni begins a timeline, and a primary commits only with a standby', async () => {
+  it('in synchronous Patroni starts a new timeline, and the primary commits only with a standby', async () => {
     const cluster = await start(patroni, 4, { replication: 'sync' })
     await expectFailover(cluster)
     const { node, client, token } = await workingLeader(cluster)
     await whilePaused(cluster, [node], async () => {
       expect(await client.invoke({ f: 'act', value: token }, 100)).toMatchObject({ type: 'info' })
     })
-    // The statement from the pause outlives its client, and answers only an act with its token.
+    // The statement that was sent during the pause outlives its client. Only a later `act` with the same token gets its
+    // result.
     expect(await ask(client, 'act', 0)).toBeNull()
     expect(await ask(open(cluster, node), 'act', token)).toBe(token)
     const standbys = ['n2', 'n3', 'n4'].filter((other) => other !== node)
@@ -61,10 +65,10 @@ describeWithEngine('a failover', () => {
     })
   })
 
-  it('of ZooKeeper 3.9.3 to a node that was behind loses a write', async () => {
+  it('in ZooKeeper 3.9.3 loses a write if the new leader was lagging', async () => {
     expect(await ordeal(['images', 'build', 'zookeeper:3.9.3'])).toMatchObject({ exitCode: 0 })
-    const words = 'guarantees lagging-node-leads --system zookeeper --version 3.9.3'.split(' ')
-    const ended = await ordeal(words, { cwd: temporaryFolder() })
+    const args = 'guarantees lagging-node-leads --system zookeeper --version 3.9.3'.split(' ')
+    const ended = await ordeal(args, { cwd: temporaryFolder() })
     expect(ended).toMatchObject({ exitCode: 1, stdout: expect.stringMatching(/VIOLATED 1\/1.*stale-read/s) })
   })
 })

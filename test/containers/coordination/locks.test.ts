@@ -1,4 +1,7 @@
-/** The lock clients against real servers. A slow machine may lose a lease at any time, so the test checks only lower bounds of time. */
+/**
+ * Tests the lock clients against real servers. A slow machine may lose a lease at any time, so the test checks only
+ * lower bounds on time.
+ */
 import { spawnSync } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, it } from 'vitest'
@@ -26,7 +29,7 @@ const consulWithImage: ContainerSystem = {
 }
 const canGetConsul = process.arch === 'x64' && spawnSync('micromamba', ['--version']).error === undefined
 
-/** Campaigns until a renewal and a commit succeed. */
+/** Campaigns for the lock until a renewal and a commit succeed. */
 function lead(client: AsyncClient) {
   return eventually(async () => {
     const { token } = await ask<LockAnswer>(client, 'campaign', 'holder')
@@ -38,7 +41,7 @@ function lead(client: AsyncClient) {
   })
 }
 
-/** Renews for longer than a lease lasts by itself. Returns until when the last renewal is valid. */
+/** Keeps renewing a lease for longer than its TTL. Returns the time at which the last renewal expires. */
 async function keep(client: AsyncClient, { token, sinceMs }: { token: number; sinceMs: number }): Promise<number> {
   let untilMs = sinceMs + 2_000
   for (let renewals = 0; renewals < 12; renewals++) {
@@ -61,7 +64,7 @@ describeWithEngine('a lock', () => {
     [consulWithImage, 1],
   ] as const)
     it.runIf(system !== consulWithImage || canGetConsul)(
-      `of ${system.name} passes on only after its lease, and then refuses the old token`,
+      `in ${system.name} goes to the next holder only after its lease expires, and then rejects the old token`,
       async () => {
         const cluster = await start(system, nodes)
         const client = () => open(cluster, `n${nodes}`)

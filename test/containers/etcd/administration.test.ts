@@ -1,4 +1,4 @@
-/** The ports `admin` and `version` on a real etcd. What they report is compared with what the servers report. */
+/** Tests the fault ports `admin` and `version` on a real etcd, and compares their reports with those of the servers. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
@@ -23,7 +23,7 @@ describeWithEngine('administration of etcd', () => {
       settings: resolveSettings(etcd.options, { elections: 'slow' }),
       image: await buildImage(docker, etcd.image('3.7.3')),
       version: '3.7.3',
-      // The next patch release shares most packages, so it builds fastest.
+      // The upgrade goes to the next patch release, which builds fastest because it shares most packages.
       upgrade: { version: '3.7.4', image: await buildImage(docker, etcd.image('3.7.4')) },
     })
     await invoke('n1', 'write', 7)
@@ -35,7 +35,7 @@ describeWithEngine('administration of etcd', () => {
     return client.invoke({ f, key: 'k', value }, 20_000).finally(() => client.close())
   }
 
-  /** The values of a field in the node's log, over all its containers. */
+  /** Returns the distinct values of a JSON field in the logs of all the node's containers. */
   async function logged(node: string, field: string) {
     const folder = temporaryFolder()
     await cluster.saveLogs(folder)
@@ -45,14 +45,14 @@ describeWithEngine('administration of etcd', () => {
     return [...new Set(Array.from(found, ([, value]) => value))]
   }
 
-  it('moves the leader', async () => {
+  it('transfers leadership to another node', async () => {
     const to = (await cluster.leader?.()) === 'n1' ? 'n2' : 'n1'
     await cluster.ports.perform({ port: 'admin', do: 'transfer', fault: 0, to })
     expect(await cluster.ports.measure({ port: 'admin', fault: 0 })).toMatchObject({ holds: true })
     await expect.poll(() => cluster.leader?.(), { timeout: 20_000 }).toBe(to)
   })
 
-  it('replaces a member by a new one, which gets the data', async () => {
+  it('replaces a member with a new one, which receives the data', async () => {
     await cluster.ports.perform({ port: 'admin', do: 'members', fault: 1, nodes: ['n1', 'n2'] })
     expect(await cluster.ports.measure({ port: 'admin', fault: 1 })).toMatchObject({ holds: true })
     await cluster.ports.perform({ port: 'admin', do: 'members', fault: 2, nodes: cluster.nodes })
@@ -61,7 +61,7 @@ describeWithEngine('administration of etcd', () => {
     expect(await logged('n3', 'local-member-id')).toHaveLength(2)
   }, 180_000)
 
-  it('restarts a member on the other version, and faults reach its new container', async () => {
+  it('restarts a member on the other version, and later faults reach its new container', async () => {
     await cluster.ports.perform({ port: 'version', do: 'next', fault: 3, nodes: ['n2'] })
     expect(await cluster.ports.measure({ port: 'version', fault: 3 })).toMatchObject({ holds: true })
     await cluster.ready(60_000)

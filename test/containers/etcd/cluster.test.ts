@@ -1,5 +1,6 @@
 /**
- * The real etcd in containers: both versions start, elect, survive the loss of a leader, and keep what they acknowledged.
+ * Tests real etcd in containers. Both tested versions must start, elect a leader, survive its loss and keep
+ * acknowledged writes.
  */
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -16,7 +17,10 @@ import { LINKS_IMAGE } from '../../../harness/runtime/docker/images/links-image.
 import { etcd } from '../../../systems/etcd/system.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 
-/** Longer than etcd's own timeout of 7 s: a slow write that the test repeats would get two revisions. */
+/**
+ * The deadline exceeds etcd's own timeout of 7 s, because a slow write that the test repeats would create two
+ * revisions.
+ */
 const OP_DEADLINE_MS = 10_000
 const NO_ANSWER_MS = 2_000
 const RECOVERY_DEADLINE_MS = 30_000
@@ -24,7 +28,7 @@ const RECOVERY_DEADLINE_MS = 30_000
 const READ: ClientRequest = { f: 'read', key: 'x', value: null }
 const WRITE = { f: 'write', key: 'x' } as const
 
-/** The newest release and the one of Debian; older ones are for what they are known to get wrong. */
+/** Only the default release and Debian's are tested here. The others exist to reproduce known bugs. */
 const RELEASES = etcd.versions.slice(0, 2)
 
 let started = 0
@@ -56,7 +60,7 @@ function open(cluster: AsyncCluster, node: string): AsyncClient {
   return client
 }
 
-/** The leader once there is one that `fits`. */
+/** Waits until there is a leader for which `fits` is true, and returns it. */
 async function leaderThat(cluster: AsyncCluster, fits: (node: string) => boolean): Promise<string> {
   let leader: string | undefined
   await expect
@@ -71,7 +75,7 @@ async function leaderThat(cluster: AsyncCluster, fits: (node: string) => boolean
   return leader ?? ''
 }
 
-/** Repeats the operation until it is answered: while leaders change, its outcome may be any. */
+/** Repeats the operation until it completes as `ok`, because any outcome is possible during a change of leader. */
 async function answered(client: AsyncClient, request: ClientRequest): Promise<Json> {
   let value: Json = null
   await expect
@@ -89,7 +93,7 @@ async function answered(client: AsyncClient, request: ClientRequest): Promise<Js
 
 for (const version of RELEASES) {
   describeWithEngine(`etcd ${version}`, () => {
-    it('runs alone', async () => {
+    it('serves writes and cas as a single node', async () => {
       const cluster = await start(version, 1)
       expect(await leaderThat(cluster, () => true)).toBe('n1')
       const client = open(cluster, 'n1')
@@ -103,7 +107,7 @@ for (const version of RELEASES) {
       expect(unwritten).toEqual({ type: 'ok', value: { applied: false, seen: [0, null] } })
     })
 
-    it.each([3, 5])('with %d nodes replaces a killed leader and keeps what was acknowledged', async (count) => {
+    it.each([3, 5])('with %d nodes replaces a killed leader and keeps acknowledged writes', async (count) => {
       const cluster = await start(version, count)
       const old = await leaderThat(cluster, () => true)
       expect(await answered(open(cluster, old), { ...WRITE, value: 7 })).toEqual([2, 7])
@@ -119,7 +123,7 @@ for (const version of RELEASES) {
   })
 }
 
-describeWithEngine('a node cut off from its peers', () => {
+describeWithEngine('an etcd node that is cut off from its peers', () => {
   const [version = ''] = etcd.versions
   const others = ['n1', 'n2']
   const grudge = { n1: ['n3'], n2: ['n3'], n3: others }
@@ -136,12 +140,12 @@ describeWithEngine('a node cut off from its peers', () => {
     return { far }
   }
 
-  it('answers a serializable read with an old value', async () => {
+  it('answers a serializable read with a stale value', async () => {
     const { far } = await cutOff({ reads: 'serializable' })
     expect(await far.invoke(READ, OP_DEADLINE_MS)).toEqual({ type: 'ok', value: [2, 1] })
   })
 
-  it('answers no linearizable read, and leaves a write unknown', async () => {
+  it('fails a linearizable read and leaves the outcome of a write unknown', async () => {
     const { far } = await cutOff({ reads: 'linearizable' })
     expect(await far.invoke(READ, NO_ANSWER_MS)).toMatchObject({ type: 'fail', value: null })
     expect(await far.invoke({ ...WRITE, value: 3 }, NO_ANSWER_MS)).toMatchObject({ type: 'info', value: 3 })
@@ -150,7 +154,7 @@ describeWithEngine('a node cut off from its peers', () => {
 
 for (const version of RELEASES) {
   describeWithEngine(`etcd ${version} with snapshots=often`, () => {
-    it('sends a snapshot to a node that was away', async () => {
+    it('sends a snapshot to a node that was down', async () => {
       const cluster = await start(version, 3, { snapshots: 'often' })
       const client = open(cluster, 'n1')
       await cluster.ports.perform({ port: 'process', do: 'kill', nodes: ['n3'] })
@@ -160,7 +164,7 @@ for (const version of RELEASES) {
       await cluster.ready(RECOVERY_DEADLINE_MS)
       const directory = await mkdtemp(join(tmpdir(), 'ordeal-etcd-test-'))
       undo.push(() => rm(directory, { recursive: true }))
-      // The node may answer before the engine has written its last lines.
+      // The log is polled because the node may reply before Docker has written its last log lines.
       const log = async () => {
         await cluster.saveLogs(directory)
         return readFile(join(directory, 'n3', 'server.log'), 'utf8')

@@ -5,13 +5,13 @@ import { image } from '../../../systems/etcd/images.ts'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 
-/** It has all three bugs. */
+/** This etcd release has all three crash bugs. */
 const BAD = '3.5.2'
 const BUILD_MS = 900_000
 
-const play = (...words: string[]) => ordeal(['guarantees', ...words, '--out', temporaryFolder()])
+const runGuarantee = (...args: string[]) => ordeal(['guarantees', ...args, '--out', temporaryFolder()])
 
-describeWithEngine('a crash of etcd', () => {
+describeWithEngine('the etcd crash scenario', () => {
   beforeAll(async () => {
     await buildImage((await connectEngine()).docker, image(BAD))
   }, BUILD_MS)
@@ -20,11 +20,11 @@ describeWithEngine('a crash of etcd', () => {
     ['crash-during-apply', 'after the restart the key does not exist'],
     ['crash-after-defragmentation', 'the first one after it got 4, not 3'],
     ['crash-during-compaction', 'the first one after it got 2, not 4'],
-  ])('%s is violated in an old release, and holds in the default one', async (scenario, sentence) => {
-    const old = await play(scenario, '--version', BAD)
+  ])('%s is violated in an old release and holds in the default release', async (scenario, sentence) => {
+    const old = await runGuarantee(scenario, '--version', BAD)
     expect(old.stdout.replaceAll(/\s+/g, ' ')).toContain(sentence)
     expect(old.exitCode).toBe(1)
-    const fixed = await play(scenario)
+    const fixed = await runGuarantee(scenario)
     expect(fixed.exitCode, fixed.stdout).toBe(0)
   })
 })

@@ -20,7 +20,7 @@ async function ask(client: AsyncClient, f: string, value: Json): Promise<Json> {
   return completion.value
 }
 
-/** Campaigns until a commit succeeds; on a busy machine the lease may end before it. */
+/** Campaigns for the lock until a commit succeeds. On a busy machine the lease may expire before the commit. */
 async function lead(client: AsyncClient) {
   let proposal = { token: 0, value: 1, handle: null as Json }
   const attempt = async () => {
@@ -33,7 +33,7 @@ async function lead(client: AsyncClient) {
 }
 
 for (const recipe of ['lock', 'election'])
-  describeWithEngine(`etcd's ${recipe}`, () => {
+  describeWithEngine(`leadership through etcd's ${recipe} service`, () => {
     let cluster: AsyncCluster
     beforeAll(async () => {
       const [version = ''] = etcd.versions
@@ -48,7 +48,7 @@ for (const recipe of ['lock', 'election'])
     })
     afterAll(() => cluster?.stop())
 
-    it('goes to the next contender when its lease ends, and the old holder cannot commit', async () => {
+    it('passes to the next contender when the lease expires, and the old holder cannot commit', async () => {
       const [first, second] = [cluster.open('n1'), cluster.open('n1')]
       const old = await lead(first)
       expect((await lead(second)).token).toBeGreaterThan(old.token)
@@ -59,20 +59,20 @@ for (const recipe of ['lock', 'election'])
   })
 
 describeWithEngine('a run on etcd', () => {
-  async function run(words: string): Promise<RunRecord> {
-    const ended = await ordeal([...`run --system etcd --seed 1 --json ${words}`.split(' '), '--out', temporaryFolder()])
+  async function run(args: string): Promise<RunRecord> {
+    const ended = await ordeal([...`run --system etcd --seed 1 --json ${args}`.split(' '), '--out', temporaryFolder()])
     return JSON.parse(ended.stdout)
   }
 
-  it('pauses the holder with its node, and elects another', async () => {
+  it('pauses the lock holder together with its node, and sees another holder elected', async () => {
     const { results, errors } = await run('--workload leadership --nemesis pause:all --time 14s')
     expect(JSON.stringify(errors)).toContain('HOLDER_PAUSED')
     expect(figuresOf(results)?.elections).toBeGreaterThan(0)
-    // After a pause etcd may revoke leases early; see docs/reference/elections.md.
+    // etcd may revoke leases early after a pause, so that anomaly is allowed. See docs/findings/etcd-leases.md.
     expect(results[0]?.anomalies.filter(({ name }) => name !== 'lease-ended-early')).toEqual([])
   })
 
-  it('sees keys expire, and none early', async () => {
+  it('is valid under the lease workload, where keys expire but none expires early', async () => {
     expect(await run('--workload lease --nodes 1 --nemesis none --time 12s')).toMatchObject({ verdict: 'valid' })
   })
 })

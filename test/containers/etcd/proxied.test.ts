@@ -1,4 +1,7 @@
-/** A cluster of etcd with the proxy between its members: faults, rules, logs and digests, as a run uses them. */
+/**
+ * Tests an etcd cluster with the peer proxy between its members, including faults, message rules, logs and state
+ * hashes.
+ */
 import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -35,7 +38,7 @@ for (const version of ['3.7.3', '3.5.16'])
       return completion
     }
 
-    it('forms, serves, and every frame of it is understood', async () => {
+    it('serves reads and writes, and the proxy parses every frame', async () => {
       expect(await invoke('n1', 'write', 1)).toMatchObject({ type: 'ok' })
       expect(await invoke('n2', 'read', null)).toMatchObject({ type: 'ok', value: [expect.any(Number), 1] })
       const trace = await cluster.messages?.trace()
@@ -45,7 +48,7 @@ for (const version of ['3.7.3', '3.5.16'])
       )
     })
 
-    it('keeps an entry from a follower by a rule, and lets it have it afterwards', async () => {
+    it('keeps an entry from a follower while a rule drops appends, and delivers it afterwards', async () => {
       await cluster.ready(30_000)
       const leader = (await cluster.leader?.()) ?? ''
       const [follower = ''] = cluster.nodes.filter((node) => node !== leader)
@@ -59,7 +62,7 @@ for (const version of ['3.7.3', '3.5.16'])
       expect(await invoke(follower, 'read', null)).toMatchObject({ value: [expect.any(Number), 2] })
     })
 
-    it('says how its members stand, and that their states are equal', async () => {
+    it('reports a common leader and equal state hashes for all members', async () => {
       const statuses = (await cluster.status?.()) ?? []
       expect(statuses.map(({ node }) => node)).toEqual(['n1', 'n2', 'n3'])
       expect(new Set(statuses.map(({ leader }) => leader)).size).toBe(1)
@@ -67,8 +70,8 @@ for (const version of ['3.7.3', '3.5.16'])
       expect(new Set(hashes.map(({ hash }) => hash)).size).toBe(1)
     })
 
-    // If n1 leads, this cut may cause an election. So it comes after the tests that need a stable leader.
-    it('is cut in the asked directions alone, as measured over the way its messages take', async () => {
+    // This partition may cause an election if n1 is the leader, so it comes after the tests that need a stable leader.
+    it('is partitioned only in the requested directions, as measured through the proxy', async () => {
       const grudge = { n1: ['n2'], n3: ['n1'] }
       await cluster.ports.perform({ port: 'links', do: 'drop', fault: 0, grudge })
       expect(await cluster.ports.measure({ port: 'links', grudge })).toMatchObject({
@@ -83,7 +86,7 @@ for (const version of ['3.7.3', '3.5.16'])
       })
     })
 
-    it('leaves logs that are read whole, though they take no space that was never written', async () => {
+    it('saves Raft logs that can be read to the end and omit the preallocated space', async () => {
       const directory = mkdtempSync(join(tmpdir(), 'ordeal-logs-'))
       try {
         expect(await cluster.saveRaftLogs?.(directory)).toEqual({})

@@ -4,15 +4,18 @@ import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 
 describeWithEngine('transactions of etcd', () => {
-  // One workload with comparisons, one without.
-  it.each(['append', 'rw-register'])('are strictly serializable under %s, and agree with the log', async (workload) => {
-    const words = `run --system etcd --nodes 1 --workload ${workload} --nemesis none --time 2s --seed 1 --json`
-    const { exitCode, stdout, stderr } = await ordeal([...words.split(' '), '--out', temporaryFolder()])
-    expect(exitCode, stderr).toBe(0)
-    const { results } = JSON.parse(stdout) as RunRecord
-    expect(Object.fromEntries(results.map((result) => [result.checker, result]))).toMatchObject({
-      isolation: { verdict: 'valid', stats: { level: 'strict-serializable' } },
-      'raft-log': { verdict: 'valid' },
-    })
-  })
+  // The workload `append` uses etcd's comparisons, and `rw-register` does not.
+  it.each(['append', 'rw-register'])(
+    'are strictly serializable under the workload %s, and agree with the Raft log',
+    async (workload) => {
+      const args = `run --system etcd --nodes 1 --workload ${workload} --nemesis none --time 2s --seed 1 --json`
+      const { exitCode, stdout, stderr } = await ordeal([...args.split(' '), '--out', temporaryFolder()])
+      expect(exitCode, stderr).toBe(0)
+      const { results } = JSON.parse(stdout) as RunRecord
+      expect(Object.fromEntries(results.map((result) => [result.checker, result]))).toMatchObject({
+        isolation: { verdict: 'valid', stats: { level: 'strict-serializable' } },
+        'raft-log': { verdict: 'valid' },
+      })
+    },
+  )
 })

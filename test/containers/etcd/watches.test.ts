@@ -3,7 +3,7 @@ import type { RunRecord } from '../../../harness/core/results/record.ts'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 
-const run = (words: string) => ordeal([...words.split(' '), '--out', temporaryFolder()])
+const run = (args: string) => ordeal([...args.split(' '), '--out', temporaryFolder()])
 
 describeWithEngine('watches of etcd', () => {
   it('deliver all events across compactions and defragmentations', async () => {
@@ -13,7 +13,8 @@ describeWithEngine('watches of etcd', () => {
     expect(stdout, stderr).not.toBe('')
     const { results } = JSON.parse(stdout) as RunRecord
     const watch = results.find(({ checker }) => checker === 'watch')
-    // etcd can omit the previous values of a first response (docs/reference/watches.md).
+    // etcd may omit the previous values in a watch's first response, so that anomaly is allowed
+    // (docs/findings/etcd-previous-values.md).
     expect(watch?.anomalies.filter(({ sentence }) => !sentence.includes('with the previous value none'))).toEqual([])
     expect(watch?.stats['previousValues']).toBeGreaterThan(0)
     expect(results.filter(({ verdict }) => verdict === 'unknown')).toEqual([])
@@ -22,14 +23,14 @@ describeWithEngine('watches of etcd', () => {
   })
 
   it.each(['progress-request', 'across-snapshot', 'on-blocked-stream', 'compacted-delete', 'after-compaction-crash'])(
-    'watch-%s is reached and holds',
+    'reach the situation of the scenario watch-%s and keep their guarantees in it',
     async (name) => {
       const { exitCode, stdout } = await run(`guarantees watch-${name}`)
       expect(exitCode, stdout).toBe(0)
     },
   )
 
-  it('miss a delete in 3.5.16 after a crash in a compaction', async () => {
+  it('miss a delete in etcd 3.5.16 after a crash during a compaction', async () => {
     expect(await ordeal(['images', 'build', 'etcd:3.5.16'])).toMatchObject({ exitCode: 0 })
     const { exitCode, stdout } = await run('guarantees watch-after-compaction-crash --version 3.5.16')
     expect(exitCode, stdout).toBe(1)

@@ -1,6 +1,6 @@
 /**
- * The guarantees on a real etcd: one small scenario held; the same with its rule planted wrong, which must then be called not
- * reached; and a client that calls an unacknowledged write a failure, which must be found out.
+ * Tests directed scenarios on a real etcd. A small scenario must hold. Without its message rules it must be reported as
+ * not reached. A client that reports an unacknowledged write as failed must be caught.
  */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -27,7 +27,7 @@ const VERSION = '3.7.3'
 let image: string
 let root: string
 
-async function play(scenario: DirectedScenario, form: string, system: ContainerSystem = etcd) {
+async function runAttempt(scenario: DirectedScenario, form: string, system: ContainerSystem = etcd) {
   const nodes = scenario.forms.find(({ name }) => name === form)?.nodes ?? 3
   const settings = { ...resolveSettings(etcd.options, { peers: 'proxied' }) }
   const plan: ScriptPlan = {
@@ -48,7 +48,7 @@ async function play(scenario: DirectedScenario, form: string, system: ContainerS
     store,
     startedAt: new Date(),
     start: () =>
-      startCluster(system, { run: `guarantee-${process.pid}-${++plays}`, nodes, settings, image, version: VERSION }),
+      startCluster(system, { run: `guarantee-${process.pid}-${++attempts}`, nodes, settings, image, version: VERSION }),
     versions: {},
     replay: '',
     monotonicNs: () => process.hrtime.bigint(),
@@ -56,9 +56,9 @@ async function play(scenario: DirectedScenario, form: string, system: ContainerS
   })
   return judgeStoredAttempt(store.directory, scenario, etcd.raftLog).record
 }
-let plays = 0
+let attempts = 0
 
-/** The script with some of its commands changed. */
+/** Returns the scenario with each of its script's commands passed through `change`. */
 function changed(scenario: DirectedScenario, change: (command: ScriptCommand) => ScriptCommand): DirectedScenario {
   function* script(context: Parameters<DirectedScenario['script']>[0]): Script {
     const original = scenario.script(context)
@@ -68,8 +68,8 @@ function changed(scenario: DirectedScenario, change: (command: ScriptCommand) =>
   return { ...scenario, script }
 }
 
-/** A client of the kind that users write: what was not acknowledged has failed. */
-const LYING: ContainerSystem = {
+/** This system's client makes a typical mistake: it reports every unacknowledged write as failed. */
+const REPORTS_INFO_AS_FAIL: ContainerSystem = {
   ...etcd,
   open: (node, settings) => {
     const client = etcd.open(node, settings)
@@ -83,7 +83,7 @@ const LYING: ContainerSystem = {
   },
 }
 
-describeWithEngine('guarantees on etcd', () => {
+describeWithEngine('directed scenarios on etcd', () => {
   beforeAll(async () => {
     const { docker } = await connectEngine()
     await buildImage(docker, LINKS_IMAGE)
@@ -92,27 +92,31 @@ describeWithEngine('guarantees on etcd', () => {
   }, 300_000)
   afterAll(() => rmSync(root, { recursive: true, force: true }))
 
-  it('an entry committed just before its leader died survives, proved by logs and messages', async () => {
-    const record = await play(leaderCrashAfterCommit, 'small')
+  it('prove from logs and messages that an entry committed just before its leader died survives', async () => {
+    const record = await runAttempt(leaderCrashAfterCommit, 'small')
     expect(record.facts.filter(({ status }) => status !== 'proved')).toEqual([])
     expect(record).toMatchObject({ outcome: 'held', verdict: 'valid' })
     expect(record.logs.length).toBeGreaterThan(1)
     expect(record.messages.length).toBeGreaterThan(3)
   }, 60_000)
 
-  it('a rule planted wrong is not reached: the followers learned of the commit', async () => {
+  it('report "not reached" if the message rules are removed, because the followers then learn of the commit', async () => {
     const without = changed(leaderCrashAfterCommit, (command) =>
       command.do === 'rules' ? { ...command, rules: [] } : command,
     )
-    const { outcome, facts, results } = await play(without, 'small')
+    const { outcome, facts, results } = await runAttempt(without, 'small')
     expect(outcome).toBe('not reached')
     const refuted = facts.filter(({ status }) => status === 'refuted').map(({ name }) => name)
     expect(refuted).toContain('commit-never-left-the-leader')
     expect(results[0]?.verdict).toBe('valid')
   }, 60_000)
 
-  it('a client that calls an unacknowledged write a failure is found out by the checker, and nothing is concluded from it', async () => {
-    const { verdict, facts, results } = await play(minorityWriteCommittedLater, 'follower-wins', LYING)
+  it('catch a client that reports an unacknowledged write as failed, and draw no conclusion from its report', async () => {
+    const { verdict, facts, results } = await runAttempt(
+      minorityWriteCommittedLater,
+      'follower-wins',
+      REPORTS_INFO_AS_FAIL,
+    )
     expect(verdict).toBe('invalid')
     expect(results[0]).toMatchObject({ checker: 'linearizability', verdict: 'invalid' })
     expect(facts.find(({ name }) => name === 'write-not-acknowledged')?.status).toBe('unknown')

@@ -1,4 +1,7 @@
-/** What keeps a cluster of Kafka from its start is told with the node's own words, and nothing is left of it. */
+/**
+ * Checks that a Kafka cluster that cannot start reports the reason, quoting the node's output, and leaves nothing
+ * behind.
+ */
 import { setTimeout as later } from 'node:timers/promises'
 import { createTopicsV7, metadataV12 } from '@platformatic/kafka'
 import { expect, it } from 'vitest'
@@ -32,11 +35,11 @@ async function refusal(name: string, nodes: number, given: Settings, system: Con
   const containers = await docker.listContainers({ all: true })
   const networks = await docker.listNetworks()
   const names = [...containers.flatMap(({ Names }) => Names), ...networks.map(({ Name }) => Name)]
-  const told = error instanceof EnvironmentError || error instanceof UsageError ? error : undefined
-  return { error: told, left: names.filter((each) => each.includes(run)) }
+  const known = error instanceof EnvironmentError || error instanceof UsageError ? error : undefined
+  return { error: known, left: names.filter((each) => each.includes(run)) }
 }
 
-/** Kafka that has this topic before anybody asks whether it is ready. */
+/** Returns a Kafka system on which this topic already exists, with other settings, by the time it is ready. */
 function withTopic(name: string): ContainerSystem {
   const configs = [{ name: 'unclean.leader.election.enable', value: 'true' }]
   const topic = { name, numPartitions: 2, replicationFactor: 1, assignments: [], configs }
@@ -46,7 +49,7 @@ function withTopic(name: string): ContainerSystem {
       await kafka.ready(node, deadlineMs)
       await withConnection(node.address, deadlineMs, async (connection) => {
         await createTopicsV7.api.async(connection, [topic], deadlineMs, false)
-        // The controller has it first; the broker's own view follows.
+        // The test waits until the broker sees the topic, which reaches the controller first.
         const isSeen = async () =>
           (await metadataV12.api.async(connection, null, false, false)).topics.some((seen) => seen.name === name)
         while (!(await isSeen())) await later(20)
@@ -55,20 +58,20 @@ function withTopic(name: string): ContainerSystem {
   }
 }
 
-describeWithEngine('a cluster of Kafka that cannot start', () => {
-  it('for want of memory says so by the last lines of the node, and leaves nothing', async () => {
+describeWithEngine('a Kafka cluster that cannot start', () => {
+  it('reports a lack of memory with the node’s last log lines, and leaves nothing behind', async () => {
     const { error, left } = await refusal('heap', 1, { heap: '16m' })
     expect([error?.code, left]).toEqual(['NODE_DIED', []])
     expect(error?.message).toContain('java.lang.OutOfMemoryError')
   })
 
-  it('for want of nodes says how many its replicas need, and leaves nothing', async () => {
+  it('reports how many nodes its replication factor needs, and leaves nothing behind', async () => {
     const { error, left } = await refusal('replicas', 2, { replication: '3' })
     expect([error?.code, left]).toEqual(['REPLICATION', []])
     expect(error?.message).toBe('the setting replication=3 needs 3 nodes, and there are 2')
   })
 
-  it('as asked, for a topic that is there, names the topic, what it has and what was wanted, and leaves nothing', async () => {
+  it('reports how an existing topic differs from the settings, and leaves nothing behind', async () => {
     const { error, left } = await refusal('topic', 1, {}, withTopic('k0'))
     expect([error?.code, error?.exitCode, left]).toEqual(['TOPIC_ARGUMENTS', 2, []])
     expect(error?.message).toBe(

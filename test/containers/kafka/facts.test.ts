@@ -1,4 +1,7 @@
-/** What a running Kafka says of itself: the features that the record keeps, and who leads, by both meanings of the setting. */
+/**
+ * Tests what a running Kafka reports about itself: the features that a run records, and its leader for both values of
+ * the setting `leader`.
+ */
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import type { AsyncCluster } from '../../../harness/contracts/cluster.ts'
 import { resolveSettings } from '../../../harness/contracts/options.ts'
@@ -22,19 +25,19 @@ async function start(leader: string): Promise<AsyncCluster> {
   })
 }
 
-describeWithEngine('a Kafka that runs', () => {
+describeWithEngine('a running Kafka cluster', () => {
   let clusters: readonly AsyncCluster[] = []
   beforeAll(async () => {
     clusters = await Promise.all(['log', 'controller'].map(start))
   })
   afterAll(() => Promise.all(clusters.map((cluster) => cluster.stop())))
 
-  it('tells which features are on that decide what it promises', () => {
+  it('reports the feature levels that determine its guarantees', () => {
     for (const { versions } of clusters)
       expect(versions).toMatchObject({ 'transaction.version': '2', 'eligible.leader.replicas.version': '1' })
   })
 
-  it('names the leader of the first log once there is one, or the controller', async () => {
+  it('reports the first log’s leader once that log exists, or the controller, depending on the setting', async () => {
     const [byLog, byController] = clusters
     expect(await byLog?.leader?.()).toBeUndefined()
     const client = byLog?.open('n1')

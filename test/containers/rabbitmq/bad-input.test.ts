@@ -1,4 +1,7 @@
-/** What RabbitMQ refuses, or cannot start with: told with the node's own words, and nothing is left running. */
+/**
+ * Checks that RabbitMQ's refusals and startup failures are reported with the node's own message, and that nothing is
+ * left running.
+ */
 import { afterEach, expect, it } from 'vitest'
 import type { ContainerSystem, NodeAddress } from '../../../harness/contracts/container-system.ts'
 import { resolveSettings } from '../../../harness/contracts/options.ts'
@@ -27,7 +30,7 @@ describeWithEngine('rabbitmq', () => {
     expect(names.filter((name) => name.includes('bad-input-') && name.includes(`${process.pid}`))).toEqual([])
   })
 
-  it('says in its own words that a node lacks memory at start', async () => {
+  it('reports the node’s own error message if it lacks memory at startup', async () => {
     const [shell = '', flag = '', script = ''] = rabbitmq.container(
       { run: '', nodes: [], settings: resolveSettings(rabbitmq.options, {}) },
       NOBODY,
@@ -47,7 +50,7 @@ describeWithEngine('rabbitmq', () => {
     })
   })
 
-  it('refuses a queue that is there with other arguments, and leaves it as it was', async () => {
+  it('refuses to declare an existing queue with different arguments, and leaves the queue usable', async () => {
     const cluster = await start(rabbitmq, 'queue', 1)
     try {
       const request = { f: 'declare', key: 'k0', value: null }

@@ -1,4 +1,7 @@
-/** Each fault port on containers of the user, also after a kill and a start, which give a container another network. */
+/**
+ * Tests each fault port on containers that the user started. It also tests them after a kill and restart, which gives a
+ * container a new network namespace.
+ */
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import type { AsyncCluster } from '../../../harness/contracts/cluster.ts'
 import type { NodeAddress } from '../../../harness/contracts/container-system.ts'
@@ -17,7 +20,7 @@ async function restart({ ports }: AsyncCluster, ...nodes: readonly string[]): Pr
   for (const node of nodes.toReversed()) await ports.perform({ port: 'process', do: 'start', nodes: [node] })
 }
 
-describeWithEngine('faults in containers of the user', () => {
+describeWithEngine('faults in containers that the user started', () => {
   let users: UsersContainers
   let cluster: AsyncCluster
   let before: Awaited<ReturnType<typeof stateOf>>
@@ -26,7 +29,7 @@ describeWithEngine('faults in containers of the user', () => {
     users = await startUsersContainers(2, { host: { NanoCpus: 5e8 } })
     ;[first = '', second = ''] = users.names
     before = await stateOf(users)
-    // A leader that is asked for shows where the system looks for its nodes.
+    // This `leader` returns the first node's address, so the test can see which addresses the system is given.
     const system = { ...LISTENER, leader: async (nodes: readonly NodeAddress[]) => nodes[0]?.address }
     cluster = await attachCluster(system, { run: nextRun(), containers: users.names, settings: {} })
   })
@@ -40,7 +43,7 @@ describeWithEngine('faults in containers of the user', () => {
   it.each([
     ['slow', { lossPpm: 0, delayUs: 100_000 }],
     ['lose packets', { lossPpm: 500_000, delayUs: 0 }],
-  ])('make links %s', async (_, harm) => {
+  ])('make links %s, even across a restart', async (_, harm) => {
     const links = { [first]: [second] }
     const quality = { ...harm, duplicatePpm: 0, reorderPpm: 0, reorderUs: 0, clogged: false }
     await cluster.ports.perform({ port: 'quality', do: 'set', fault: 1, links, quality })
@@ -51,7 +54,7 @@ describeWithEngine('faults in containers of the user', () => {
     expect(await measure({ port: 'quality', links, quality })).toMatchObject({ holds: false })
   })
 
-  it('limit the rate of links', async () => {
+  it('limit the bandwidth of links, even across a restart', async () => {
     const limit = { links: { [first]: [second] }, bitsPerSecond: 1_000_000 }
     await cluster.ports.perform({ port: 'rate', do: 'set', fault: 2, ...limit })
     expect(await measure({ port: 'rate', ...limit })).toMatchObject(HOLDS)
@@ -60,7 +63,7 @@ describeWithEngine('faults in containers of the user', () => {
     await cluster.ports.perform({ port: 'rate', do: 'reset', fault: 2 })
   })
 
-  it('keep clients away', async () => {
+  it('block client connections, even across a restart', async () => {
     const knock = async () => attempt({ address: await users.address(first), port: LISTENER.clientPort }, 300)
     expect(await knock()).toBe('connected')
     await cluster.ports.perform({ port: 'clients', do: 'cut', fault: 3, nodes: [first] })
@@ -72,7 +75,7 @@ describeWithEngine('faults in containers of the user', () => {
     expect(await knock()).toBe('connected')
   })
 
-  it('take processor time away, and give back the limit that the user had set', async () => {
+  it('limit CPU time, and then restore the user’s own limit', async () => {
     const nanoCpus = async () => (await users.container(first).inspect()).HostConfig.NanoCpus
     await cluster.ports.perform({ port: 'cpu', do: 'squeeze', fault: 4, nodes: [first], percent: 20 })
     expect(await measure({ port: 'cpu', nodes: [first], percent: 20 })).toMatchObject(HOLDS)
@@ -81,7 +84,7 @@ describeWithEngine('faults in containers of the user', () => {
     expect(await nanoCpus()).toBe(5e8)
   })
 
-  it('run commands beside the server', async () => {
+  it('can run a command in the server’s namespaces', async () => {
     const command = ['bash', '-c', 'cat /proc/1/root/data/starts; [ -d /sys/class/net/eth0 ]']
     expect(await measure({ port: 'exec', nodes: [second], command })).toMatchObject({
       holds: true,
@@ -89,7 +92,7 @@ describeWithEngine('faults in containers of the user', () => {
     })
   })
 
-  it('follow containers whose addresses are exchanged by their starts', async () => {
+  it('follow containers that swap addresses when they restart', async () => {
     const addresses = () => Promise.all(users.names.map(users.address))
     const old = await addresses()
     await cluster.ports.perform({ port: 'links', do: 'drop', fault: 5, grudge: { [first]: [second] } })
@@ -101,7 +104,7 @@ describeWithEngine('faults in containers of the user', () => {
     await cluster.ports.perform({ port: 'links', do: 'restore', fault: 5 })
   })
 
-  it('leave nothing behind', async () => {
+  it('leave no packet rule or helper container behind', async () => {
     const links = { [first]: [second] }
     const quality = { lossPpm: 500_000, duplicatePpm: 0, reorderPpm: 0, reorderUs: 0, delayUs: 0, clogged: false }
     await cluster.ports.perform({ port: 'quality', do: 'set', fault: 6, links, quality })
@@ -115,8 +118,8 @@ describeWithEngine('faults in containers of the user', () => {
   })
 })
 
-describeWithWallClocks('clocks of containers of the user', () => {
-  it('are off while a fault lasts, and right in the end', async () => {
+describeWithWallClocks('the wall clocks of containers that the user started', () => {
+  it('are skewed during a fault and correct after the run', async () => {
     const users = await startUsersContainers(1)
     onTestFinished(() => users.remove())
     const [name = ''] = users.names

@@ -1,4 +1,7 @@
-/** What becomes of the user's containers when ordeal is killed amid faults, with and without its keeper. */
+/**
+ * Tests what happens to the user's containers when ordeal is killed during faults, both with and without the keeper
+ * process that restores them.
+ */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
@@ -13,7 +16,9 @@ import { openLinks, startUsersContainers, stateOf, type UsersContainers } from '
 
 const WITHIN_MS = 10_000
 
-/** Three containers, and a process that has cut off the first, paused the second and killed the third. */
+/**
+ * Starts three containers, and an ordeal process that has isolated the first, paused the second and killed the third.
+ */
 async function harmedContainers() {
   const users = await startUsersContainers(3)
   onTestFinished(() => users.remove())
@@ -32,7 +37,7 @@ async function harmedContainers() {
   return { users, before, child }
 }
 
-/** All of them run, and no helper is left. */
+/** Returns true if all the user's containers are running and no helper container is left. */
 async function areRestored({ docker, names, prefix }: UsersContainers): Promise<boolean> {
   const listed = await docker.listContainers({ all: true, filters: { name: [prefix] } })
   return listed.length === names.length && listed.every(({ Status }) => /^Up (?!.*Paused)/.test(Status))
@@ -40,8 +45,8 @@ async function areRestored({ docker, names, prefix }: UsersContainers): Promise<
 
 useOwnHostName('attached-killed')
 
-describeWithEngine('containers of the user, when ordeal is killed', () => {
-  it('are as before within 10 seconds', async () => {
+describeWithEngine('the user’s containers, after ordeal is killed during faults,', () => {
+  it('are restored within 10 seconds', async () => {
     const { users, before, child } = await harmedContainers()
     const [first = '', second = ''] = users.names
     if (wallClockRefusal() === undefined) expect(await users.secondsAhead(first)).toBeGreaterThan(3_000)
@@ -55,7 +60,7 @@ describeWithEngine('containers of the user, when ordeal is killed', () => {
     for (const name of [first, second]) expect(Math.abs(await users.secondsAhead(name))).toBeLessThan(60)
   })
 
-  it('lose the packet rules with the removal of the dead run, if the keeper was killed, too', async () => {
+  it('lose their packet rules when the dead run is cleaned up, if the keeper process was killed too', async () => {
     const { users, before, child } = await harmedContainers()
     const [first = ''] = users.names
     const { Config } = await users.container(`ordeal-attached-${first}`).inspect()

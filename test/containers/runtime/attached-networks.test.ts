@@ -1,12 +1,12 @@
-/** Containers of the user on networks that are not the usual single one. */
+/** Tests the user's containers on several networks and on an internal network. */
 import { expect, it, onTestFinished } from 'vitest'
 import { attachCluster } from '../../../harness/runtime/docker/attached/attach-cluster.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 import { LISTENER, nextRun } from './listener-system.ts'
 import { createNetwork, startUsersContainers } from './users-containers.ts'
 
-describeWithEngine('cuts between containers of the user', () => {
-  it('hold on every network that they share', async () => {
+describeWithEngine('partitions of containers that the user started', () => {
+  it('apply to every network that the containers share', async () => {
     const users = await startUsersContainers(2)
     const other = await createNetwork(users.docker, `${users.prefix}-other`)
     onTestFinished(async () => {
@@ -33,7 +33,7 @@ describeWithEngine('cuts between containers of the user', () => {
     expect(await arrivals('cut')).toBe(0)
   })
 
-  it('and between them and clients work on a network without a way out', async () => {
+  it('can also cut off clients on an internal network', async () => {
     const users = await startUsersContainers(1, { isInternal: true })
     onTestFinished(() => users.remove())
     const cluster = await attachCluster(LISTENER, { run: nextRun(), containers: users.names, settings: {} })

@@ -1,4 +1,4 @@
-/** What attachCluster refuses, by containers as the engine reports them; every reason is in the unit tests of the examination. */
+/** Tests which real containers attachCluster refuses. The unit tests cover the complete list of reasons. */
 import type Docker from 'dockerode'
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { type AttachOptions, attachCluster } from '../../../harness/runtime/docker/attached/attach-cluster.ts'
@@ -8,7 +8,7 @@ import { describeWithEngine } from '../engine-gate.ts'
 import { LISTENER, nextRun } from './listener-system.ts'
 import { startUsersContainers, stateOf, type UsersContainers } from './users-containers.ts'
 
-describeWithEngine('attaching to containers of the user', () => {
+describeWithEngine('attaching to containers that the user started', () => {
   let users: UsersContainers
   let before: Awaited<ReturnType<typeof stateOf>>
   let project: string
@@ -26,17 +26,22 @@ describeWithEngine('attaching to containers of the user', () => {
   async function startAnother(HostConfig: Docker.HostConfig): Promise<string> {
     const name = `${users.prefix}-other-${nextRun()}`
     const container = await users.docker.createContainer({ name, Image: users.image, HostConfig })
-    onTestFinished(() => container.remove({ force: true }).catch(() => {})) // one with --rm is gone by then
+    // A container with --rm has already been removed at this point.
+    onTestFinished(() => container.remove({ force: true }).catch(() => {}))
     await container.start()
     return name
   }
 
   it.each<[string, () => Docker.HostConfig, string]>([
     ['the network of the host', () => ({ NetworkMode: 'host' }), 'uses the network of the host'],
-    ['the network of another', () => ({ NetworkMode: `container:${users.names[0]}` }), 'shares the network of'],
+    [
+      'the network of another container',
+      () => ({ NetworkMode: `container:${users.names[0]}` }),
+      'shares the network of',
+    ],
     ['--rm', () => ({ NetworkMode: users.prefix, AutoRemove: true }), 'would remove'],
     ['no common network', () => ({ NetworkMode: 'none' }), 'has no network'],
-  ])('is refused for one with %s', async (_, hostConfig, why) => {
+  ])('is refused for a container with %s', async (_, hostConfig, why) => {
     const other = await startAnother(hostConfig())
     await expect(attach([...users.names, other])).rejects.toMatchObject({
       code: 'CANNOT_ATTACH',
@@ -45,24 +50,24 @@ describeWithEngine('attaching to containers of the user', () => {
     expect(await stateOf(users)).toEqual(before)
   })
 
-  it('is refused for one that does not exist', async () => {
+  it('is refused for a container that does not exist', async () => {
     await expect(attach(['no-such-container'])).rejects.toMatchObject({ code: 'NO_CONTAINER' })
   })
 
-  it('finds them by their compose service', async () => {
+  it('finds the containers by their Compose service', async () => {
     expect(new Set(await containersOfProject(users.docker, `db-of-${project}`))).toEqual(new Set(users.names))
     expect(await containersOfProject(users.docker, `${project}:db-of-${project}`)).toHaveLength(2)
     await expect(containersOfProject(users.docker, `${project}:web`)).rejects.toMatchObject({ code: 'NO_SERVICE' })
   })
 
-  it('leaves them as before when a node does not answer', async () => {
+  it('leaves the containers unchanged if a node does not answer', async () => {
     const silent = { ...LISTENER, ready: () => Promise.reject(new Error('no answer')) }
     const options = { run: nextRun(), containers: users.names, settings: {}, readyDeadlineMs: 300 }
     await expect(attachCluster(silent, options)).rejects.toMatchObject({ code: 'NOT_READY' })
     expect(await stateOf(users)).toEqual(before)
   })
 
-  it('works for one of two runs that try at the same moment, which the other does not disturb', async () => {
+  it('succeeds for exactly one of two simultaneous runs, and the other does not disturb it', async () => {
     const results = await Promise.allSettled([attach(users.names), attach(users.names)])
     const [cluster, ...others] = results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []))
     onTestFinished(() => cluster?.stop())
@@ -74,7 +79,7 @@ describeWithEngine('attaching to containers of the user', () => {
     expect(await stateOf(users)).toEqual(before)
   })
 
-  it('is refused while another run has one of them, and `ordeal clean` ends that run alone', async () => {
+  it('is refused while another run uses one of the containers, and `ordeal clean` removes only that run’s helpers', async () => {
     const run = nextRun()
     const cluster = await attach(users.names, { run })
     onTestFinished(() => cluster.stop())

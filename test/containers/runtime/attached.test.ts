@@ -32,12 +32,12 @@ describeWithEngine('a cluster that the user started', () => {
   const ALL = ['2>1', '3>1', '1>2', '3>2', '1>3', '2>3']
   const allBut = (...cut: string[]) => ALL.filter((pair) => !cut.includes(pair))
 
-  it('has the names of its containers, whose images are in the record', () => {
+  it('names its nodes after its containers, and records their images', () => {
     expect(cluster.nodes).toEqual(users.names)
     expect(cluster.versions).toMatchObject({ image: expect.stringMatching(/^ordeal\/links:\S+ sha256:\w+$/) })
   })
 
-  it('has helpers without a right that is not declared', async () => {
+  it('gets helper containers with only the declared privileges', async () => {
     const { HostConfig } = await users.container(`ordeal-attached-${first}`).inspect()
     const { CapAdd, CapDrop, SecurityOpt } = hostRights(CONTAINER_KINDS.attachedHelper)
     expect(HostConfig).toMatchObject({
@@ -50,7 +50,7 @@ describeWithEngine('a cluster that the user started', () => {
     })
   })
 
-  it('is killed, stays dead whatever its restart policy, and is started again', async () => {
+  it('keeps a killed node dead despite its restart policy, until the node is started again', async () => {
     await process('kill', first)
     expect([await isIn('dead', first), await isIn('running', second, third)]).toEqual([true, true])
     await new Promise((resolve) => setTimeout(resolve, 1_500))
@@ -60,14 +60,14 @@ describeWithEngine('a cluster that the user started', () => {
     await expect.poll(() => users.log(first), { timeout: 20_000 }).toContain('start 2 on')
   })
 
-  it('stands still while it is paused', async () => {
+  it('can have a node paused and resumed', async () => {
     await process('pause', second)
     expect(await isIn('paused', second)).toBe(true)
     await process('resume', second)
     expect(await isIn('running', second)).toBe(true)
   })
 
-  it('has its links cut, as the receivers see it', async () => {
+  it('stops delivering packets over a link while that link is cut', async () => {
     expect(await openLinks(users)).toEqual(ALL)
     await drop(1, { [first]: [second] })
     expect(await openLinks(users)).toEqual(allBut('2>1'))
@@ -76,10 +76,10 @@ describeWithEngine('a cluster that the user started', () => {
     expect(await openLinks(users)).toEqual(ALL)
   })
 
-  it('has its links cut again after a start, whoever starts it', async () => {
+  it('keeps its links cut after a node restarts, whether ordeal or the user restarts it', async () => {
     await drop(2, { [first]: [second], [third]: [first] })
     await process('kill', third)
-    // What concerns the dead one cannot be measured, and does not stand in the way of the rest.
+    // The links of the dead node cannot be measured, but that must not prevent measuring the other links.
     const measure = (grudge: Grudge) => cluster.ports.measure({ port: 'links', grudge })
     expect(await measure({ [first]: [second], [third]: [first] })).toMatchObject({ holds: true, detail: { cut: 1 } })
     expect(await measure({ [third]: [first] })).toMatchObject({ holds: false })
@@ -93,7 +93,7 @@ describeWithEngine('a cluster that the user started', () => {
     await restore(2)
   })
 
-  it('is as before in the end, whatever was in force', async () => {
+  it('is restored at the end of the run, whatever faults were active', async () => {
     await drop(3, { [first]: [second, third] })
     await process('pause', second)
     await process('kill', third)

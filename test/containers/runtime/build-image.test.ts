@@ -11,14 +11,14 @@ import { type Renewed, renewImages } from '../../../harness/runtime/docker/image
 import { packageRoot } from '../../../harness/runtime/docker/package-root.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 
-describeWithEngine('the building of an image', () => {
+describeWithEngine('building an image', () => {
   let folder: string
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'ordeal-recipe-'))
   })
   afterEach(() => rmSync(folder, { recursive: true }))
 
-  /** Its version makes its content new, so that nothing built earlier stands in for it. */
+  /** Writes an image recipe whose version is unique to this process, so that no earlier build is reused. */
   function recipe(
     name: string,
     files: { readonly [file: string]: string },
@@ -39,7 +39,7 @@ describeWithEngine('the building of an image', () => {
     return tag
   }
 
-  it('builds the base first, adds what the script prepared, and is not repeated', async () => {
+  it('builds the base image first, includes the prepare script’s files, and is skipped the second time', async () => {
     const { docker } = await connectEngine()
     const base = recipe('base', { Dockerfile: 'FROM scratch\nLABEL of=base\n' })
     const derived = recipe(
@@ -66,14 +66,14 @@ describeWithEngine('the building of an image', () => {
   it.each([
     ['a step of the Dockerfile fails', 'FROM scratch\nCOPY nowhere /\n', 'IMAGE_BUILD_FAILED', /nowhere/],
     ['the engine refuses the Dockerfile', 'FRUM scratch\n', 'IMAGE_BUILD_FAILED', /FRUM/i],
-  ])('says what the engine said when %s', async (_, Dockerfile, code, message) => {
+  ])('reports Docker’s error message when %s', async (_, Dockerfile, code, message) => {
     await expect(build(recipe('bad', { Dockerfile }))).rejects.toMatchObject({
       code,
       message: expect.stringMatching(message),
     })
   })
 
-  it('says what the script said when it fails', async () => {
+  it('reports the output of a prepare script that fails', async () => {
     const prepare = { script: 'prepare', tools: [] }
     const bad = recipe(
       'bad',
@@ -86,13 +86,13 @@ describeWithEngine('the building of an image', () => {
     })
   })
 
-  it('names a tool that is missing before it runs anything', async () => {
+  it('reports a missing tool before it runs anything', async () => {
     const prepare = { script: 'prepare', tools: ['no-such-tool'] }
     const bad = recipe('bad', { Dockerfile: 'FROM scratch\n', prepare: 'exit 3' }, { prepare })
     await expect(build(bad)).rejects.toMatchObject({ code: 'TOOL_MISSING' })
   })
 
-  it('is repeated when newer packages are asked for, and replaces the old image only when the new one is there', async () => {
+  it('is repeated to update packages, and replaces the old image only if the new build succeeds', async () => {
     const { docker } = await connectEngine()
     const packages = join(folder, 'newest')
     const prepare = { script: 'prepare', tools: [] }

@@ -1,10 +1,13 @@
-/** What the rules between clients and nodes do, seen from real connections; peers are asked past the ports under test. */
+/**
+ * Tests the packet rules between clients and nodes with real connections. Traffic between peers is checked without the
+ * fault ports under test.
+ */
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { attempt, Witness } from '../../../harness/runtime/docker/client-links/attempts.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 import { LISTENER, startListeners } from './listener-system.ts'
 
-describeWithEngine('the ways from clients to nodes in containers', () => {
+describeWithEngine('the links from clients to nodes in containers', () => {
   let listeners: Awaited<ReturnType<typeof startListeners>>
   const { clientPort: port } = LISTENER
   const addresses = new Map<string, string>()
@@ -24,14 +27,14 @@ describeWithEngine('the ways from clients to nodes in containers', () => {
   }
   const nodes = ['n1']
 
-  it('are open at first, and no fault is measured there', async () => {
+  it('are open at first, and measurements find no fault', async () => {
     expect(await attempt(to('n1'), 1000)).toBe('connected')
     for (const mishap of ['cut', 'stall'] as const)
       expect(await measure({ port: 'clients', nodes, mishap })).toMatchObject({ holds: false })
     expect(await measure({ port: 'connections', nodes })).toMatchObject({ holds: false })
   })
 
-  it('are cut for clients of this node alone, and peers still get through', async () => {
+  it('can be cut for one node’s clients only, while its peers still get through', async () => {
     await perform({ port: 'clients', do: 'cut', fault: 1, nodes })
     expect(await attempt(to('n1'), 300)).toBe('silent')
     expect(await attempt(to('n2'), 1000)).toBe('connected')
@@ -45,10 +48,10 @@ describeWithEngine('the ways from clients to nodes in containers', () => {
     expect(await attempt(to('n1'), 1000)).toBe('connected')
   })
 
-  it('stall for the connections that there are: they stay, and new ones work', async () => {
+  it('can stall existing connections without closing them, while new connections work', async () => {
     const old = await Witness.open(to('n1'), 1000)
     await perform({ port: 'clients', do: 'stall', fault: 2, nodes })
-    old?.speak()
+    old?.sendByte()
     expect(await attempt(to('n1'), 1000)).toBe('connected')
     expect(await measure({ port: 'clients', nodes, mishap: 'stall' })).toMatchObject({
       holds: true,
@@ -59,30 +62,30 @@ describeWithEngine('the ways from clients to nodes in containers', () => {
     old?.close()
   })
 
-  it('are reset for the connections that there are, and new ones work', async () => {
+  it('can reset existing connections, while new connections work', async () => {
     const old = await Witness.open(to('n1'), 1000)
     await perform({ port: 'connections', do: 'reset', fault: 3, nodes })
-    old?.speak()
+    old?.sendByte()
     expect(await measure({ port: 'connections', nodes })).toMatchObject({
       holds: true,
       detail: { n1: { newConnection: 'connected', oldConnection: 'reset' } },
     })
     expect(old?.isReset).toBe(true)
     const fresh = await Witness.open(to('n1'), 1000)
-    fresh?.speak()
+    fresh?.sendByte()
     expect(await measure({ port: 'connections', nodes })).toMatchObject({ holds: true })
     expect(fresh?.isReset).toBe(false)
     fresh?.close()
     await perform({ port: 'connections', do: 'restore', fault: 3 })
   })
 
-  it('are measured beside cut links, and where the server is dead', async () => {
+  it('are measured correctly while peer links are cut, and while the server is dead', async () => {
     await perform({ port: 'links', do: 'drop', fault: 4, grudge: { n1: ['n2'] } })
     await perform({ port: 'clients', do: 'cut', fault: 4, nodes })
     expect(await measure({ port: 'clients', nodes, mishap: 'cut' })).toMatchObject({ holds: true })
     await perform({ port: 'links', do: 'restore', fault: 4 })
     await perform({ port: 'process', do: 'kill', nodes })
-    // A dead server refuses: its kernel still hears everybody but clients.
+    // The cut is still measurable with a dead server, because the node's kernel answers everyone except clients.
     expect(await measure({ port: 'clients', nodes, mishap: 'cut' })).toMatchObject({ holds: true })
     await perform({ port: 'clients', do: 'restore', fault: 4 })
     expect(await attempt(to('n1'), 1000)).toBe('refused')
@@ -90,7 +93,7 @@ describeWithEngine('the ways from clients to nodes in containers', () => {
     await listeners.logWith('n1', 'start 2 on n1')
   })
 
-  it('are measured as open when the rules were lost behind our back', async () => {
+  it('are measured as open if something else has removed the packet rules', async () => {
     await perform({ port: 'clients', do: 'cut', fault: 5, nodes })
     await listeners.runIn('n1', ['nft', 'flush', 'table', 'ip', 'ordeal_client_cut'])
     expect(await measure({ port: 'clients', nodes, mishap: 'cut' })).toMatchObject({

@@ -5,7 +5,7 @@ import { RUN_LABEL } from '../../../harness/runtime/docker/labels.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 import { startListeners } from './listener-system.ts'
 
-describeWithEngine('a command beside a server', () => {
+describeWithEngine('a command that runs in a server’s namespaces', () => {
   let listeners: Awaited<ReturnType<typeof startListeners>>
   beforeAll(async () => {
     listeners = await startListeners(2)
@@ -18,7 +18,7 @@ describeWithEngine('a command beside a server', () => {
   const check = (command: string, nodes: readonly string[] = ['n1', 'n2']) =>
     listeners.cluster.ports.measure({ port: 'exec', nodes, command: ['bash', '-c', command] })
 
-  it('sees the server as process 1, and shares its network', async () => {
+  it('sees the server as process 1 and shares its network', async () => {
     expect(await check('cat /proc/1/comm')).toEqual({
       holds: true,
       detail: { n1: 'perl', n2: 'perl' },
@@ -27,7 +27,7 @@ describeWithEngine('a command beside a server', () => {
     expect(JSON.stringify(detail)).toContain(await listeners.addressOf('n1'))
   })
 
-  it('changes and reads limits of the server: its open files up to where they were', async () => {
+  it('can lower and restore the server’s limit of open files', async () => {
     const soft = 'prlimit --pid 1 --nofile --noheadings --raw --output=SOFT'
     const { detail } = await check(soft)
     await run('prlimit --pid 1 --nofile=3:', ['n1'])
@@ -38,14 +38,14 @@ describeWithEngine('a command beside a server', () => {
     ).toMatchObject({ holds: true })
   })
 
-  it('does not hold where the command fails on one node, and tells of each', async () => {
+  it('fails as a check if it fails on any node, and reports the output of each node', async () => {
     expect(await check('hostname; [ "$(hostname)" = n1 ]')).toEqual({
       holds: false,
       detail: { n1: 'n1', n2: 'exit code 1: n2' },
     })
   })
 
-  it('ends a run when a step fails, with what the command said', async () => {
+  it('throws EXEC_FAILED with its output if it fails as a fault step', async () => {
     await expect(run('echo no such thing >&2; exit 3', ['n2'])).rejects.toMatchObject({
       code: 'EXEC_FAILED',
       message: 'could not run bash beside the server of n2: exit code 3: no such thing',
@@ -55,7 +55,7 @@ describeWithEngine('a command beside a server', () => {
     ).rejects.toMatchObject({ code: 'EXEC_FAILED' })
   })
 
-  it('does nothing where the server does not run, and holds for one that is paused', async () => {
+  it('is skipped on a node whose server is dead, but runs on a node whose server is paused', async () => {
     await listeners.cluster.ports.perform({ port: 'process', do: 'kill', nodes: ['n1'] })
     await run('exit 1', ['n1'])
     expect(await check('true')).toEqual({ holds: false, detail: { n1: 'its server does not run', n2: '' } })
@@ -70,6 +70,6 @@ describeWithEngine('a command beside a server', () => {
   it('leaves no container behind', async () => {
     const { docker } = await connectEngine()
     const all = await docker.listContainers({ all: true, filters: { label: [`${RUN_LABEL}=${listeners.run}`] } })
-    expect(all).toHaveLength(5) // two a node, and that of the lease
+    expect(all).toHaveLength(5) // Each of the two nodes has two containers, and the cluster's lease has one.
   })
 })

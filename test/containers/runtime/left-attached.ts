@@ -1,4 +1,7 @@
-/** Run by a test as a process of its own: attaches to the containers named, does harm to each, says so, and waits to be killed. */
+/**
+ * A test runs this file as a separate process. It attaches to the named containers, injects faults into each, prints
+ * 'done' and waits to be killed.
+ */
 import { attachCluster } from '../../../harness/runtime/docker/attached/attach-cluster.ts'
 import { CONTAINER_PORTS } from '../../../harness/runtime/docker/port-names.ts'
 import { wallClockRefusal } from '../../../harness/runtime/docker/wall-clock/probe.ts'

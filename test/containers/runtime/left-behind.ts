@@ -1,4 +1,4 @@
-/** Run by a test as a process of its own: starts a cluster, says so, and waits to be killed. */
+/** A test runs this file as a separate process. It starts a cluster, prints 'started' and waits to be killed. */
 import { startCluster } from '../../../harness/runtime/docker/cluster.ts'
 import { LISTENER, optionsOf } from './listener-system.ts'
 

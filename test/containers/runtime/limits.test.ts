@@ -12,12 +12,12 @@ import { optionsOf, withCommand } from './listener-system.ts'
 const MEMORY_EATER = `perl -e 'my @eaten; push @eaten, "x" x 1e6 while 1'`
 const WAIT_MS = 20_000
 
-describeWithEngine('the limits of a node', () => {
+describeWithEngine('the resource limits of a node', () => {
   let cluster: AsyncCluster | undefined
   let run = ''
   afterEach(() => cluster?.stop())
 
-  /** Two nodes that run the script; `ready` is true as soon as they were started. */
+  /** Starts two nodes that run the shell script and count as ready at once. */
   async function start(script: string, limits: NodeLimits = {}): Promise<AsyncCluster> {
     const options = await optionsOf(2)
     run = options.run
@@ -27,7 +27,7 @@ describeWithEngine('the limits of a node', () => {
   }
   const inspect = async (node: string) => (await connectEngine()).docker.getContainer(`ordeal-${run}-${node}`).inspect()
 
-  it('are those of its container, and keep the log from being rotated, whatever the engine does by default', async () => {
+  it('are applied to its container, and override Docker’s default log rotation', async () => {
     await start('sleep infinity', { memoryBytes: 64 * 2 ** 20, processes: 50, logBytes: 2 ** 20 })
     const { HostConfig } = await inspect('n1')
     expect(HostConfig).toMatchObject({ Memory: 64 * 2 ** 20, PidsLimit: 50 })
@@ -37,7 +37,7 @@ describeWithEngine('the limits of a node', () => {
     })
   })
 
-  it('end a run whose node has printed its share, over all its starts, with its whole log', async () => {
+  it('end the run once the node’s output across restarts exceeds the log limit, and keep the whole log', async () => {
     const print =
       'if [ "$HOSTNAME" = n2 ]; then echo first; head -c 700000 /dev/zero | tr "\\0" x | fold -w 99; fi; sleep 100'
     const { lost, ports, saveLogs } = await start(print, { logBytes: 2 ** 20 })
@@ -47,7 +47,7 @@ describeWithEngine('the limits of a node', () => {
       return readFile(join(directory, 'n2', 'server.log'), 'utf8')
     }
     const printed = async () => (await log()).match(/ x+$/gm)?.length
-    // All but the last line, which has no end, before the kill.
+    // The test waits until all lines are logged before the kill, except for the last one, which has no newline.
     await expect.poll(printed, { timeout: WAIT_MS }).toBe(Math.floor(700_000 / 99))
     expect(lost?.aborted).toBe(false)
     for (const what of ['kill', 'start'] as const) await ports.perform({ port: 'process', do: what, nodes: ['n2'] })
@@ -62,18 +62,19 @@ describeWithEngine('the limits of a node', () => {
     await rm(directory, { recursive: true })
   })
 
-  it('are named where the kernel kills a process for want of memory, in the server or below it', async () => {
+  it('are reported if the kernel kills the server or one of its children for lack of memory', async () => {
     const { limitsReached, ports } = await start(`[ "$HOSTNAME" = n1 ] && ${MEMORY_EATER}; sleep infinity`, {
       memoryBytes: 40 * 2 ** 20,
     })
-    await ports.perform({ port: 'process', do: 'kill', nodes: ['n2'] }) // which is no want of memory
+    // This deliberate kill must not be reported as a lack of memory.
+    await ports.perform({ port: 'process', do: 'kill', nodes: ['n2'] })
     await expect.poll(() => limitsReached?.(), { timeout: WAIT_MS }).toHaveLength(1)
     expect(limitsReached?.()[0]).toMatch(
       /^the kernel killed a process of n1 for want of memory \(it may have 40m, and --node-memory allows more\), at 20\S+Z$/,
     )
   })
 
-  it('are named where a node was refused a process', async () => {
+  it('are reported if the node could not start another process', async () => {
     const fork = `perl -e 'for (1..9) { my $p = fork; if (!defined $p) { print "fork: $!\\n" } elsif (!$p) { sleep 9; exit } }'`
     const { limitsReached } = await start(`[ "$HOSTNAME" = n1 ] && ${fork}; sleep infinity`, { processes: 5 })
     await expect.poll(() => limitsReached?.(), { timeout: WAIT_MS }).toHaveLength(1)
@@ -82,7 +83,7 @@ describeWithEngine('the limits of a node', () => {
     )
   })
 
-  it('are named where they keep a node from starting', async () => {
+  it('are reported if they keep the node from starting', async () => {
     const options = await optionsOf(1)
     const start = startCluster(withCommand(['bash', '-c', `exec ${MEMORY_EATER}`]), {
       ...options,

@@ -8,7 +8,7 @@ import { startListeners } from './listener-system.ts'
 
 const GOOD: LinkQuality = { lossPpm: 0, duplicatePpm: 0, reorderPpm: 0, reorderUs: 0, delayUs: 0, clogged: false }
 
-describeWithEngine('the quality of links between containers', () => {
+describeWithEngine('a degraded link between containers', () => {
   let listeners: Awaited<ReturnType<typeof startListeners>>
   beforeAll(async () => {
     listeners = await startListeners(3)
@@ -32,33 +32,38 @@ describeWithEngine('the quality of links between containers', () => {
     return execIn(docker.getContainer(`ordeal-${listeners.run}-${node}-net`), command)
   }
 
-  /** Milliseconds that a TCP connection takes, by a clock that is not the port's; refused at once where nobody listens. */
+  /**
+   * Measures, independently of the fault port, how many milliseconds a TCP connection to a closed port takes to be
+   * refused.
+   */
   async function refusedAfterMs(from: string, to: string): Promise<number> {
-    // No process starts between the two times: on a busy machine that alone can exceed the bounds.
+    // No process is started between the two timestamps, because on a busy machine that alone can exceed the test's
+    // bounds.
     const script = `s=$EPOCHREALTIME; echo > /dev/tcp/${await listeners.addressOf(to)}/81; echo $s $EPOCHREALTIME`
     const [start, end] = (await inHelper(from, ['bash', '-c', script])).stdout.split(' ')
     return (Number(end) - Number(start)) * 1_000
   }
 
-  it('is good at first, and measured so', async () => {
+  it('is not detected before any fault is injected', async () => {
     expect(await measure({ n1: ['n2'] }, { delayUs: 2_000 })).toMatchObject({ holds: false })
     expect(await refusedAfterMs('n2', 'n1')).toBeLessThan(50)
   })
 
-  it('is bad in the one direction asked for: what n2 sends n1 is late, and n3 does not notice', async () => {
+  it('delays only the packets from n2 to n1, as requested, and does not affect n3', async () => {
     await set({ n1: ['n2'] }, { delayUs: 200_000 })
     expect(await measure({ n1: ['n2'] }, { delayUs: 200_000 })).toMatchObject({
       holds: true,
       detail: { others: { links: 5 }, wrong: [] },
     })
-    // n2 -> n1 is on the way there of the one connection, and on the way back of the other.
+    // Connections in both directions are slow, because the link n2 -> n1 carries the request of one and the reply of
+    // the other.
     expect(await refusedAfterMs('n2', 'n1')).toBeGreaterThanOrEqual(200)
     expect(await refusedAfterMs('n1', 'n2')).toBeGreaterThanOrEqual(200)
     expect(await refusedAfterMs('n3', 'n1')).toBeLessThan(150)
     expect(await measure({ n2: ['n1'] }, { delayUs: 200_000 })).toMatchObject({ holds: false })
   })
 
-  it('is the worst of several faults, and better when one ends', async () => {
+  it('combines overlapping faults, and loses the effect of a fault that ends', async () => {
     await set({ n1: ['n2'] }, { delayUs: 50_000 }, 0)
     await set({ n1: ['n2', 'n3'] }, { lossPpm: 300_000 }, 1)
     expect(await measure({ n1: ['n2'] }, { delayUs: 50_000, lossPpm: 300_000 })).toMatchObject({ holds: true })
@@ -67,7 +72,7 @@ describeWithEngine('the quality of links between containers', () => {
     expect(await measure({ n1: ['n2', 'n3'] }, { lossPpm: 300_000 })).toMatchObject({ holds: true })
   })
 
-  it('may be that nothing moves, and then all of it, in order', async () => {
+  it('can hold back all packets and later deliver them in order', async () => {
     await set({ n1: ['n2'] }, { clogged: true })
     for (const text of ['first', 'second', 'third']) await listeners.send('n2', 'n1', text)
     await listeners.send('n3', 'n1', 'meanwhile')
@@ -77,7 +82,7 @@ describeWithEngine('the quality of links between containers', () => {
     expect([...log.matchAll(/got (\w+)/g)].map(([, text]) => text)).toEqual(['meanwhile', 'first', 'second', 'third'])
   })
 
-  it('keeps what it holds when a fault between clients and the node comes and goes meanwhile', async () => {
+  it('keeps its held packets while client faults on the same node start and end', async () => {
     const { perform } = listeners.cluster.ports
     await set({ n1: ['n2'] }, { clogged: true })
     await listeners.send('n2', 'n1', 'held')
@@ -92,7 +97,7 @@ describeWithEngine('the quality of links between containers', () => {
     expect(await listeners.logWith('n1', 'got after')).toContain('got held')
   })
 
-  it('does not disturb the measurement of cuts, nor they that of it', async () => {
+  it('and a partition can be measured without disturbing each other', async () => {
     await set({ n1: ['n2'] }, { clogged: true })
     const grudge = { n1: ['n3'], n2: ['n1'] }
     await listeners.cluster.ports.perform({ port: 'links', do: 'drop', fault: 0, grudge })
@@ -100,7 +105,7 @@ describeWithEngine('the quality of links between containers', () => {
     expect(await measure({ n1: ['n2'] }, { clogged: true })).toMatchObject({ holds: true })
   })
 
-  it('is measured as good when the rules were lost behind our back', async () => {
+  it('is measured as healthy if something else has removed the packet rules', async () => {
     await set({ n1: ['n2'] }, { lossPpm: 300_000 })
     await inHelper('n1', ['iptables', '-t', 'raw', '-F'])
     expect(await measure({ n1: ['n2'] }, { lossPpm: 300_000 })).toMatchObject({
@@ -109,7 +114,7 @@ describeWithEngine('the quality of links between containers', () => {
     })
   })
 
-  it('lets packets pass when the daemon dies, and removes its rules when it is ended', async () => {
+  it('lets packets pass if its daemon is killed, and loses its packet rules if the daemon is terminated', async () => {
     const rules = async () => (await inHelper('n1', ['iptables-save', '-t', 'raw'])).stdout.match(/NFQUEUE/g)?.length
     await set({ n1: ['n2'] }, { clogged: true })
     expect(await rules()).toBe(1)

@@ -3,7 +3,7 @@ import type { Grudge } from '../../../harness/core/faults/fault.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 import { startListeners } from './listener-system.ts'
 
-describeWithEngine('the links of nodes in containers', () => {
+describeWithEngine('the links between nodes in containers', () => {
   let listeners: Awaited<ReturnType<typeof startListeners>>
   beforeAll(async () => {
     listeners = await startListeners(3)
@@ -16,13 +16,14 @@ describeWithEngine('the links of nodes in containers', () => {
   const restore = (fault: number) => listeners.cluster.ports.perform({ port: 'links', do: 'restore', fault })
   const measure = (grudge: Grudge) => listeners.cluster.ports.measure({ port: 'links', grudge })
 
-  /** Which of the directed pairs let a datagram through, by the receivers' own logs. */
+  /** Returns the directed pairs of nodes that let a datagram through, according to the receivers' logs. */
   async function arriving(): Promise<readonly string[]> {
     const round = `round${++rounds}`
     const pairs = ['n1', 'n2', 'n3'].flatMap((to) => ['n1', 'n2', 'n3'].map((from) => [from, to] as const))
     const others = pairs.filter(([from, to]) => from !== to)
     for (const [from, to] of others) await listeners.send(from, to, `${round}-${from}-${to}`)
-    // A node's own datagram is never dropped; delivery inside one machine keeps the order, so it closes the round.
+    // A datagram from each node to itself marks the end of the round. It is never dropped, and delivery within one
+    // machine keeps the order.
     for (const node of ['n1', 'n2', 'n3']) await listeners.send(node, node, `${round}-end`)
     const logs = new Map<string, string>()
     for (const node of ['n1', 'n2', 'n3']) logs.set(node, await listeners.logWith(node, `${round}-end`))
@@ -34,13 +35,13 @@ describeWithEngine('the links of nodes in containers', () => {
   const ALL = ['n2>n1', 'n3>n1', 'n1>n2', 'n3>n2', 'n1>n3', 'n2>n3']
   const allBut = (...cut: string[]) => ALL.filter((pair) => !cut.includes(pair))
 
-  it('are all open at first, and measured so', async () => {
+  it('are all open at first, and are measured as open', async () => {
     expect(await arriving()).toEqual(ALL)
     expect(await measure({})).toMatchObject({ holds: true, detail: { open: 6, cut: 0 } })
     expect(await measure({ n1: ['n2'] })).toMatchObject({ holds: false })
   })
 
-  it('are cut in one direction only, if the grudge says one', async () => {
+  it('are cut in only one direction if the grudge names only one', async () => {
     await drop(0, { n1: ['n2'] })
     expect(await arriving()).toEqual(allBut('n2>n1'))
     expect(await measure({ n1: ['n2'] })).toMatchObject({ holds: true, detail: { open: 5, cut: 1 } })
@@ -52,7 +53,7 @@ describeWithEngine('the links of nodes in containers', () => {
     expect(await arriving()).toEqual(ALL)
   })
 
-  it('stay cut while any of several faults cuts them', async () => {
+  it('stay cut as long as any of several faults cuts them', async () => {
     await drop(1, { n1: ['n2', 'n3'] })
     await drop(2, { n1: ['n2'], n3: ['n1'] })
     await drop(2, { n1: ['n2'], n3: ['n1'] })
@@ -65,7 +66,7 @@ describeWithEngine('the links of nodes in containers', () => {
     expect(await arriving()).toEqual(ALL)
   })
 
-  it('stay cut over the kill and the start of a server', async () => {
+  it('stay cut while a server is killed and restarted', async () => {
     const nodes = ['n1']
     await drop(3, { n1: ['n2'] })
     await listeners.cluster.ports.perform({ port: 'process', do: 'kill', nodes })
@@ -76,7 +77,7 @@ describeWithEngine('the links of nodes in containers', () => {
     await restore(3)
   })
 
-  it('are measured as not cut when the rules were lost behind our back', async () => {
+  it('are measured as open if something else has removed the packet rules', async () => {
     await drop(4, { n1: ['n2'] })
     await listeners.flushDrops('n1')
     expect(await measure({ n1: ['n2'] })).toMatchObject({

@@ -1,7 +1,7 @@
 /**
- * A system of the tests: each node writes into its log how often it was started on its data, and every datagram it gets. It
- * takes connections at the same port, and says nothing on them.
- * Its image is the helper's, which has perl. It shows what reached a node without using the ports under test.
+ * Defines a test system that shows which packets reach a node, without using the fault ports under test. Each node logs
+ * how often it has started on its data, and every datagram that it receives. It also accepts TCP connections on the
+ * same port but sends nothing. It uses the helper image, which includes perl.
  */
 import { setTimeout as later } from 'node:timers/promises'
 import type { ContainerSystem } from '../../../harness/contracts/container-system.ts'
@@ -13,7 +13,7 @@ import { LINKS_IMAGE } from '../../../harness/runtime/docker/images/links-image.
 
 const PORT = 7000
 
-/** Tests wait for the line 'start', so the sockets are open before it. */
+/** The program opens its sockets before it prints 'start', because tests wait for that line. */
 const PROGRAM = `
 use IO::Socket::INET; $| = 1;
 open(my $starts, '+>>', '/data/starts') or die $!; print $starts "x"; close $starts;
@@ -51,7 +51,7 @@ export function withCommand(command: readonly string[]): ContainerSystem {
   }
 }
 
-/** A run name of its own, for this process and call. */
+/** Returns a run name that is unique to this process and call. */
 export function nextRun(): string {
   return `test-${process.pid}-${++runs}`
 }
@@ -62,7 +62,9 @@ export async function optionsOf(nodes: number, run: string = nextRun()): Promise
   return { run, nodes, settings: {}, image: await buildImage(docker, LINKS_IMAGE), version: '1' }
 }
 
-/** A cluster, and what the tests do to it past the ports: send datagrams, and read what nodes wrote. */
+/**
+ * Starts a cluster of listener nodes, with functions that send datagrams and read logs without using the fault ports.
+ */
 export async function startListeners(nodes: number) {
   const { docker } = await connectEngine()
   const options = await optionsOf(nodes)
@@ -72,7 +74,7 @@ export async function startListeners(nodes: number) {
     cluster,
     run: options.run,
     containerOf,
-    /** By name, which the helpers' hosts files resolve. */
+    /** Sends a datagram between two nodes. The hosts file of the helper container resolves the node's name. */
     send: (from: string, to: string, text: string) =>
       execIn(docker.getContainer(`ordeal-${options.run}-${from}-net`), [
         'bash',
@@ -88,10 +90,12 @@ export async function startListeners(nodes: number) {
         'ordeal',
         'drops',
       ]),
-    /** Runs a command in the node's network. */
+    /** Runs a command in the node's network namespace. */
     runIn: (node: string, command: readonly string[]) =>
       execIn(docker.getContainer(`ordeal-${options.run}-${node}-net`), command),
-    /** The log once it holds the text; throws with the log if that does not come. */
+    /**
+     * Waits until the node's log contains the text, and returns the log. Throws an error with the log after a timeout.
+     */
     logWith: async (node: string, text: string): Promise<string> => {
       for (let attempt = 0; ; attempt++) {
         const log = String(await containerOf(node).logs({ stdout: true, stderr: true }))

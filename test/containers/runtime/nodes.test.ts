@@ -21,7 +21,7 @@ describeWithEngine('a node in containers', () => {
   const isIn = async (state: 'dead' | 'running' | 'paused', nodes: readonly string[]) =>
     (await listeners.cluster.ports.measure({ port: 'process', nodes, state })).holds
 
-  it('has the state that it is measured in', async () => {
+  it('is measured as running or dead according to its real state', async () => {
     expect([await isIn('running', ['n1', 'n2']), await isIn('dead', ['n1'])]).toEqual([true, false])
     await process('kill', ['n1'])
     expect([await isIn('dead', ['n1']), await isIn('dead', ['n1', 'n2']), await isIn('running', ['n1'])]).toEqual([
@@ -34,7 +34,7 @@ describeWithEngine('a node in containers', () => {
     await listeners.logWith('n1', 'start 2 on n1')
   })
 
-  it('stands still while it is paused, whatever is repeated, and dies of a kill all the same', async () => {
+  it('can be paused and resumed repeatedly, and can be killed while it is paused', async () => {
     for (const what of ['pause', 'pause', 'start'] as const) await process(what, ['n1'])
     expect([await isIn('paused', ['n1']), await isIn('running', ['n1']), await isIn('dead', ['n1'])]).toEqual([
       true,
@@ -50,11 +50,11 @@ describeWithEngine('a node in containers', () => {
     await listeners.logWith('n1', 'start 3 on n1')
   })
 
-  it('loses no power: its kernel is the machine’s', async () => {
+  it('refuses a power loss, because it shares the host’s kernel', async () => {
     await expect(process('power', ['n1'])).rejects.toMatchObject({ code: 'NO_POWER' })
   })
 
-  it('keeps address, data and log over kill and start, each of which may be repeated', async () => {
+  it('keeps its address, data and log across repeated kills and starts', async () => {
     const address = await listeners.addressOf('n2')
     await process('kill', ['n2'])
     await process('kill', ['n2'])
@@ -67,7 +67,7 @@ describeWithEngine('a node in containers', () => {
     expect(address).toMatch(/^198\.19\.\d+\.12$/)
   })
 
-  it('leaves its whole log, over all its starts, with time stamps', async () => {
+  it('saves its whole log across restarts, with timestamps', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'ordeal-test-'))
     await listeners.cluster.saveLogs(directory)
     const lines = (await readFile(join(directory, 'n2', 'server.log'), 'utf8')).trimEnd().split('\n')
@@ -84,7 +84,7 @@ describeWithEngine('a node in containers', () => {
     }
   })
 
-  it('has no privilege and is on no network but its own', async () => {
+  it('has no added privileges and is only on the run’s own network', async () => {
     const { HostConfig } = await listeners.containerOf('n1').inspect()
     expect([HostConfig.CapAdd ?? [], HostConfig.Privileged]).toEqual([[], false])
     expect(HostConfig.NetworkMode).toMatch(/^container:/)
@@ -97,7 +97,7 @@ describeWithEngine('the start of a cluster', () => {
   const startOf = async (command: readonly string[], options: { readonly readyDeadlineMs?: number } = {}) =>
     startCluster(withCommand(command), { ...(await optionsOf(2)), ...options })
 
-  it('names a node that dies, with its last 20 lines', async () => {
+  it('reports a node that dies, with its last 20 log lines', async () => {
     const lines = Array.from({ length: 20 }, (_, i) => `  line ${i + 6}`)
     await expect(startOf(['bash', '-c', 'for i in {1..25}; do echo line $i >&2; done; exit 7'])).rejects.toMatchObject({
       code: 'NODE_DIED',
@@ -107,20 +107,20 @@ describeWithEngine('the start of a cluster', () => {
     })
   })
 
-  it('names a node that does not answer in time, with its last lines', async () => {
+  it('reports a node that is not ready in time, with its last log lines', async () => {
     await expect(
       startOf(['bash', '-c', 'echo waiting for nobody; sleep infinity'], { readyDeadlineMs: 500 }),
     ).rejects.toMatchObject({ code: 'NOT_READY', message: expect.stringContaining('\n  waiting for nobody') })
   })
 
-  it('says which command the engine could not start', async () => {
+  it('reports the command that Docker could not start', async () => {
     await expect(startOf(['no-such-program', '--flag'])).rejects.toMatchObject({
       code: 'NODE_NOT_STARTED',
       message: expect.stringContaining('no-such-program'),
     })
   })
 
-  it('says how to build an image that is missing, and how to get a foreign one', async () => {
+  it('explains how to build a missing ordeal image, or how to pull a third-party one', async () => {
     const options = await optionsOf(1)
     await expect(startCluster(LISTENER, { ...options, image: 'ordeal/nowhere:1-abc' })).rejects.toMatchObject({
       code: 'IMAGE_MISSING',
@@ -132,13 +132,13 @@ describeWithEngine('the start of a cluster', () => {
     })
   })
 
-  it('refuses a run name that cannot name containers', async () => {
+  it('refuses a run name that is not valid in container names', async () => {
     await expect(startCluster(LISTENER, { ...(await optionsOf(1)), run: '../x' })).rejects.toMatchObject({
       code: 'RUN_NAME',
     })
   })
 
-  it('ends when it is aborted', async () => {
+  it('stops when it is aborted', async () => {
     const abort = new AbortController()
     const options = await optionsOf(1)
     const onProgress = (text: string): void => {

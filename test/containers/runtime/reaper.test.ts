@@ -10,7 +10,7 @@ import { describeWithEngine } from '../engine-gate.ts'
 import { hostNameOption, useOwnHostName } from '../own-host-name.ts'
 import { LISTENER, nextRun, optionsOf, startListeners } from './listener-system.ts'
 
-/** Starts a cluster in a process of its own. */
+/** Starts a cluster in a separate process. */
 async function clusterOfAnotherProcess(run: string, options: readonly string[] = []) {
   const child = spawn(process.execPath, [...options, join(import.meta.dirname, 'left-behind.ts'), run])
   onTestFinished(() => void child.kill('SIGKILL'))
@@ -22,7 +22,7 @@ async function clusterOfAnotherProcess(run: string, options: readonly string[] =
   return child
 }
 
-/** A job in a container of its own has another host name than the next job. */
+/** This option simulates a CI job in its own container, whose host name differs from that of the next job. */
 const ON_ANOTHER_HOST = hostNameOption('other-job')
 
 const namesOf = (run: string) => ({
@@ -31,7 +31,7 @@ const namesOf = (run: string) => ({
   volumes: ['n1', 'n2'].map((name) => `ordeal-${run}-${name}-data0`),
 })
 
-/** What of this run the engine holds. */
+/** Returns the names of this run's containers, networks and volumes. */
 async function present(run: string) {
   const { docker } = await connectEngine()
   const filters = { label: [`ordeal.run=${run}`] }
@@ -49,8 +49,8 @@ const NOTHING = { containers: [], networks: [], volumes: [] }
 
 useOwnHostName('reaper')
 
-describeWithEngine('the reaper', () => {
-  it('removes all that a killed process left, and nothing else', async () => {
+describeWithEngine('the clean-up of dead runs', () => {
+  it('removes everything that a killed process left, and nothing else', async () => {
     const { docker } = await connectEngine()
     const { image } = await optionsOf(1)
     const name = `foreign-${nextRun()}`
@@ -68,11 +68,11 @@ describeWithEngine('the reaper', () => {
     const child = await clusterOfAnotherProcess(run)
 
     await reap(docker)
-    expect(await present(run)).toEqual(namesOf(run)) // its process lives
+    expect(await present(run)).toEqual(namesOf(run)) // Nothing is removed while the run's process is alive.
 
     child.kill('SIGKILL')
     await once(child, 'close')
-    expect(await present(run)).toEqual(namesOf(run)) // a SIGKILL leaves it all
+    expect(await present(run)).toEqual(namesOf(run)) // A SIGKILL leaves all of the run's resources behind.
     const removed = await reap(docker)
     expect(removed.failures).toEqual([])
     const { containers, networks, volumes } = namesOf(run)
@@ -89,7 +89,7 @@ describeWithEngine('the reaper', () => {
     for (const each of Object.values(namesOf(run)).flat()) expect(Object.values(again).flat()).not.toContain(each)
   })
 
-  it('leaves what was made on another machine, or is not labelled whole', async () => {
+  it('keeps resources that another machine created or whose labels are incomplete', async () => {
     const { docker } = await connectEngine()
     const runs = [nextRun(), nextRun()]
     const elsewhere = { 'ordeal.pid': '1', 'ordeal.pid-start': '1', 'ordeal.boot': 'b', 'ordeal.host': 'elsewhere' }
@@ -102,11 +102,11 @@ describeWithEngine('the reaper', () => {
     for (const run of runs) expect((await present(run)).volumes).toEqual([`x-${run}`])
   })
 
-  it('removes a run that died in a container of its own only when it is asked to: ordeal clean --older-than', async () => {
+  it('removes a run that died under another host name only with ordeal clean --older-than', async () => {
     const run = nextRun()
     const child = await clusterOfAnotherProcess(run, [ON_ANOTHER_HOST])
     const { docker } = await connectEngine()
-    const clean = (...words: readonly string[]) => ordealHere(['clean', ...words])
+    const clean = (...args: readonly string[]) => ordealHere(['clean', ...args])
     const line = (text: string) => expect.stringContaining(text)
     expect((await clean('--older-than', '1ms')).stdout).toEqual(line(`skipped ${run}: in use by process`))
 
@@ -123,23 +123,26 @@ describeWithEngine('the reaper', () => {
   })
 })
 
-describeWithEngine('a second cluster of one run name', () => {
-  it.each(['of this process', 'of another'])('%s fails, and the first lives on', async (whose) => {
-    const run = nextRun()
-    const first =
-      whose === 'of another'
-        ? await clusterOfAnotherProcess(run)
-        : await startCluster(LISTENER, await optionsOf(2, run))
-    onTestFinished(async () => void (await ordealHere(['clean', run])))
-    await expect(startCluster(LISTENER, await optionsOf(1, run))).rejects.toMatchObject({
-      code: 'RUN_NAME_TAKEN',
-      hint: expect.stringContaining(`ordeal clean ${run}`),
-    })
-    expect(await present(run)).toEqual(namesOf(run))
-    if ('stop' in first) await first.stop()
-  })
+describeWithEngine('a second cluster with the same run name', () => {
+  it.each(['of this process', 'of another process'])(
+    'as a cluster %s fails to start, and the first cluster keeps running',
+    async (whose) => {
+      const run = nextRun()
+      const first =
+        whose === 'of another process'
+          ? await clusterOfAnotherProcess(run)
+          : await startCluster(LISTENER, await optionsOf(2, run))
+      onTestFinished(async () => void (await ordealHere(['clean', run])))
+      await expect(startCluster(LISTENER, await optionsOf(1, run))).rejects.toMatchObject({
+        code: 'RUN_NAME_TAKEN',
+        hint: expect.stringContaining(`ordeal clean ${run}`),
+      })
+      expect(await present(run)).toEqual(namesOf(run))
+      if ('stop' in first) await first.stop()
+    },
+  )
 
-  it('started at the same moment fails, and one of them lives on', async () => {
+  it('fails if both start at the same moment, so that exactly one keeps running', async () => {
     const options = await optionsOf(1)
     const started = await Promise.allSettled([startCluster(LISTENER, options), startCluster(LISTENER, options)])
     const living = started.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []))
@@ -151,7 +154,7 @@ describeWithEngine('a second cluster of one run name', () => {
     expect(await present(options.run)).toEqual(NOTHING)
   })
 
-  it('takes the place of one that a killed process left', async () => {
+  it('replaces a cluster that a killed process left behind', async () => {
     const run = nextRun()
     const child = await clusterOfAnotherProcess(run)
     child.kill('SIGKILL')
@@ -163,8 +166,8 @@ describeWithEngine('a second cluster of one run name', () => {
   })
 })
 
-describeWithEngine('the lease of a cluster', () => {
-  it('is taken again when its connection breaks, and the cluster is lost when it was removed', async () => {
+describeWithEngine('the lease container of a cluster', () => {
+  it('is restarted if it is killed, and the cluster is reported as lost after ordeal clean removes it', async () => {
     const { docker } = await connectEngine()
     const { cluster, run } = await startListeners(1)
     onTestFinished(() => cluster.stop())

@@ -1,6 +1,6 @@
 /**
- * What the containers of a run may do, as the engine and the kernel say, is what harness/runtime/docker/rights.ts and the systems
- * declare: no more and no less.
+ * Checks that a run's containers have exactly the privileges that harness/runtime/docker/rights.ts and the systems
+ * declare, according to both Docker and the kernel.
  */
 import Docker from 'dockerode'
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
@@ -21,7 +21,7 @@ import { SYSTEMS } from '../../../systems/index.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 import { LISTENER, nextRun } from './listener-system.ts'
 
-/** Numbers of capabilities in the kernel's masks: linux/capability.h. */
+/** The bit numbers of capabilities in the kernel's masks, from linux/capability.h. */
 const BITS: { readonly [capability: string]: bigint } = {
   CHOWN: 0n,
   DAC_OVERRIDE: 1n,
@@ -35,10 +35,13 @@ const BITS: { readonly [capability: string]: bigint } = {
   SYS_CHROOT: 18n,
   SYS_PTRACE: 19n,
 }
-/** What an engine gives a container that asks for nothing (moby, oci/caps/defaults.go). */
+/** The capability mask that Docker gives a container by default (moby, oci/caps/defaults.go). */
 const ENGINE_DEFAULT = 'a80425fb'
 
-/** As in /proc/PID/status. A process of root has all that it may ever get. */
+/**
+ * Returns the capability lines that /proc/PID/status should show. A root process holds every capability in its bounding
+ * set.
+ */
 function statusOf({ capabilities }: ContainerRights) {
   const mask = Object.keys(capabilities).reduce((sum, name) => sum | (1n << (BITS[name] ?? -1n)), 0n)
   const hex = mask.toString(16).padStart(16, '0')
@@ -52,14 +55,14 @@ function readStatus(text: string): { readonly [name: string]: string } {
   )
 }
 
-/** All that could give a container more, of what the engine says of it. */
+/** Extracts every setting that could grant extra privileges from Docker's description of a container. */
 function rightsIn({ HostConfig, Mounts }: Docker.ContainerInspectInfo) {
   const { CapAdd, CapDrop, SecurityOpt, Privileged, PidMode, IpcMode, UsernsMode, UTSMode, NetworkMode } = HostConfig
   const { ReadonlyRootfs, Tmpfs, Devices, Binds, VolumesFrom, GroupAdd, CgroupParent, DeviceRequests } = HostConfig
   return {
     capabilities: [CapDrop, [...(CapAdd ?? [])].map((name) => name.replace(/^CAP_/, '')).sort()],
     security: SecurityOpt,
-    // The daemon's own default is private or shareable: neither is another container's.
+    // Docker's default IPC mode is private or shareable. Neither joins another container's namespace.
     shares: [PidMode, (IpcMode ?? '').replace(/^(private|shareable)$/, ''), UsernsMode, UTSMode].filter(Boolean),
     network: (NetworkMode ?? '').replace(/:.*/, ''),
     writes: ReadonlyRootfs === true ? Object.keys(Tmpfs ?? {}) : 'anywhere',
@@ -87,7 +90,7 @@ async function startOne(system: ContainerSystem): Promise<{ readonly cluster: As
   return { run, cluster: await startCluster(system, { run, nodes: 1, settings, image, version }) }
 }
 
-/** Runs `make` with every container that this process creates meanwhile inspected before it may start. */
+/** Runs `make` and returns the description of every container that it created, taken before the container started. */
 async function created(make: () => Promise<unknown>): Promise<readonly Docker.ContainerInspectInfo[]> {
   const found: Docker.ContainerInspectInfo[] = []
   const create = Docker.prototype.createContainer
@@ -100,7 +103,7 @@ async function created(make: () => Promise<unknown>): Promise<readonly Docker.Co
   return found
 }
 
-describeWithEngine('the rights of containers', () => {
+describeWithEngine('the privileges of containers', () => {
   afterEach(() => vi.restoreAllMocks())
 
   for (const system of SYSTEMS) {
@@ -114,7 +117,7 @@ describeWithEngine('the rights of containers', () => {
       const inspect = async (suffix = '') =>
         (await connectEngine()).docker.getContainer(`ordeal-${one.run}-n1${suffix}`).inspect()
 
-      it('are those that its server declares, in the engine and in the kernel', async () => {
+      it('are those that the system declares, according to both Docker and the kernel', async () => {
         const node = { name: 'n1', address: '198.19.0.11' }
         const plan = { run: 'any', nodes: [node], settings: resolveSettings(system.options, {}) }
         const { rights, dataPaths } = system.container(plan, node)
@@ -131,14 +134,14 @@ describeWithEngine('the rights of containers', () => {
     })
   }
 
-  describe('beside a server', () => {
+  describe('in a running cluster', () => {
     let one: Awaited<ReturnType<typeof startOne>>
     beforeAll(async () => {
       one = await startOne(LISTENER)
     })
     afterAll(() => one?.cluster.stop())
 
-    it('are the engine’s defaults for a system that declares none', async () => {
+    it('are Docker’s defaults for a system that declares none', async () => {
       const { docker } = await connectEngine()
       const server = await docker.getContainer(`ordeal-${one.run}-n1`).inspect()
       expect(rightsIn(server)).toMatchObject({
@@ -151,7 +154,7 @@ describeWithEngine('the rights of containers', () => {
       expect(status).toMatchObject({ CapEff: ENGINE_DEFAULT.padStart(16, '0'), NoNewPrivs: '0' })
     })
 
-    it('are few for the helper that owns the network', async () => {
+    it('are only the declared ones for the helper container that owns the network', async () => {
       const { docker } = await connectEngine()
       const helper = docker.getContainer(`ordeal-${one.run}-n1-net`)
       const declared = asDeclared(CONTAINER_KINDS.helper)
@@ -162,12 +165,12 @@ describeWithEngine('the rights of containers', () => {
       }
     })
 
-    it('are none for the lease', async () => {
+    it('are empty for the lease container', async () => {
       const lease = (await connectEngine()).docker.getContainer(`ordeal-${one.run}-lease`)
       expect(rightsIn(await lease.inspect())).toEqual({ ...asDeclared(CONTAINER_KINDS.lease), network: 'none' })
     })
 
-    it('are those of root over the server for a command, whose output the engine does not keep', async () => {
+    it('give a command root access to the server, and Docker does not log that command’s output', async () => {
       const command = ['cat', '/proc/self/status']
       let printed = ''
       const containers = await created(async () => {
@@ -189,22 +192,25 @@ describeWithEngine('the rights of containers', () => {
   })
 
   it.each([
-    ['the trial of links', 'trial', () => tryLinks()],
+    ['the trial of the link faults', 'trial', () => tryLinks()],
     [
-      'what a list of packages is read from',
+      'reading the package list of an image',
       'files',
       async () => {
         const { docker } = await connectEngine()
         expect((await packagesOf(docker, await buildImage(docker, LINKS_IMAGE))).length).toBeGreaterThan(10)
       },
     ],
-  ] as const)('are few for %s, which has labels and is gone afterwards', async (_what, kind, make) => {
-    const containers = await created(make)
-    expect(containers).toHaveLength(1)
-    const [container] = containers as [Docker.ContainerInspectInfo]
-    expect(rightsIn(container)).toEqual({ ...asDeclared(CONTAINER_KINDS[kind]), network: 'none' })
-    expect(makerOf(container.Config.Labels)).toMatchObject({ pid: process.pid })
-    const { docker } = await connectEngine()
-    await expect(docker.getContainer(container.Id).inspect()).rejects.toMatchObject({ statusCode: 404 })
-  })
+  ] as const)(
+    'are only the declared ones for %s, whose container is labelled and removed afterwards',
+    async (_what, kind, make) => {
+      const containers = await created(make)
+      expect(containers).toHaveLength(1)
+      const [container] = containers as [Docker.ContainerInspectInfo]
+      expect(rightsIn(container)).toEqual({ ...asDeclared(CONTAINER_KINDS[kind]), network: 'none' })
+      expect(makerOf(container.Config.Labels)).toMatchObject({ pid: process.pid })
+      const { docker } = await connectEngine()
+      await expect(docker.getContainer(container.Id).inspect()).rejects.toMatchObject({ statusCode: 404 })
+    },
+  )
 })

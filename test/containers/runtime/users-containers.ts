@@ -1,6 +1,7 @@
 /**
- * Containers as a user starts them, without ordeal: the listener's program on a network in 198.18.0.0/16. What reached a container
- * is in its log, and datagrams are sent from inside it, so nothing here uses the ports under test.
+ * Starts containers as a user would, without ordeal. They run the listener's program on a network in 198.18.0.0/16.
+ * Datagrams are sent from inside the containers and observed in their logs, so nothing here uses the fault ports under
+ * test.
  */
 import { setTimeout as later } from 'node:timers/promises'
 import type Docker from 'dockerode'
@@ -13,11 +14,11 @@ import { LISTENER, nextRun } from './listener-system.ts'
 type ContainerOptions = {
   readonly labels?: { readonly [name: string]: string }
   readonly host?: Docker.HostConfig
-  /** Whether their network has no way out. */
+  /** If this is true, the containers' network has no route to the outside. */
   readonly isInternal?: boolean
 }
 
-/** Starts so many, named PREFIX-1, PREFIX-2 and so on. */
+/** Starts `count` containers, named PREFIX-1, PREFIX-2 and so on. */
 export async function startUsersContainers(count: number, options: ContainerOptions = {}) {
   const { docker } = await connectEngine()
   const image = await buildImage(docker, LINKS_IMAGE)
@@ -36,12 +37,14 @@ export async function startUsersContainers(count: number, options: ContainerOpti
     container,
     send: (from: string, to: string, text: string) =>
       execIn(container(from), ['bash', '-c', `echo ${text} > /dev/udp/${to}/${LISTENER.clientPort}`]),
-    /** A container runs before its program has opened its sockets. */
+    /**
+     * Waits until the container's program has opened its sockets, which happens some time after the container starts.
+     */
     listening: (name: string) => until(name, `(: < /dev/tcp/127.0.0.1/${LISTENER.clientPort})`),
     log: async (name: string) => String(await container(name).logs({ stdout: true, stderr: true })),
     address: async (name: string) =>
       (await container(name).inspect()).NetworkSettings.Networks[prefix]?.IPAddress ?? '',
-    /** Starts a process in the container that writes down its time, until the container ends. */
+    /** Starts a process in the container that keeps writing the container's current time to a file. */
     startClock: async (name: string) => {
       const loop = 'while :; do echo $EPOCHSECONDS > /now.new; mv /now.new /now; sleep 0.1; done'
       const exec = await container(name).exec({ Cmd: ['bash', '-c', loop] })
@@ -61,7 +64,7 @@ export async function startUsersContainers(count: number, options: ContainerOpti
 
 export type UsersContainers = Awaited<ReturnType<typeof startUsersContainers>>
 
-/** Several test processes may reach for the same subnet: the engine refuses the later one. */
+/** Creates a network on a free subnet. It retries because another test process may have taken the same subnet first. */
 export async function createNetwork(docker: Docker, name: string, isInternal = false): Promise<Docker.Network> {
   for (let tries = 0; ; tries++) {
     const Subnet = `198.18.${(process.pid + tries) % 256}.0/24`
@@ -95,13 +98,17 @@ async function startListener(
   while (!String(await container.logs({ stdout: true })).includes('start ')) await later(50)
 }
 
-/** Which of the directed pairs let a datagram through, by the receivers' own logs: as FROM>TO, by number. */
+/**
+ * Returns the directed pairs of containers that let a datagram through, as 'FROM>TO' by number, according to the
+ * receivers' logs.
+ */
 export async function openLinks({ names, listening, send, log }: UsersContainers): Promise<readonly string[]> {
   await Promise.all(names.map(listening))
   const round = `round${++rounds}`
   const pairs = names.flatMap((to) => names.filter((from) => from !== to).map((from) => [from, to] as const))
   for (const [from, to] of pairs) await send(from, to, `${round}-${from}-${to}`)
-  // A node's own datagram is never dropped; delivery inside one machine keeps the order, so it closes the round.
+  // A datagram from each node to itself marks the end of the round. It is never dropped, and delivery within one
+  // machine keeps the order.
   for (const name of names) {
     await send(name, '127.0.0.1', `${round}-end`)
     while (!(await log(name)).includes(`got ${round}-end`)) await later(20)
@@ -112,7 +119,7 @@ export async function openLinks({ names, listening, send, log }: UsersContainers
 }
 let rounds = 0
 
-/** What a user could see of each container that a run may have changed. */
+/** Captures the state of the user's containers that a run might change, so that it can be compared afterwards. */
 export async function stateOf({ names, docker, image }: UsersContainers) {
   const helpers = await docker.listContainers({
     all: true,
@@ -134,7 +141,7 @@ export async function stateOf({ names, docker, image }: UsersContainers) {
   return { helpers: helpers.map(({ Names }) => Names[0]), each }
 }
 
-/** Packet rules and queues, as a container with the right to see them prints them. */
+/** Returns a container's packet rules and queueing disciplines, read from a temporary container with NET_ADMIN. */
 async function rulesIn(docker: Docker, image: string, id: string): Promise<string> {
   const container = await docker.createContainer({
     Image: image,
@@ -144,7 +151,7 @@ async function rulesIn(docker: Docker, image: string, id: string): Promise<strin
   try {
     await container.start()
     const { stdout, stderr } = await execIn(container, ['bash', '-c', 'nft -s list ruleset; tc qdisc show dev eth0'])
-    // The engine's own rules, for its name server, have other ports after each start.
+    // Port numbers are masked because Docker's own DNS rules use different ports after each start.
     return `${stdout}${stderr}`.trim().replaceAll(/(port |:)\d{4,}/g, '$1PORT')
   } finally {
     await container.remove({ force: true })

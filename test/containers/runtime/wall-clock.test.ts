@@ -1,6 +1,6 @@
 /**
- * Wall clocks of nodes in containers: what a process in them reads itself, over restarts of it, and in the end. The node's
- * program is bash, which reads the clock through the C library in its own process and writes it into its log.
+ * Tests which wall-clock time a process inside a container reads during clock faults, across restarts, and after the
+ * run. The node's program is bash, which reads the clock through the C library and logs it.
  */
 import { setTimeout as later } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, it } from 'vitest'
@@ -13,10 +13,10 @@ import { WallClockPort } from '../../../harness/runtime/docker/wall-clock/wall-c
 import { describeWithWallClocks } from '../wall-clock-gate.ts'
 import { LISTENER, optionsOf } from './listener-system.ts'
 
-/** A line with its time every 50 ms; a child made by fork tells the time on even lines. */
+/** The program logs its time every 50 ms. Every second line comes from a forked child. */
 const PROGRAM = 'while :; do echo "at $EPOCHREALTIME"; (echo "at $EPOCHREALTIME"); read -t 0.05 <> <(:); done'
 const HOUR_MS = 3_600_000
-/** A line may come so late, on a machine that has much to do. */
+/** On a busy machine, a log line may be delayed by up to this long. */
 const TOLERANCE_MS = 10_000
 const LINES = 8
 
@@ -37,7 +37,9 @@ describeWithWallClocks('wall clocks of containers', () => {
   const reset = (fault: number) => cluster.ports.perform({ port: 'wall-clock', do: 'reset', fault })
   const containerOf = async (node: string) => (await connectEngine()).docker.getContainer(`ordeal-${run}-${node}`)
 
-  /** How far the node's last lines are from the engine's own time of them, in milliseconds. */
+  /**
+   * Returns by how many milliseconds the times in the node's last log lines are ahead of Docker's timestamps for them.
+   */
   async function lastLinesAheadMs(node: string): Promise<readonly number[]> {
     const container = await containerOf(node)
     const log = String(await container.logs({ stdout: true, timestamps: true, tail: LINES }))
@@ -46,7 +48,10 @@ describeWithWallClocks('wall clocks of containers', () => {
     )
   }
 
-  /** A line may have been on its way when the clock was set: the newest ones count, once there are enough. */
+  /**
+   * Waits until the node's newest log lines show the expected offset. Older lines may have been written before the
+   * clock was set.
+   */
   async function expectAhead(node: string, offsetMs: number): Promise<void> {
     for (let attempt = 0; ; attempt++) {
       const rounded = (await lastLinesAheadMs(node)).map((aheadMs) => Math.round((aheadMs - offsetMs) / TOLERANCE_MS))
@@ -56,7 +61,7 @@ describeWithWallClocks('wall clocks of containers', () => {
     }
   }
 
-  it('are true until a fault, off in the node that it names, and true again', async () => {
+  it('are skewed only in the node that a fault names, and only while the fault lasts', async () => {
     await expectAhead('n1', 0)
     await set(1, ['n1'], { offsetUs: HOUR_MS * 1_000 })
     await expectAhead('n1', HOUR_MS)
@@ -65,7 +70,7 @@ describeWithWallClocks('wall clocks of containers', () => {
     await expectAhead('n1', 0)
   })
 
-  it('stay off over a restart of the process, and may be set while it is dead', async () => {
+  it('stay skewed across a restart of the process, and can be set while it is dead', async () => {
     await set(2, ['n1'], { offsetUs: -HOUR_MS * 1_000 })
     await cluster.ports.perform({ port: 'process', do: 'kill', nodes: ['n1', 'n2'] })
     await set(3, ['n2'], { offsetUs: HOUR_MS * 1_000 })
@@ -79,7 +84,7 @@ describeWithWallClocks('wall clocks of containers', () => {
     await reset(3)
   })
 
-  it('stay off over a restart that nobody here asked for', async () => {
+  it('stay skewed across a restart that ordeal did not request', async () => {
     await set(4, ['n1'], { offsetUs: HOUR_MS * 1_000 })
     const container = await containerOf('n1')
     await container.restart({ t: 0 })
@@ -91,7 +96,7 @@ describeWithWallClocks('wall clocks of containers', () => {
     await reset(4)
   })
 
-  it('may be skewed while the process stands still', async () => {
+  it('can be skewed while the process is paused', async () => {
     await cluster.ports.perform({ port: 'process', do: 'pause', nodes: ['n1'] })
     await set(5, ['n1'], { offsetUs: HOUR_MS * 1_000 })
     const asked = { port: 'wall-clock', fault: 5, nodes: ['n1'], skew: skew({ offsetUs: HOUR_MS * 1_000 }) } as const
@@ -101,7 +106,7 @@ describeWithWallClocks('wall clocks of containers', () => {
     await reset(5)
   })
 
-  it('jump to and fro under a strobe', async () => {
+  it('jump back and forth under a strobe fault', async () => {
     const strobe = skew({ offsetUs: HOUR_MS * 1_000, periodUs: 100_000 })
     await set(6, ['n1'], strobe)
     const measured = await cluster.ports.measure({ port: 'wall-clock', fault: 6, nodes: ['n1'], skew: strobe })
@@ -113,7 +118,7 @@ describeWithWallClocks('wall clocks of containers', () => {
     await expectAhead('n1', 0)
   })
 
-  it('add up over faults, and are measured so', async () => {
+  it('combine overlapping faults, and the drift of one fault is measured correctly', async () => {
     await set(7, ['n1'], { offsetUs: HOUR_MS * 1_000 })
     await set(8, ['n1', 'n2'], { ratePpm: 1_000_000 })
     const drift = { port: 'wall-clock', fault: 8, nodes: ['n1', 'n2'], skew: skew({ ratePpm: 1_000_000 }) } as const
@@ -124,13 +129,13 @@ describeWithWallClocks('wall clocks of containers', () => {
     expect((await cluster.ports.measure(drift)).holds).toBe(false)
   })
 
-  it('are those of containers of the run alone', async () => {
+  it('cannot be changed in containers of another run', async () => {
     await expect(processesOf(await containerOf('n1'), 'another-run')).rejects.toMatchObject({
       code: 'WALL_CLOCK_REFUSED',
     })
   })
 
-  it('are true in the end, for whoever still runs', async () => {
+  it('are reset for processes that are still running when the fault port stops', async () => {
     const nodes = await Promise.all(['n1', 'n2'].map(async (name) => ({ name, server: await containerOf(name) })))
     const port = await WallClockPort.attach(nodes, run)
     port.perform({ port: 'wall-clock', do: 'set', fault: 9, nodes: ['n2'], skew: skew({ offsetUs: HOUR_MS * 1_000 }) })

@@ -1,4 +1,4 @@
-/** The SQL of each access path on real servers, in a fixed order. */
+/** Runs the SQL of each access path on real servers, in a fixed order. */
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { resolveSettings, type Settings } from '../../../harness/contracts/options.ts'
 import type { Statement } from '../../../harness/core/isolation.ts'
@@ -27,7 +27,9 @@ for (const [system, parts] of [
     afterAll(() => server?.cluster.stop())
     const connection = () => parts.connect({ host: server.address.replace(/:.*/, ''), port: system.clientPort })
 
-    /** The function that it returns expects a transaction to commit with these reads. */
+    /**
+     * Opens a session. The returned function runs a transaction and expects it to commit with the given read results.
+     */
     function session(settings: Settings, performOf = parts.perform) {
       const client = sqlClient(connection, performOf(resolveSettings(system.options, settings)))
       onTestFinished(() => client.close())
@@ -51,22 +53,23 @@ for (const [system, parts] of [
       await one(['r', register, 6], ['r', list, [1, 2]], ['r', counter, -4], ['r', register, 6])
     }
 
-    it.each(system.options['access']?.values ?? [])('stores all objects with access=%s', (access) =>
+    it.each(system.options['access']?.values ?? [])('stores lists, registers and counters with access=%s', (access) =>
       storesAllObjects({ access }),
     )
 
     if (system === postgres) {
-      it.each(['100ms', 'pg-locks'])('stores them in batches with hold=%s', (hold) =>
-        storesAllObjects({ batch: 'on', hold }),
+      it.each(['100ms', 'pg-locks'])(
+        'stores lists, registers and counters in batched transactions with hold=%s',
+        (hold) => storesAllObjects({ batch: 'on', hold }),
       )
-      it('runs the SQL for CockroachDB', () => storesAllObjects({}, cockroachdbParts.perform))
+      it('also runs the SQL that is written for CockroachDB', () => storesAllObjects({}, cockroachdbParts.perform))
     }
 
-    it('gives clients no rights over the server', async () => {
+    it('does not allow clients to create users', async () => {
       await expect(ask(connection, ['CREATE USER other'], DEADLINE_MS)).rejects.toThrow(/denied/)
     })
 
-    it('keeps a commit over a kill', async () => {
+    it('keeps a committed write across a kill and restart', async () => {
       const key = nextKey++
       await session({})(['append', key, 1])
       for (const step of ['kill', 'start'] as const)
@@ -77,11 +80,12 @@ for (const [system, parts] of [
   })
 }
 
-describeWithEngine('a replica of postgres', () => {
-  it('gets only transactions that it can run', async () => {
-    // A long fork between primary and replica is possible, so the promised level would make this test depend on luck.
-    const words = '--system postgres --nodes 2 --set check=read-committed --time 3s --deadline 30s --json'
-    const { exitCode, stdout, stderr } = await ordeal(['run', ...words.split(' '), '--out', temporaryFolder()])
+describeWithEngine('a PostgreSQL replica', () => {
+  it('receives only transactions that a read-only replica can run', async () => {
+    // The run is checked at read committed, because a long fork between primary and replica is possible and would make
+    // the test flaky at the documented level.
+    const args = '--system postgres --nodes 2 --set check=read-committed --time 3s --deadline 30s --json'
+    const { exitCode, stdout, stderr } = await ordeal(['run', ...args.split(' '), '--out', temporaryFolder()])
     expect(exitCode, stderr).toBe(0)
     const { errors = [] } = JSON.parse(stdout) as RunRecord
     expect(errors.filter(({ code }) => !code.startsWith('40'))).toEqual([])

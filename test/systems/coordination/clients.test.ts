@@ -1,4 +1,7 @@
-/** The outcomes of the HTTP clients for elections. The client check needs keys, which their operations lack. */
+/**
+ * Tests the outcomes that the HTTP clients for leader election report. The client check cannot cover them, because
+ * their operations have no keys.
+ */
 import { once } from 'node:events'
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -30,13 +33,13 @@ describe.each([consul, dynamodb, kcl])('a commit on $name', (system) => {
     ['HTTP_500', (response) => response.writeHead(500).end('no leader')],
     ['HTTP_307', (response) => response.writeHead(307, { location: '/elsewhere' }).end()],
     ['BAD_REPLY', (response) => response.end('<html>')],
-  ])('is sent once and is unknown after %s', async (code, reply) => {
+  ])('is sent once and has an unknown outcome after %s', async (code, reply) => {
     const { commit, requests } = await served(system, reply)
     expect(await commit()).toMatchObject({ type: 'info', error: { code } })
     expect(requests).toHaveLength(1)
   })
 
-  it('is unknown if its reply does not end before the deadline', async () => {
+  it('has an unknown outcome if its reply is incomplete at the deadline', async () => {
     const { commit } = await served(system, (response) => response.write('{'))
     expect(await commit(100)).toMatchObject({ type: 'info', error: { code: 'NO_ANSWER' } })
   })
@@ -48,7 +51,7 @@ describe.each([consul, dynamodb, kcl])('a commit on $name', (system) => {
   })
 })
 
-it("DynamoDB's client ignores the credentials of the user", async () => {
+it('the DynamoDB client ignores the user’s AWS credentials', async () => {
   onTestFinished(() => void vi.unstubAllEnvs())
   for (const name of ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY', 'AWS_SESSION_TOKEN'])
     vi.stubEnv(name, 'of-the-user')

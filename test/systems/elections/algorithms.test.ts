@@ -12,18 +12,18 @@ function run(options: ScenarioOptions, seed = 1) {
   return figuresOf(results)
 }
 
-describe.each(ALGORITHMS)('$name', { timeout: 120_000 }, ({ name: system, defects, roles }) => {
-  it('keeps its promises under mixed faults', () => {
+describe.each(ALGORITHMS)('the election algorithm $name', { timeout: 120_000 }, ({ name: system, defects, roles }) => {
+  it('keeps its guarantees under mixed faults', () => {
     const { runs, violations, figures } = runSeeds({ system, first: 1, count: 20 })
     expect({ runs, violations }).toEqual({ runs: { valid: 20, invalid: 0, unknown: 0 }, violations: [] })
     expect(figures?.elections).toBeGreaterThan(10)
   })
 
-  it('keeps them when power fails and packets are lost, duplicated and reordered', () => {
+  it('keeps its guarantees under power losses and lost, duplicated and reordered packets', () => {
     for (const seed of [1, 2, 3]) run({ system, nemesis: 'power,packet,netem', intensity: 'harsh' }, seed)
   })
 
-  it('keeps one leader without faults', () => {
+  it('keeps a single stable leader without faults', () => {
     for (const size of roles === undefined ? [{ nodes: '1' }, { nodes: '2' }, { nodes: '9' }] : [{}])
       expect(run({ system, nemesis: 'none', time: '5s', ...size })).toMatchObject({
         elections: 0,
@@ -32,24 +32,24 @@ describe.each(ALGORITHMS)('$name', { timeout: 120_000 }, ({ name: system, defect
       })
   })
 
-  it('replaces a paused leader, whose write only fencing stops', () => {
+  it('replaces a paused leader, whose stale writes are stopped only by fencing', () => {
     const figures = run({ system, nemesis: 'pause:leader' })
     expect(figures?.staleEffectsUnfenced).toBeGreaterThan(0)
     expect(figures?.staleEffectsFenced).toBe(0)
     expect(figures?.messages).toBeGreaterThan(0)
   })
 
-  it('loses the work of a killed leader', () => {
+  it('shows no overlapping leaders and no stale writes when the leader is killed', () => {
     expect(run({ system, nemesis: 'kill:leader' })).toMatchObject({ overlapMs: 0, staleEffectsUnfenced: 0 })
   })
 
-  it.each(Object.keys(defects))('with the defect %s breaks a promise', (defect) => {
+  it.each(Object.keys(defects))('violates a guarantee with the defect %s', (defect) => {
     const { violations } = runSeeds({ system, defect, first: 1, count: DEFECT_SEEDS })
     expect(violations[0]?.name).toMatch(/leader|two-values|token|lease/)
   })
 })
 
-it('a run with fewer clients than nodes is refused', () => {
+it('an election run with fewer clients than nodes is refused', () => {
   expect(() => run({ system: 'bully', concurrency: '4' })).toThrow('needs 5 clients')
 })
 
@@ -57,7 +57,7 @@ it.each(['bully', 'ring'])('%s has two leaders for most of a partition', (system
   expect(run({ system, nemesis: 'halves' })?.overlapMs).toBeGreaterThan(3_000)
 })
 
-it.each(['multi-paxos', 'zab'])('a commit of %s returns the values before it', (system) => {
+it.each(['multi-paxos', 'zab'])('a commit in %s returns the values at the preceding log positions', (system) => {
   const { history } = simulate(scenarioFromOptions({ system, nemesis: 'none', time: '3s' }, 1))
   expect(answersOf<Commit>(history, 'commit')[2]?.value).toMatchObject({ position: 3, preceding: [1, 2] })
 })

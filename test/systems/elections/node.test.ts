@@ -7,7 +7,7 @@ import { EMPTY_LOG } from '../../../systems/elections/value-log.ts'
 
 const SYNCED = { type: 'synced', ticket: 0 } as const
 
-/** Returns a function that steps a Paxos node and returns what it sends to n2. */
+/** Returns a function that feeds events to a Paxos node and returns the messages that it sends to n2. */
 function paxosNode() {
   const system = electionSystem(multiPaxos)
   const nodes = ['n1', 'n2', 'n3', 'n4', 'n5']
@@ -29,7 +29,7 @@ function paxosNode() {
   return step
 }
 
-it('a promise leaves the node only after it is synced', () => {
+it('a Paxos node sends a promise only after it has synced it to disk', () => {
   const step = paxosNode()
   expect(step({ type: 'message', from: 'n2', message: { type: 'prepare', ballot: 6 } })).toEqual([])
   expect(step(SYNCED)).toMatchObject([{ type: 'promise', ballot: 6 }])

@@ -1,4 +1,4 @@
-/** Functions of the client that directed scenarios use beside the register's. */
+/** Tests the etcd client's functions that directed scenarios use in addition to the register operations. */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { LossyProxy } from '../../../harness/client-check/lossy-proxy.ts'
 import type { Json } from '../../../harness/core/json.ts'
@@ -30,21 +30,21 @@ const response = (revision: number, ...events: readonly object[]) => ({
   events,
 })
 
-describe('read-local', () => {
-  it('asks the node for its own state, and tells what read tells', async () => {
+describe('the etcd client’s read-local', () => {
+  it('sends a serializable read and returns the same format as read', async () => {
     await invoke('write', 7, 'x')
     expect(await invoke('read-local', null, 'x')).toEqual({ type: 'ok', value: [2, 7] })
     expect(await invoke('read', null, 'x')).toEqual({ type: 'ok', value: [2, 7] })
     expect(etcd.received.Range.map(({ serializable }) => serializable)).toEqual([true, false])
   })
 
-  it('fails on any error, as it has no effect', async () => {
+  it('completes as fail on any error, because it has no effect', async () => {
     etcd.script = { type: 'error', code: 'UNAVAILABLE', details: 'etcdserver: request timed out' }
     expect(await invoke('read-local', null, 'x')).toMatchObject({ type: 'fail' })
   })
 })
 
-describe('write-after-range', () => {
+describe('the etcd client’s write-after-range', () => {
   it('is one transaction that reads revision 1 before it writes', async () => {
     expect(await invoke('write-after-range', 7, 'x')).toEqual({ type: 'ok', value: [2, 7] })
     expect(etcd.received.Txn).toHaveLength(1)
@@ -53,7 +53,7 @@ describe('write-after-range', () => {
     expect(put).toMatchObject({ request_put: { value: Buffer.from('7') } })
   })
 
-  it('is unknown when it is refused for a compacted revision: it is in the log, and others may have applied it', async () => {
+  it('has an unknown outcome if the revision was compacted, because other members may have applied it', async () => {
     etcd.script = {
       type: 'error',
       code: 'OUT_OF_RANGE',
@@ -63,17 +63,17 @@ describe('write-after-range', () => {
   })
 })
 
-describe('compact', () => {
-  it('asks for the revision to be gone before it is answered', async () => {
+describe('the etcd client’s compact', () => {
+  it('requests a physical compaction, which etcd finishes before it replies', async () => {
     expect(await invoke('compact', 5)).toEqual({ type: 'ok', value: 5 })
     expect(etcd.received.Compact).toMatchObject([{ revision: '5', physical: true }])
   })
 })
 
-describe('watch', () => {
+describe('the etcd client’s watch', () => {
   const WATCH = { prefix: 'w', start: 5, until: 7 }
 
-  it('fails when it was never answered at all: nothing was seen, not even that there was nothing', async () => {
+  it('fails if the server never replies', async () => {
     const proxy = await LossyProxy.open(etcd.target)
     proxy.hold('answers')
     const client = openClient(proxy.address, 'linearizable')
@@ -86,7 +86,7 @@ describe('watch', () => {
     await proxy.close()
   })
 
-  it('tells every event and notification in order, and ends with the revision asked for', async () => {
+  it('reports events and progress notifications in order, and ends at the requested revision', async () => {
     etcd.watched = [
       response(5, event(5, 'r/w1')),
       response(6),
@@ -107,19 +107,19 @@ describe('watch', () => {
     expect(request?.create_request?.range_end.toString()).toBe('r/x')
   })
 
-  it('tells what it saw when its deadline is near, though it was not all', async () => {
+  it('reports the events so far when its deadline is near', async () => {
     etcd.watched = [response(5, event(5, 'r/w1'))]
     const { type, value } = await invoke('watch', WATCH, undefined, 400)
     expect(type).toBe('ok')
     expect(value).toMatchObject({ events: [[5, 'w1', expect.any(Number)]] })
   })
 
-  it('ends when it is cancelled, and says so', async () => {
+  it('ends when the server cancels it, and reports the reason', async () => {
     etcd.watched = [{ header: { revision: '5' }, canceled: true, cancel_reason: 'compacted' }]
     expect(await invoke('watch', WATCH)).toMatchObject({ type: 'ok', value: { canceled: 'compacted' } })
   })
 
-  it('fails on an error of the stream: a watch has no effect', async () => {
+  it('completes as fail on a stream error, because a watch has no effect', async () => {
     etcd.script = { type: 'error', code: 'UNAVAILABLE', details: 'gone' }
     expect(await invoke('watch', WATCH)).toMatchObject({ type: 'fail', error: { code: 'UNAVAILABLE' } })
   })

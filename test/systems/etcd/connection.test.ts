@@ -8,7 +8,7 @@ afterEach(() => {
   vi.useRealTimers()
 })
 
-it('ends a call by its own timer when the library says nothing, and lets go of it', async () => {
+it('an etcd connection cancels a call by its own timer if the gRPC library never responds', async () => {
   vi.useFakeTimers()
   const cancel = vi.fn()
   vi.spyOn(GrpcClient.prototype, 'makeUnaryRequest').mockReturnValue({ cancel } as never)

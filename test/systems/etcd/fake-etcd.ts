@@ -1,6 +1,7 @@
 /**
- * An in-process gRPC server that speaks the part of etcd the client uses: a real little store with revisions, and answers
- * that a test scripts. It counts what reached it, which is what honesty is measured against.
+ * Implements an in-process gRPC server with the part of etcd's API that the client uses. It has a small store with
+ * revisions, and tests can script its replies. It records every request, so that tests can check what the client really
+ * sent.
  */
 import {
   loadPackageDefinition,
@@ -29,7 +30,7 @@ import { loadProto } from '../../../systems/etcd/messages.ts'
 
 type Services = { readonly [name: string]: { readonly service: Parameters<Server['addService']>[0] } }
 
-/** What the next calls get: the store's own answer, this error, this very message, or nothing forever. */
+/** Selects the reply to the next calls: the store's real answer, a given error, a given message, or no reply at all. */
 export type Script =
   | { readonly type: 'answer' }
   | { readonly type: 'error'; readonly code: string; readonly details: string }
@@ -38,7 +39,7 @@ export type Script =
 
 export class FakeEtcd {
   script: Script = { type: 'answer' }
-  /** Requests that reached a handler, by method. */
+  /** The requests that reached a handler, by method. */
   readonly received = {
     Range: [] as RangeRequest[],
     Put: [] as PutRequest[],
@@ -46,13 +47,13 @@ export class FakeEtcd {
     Compact: [] as CompactionRequest[],
     Watch: [] as WatchRequest[],
   }
-  /** What a watch is sent after it was created. */
+  /** The responses that are sent to a watch after it was created. */
   watched: readonly object[] = []
   readonly port: number
   readonly #server: Server
   readonly #values = new Map<string, KeyValue>()
   #revision = 1
-  #heard: (() => void)[] = []
+  #waiting: (() => void)[] = []
 
   private constructor(server: Server, port: number) {
     this.#server = server
@@ -91,9 +92,9 @@ export class FakeEtcd {
     return `127.0.0.1:${this.port}`
   }
 
-  /** Resolves when the next request has been carried out. */
+  /** Resolves when the server has handled the next request. */
   nextRequest(): Promise<void> {
-    return new Promise((resolve) => this.#heard.push(resolve))
+    return new Promise((resolve) => this.#waiting.push(resolve))
   }
 
   stop(): void {
@@ -117,9 +118,9 @@ export class FakeEtcd {
       const response = carryOut()
       if (script.type === 'answer') reply(null, response)
     }
-    const heard = this.#heard
-    this.#heard = []
-    for (const resolve of heard) resolve()
+    const waiting = this.#waiting
+    this.#waiting = []
+    for (const resolve of waiting) resolve()
   }
 
   #watch(call: ServerDuplexStream<WatchRequest, object>): void {
@@ -142,7 +143,7 @@ export class FakeEtcd {
       call.write({ header: this.#header(), created: true, watch_id: create_request.watch_id })
       for (const response of this.watched) call.write(response)
     })
-    call.on('error', () => {}) // the client cancels
+    call.on('error', () => {}) // The error is expected, because the client cancels the stream.
   }
 
   #header(): ResponseHeader {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import { classify, ERROR_ROWS, outcomes } from '../../../systems/etcd/outcomes.ts'
 
-describe('the outcome of a write', () => {
+describe('the outcome of an etcd write', () => {
   it.each([
-    // Never sent.
+    // These are connection errors. Only those that prove that the request was never sent are `fail`.
     ['UNAVAILABLE', 'No connection established. Last error: connect ECONNREFUSED 198.18.1.1:2379', 'fail'],
     ['INTERNAL', 'No connection established', 'info'],
     ['UNAVAILABLE', 'round_robin: No connection established', 'info'],
@@ -16,7 +16,7 @@ describe('the outcome of a write', () => {
     ['INTERNAL', 'Received RST_STREAM with code 2 (Internal server error)', 'info'],
     ['CANCELLED', 'Call cancelled', 'info'],
     ['NO_ANSWER', 'no answer within 1000 ms', 'info'],
-    // Answered before the proposal.
+    // etcd returns these errors before it proposes the write.
     ['UNKNOWN', 'etcdserver: too many requests', 'fail'],
     ['RESOURCE_EXHAUSTED', 'etcdserver: too many requests', 'fail'],
     ['INVALID_ARGUMENT', 'etcdserver: request is too large', 'fail'],
@@ -25,9 +25,9 @@ describe('the outcome of a write', () => {
     ['UNAVAILABLE', 'etcdserver: no leader', 'fail'],
     ['UNKNOWN', 'raft proposal dropped', 'fail'],
     ['RESOURCE_EXHAUSTED', 'grpc: received message larger than max (3145999 vs. 2097152)', 'fail'],
-    // The client's own refusal of an answer that is too long, by nearly the same words.
+    // This almost identical text comes from the client itself, when it rejects a reply that is too large.
     ['RESOURCE_EXHAUSTED', 'Received message larger than max (5 vs 4)', 'info'],
-    // Look definite and are not.
+    // These errors look like definite failures but leave the outcome unknown.
     ['RESOURCE_EXHAUSTED', 'etcdserver: mvcc: database space exceeded', 'info'],
     ['UNKNOWN', 'raft: stopped', 'info'],
     ['UNAVAILABLE', 'etcdserver: leader changed', 'info'],
@@ -36,30 +36,30 @@ describe('the outcome of a write', () => {
     ['UNAVAILABLE', 'etcdserver: request timed out', 'info'],
     ['UNAVAILABLE', 'etcdserver: request timed out, possibly due to previous leader failure', 'info'],
     ['UNAVAILABLE', 'etcdserver: request timed out, possibly due to connection lost', 'info'],
-    // Never heard of.
+    // These errors are not in the table.
     ['UNKNOWN', 'etcdserver: something new', 'info'],
     ['', '', 'info'],
-  ])('of %s "%s" is %s', (code, details, completion) => {
+  ])('after the error %s "%s" is %s', (code, details, completion) => {
     expect(classify({ code, details }, 'write')).toBe(completion)
     expect(classify({ code, details }, 'cas')).toBe(completion)
     expect(classify({ code, details }, 'read')).toBe('fail')
   })
 })
 
-describe('the table', () => {
-  it('has no row that an earlier one hides', () => {
+describe('the table of etcd errors', () => {
+  it('has no row that an earlier row shadows', () => {
     const hidden = ERROR_ROWS.filter(
       ({ code, text, completion }) => classify({ code, details: text }, 'write') !== completion,
     )
     expect(hidden).toEqual([])
   })
 
-  it('names no error twice, and for each a source', () => {
+  it('lists each error once and cites a source for each', () => {
     expect(new Set(outcomes.map(({ error }) => error)).size).toBe(outcomes.length)
     expect(outcomes.filter(({ source }) => source.length < 20)).toEqual([])
   })
 
-  it('is exported whole', () => {
+  it('is included completely in the list of outcomes for users', () => {
     expect(outcomes).toHaveLength(ERROR_ROWS.length + 5)
     expect(outcomes).toContainEqual({
       error: "UNKNOWN 'raft: stopped'",

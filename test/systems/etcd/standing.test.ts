@@ -1,4 +1,4 @@
-/** How members stand, by their own word. */
+/** Tests the conversion of the status replies of etcd members. */
 import { describe, expect, it } from 'vitest'
 import { nodeStatuses } from '../../../systems/etcd/status.ts'
 
@@ -15,7 +15,7 @@ const member = (name: string, id: string, leader: string, index = '7') => ({
 })
 
 describe('nodeStatuses', () => {
-  it('names the leader by the node that has its id, ids being of 64 bits', () => {
+  it('maps the leader’s 64-bit id to its node name', () => {
     const [first, second] = nodeStatuses([
       member('n1', '9007199254740993', '9007199254740995'),
       member('n2', '9007199254740995', '9007199254740995', '8'),
@@ -24,7 +24,7 @@ describe('nodeStatuses', () => {
     expect(second).toMatchObject({ node: 'n2', leader: 'n2', lastIndex: 8 })
   })
 
-  it('names none where there is none, or where it does not answer itself', () => {
+  it('omits the leader if there is none or the leader itself did not reply', () => {
     expect(nodeStatuses([member('n1', '1', '0')])[0]).not.toHaveProperty('leader')
     expect(nodeStatuses([member('n1', '1', '2')])[0]).not.toHaveProperty('leader')
   })

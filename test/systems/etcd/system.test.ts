@@ -10,8 +10,8 @@ function spec(given: Settings = {}, i = 1) {
   return etcd.container({ run: 'run-42', nodes: NODES, settings: resolveSettings(etcd.options, given) }, node)
 }
 
-describe('a node', () => {
-  it('is told its name, all peers, and the token of its run', () => {
+describe('an etcd node', () => {
+  it('is started with its name, all peers and the run’s cluster token', () => {
     expect(spec().command).toEqual(
       expect.arrayContaining([
         'etcd',
@@ -24,14 +24,14 @@ describe('a node', () => {
     )
   })
 
-  it('keeps its whole log, on a path that survives kill and start', () => {
+  it('keeps its whole log, on a path that survives a kill and restart', () => {
     const { command, dataPaths } = spec()
     expect(command).toEqual(expect.arrayContaining(['--max-wals=0', '--max-snapshots=0']))
     const directory = command.find((word) => word.startsWith('--data-dir='))?.slice('--data-dir='.length)
     expect(dataPaths.some((path) => directory?.startsWith(path))).toBe(true)
   })
 
-  it('differs from the default only where a setting says so', () => {
+  it('gets extra flags only for the settings that need them', () => {
     const added = (given: Settings) => spec(given).command.filter((word) => !spec().command.includes(word))
     expect(added({ reads: 'serializable' })).toEqual([])
     expect(added({ fsync: 'off' })).toEqual(['--unsafe-no-fsync'])
@@ -41,8 +41,8 @@ describe('a node', () => {
   })
 })
 
-describe('images', () => {
-  it.each(etcd.versions)('version %s has a Dockerfile and what it names', (version) => {
+describe('the image recipe of etcd', () => {
+  it.each(etcd.versions)('for version %s has a Dockerfile and the files that it refers to', (version) => {
     const { directory, base, prepare } = etcd.image(version)
     const dockerfile = readFileSync(`${directory}/Dockerfile`, 'utf8')
     expect(dockerfile.includes('ARG BASE')).toBe(base !== undefined)
@@ -50,19 +50,19 @@ describe('images', () => {
     else expect(dockerfile).toContain(version)
   })
 
-  it('refuses a version without a recipe, naming those that have one', () => {
+  it('is refused for an unknown version', () => {
     expect(() => etcd.image('3.7.2')).toThrow("unknown version of etcd '3.7.2'")
   })
 })
 
-describe('promises', () => {
-  it('name only settings and values that exist', () => {
+describe('the documented guarantees of etcd', () => {
+  it('refer only to settings and values that exist', () => {
     const named = etcd.promises.flatMap(({ settings }) => settings.map((text) => text.split('=')))
     const unknown = named.filter(([name = '', value = '']) => !etcd.options[name]?.values.includes(value))
     expect(unknown).toEqual([])
   })
 
-  it('promise linearizable reads by default and not for serializable ones', () => {
+  it('include linearizable reads by default, but not with serializable reads', () => {
     const reads = etcd.promises.filter(({ guarantee }) => guarantee === 'linearizability of read')
     expect(reads.map(({ promised }) => promised)).toEqual(['promised', 'not promised'])
   })

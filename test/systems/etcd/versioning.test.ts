@@ -16,7 +16,7 @@ function cluster(version: string, downgradeTo?: string) {
   return { state, prepare }
 }
 
-it('enables a downgrade, then waits for the cluster version and the storage version', async () => {
+it('preparing an etcd downgrade enables it, and then waits for the cluster version and the storage version', async () => {
   const { state, prepare } = cluster('3.7.0')
   await expect(prepare('3.7.4', '3.6.17')).rejects.toThrow('not yet 3.6')
   expect(state.downgradeTo).toBe('3.6')
@@ -26,16 +26,16 @@ it('enables a downgrade, then waits for the cluster version and the storage vers
   await prepare('3.7.4', '3.6.17')
 })
 
-it('does not take an unfinished upgrade for an enabled downgrade', async () => {
+it('preparing an etcd downgrade does not mistake an unfinished upgrade for an enabled downgrade', async () => {
   await expect(cluster('3.6.0').prepare('3.7.4', '3.6.17')).rejects.toThrow('not yet 3.7')
 })
 
-it('upgrades only after the last downgrade has ended', async () => {
+it('an etcd upgrade may start only after the last downgrade has ended', async () => {
   await expect(cluster('3.6.0', '3.6').prepare('3.6.17', '3.7.4')).rejects.toThrow('has not ended')
   await cluster('3.6.0').prepare('3.6.17', '3.7.4')
 })
 
-it('enables no downgrade between patch releases', async () => {
+it('switching between etcd patch releases enables no downgrade', async () => {
   const { state, prepare } = cluster('3.7.0')
   await prepare('3.7.4', '3.7.3')
   expect(state.downgradeTo).toBeUndefined()

@@ -1,4 +1,7 @@
-/** What the client makes of codes of brokers, and how many requests with records it sends for one operation. */
+/**
+ * Tests how the Kafka client classifies the brokers' error codes, and how many Produce requests it sends for one
+ * operation.
+ */
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { openClient } from '../../../systems/kafka/client.ts'
 import type { Library } from '../../../systems/kafka/sender.ts'
@@ -18,24 +21,27 @@ async function sendOnce(codes: readonly number[], options: SessionOptions, libra
   return { type, value, code: error?.code, produced: broker.produced() }
 }
 
-describe.each(['platformatic', 'kafkajs'] as const)('a send by %s, without idempotence', (library) => {
-  it('is ok with its offset', async () => {
-    expect(await sendOnce([0], SINGLE, library)).toEqual({ type: 'ok', value: [0, 5], code: undefined, produced: 1 })
-  })
+describe.each(['platformatic', 'kafkajs'] as const)(
+  'a Kafka send with the library %s, without idempotence,',
+  (library) => {
+    it('completes as ok with its offset', async () => {
+      expect(await sendOnce([0], SINGLE, library)).toEqual({ type: 'ok', value: [0, 5], code: undefined, produced: 1 })
+    })
 
-  it.each([
-    [6, 'NOT_LEADER_OR_FOLLOWER', 'info'],
-    [7, 'REQUEST_TIMED_OUT', 'info'],
-    [20, 'NOT_ENOUGH_REPLICAS_AFTER_APPEND', 'info'],
-    [19, 'NOT_ENOUGH_REPLICAS', 'fail'],
-    [10, 'MESSAGE_TOO_LARGE', 'fail'],
-  ])('that is answered %i is sent once, and is what the code says', async (code, name, type) => {
-    expect(await sendOnce([code, 0], SINGLE, library)).toEqual({ type, value: 5, code: name, produced: 1 })
-  })
-})
+    it.each([
+      [6, 'NOT_LEADER_OR_FOLLOWER', 'info'],
+      [7, 'REQUEST_TIMED_OUT', 'info'],
+      [20, 'NOT_ENOUGH_REPLICAS_AFTER_APPEND', 'info'],
+      [19, 'NOT_ENOUGH_REPLICAS', 'fail'],
+      [10, 'MESSAGE_TOO_LARGE', 'fail'],
+    ])('is sent once and classified by the code if the broker answers with error %i', async (code, name, type) => {
+      expect(await sendOnce([code, 0], SINGLE, library)).toEqual({ type, value: 5, code: name, produced: 1 })
+    })
+  },
+)
 
 it.each(['platformatic', 'kafkajs'] as const)(
-  'a send by %s with acks=0 is sent, and of unknown outcome',
+  'a Kafka send with the library %s and acks=0 is sent and has an unknown outcome',
   async (library) => {
     const { produced: _, ...answer } = await sendOnce([0], { ...SINGLE, acks: 0 }, library)
     expect(answer).toEqual({ type: 'info', value: 5, code: 'UNACKNOWLEDGED' })
@@ -43,24 +49,30 @@ it.each(['platformatic', 'kafkajs'] as const)(
   },
 )
 
-/** No broker says so of a record without a sequence number. The default library sends it again all the same, kafkajs does not. */
+/**
+ * A real broker never returns these errors for a record without a sequence number. The default library resends the
+ * record anyway, and kafkajs does not.
+ */
 describe.each([
   [45, 'OUT_OF_ORDER_SEQUENCE_NUMBER'],
   [59, 'UNKNOWN_PRODUCER_ID'],
-])('a send without idempotence that is answered %i', (code, name) => {
-  it('is sent a second time by @platformatic/kafka, and no third', async () => {
+])('a Kafka send without idempotence that gets error %i', (code, name) => {
+  it('is resent exactly once by @platformatic/kafka', async () => {
     expect(await sendOnce([code, 0], SINGLE)).toMatchObject({ type: 'ok', produced: 2 })
     broker.close()
     expect(await sendOnce([code], SINGLE)).toMatchObject({ type: 'info', code: name, produced: 2 })
   })
 
-  it('is sent once by kafkajs, and of unknown outcome', async () => {
+  it('is not resent by kafkajs, and has an unknown outcome', async () => {
     expect(await sendOnce([code, 0], SINGLE, 'kafkajs')).toMatchObject({ type: 'info', code: name, produced: 1 })
   })
 })
 
-/** What the library does by itself is its users' lot: it is written down here, and no run has it unless a setting asks. */
-describe('a send, with idempotence', () => {
+/**
+ * These tests document the retries that the library makes by itself. A run has them only if a setting enables
+ * idempotence.
+ */
+describe('an idempotent Kafka send', () => {
   const idempotent = { ...SINGLE, idempotent: true }
 
   it.each([
@@ -68,11 +80,11 @@ describe('a send, with idempotence', () => {
     [20, 2],
     [45, 2],
     [59, 2],
-  ])('that is answered %i is sent again by the library, and ok', async (code, produced) => {
+  ])('is resent by the library after error %i, and then succeeds', async (code, produced) => {
     expect(await sendOnce([code, 0], idempotent)).toMatchObject({ type: 'ok', produced })
   })
 
-  it.each([45, 59, 6, 19])('that is answered %i again and again is of unknown outcome', async (code) => {
+  it.each([45, 59, 6, 19])('has an unknown outcome if it keeps getting error %i', async (code) => {
     expect(await sendOnce([code], idempotent)).toMatchObject({ type: 'info' })
   })
 })

@@ -1,11 +1,12 @@
 /**
- * A Kafka broker that holds nothing, and answers Produce with the error code it is told: for what a client makes of codes that a
- * healthy cluster gives only by chance. Old versions of each request suffice (Kafka's protocol guide).
+ * Implements a fake Kafka broker that stores nothing and answers Produce with scripted error codes. It shows how a
+ * client handles codes that a real cluster returns only by chance. Old versions of each request are enough (Kafka's
+ * protocol guide).
  */
 import { createServer, type Socket } from 'node:net'
 
 const [PRODUCE, METADATA, API_VERSIONS, INIT_PRODUCER_ID] = [0, 3, 18, 22]
-/** The one version of each that it has. */
+/** The fake broker supports exactly one version of each request. */
 const VERSIONS = [
   [PRODUCE, 3],
   [METADATA, 4],
@@ -14,12 +15,12 @@ const VERSIONS = [
 
 export type FakeBroker = {
   readonly target: string
-  /** Requests that carried records. */
+  /** Returns the number of Produce requests received. */
   readonly produced: () => number
   readonly close: () => void
 }
 
-/** `codes`: of the first Produce, the second, ...; the last continues. */
+/** Starts a fake broker that answers successive Produce requests with `codes`, and then repeats the last code. */
 export async function fakeBroker(codes: readonly number[]): Promise<FakeBroker> {
   let produced = 0
   const sockets = new Set<Socket>()
@@ -47,7 +48,7 @@ export async function fakeBroker(codes: readonly number[]): Promise<FakeBroker> 
     if (kind === API_VERSIONS) return version < 3 ? oldVersions() : versions()
     if (kind === METADATA) return metadata(port)
     if (kind === INIT_PRODUCER_ID) return Buffer.concat([int32(0), int16(0), int64(7), int16(0)])
-    // Responses, partitions, throttle time.
+    // The Produce response has one topic with one partition, followed by the throttle time.
     return Buffer.concat([int32(1), text('k0'), int32(1), int32(0), int16(code), int64(0), int64(-1), int32(0)])
   }
 
@@ -61,7 +62,7 @@ export async function fakeBroker(codes: readonly number[]): Promise<FakeBroker> 
   }
 }
 
-/** Version 3: its lists and ends are compact. */
+/** Builds an ApiVersions response of version 3, which uses compact arrays and tagged fields. */
 function versions(): Buffer {
   const each = VERSIONS.map(([kind, version]) =>
     Buffer.concat([int16(kind), int16(version), int16(version), Buffer.from([0])]),
@@ -74,7 +75,7 @@ function oldVersions(): Buffer {
   return Buffer.concat([int16(0), int32(each.length), ...each, int32(0)])
 }
 
-/** Itself, and that it leads the only partition of the log k0. */
+/** Builds a Metadata response that names this broker as the leader of the only partition of the log k0. */
 function metadata(port: number): Buffer {
   const broker = Buffer.concat([int32(1), int32(1), text('127.0.0.1'), int32(port), int16(-1)])
   const partition = Buffer.concat([int16(0), int32(0), int32(1), int32(1), int32(1), int32(1), int32(1)])
@@ -82,7 +83,10 @@ function metadata(port: number): Buffer {
   return Buffer.concat([int32(0), broker, int16(-1), int32(1), int32(1), topic])
 }
 
-/** Behind the header's client id and a transactional id, each a text of a stated length, -1 for none. */
+/**
+ * Reads `acks` from a Produce request. It follows the client id and the transactional id, which are length-prefixed
+ * strings with -1 for null.
+ */
 function acksOf(request: Buffer): number {
   const skipText = (at: number) => at + 2 + Math.max(0, request.readInt16BE(at))
   return request.readInt16BE(skipText(skipText(8)))

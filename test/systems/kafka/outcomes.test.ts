@@ -6,7 +6,7 @@ import { classify, outcomes } from '../../../systems/kafka/outcomes.ts'
 const failed = (...errors: Error[]) => new MultipleErrors('Producing messages failed.', errors)
 const broker = (code: number) => new ProtocolError(code, null)
 
-describe('the outcome of a send', () => {
+describe('the outcome of a Kafka send', () => {
   it.each([
     ['NOT_ENOUGH_REPLICAS', broker(19), 'fail'],
     ['MESSAGE_TOO_LARGE', broker(10), 'fail'],
@@ -17,21 +17,21 @@ describe('the outcome of a send', () => {
     ['UNKNOWN_PRODUCER_ID', broker(59), 'info'],
     ['SEND', new NetworkError('Connection closed'), 'info'],
     ['SEND', new Error('something else'), 'info'],
-  ])('of %s is told from the codes of brokers alone', (name, error, completion) => {
+  ])('after the error %s depends only on the broker’s error code', (name, error, completion) => {
     expect(classify(codesIn(failed(error)), 'single')).toBe(completion)
     expect(errorOf(failed(error), 'SEND').code).toBe(name)
   })
 
-  it('is never definite when it may have been sent several times', () => {
+  it('is unknown whenever the record may have been sent several times', () => {
     expect(classify(codesIn(failed(broker(19))), 'several')).toBe('info')
   })
 
-  it('is not definite by one error among others', () => {
+  it('is unknown if a definite error comes together with an indefinite one', () => {
     expect(classify(codesIn(failed(broker(19), broker(7))), 'single')).toBe('info')
     expect(classify(codesIn(failed(broker(19), new NetworkError('Connection closed'))), 'single')).toBe('info')
   })
 
-  it('is told the same of kafkajs, whose errors are of other shapes', () => {
+  it('is classified in the same way for the differently shaped errors of kafkajs', () => {
     const error = Object.assign(new Error('too few'), { name: 'KafkaJSProtocolError', code: 19 })
     expect(classify(codesIn(error), 'single')).toBe('fail')
     const network = Object.assign(new Error('closed'), { name: 'KafkaJSConnectionError', code: 'ECONNRESET' })
@@ -39,6 +39,6 @@ describe('the outcome of a send', () => {
   })
 })
 
-it('every row says why', () => {
+it('every row of Kafka’s error table gives a reason', () => {
   for (const { source } of outcomes) expect(source.length).toBeGreaterThan(15)
 })

@@ -16,8 +16,8 @@ function plan(given: Settings = {}, nodes = NODES) {
   return { run: 'run-42', nodes, settings: resolveSettings(kafka.options, given) }
 }
 
-describe('a node', () => {
-  it('is told its number, its address and the quorum', () => {
+describe('a Kafka node', () => {
+  it('is configured with its id, its address and the controller quorum', () => {
     expect(properties(plan(), SECOND)).toMatchObject({
       'node.id': 2,
       'controller.quorum.voters': '1@198.18.7.11:9093,2@198.18.7.12:9093,3@198.18.7.13:9093',
@@ -25,13 +25,13 @@ describe('a node', () => {
     })
   })
 
-  it('keeps its logs on a path that survives kill and start', () => {
+  it('keeps its logs on a path that survives a kill and restart', () => {
     const { command, dataPaths } = kafka.container(plan(), FIRST)
     expect(dataPaths.some((path) => command.at(-1)?.startsWith(`${path}/`))).toBe(true)
     expect(properties(plan(), FIRST)['log.dirs']).toBe(command.at(-1))
   })
 
-  it('differs from the default only where a setting says so', () => {
+  it('has its properties changed only by the settings that concern the broker', () => {
     const changed = (given: Settings) => {
       const usual = properties(plan(), FIRST)
       return Object.entries(properties(plan(given), FIRST)).filter(([name, value]) => usual[name] !== value)
@@ -42,7 +42,7 @@ describe('a node', () => {
     expect(changed({ replication: '2' })).toEqual([['default.replication.factor', 2]])
   })
 
-  it('alone has one replica of everything', () => {
+  it('that runs alone uses a replication factor of 1', () => {
     expect(properties(plan({}, [FIRST]), FIRST)).toMatchObject({
       'default.replication.factor': 1,
       'min.insync.replicas': '1',
@@ -50,7 +50,7 @@ describe('a node', () => {
     })
   })
 
-  it('is not started with more replicas than nodes, or more in sync than replicas', () => {
+  it('is not started with more replicas than nodes, or with min.insync.replicas above the replicas', () => {
     expect(() => properties(plan({ replication: '5' }), FIRST)).toThrow(
       'the setting replication=5 needs 5 nodes, and there are 3',
     )
@@ -58,23 +58,23 @@ describe('a node', () => {
   })
 })
 
-describe('the image', () => {
-  it.each(kafka.versions)('of version %s has what it names', (version) => {
+describe('the image recipe of Kafka', () => {
+  it.each(kafka.versions)('for version %s has the files that it refers to', (version) => {
     const { directory, prepare } = kafka.image(version)
     for (const file of ['Dockerfile', 'start.sh', 'pom.xml', prepare?.script ?? ''])
       expect(existsSync(`${directory}/${file}`)).toBe(true)
     expect(readFileSync(`${directory}/Dockerfile`, 'utf8')).toContain('ARG BASE')
   })
 
-  it('of another version is refused', () => {
+  it('is refused for an unknown version', () => {
     expect(() => kafka.image('4.4.0')).toThrow("unknown version of Kafka '4.4.0'")
   })
 })
 
-describe('the leader', () => {
+describe('the reported leader of Kafka', () => {
   it.each([
     [
-      'the one of the newest epoch',
+      'the leader of the newest epoch',
       [
         [1, 4],
         [2, 5],
@@ -83,7 +83,7 @@ describe('the leader', () => {
       'n2',
     ],
     [
-      'nobody, if the newest epoch has none',
+      'unknown if the newest epoch has no leader',
       [
         [1, 4],
         [-1, 5],
@@ -91,14 +91,14 @@ describe('the leader', () => {
       undefined,
     ],
     [
-      'nobody, if two claims differ',
+      'unknown if two reports disagree',
       [
         [1, 5],
         [2, 5],
       ],
       undefined,
     ],
-    ['nobody, if nobody answers', [], undefined],
+    ['unknown if no node replies', [], undefined],
   ] as const)('is %s', (_, claims, expected) => {
     expect(
       leaderAmong(
@@ -109,34 +109,34 @@ describe('the leader', () => {
   })
 })
 
-describe('who hangs', () => {
+describe('the search for stuck Kafka nodes', () => {
   const log = (leader: number, inSync: readonly number[]) => ({ log: 'k0', leader, replicas: [1, 2, 3], inSync })
   const named = (report: PartitionReport) =>
     notInSync(NODES, [report], 2).map(({ node, reason }) => `${node}: ${reason}`)
 
   it.each<[string, PartitionReport, readonly string[]]>([
-    ['nobody where enough are in sync', log(1, [1, 3]), []],
+    ['no node if enough replicas are in sync', log(1, [1, 3]), []],
     [
-      'who is not in sync where too few are',
+      'the out-of-sync replicas if too few are in sync',
       log(1, [1]),
       ['n2', 'n3'].map((n) => `${n}: log k0 has too few replicas in sync, 1 of 3`),
     ],
-    ['who was in sync last where nobody leads', log(-1, [2]), ['n2: log k0 has no leader']],
+    ['the last in-sync replica if there is no leader', log(-1, [2]), ['n2: log k0 has no leader']],
     [
-      'all replicas where nobody leads or is in sync',
+      'all replicas if there is no leader and none is in sync',
       log(-1, []),
       ['n1', 'n2', 'n3'].map((n) => `${n}: log k0 has no leader`),
     ],
-  ])('is %s', (_, report, expected) => {
+  ])('finds %s', (_, report, expected) => {
     expect(named(report)).toEqual(expected)
   })
 
-  it('is told once, however many nodes say so', () => {
+  it('lists a node once, however many reports name it', () => {
     expect(notInSync(NODES, [log(-1, [2]), log(-1, [2])], 2)).toHaveLength(1)
   })
 })
 
-describe('a poll', () => {
+describe('a Kafka poll', () => {
   const record = (offsetDelta: number, value: string) => ({
     offsetDelta,
     value: Buffer.from(value),
@@ -160,7 +160,7 @@ describe('a poll', () => {
     records: values.map((value, i) => record(i, value)),
   })
 
-  it('leaves out what stands before its offset, and markers of transactions, and continues behind them', () => {
+  it('skips earlier records and transaction markers, and continues after them', () => {
     const records = [batch(3n, ['7', '8', '9']), batch(6n, ['marker'], 0x20)]
     expect(polled(4, { records })).toEqual({
       from: 4,
@@ -172,17 +172,17 @@ describe('a poll', () => {
     })
   })
 
-  it('stays where it is when there is nothing', () => {
+  it('keeps its offset if there are no records', () => {
     expect(polled(4, { records: null })).toEqual({ from: 4, next: 4, records: [] })
   })
 
-  it('hands on as text what no client sent', () => {
+  it('returns a value as text if no client can have sent it', () => {
     expect(polled(0, { records: [batch(0n, ['0x7'])] }).records).toEqual([[0, '0x7']])
   })
 })
 
-describe('promises', () => {
-  it('name only settings and values that exist', () => {
+describe('the documented guarantees of Kafka', () => {
+  it('refer only to settings and values that exist', () => {
     for (const [name = '', value = ''] of kafka.promises.flatMap(({ settings }) =>
       settings.map((text) => text.split('=')),
     ))
@@ -190,7 +190,7 @@ describe('promises', () => {
   })
 })
 
-describe('settings that cannot be run together', () => {
+describe('the validation of Kafka settings', () => {
   const refusal = (given: Settings, nodes?: number) =>
     kafka.refuses?.({
       settings: resolveSettings(kafka.options, given),
@@ -204,7 +204,7 @@ describe('settings that cannot be run together', () => {
     [{ client: 'kafkajs', idempotent: 'on', retries: 'on', acks: '0' }, 3, /excludes acks=0/],
     [{ replication: '5' }, 3, /replication=5 needs 5 nodes, and there are 3/],
     [{ 'min-insync-replicas': '2' }, 1, /more than the 1 replicas/],
-  ])('are %j on %i nodes', (given, nodes, message) => {
+  ])('refuses %j on %i nodes', (given, nodes, message) => {
     expect(refusal(given, nodes)).toMatchObject({
       message: expect.stringMatching(message),
       hint: expect.stringMatching(/--/),
@@ -218,12 +218,12 @@ describe('settings that cannot be run together', () => {
     [{ acks: '0', client: 'kafkajs' }, 3],
     [{ replication: '5' }, 5],
     [{ replication: '5' }, undefined],
-  ])('are not %j on %s nodes', (given, nodes) => {
+  ])('accepts %j on %s nodes', (given, nodes) => {
     expect(refusal(given, nodes)).toBe(undefined)
   })
 
-  /** What the refusals rest on: were a library to change its mind, they would be wrong. */
-  it('are refused by kafkajs', async () => {
+  /** ordeal refuses some settings because kafkajs does. This test detects a change in that library's behaviour. */
+  it('matches kafkajs, which refuses idempotence without retries or without acks=all', async () => {
     const producer = (retries: number) =>
       new Kafka({ brokers: ['127.0.0.1:1'], retry: { retries } }).producer({ idempotent: true })
     expect(() => producer(0)).toThrow('must allow retries')

@@ -1,4 +1,7 @@
-/** In what a topic differs from what settings ask for. That of a cluster is in test/containers/kafka/bad-input.test.ts. */
+/**
+ * Tests the comparison of a topic with the settings. test/containers/kafka/bad-input.test.ts does the same on a real
+ * cluster.
+ */
 import { expect, it } from 'vitest'
 import { resolveSettings } from '../../../harness/contracts/options.ts'
 import { topicArguments } from '../../../systems/kafka/container.ts'
@@ -7,12 +10,12 @@ import { differencesBetween } from '../../../systems/kafka/topics.ts'
 
 const WANTED = topicArguments(resolveSettings(options, {}), 3)
 
-it('a topic as the settings ask differs in nothing, whatever else brokers tell', () => {
+it('a Kafka topic that matches the settings has no differences, whatever other configuration it has', () => {
   expect(differencesBetween(WANTED, WANTED)).toEqual([])
   expect(differencesBetween(WANTED, { ...WANTED, configs: { ...WANTED.configs, 'segment.bytes': '1' } })).toEqual([])
 })
 
-it('each difference is named with what is there and what was wanted', () => {
+it('each difference of a Kafka topic is listed with its actual and its wanted value', () => {
   const found = { partitions: 4, replication: 1, configs: { 'min.insync.replicas': '1' } }
   expect(differencesBetween(WANTED, found)).toEqual([
     'partitions 4 (wanted 1)',

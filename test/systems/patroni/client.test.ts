@@ -26,16 +26,19 @@ it.each([
   { next: 'the same token', token: 1, name: 'n2', inserts: 1 },
   { next: 'another token', token: 2, name: 'n2', inserts: 2 },
   { next: 'another node', token: 1, name: 'n3', inserts: 2 },
-])('a pending write is info, and an act with $next makes $inserts in all', async ({ token, name, inserts }) => {
-  const pause = Promise.withResolvers<void>()
-  Object.assign(server, { resumed: pause.promise, inserts: 0, connections: 0 })
-  const node = { name: 'n2', address: '127.0.0.1' }
-  const first = openClient(node)
-  expect(await first.invoke({ f: 'act', value: 1 }, 1)).toMatchObject({ type: 'info' })
-  await first.close()
-  pause.resolve()
-  const second = openClient(name === node.name ? node : { name, address: '127.0.0.2' })
-  expect(await second.invoke({ f: 'act', value: token }, 60_000)).toEqual({ type: 'ok', value: token })
-  await second.close()
-  await vi.waitFor(() => expect(server).toMatchObject({ inserts, connections: 0 }))
-})
+])(
+  'a Patroni write that times out is info, and a second act with $next brings the number of inserts to $inserts',
+  async ({ token, name, inserts }) => {
+    const pause = Promise.withResolvers<void>()
+    Object.assign(server, { resumed: pause.promise, inserts: 0, connections: 0 })
+    const node = { name: 'n2', address: '127.0.0.1' }
+    const first = openClient(node)
+    expect(await first.invoke({ f: 'act', value: 1 }, 1)).toMatchObject({ type: 'info' })
+    await first.close()
+    pause.resolve()
+    const second = openClient(name === node.name ? node : { name, address: '127.0.0.2' })
+    expect(await second.invoke({ f: 'act', value: token }, 60_000)).toEqual({ type: 'ok', value: token })
+    await second.close()
+    await vi.waitFor(() => expect(server).toMatchObject({ inserts, connections: 0 }))
+  },
+)

@@ -1,4 +1,4 @@
-/** PostgreSQL without a container engine. */
+/** Tests PostgreSQL as a local process, without a container engine. */
 import { spawnSync } from 'node:child_process'
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -8,7 +8,7 @@ import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 import { ROOT } from '../../support/source-files.ts'
 
 describe.skipIf(process.platform !== 'linux')('postgres-local', { timeout: 240_000 }, () => {
-  it('commits write skew after many commits, and refuses it after few', async () => {
+  it('shows write skew after many intervening commits, but prevents it after few', async () => {
     const cwd = temporaryFolder()
     const env = { DOCKER_HOST: `unix://${cwd}/no-engine` }
     const { exitCode, stdout, stderr } = await ordeal(['guarantees', '--system', 'postgres-local', '--json'], {
@@ -22,7 +22,7 @@ describe.skipIf(process.platform !== 'linux')('postgres-local', { timeout: 240_0
     ])
   })
 
-  it('does not unpack a server with another checksum', () => {
+  it('does not unpack a downloaded server whose checksum is wrong', () => {
     const cwd = temporaryFolder()
     cpSync(join(ROOT, 'systems/postgres/image'), cwd, { recursive: true })
     const sums = join(cwd, 'npm.sha256')

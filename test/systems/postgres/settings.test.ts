@@ -3,7 +3,7 @@ import { runFacts } from '../../../harness/run/run-facts.ts'
 import { scenarioFromOptions } from '../../../harness/scenario/scenario-options.ts'
 import { workloadNamed } from '../../../harness/workloads/index.ts'
 
-it('runs append on one healthy PostgreSQL node by default', () => {
+it('a PostgreSQL run defaults to the append workload on one node without faults', () => {
   expect(scenarioFromOptions({ system: 'postgres' }, 1)).toMatchObject({ workload: 'append', nodes: 1, nemeses: [] })
 })
 
@@ -14,7 +14,7 @@ it.each([
   [{ nodes: '2', set: ['isolation=read-committed'] }, 'read-committed'],
   [{ system: 'mariadb', set: ['isolation=repeatable-read'] }, 'read-committed'],
   [{ system: 'mariadb', set: ['isolation=repeatable-read', 'snapshot-isolation=on'] }, 'snapshot-isolation'],
-])('checks %j against %s', (options, level) => {
+])('a SQL run with the options %j is checked against %s', (options, level) => {
   const scenario = scenarioFromOptions({ system: 'postgres', ...options }, 1)
   expect(runFacts(scenario, workloadNamed('append')).isolation).toBe(level)
 })
@@ -25,6 +25,6 @@ it.each([
   [{ nodes: '2', set: ['access=upsert'] }, 'a replica cannot write'],
   [{ nodes: '2', image: 'mine' }, 'a replica needs'],
   [{ set: ['hold=until-released'] }, 'only a directed scenario'],
-])('refuses %j', (options, message) => {
+])('a PostgreSQL run with the options %j is refused', (options, message) => {
   expect(() => scenarioFromOptions({ system: 'postgres', ...options }, 1)).toThrow(message)
 })

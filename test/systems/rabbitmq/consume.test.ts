@@ -1,4 +1,4 @@
-/** What a consume makes of deliveries, and of every way in which they end. */
+/** Tests how the RabbitMQ client's `consume` records deliveries and handles each way in which consuming can end. */
 import { afterEach, describe, expect, it } from 'vitest'
 import { resolveSettings, type Settings } from '../../../harness/contracts/options.ts'
 import type { Json } from '../../../harness/core/json.ts'
@@ -7,7 +7,7 @@ import { options } from '../../../systems/rabbitmq/options.ts'
 import { CONSUMER_TAG, type FakeServer, fakeAmqp, type Peer, type Script } from './fake-amqp.ts'
 
 const DEADLINE_MS = 5_000
-/** Longer than the lead that a consume keeps for its end. */
+/** This deadline is short, but longer than the time that a consume reserves for closing its channel. */
 const SOON_MS = 800
 
 let server: FakeServer
@@ -21,10 +21,10 @@ async function client(script: Script, given: Settings = {}) {
     return { type, value: answer as { deliveries?: Json[][]; ended?: string } | null, code: error?.code }
   }
   const consume = async (
-    wished: { take?: number; idleMs?: number; crash?: boolean } = {},
+    wanted: { take?: number; idleMs?: number; crash?: boolean } = {},
     deadlineMs = DEADLINE_MS,
   ) => {
-    const value = { credit: 10, take: 2, idleMs: DEADLINE_MS, crash: false, ...wished }
+    const value = { credit: 10, take: 2, idleMs: DEADLINE_MS, crash: false, ...wanted }
     const completion = await ask('consume', value, deadlineMs)
     return { ...completion, seen: seen(completion.value), ended: completion.value?.ended }
   }
@@ -35,7 +35,7 @@ async function client(script: Script, given: Settings = {}) {
   }
 }
 
-/** 'MESSAGE', an r after it if redelivered, and an a if acknowledged. */
+/** Formats each delivery as its message, followed by 'r' if it was redelivered and 'a' if it was acknowledged. */
 function seen(value: { readonly deliveries?: Json[][] } | null): string | undefined {
   return value?.deliveries
     ?.map(([message, again, , acked]) => `${message}${again ? 'r' : ''}${acked ? 'a' : ''}`)
@@ -47,20 +47,20 @@ function deliver(peer: Peer, channel: number, deliveryTag: number, message: numb
   peer.content('BasicDeliver', channel, fields, String(message))
 }
 
-/** Answers basic.consume, and continues so. */
+/** Returns a script that confirms basic.consume and then runs `then`. */
 function consuming(then: (peer: Peer, channel: number) => void): Script {
   return ({ method, channel }, peer) => {
     if (method !== 'BasicConsume') return false
-    peer.say('BasicConsumeOk', channel, { consumerTag: CONSUMER_TAG })
+    peer.send('BasicConsumeOk', channel, { consumerTag: CONSUMER_TAG })
     then(peer, channel)
     return true
   }
 }
 
-const acknowledged = () => server.said('BasicAck').map(({ channel, fields }) => [channel, fields['deliveryTag']])
+const acknowledged = () => server.received('BasicAck').map(({ channel, fields }) => [channel, fields['deliveryTag']])
 
-describe('a consume', () => {
-  it('tells of each delivery whether it may have been before, and acknowledges it', async () => {
+describe('a RabbitMQ consume', () => {
+  it('records each delivery with its redelivered flag, and acknowledges it', async () => {
     const { consume, close } = await client(
       consuming((peer, channel) => {
         deliver(peer, channel, 1, 5)
@@ -72,29 +72,29 @@ describe('a consume', () => {
     expect(acknowledged().map(([, tag]) => tag)).toEqual([1, 2])
   })
 
-  it('asks for as many unacknowledged ones as it is told', async () => {
+  it('sets the prefetch count to its credit', async () => {
     const { consume, close } = await client(consuming(() => {}))
     expect(await consume({ idleMs: 50 })).toMatchObject({ type: 'ok', seen: '', ended: 'idle' })
     await close()
-    expect(server.said('BasicQos')[0]?.fields).toMatchObject({ prefetchCount: 10 })
+    expect(server.received('BasicQos')[0]?.fields).toMatchObject({ prefetchCount: 10 })
   })
 
-  it('acknowledges nothing where the broker is not to be told', async () => {
+  it('acknowledges nothing with ack=auto', async () => {
     const { consume, close } = await client(
       consuming((peer, channel) => deliver(peer, channel, 1, 5)),
       { ack: 'auto' },
     )
     expect(await consume({ take: 1 })).toMatchObject({ type: 'ok', seen: '5', ended: 'taken' })
     await close()
-    expect(server.said('BasicConsume')[0]?.fields).toMatchObject({ noAck: true })
+    expect(server.received('BasicConsume')[0]?.fields).toMatchObject({ noAck: true })
     expect(acknowledged()).toEqual([])
   })
 
-  it('that the server cancels is ok with what came before', async () => {
+  it('completes as ok with the earlier deliveries if the server cancels it', async () => {
     const { consume, close } = await client(
       consuming((peer, channel) => {
         deliver(peer, channel, 1, 5)
-        peer.say('BasicCancel', channel, { consumerTag: CONSUMER_TAG, nowait: true })
+        peer.send('BasicCancel', channel, { consumerTag: CONSUMER_TAG, nowait: true })
       }),
     )
     expect(await consume()).toMatchObject({ type: 'ok', seen: '5a', ended: 'cancelled' })
@@ -103,13 +103,16 @@ describe('a consume', () => {
 
   it.each<[string, (peer: Peer, channel: number) => void]>([
     ['cuts the connection', (peer) => peer.cut()],
-    ['closes the channel', (peer, channel) => peer.say('ChannelClose', channel, { replyCode: 404, replyText: 'GONE' })],
-    ['closes the connection', (peer) => peer.say('ConnectionClose', 0, { replyCode: 320, replyText: 'FORCED' })],
-  ])('is ok with what came before the server %s', async (_, end) => {
+    [
+      'closes the channel',
+      (peer, channel) => peer.send('ChannelClose', channel, { replyCode: 404, replyText: 'GONE' }),
+    ],
+    ['closes the connection', (peer) => peer.send('ConnectionClose', 0, { replyCode: 320, replyText: 'FORCED' })],
+  ])('completes as ok with the earlier deliveries if the server %s', async (_, end) => {
     const { consume, close } = await client(
       consuming((peer, channel) => {
         deliver(peer, channel, 1, 5)
-        // What was written is read first.
+        // The server waits one turn, so that the client reads the delivery first.
         setImmediate(() => end(peer, channel))
       }),
     )
@@ -117,29 +120,29 @@ describe('a consume', () => {
     await close()
   })
 
-  it('answers each delivery on its own channel, whatever has the same tag on another', async () => {
+  it('acknowledges each delivery on its own channel, even if another channel uses the same tag', async () => {
     let message = 4
-    const { publish, consume, close } = await client((said, peer) => {
-      if (said.method === 'BasicPublish') peer.say('BasicAck', said.channel, { deliveryTag: 1 })
-      // Each channel counts from 1.
-      return consuming((_, channel) => deliver(peer, channel, 1, ++message))(said, peer)
+    const { publish, consume, close } = await client((received, peer) => {
+      if (received.method === 'BasicPublish') peer.send('BasicAck', received.channel, { deliveryTag: 1 })
+      // Delivery tags start at 1 on every channel.
+      return consuming((_, channel) => deliver(peer, channel, 1, ++message))(received, peer)
     })
     expect(await publish()).toMatchObject({ type: 'ok' })
     expect(await consume({ take: 1 })).toMatchObject({ seen: '5a', ended: 'taken' })
     expect(await consume({ take: 1 })).toMatchObject({ seen: '6a', ended: 'taken' })
     await close()
-    const [publisher] = server.said('BasicPublish')
-    const consumers = server.said('BasicConsume').map(({ channel }) => [channel, 1])
+    const [publisher] = server.received('BasicPublish')
+    const consumers = server.received('BasicConsume').map(({ channel }) => [channel, 1])
     expect(acknowledged()).toEqual(consumers)
     expect(consumers).not.toContainEqual([publisher?.channel, 1])
   })
 
-  it('receives what comes until the server has heard that it ends, and nothing after that', async () => {
-    const { consume, close } = await client((said, peer) => {
-      const { method, channel } = said
+  it('records deliveries until the server confirms its cancellation, and none after that', async () => {
+    const { consume, close } = await client((received, peer) => {
+      const { method, channel } = received
       if (method === 'BasicCancel') deliver(peer, channel, 2, 6)
       if (method === 'ChannelClose') deliver(peer, channel, 3, 7)
-      return consuming(() => deliver(peer, channel, 1, 5))(said, peer)
+      return consuming(() => deliver(peer, channel, 1, 5))(received, peer)
     })
     const { value, seen: first } = await consume({ take: 1 })
     expect(first).toBe('5a,6a')
@@ -148,10 +151,10 @@ describe('a consume', () => {
     expect(acknowledged().map(([, tag]) => tag)).toEqual([1, 2])
   })
 
-  it('that crashes acknowledges neither the last one nor any after it', async () => {
-    const { consume, close } = await client((said, peer) => {
-      if (said.method === 'BasicAck') for (const tag of [2, 3]) deliver(peer, said.channel, tag, tag + 4)
-      return consuming((_, channel) => deliver(peer, channel, 1, 5))(said, peer)
+  it('that simulates a crash acknowledges neither its last delivery nor any later one', async () => {
+    const { consume, close } = await client((received, peer) => {
+      if (received.method === 'BasicAck') for (const tag of [2, 3]) deliver(peer, received.channel, tag, tag + 4)
+      return consuming((_, channel) => deliver(peer, channel, 1, 5))(received, peer)
     })
     expect(await consume({ take: 2, crash: true })).toMatchObject({
       seen: '5a,6',
@@ -159,36 +162,36 @@ describe('a consume', () => {
     })
     await close()
     expect(acknowledged().map(([, tag]) => tag)).toEqual([1])
-    expect(server.said('BasicCancel')).toEqual([])
+    expect(server.received('BasicCancel')).toEqual([])
   })
 
-  it('that the server refuses is of unknown outcome: nothing came', async () => {
+  it('has an unknown outcome if the server closes the channel before any delivery', async () => {
     const { consume, close } = await client(({ method, channel }, peer) => {
       if (method !== 'BasicConsume') return false
-      peer.say('ChannelClose', channel, { replyCode: 404, replyText: 'NOT_FOUND - no queue' })
+      peer.send('ChannelClose', channel, { replyCode: 404, replyText: 'NOT_FOUND - no queue' })
       return true
     })
     expect(await consume()).toMatchObject({ type: 'info', code: 'CHANNEL_LOST' })
     await close()
   })
 
-  it('that is never answered acknowledges nothing that comes after its deadline', async () => {
+  it('that the server never confirms does not acknowledge deliveries after its deadline', async () => {
     const late: { readonly peer: Peer; readonly channel: number }[] = []
     const { publish, consume, close } = await client(({ method, channel }, peer) => {
       if (method === 'BasicConsume') late.push({ peer, channel })
-      if (method === 'BasicPublish') peer.say('BasicAck', channel, { deliveryTag: 1 })
+      if (method === 'BasicPublish') peer.send('BasicAck', channel, { deliveryTag: 1 })
       return method === 'BasicConsume'
     })
     expect(await consume({}, SOON_MS)).toMatchObject({ type: 'info', code: 'NO_ANSWER' })
     for (const { peer, channel } of late) {
-      peer.say('BasicConsumeOk', channel, { consumerTag: CONSUMER_TAG })
+      peer.send('BasicConsumeOk', channel, { consumerTag: CONSUMER_TAG })
       deliver(peer, channel, 1, 5)
     }
     expect(await publish()).toMatchObject({ type: 'ok' })
     await close()
     expect(late).toHaveLength(1)
-    // Else the broker would continue to hold messages for it.
-    expect(server.said('BasicPublish')[0]?.connection).toBe(1)
+    // The client must have dropped the first connection, or the broker would keep holding messages for it.
+    expect(server.received('BasicPublish')[0]?.connection).toBe(1)
     expect(acknowledged()).toEqual([])
   })
 })

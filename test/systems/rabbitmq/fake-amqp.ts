@@ -1,7 +1,7 @@
 /**
- * An AMQP 0-9-1 server that holds nothing: it answers each method as a healthy broker would, unless its script answers instead. For
- * what the client makes of answers that a broker gives only by chance. Frames are coded by amqplib's own tables, which it has
- * from the specification's XML and does not export.
+ * Implements a fake AMQP 0-9-1 server that stores nothing. It answers each method as a healthy broker would, unless its
+ * script answers instead. It shows how the client handles replies that a real broker gives only by chance. Frames are
+ * encoded with amqplib's internal tables, which are generated from the specification's XML.
  */
 import { createRequire } from 'node:module'
 import { createServer, type Socket } from 'node:net'
@@ -25,15 +25,21 @@ const tables = inLibrary('defs.js') as {
   encodeProperties(id: number, channel: number, size: number, fields: Fields): Buffer
   info(id: number): { readonly name: string }
 }
-/** `UNITS_TO_MS`: how long one second of a heartbeat is. */
+/**
+ * amqplib's `UNITS_TO_MS` is the number of milliseconds in one second of a heartbeat interval, so tests can speed
+ * heartbeats up.
+ */
 export const heartbeats = inLibrary('heartbeat.js') as { UNITS_TO_MS: number }
 
 const PROTOCOL_HEADER_BYTES = 8
-/** A method, and the properties of a message, which are told as if they were one (BasicProperties). */
-const TOLD_FRAMES: readonly number[] = [1, 2]
+/** The server records method frames and content headers. A content header appears as the method BasicProperties. */
+const RECORDED_FRAMES: readonly number[] = [1, 2]
 
-/** What a client said: the method's name as in the specification's XML, joined ('BasicPublish'), and what it was said on. */
-export type Said = {
+/**
+ * A method that the client sent, with its connection and channel. `method` joins the class and method names, as in
+ * 'BasicPublish'.
+ */
+export type Received = {
   readonly method: string
   readonly connection: number
   readonly channel: number
@@ -42,30 +48,30 @@ export type Said = {
 
 /** The server's end of one connection. */
 export type Peer = {
-  /** Sends one method; fields that the specification has and are left out are 0, '' or false. */
-  say(method: string, channel: number, fields?: Fields): void
-  /** `BasicDeliver` or `BasicReturn`, with its content. */
+  /** Sends one method. Fields that are left out default to 0, '' or false. */
+  send(method: string, channel: number, fields?: Fields): void
+  /** Sends `BasicDeliver` or `BasicReturn` with a message body. */
   content(method: string, channel: number, fields: Fields, content: string): void
-  /** Ends the connection without a word. */
+  /** Closes the socket without an AMQP handshake. */
   cut(): void
-  /** Nothing leaves it any more, heartbeats neither. */
+  /** Stops sending anything, including heartbeats. */
   silence(): void
 }
 
-/** True: it has answered, or wants no answer to be given. */
-export type Script = (said: Said, peer: Peer) => boolean
+/** A script returns true to suppress the default reply, because it has replied itself or wants no reply. */
+export type Script = (received: Received, peer: Peer) => boolean
 
 export type FakeServer = {
   readonly target: string
-  /** Of one method, all that was said, in order. */
-  said(method: string): readonly Said[]
-  /** The ends of all connections, in the order in which they were made. */
+  /** Returns all received calls of one method, in order. */
+  received(method: string): readonly Received[]
+  /** The server's ends of all connections, in the order in which they were opened. */
   readonly peers: readonly Peer[]
   close(): void
 }
 
 export async function fakeAmqp(script: Script): Promise<FakeServer> {
-  const heard: Said[] = []
+  const calls: Received[] = []
   const sockets: Socket[] = []
   const peers: Peer[] = []
   const server = createServer((socket) => {
@@ -77,20 +83,20 @@ export async function fakeAmqp(script: Script): Promise<FakeServer> {
     let isGreeted = false
     socket.on('data', (bytes) => {
       waiting = Buffer.concat([waiting, bytes])
-      // What is said to it all goes out at once.
+      // The socket is corked so that all replies to this chunk go out in one write.
       socket.cork()
       if (!isGreeted && waiting.length >= PROTOCOL_HEADER_BYTES) {
         isGreeted = true
         waiting = waiting.subarray(PROTOCOL_HEADER_BYTES)
-        peer.say('ConnectionStart', 0, { versionMajor: 0, versionMinor: 9, serverProperties: {} })
+        peer.send('ConnectionStart', 0, { versionMajor: 0, versionMinor: 9, serverProperties: {} })
       }
       for (let frame = isGreeted && codec.parseFrame(waiting, 0); frame; frame = codec.parseFrame(waiting, 0)) {
         waiting = Buffer.from(frame.rest)
-        if (!TOLD_FRAMES.includes(frame.type)) continue
+        if (!RECORDED_FRAMES.includes(frame.type)) continue
         const { id = 0, channel, fields = {} } = codec.decodeFrame(frame)
-        const said = { method: tables.info(id).name, connection, channel, fields }
-        heard.push(said)
-        if (!script(said, peer)) answer(said, peer)
+        const received = { method: tables.info(id).name, connection, channel, fields }
+        calls.push(received)
+        if (!script(received, peer)) answer(received, peer)
       }
       socket.uncork()
     })
@@ -99,7 +105,7 @@ export async function fakeAmqp(script: Script): Promise<FakeServer> {
   const { port } = server.address() as { readonly port: number }
   return {
     target: `127.0.0.1:${port}`,
-    said: (method) => heard.filter((each) => each.method === method),
+    received: (method) => calls.filter((each) => each.method === method),
     peers,
     close: () => {
       for (const socket of sockets) socket.destroy()
@@ -119,7 +125,7 @@ function peerOn(socket: Socket): Peer {
     return tables.encodeMethod(id, channel, { ...EMPTY, ...fields })
   }
   return {
-    say: (name, channel, fields = {}) => write(method(name, channel, fields)),
+    send: (name, channel, fields = {}) => write(method(name, channel, fields)),
     content: (name, channel, fields, text) => {
       const body = Buffer.from(text)
       const header = tables.encodeProperties(tables['BasicProperties'] as number, channel, body.length, {})
@@ -132,7 +138,7 @@ function peerOn(socket: Socket): Peer {
   }
 }
 
-/** Of all methods that a server sends, the fields that have no default in the tables. */
+/** Default values for the fields of server methods that have no default in amqplib's tables. */
 const EMPTY: Fields = {
   mechanisms: Buffer.from('PLAIN'),
   locales: Buffer.from('en_US'),
@@ -142,17 +148,17 @@ const EMPTY: Fields = {
 }
 const TUNE: Fields = { channelMax: 0, frameMax: 0, heartbeat: 0 }
 
-/** As a healthy broker, which confirms nothing by itself: what becomes of a message is the script's to say. */
-function answer({ method, channel, fields }: Said, peer: Peer): void {
-  if (method === 'ConnectionStartOk') peer.say('ConnectionTune', 0, TUNE)
+/** Replies as a healthy broker would, except that it never confirms a publish. The script decides that. */
+function answer({ method, channel, fields }: Received, peer: Peer): void {
+  if (method === 'ConnectionStartOk') peer.send('ConnectionTune', 0, TUNE)
   else if (method === 'QueueDeclare')
-    peer.say('QueueDeclareOk', channel, { queue: fields['queue'], messageCount: 0, consumerCount: 0 })
-  else if (method === 'BasicConsume') peer.say('BasicConsumeOk', channel, { consumerTag: tagOf(fields) })
-  else if (method === 'BasicCancel') peer.say('BasicCancelOk', channel, { consumerTag: fields['consumerTag'] })
-  else if (tables[`${method}Ok`] !== undefined) peer.say(`${method}Ok`, channel)
+    peer.send('QueueDeclareOk', channel, { queue: fields['queue'], messageCount: 0, consumerCount: 0 })
+  else if (method === 'BasicConsume') peer.send('BasicConsumeOk', channel, { consumerTag: tagOf(fields) })
+  else if (method === 'BasicCancel') peer.send('BasicCancelOk', channel, { consumerTag: fields['consumerTag'] })
+  else if (tables[`${method}Ok`] !== undefined) peer.send(`${method}Ok`, channel)
 }
 
-/** A client may leave it to the server, which names it for its channel here. */
+/** The fake server assigns this consumer tag if the client does not choose one. */
 export const CONSUMER_TAG = 'consumer'
 
 function tagOf({ consumerTag }: Fields): unknown {

@@ -1,13 +1,16 @@
-/** A deadline that has passed already when the client is asked: nothing is sent, and no timer is given a negative time. */
+/**
+ * Checks that the RabbitMQ client sends nothing and sets no negative timer if an operation's deadline has already
+ * passed.
+ */
 import { expect, it } from 'vitest'
 import { resolveSettings } from '../../../harness/contracts/options.ts'
 import { openClient } from '../../../systems/rabbitmq/client.ts'
 import { options } from '../../../systems/rabbitmq/options.ts'
 
-it('is a failure without a warning of a negative timer', async () => {
+it('a RabbitMQ publish whose deadline has already passed fails without a warning about a negative timer', async () => {
   const warnings: string[] = []
-  const heard = ({ name }: Error) => warnings.push(name)
-  process.on('warning', heard)
+  const onWarning = ({ name }: Error) => warnings.push(name)
+  process.on('warning', onWarning)
   const client = openClient('127.0.0.1:1', resolveSettings(options, {}))
   try {
     const completion = await client.invoke({ f: 'publish', key: 'k', value: 1 }, 1)
@@ -15,7 +18,7 @@ it('is a failure without a warning of a negative timer', async () => {
     await new Promise((resolve) => setImmediate(resolve))
     expect(warnings).toEqual([])
   } finally {
-    process.off('warning', heard)
+    process.off('warning', onWarning)
     await client.close()
   }
 })

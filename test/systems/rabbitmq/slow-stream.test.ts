@@ -2,10 +2,10 @@ import { expect, it } from 'vitest'
 import type { Connection } from '../../../systems/rabbitmq/connection.ts'
 import { poll } from '../../../systems/rabbitmq/stream.ts'
 
-/** The first record of each consumer comes after this time. */
+/** The fake server delivers each consumer's first record after this delay. */
 const SLOW_MS = 300
 
-it('reads a stream whose server is slow to deliver, within a few polls', async () => {
+it('the RabbitMQ client reads a record within a few polls even if the server is slow to deliver it', async () => {
   const record = { content: Buffer.from('7'), properties: { headers: { 'x-stream-offset': 0 } } }
   const channel = {
     prefetch: async () => {},

@@ -1,4 +1,4 @@
-/** What a poll makes of the deliveries of a stream, by a channel that is none. */
+/** Tests how a poll handles the deliveries of a RabbitMQ stream, using a fake channel. */
 import { describe, expect, it } from 'vitest'
 import type { Json } from '../../../harness/core/json.ts'
 import type { Connection } from '../../../systems/rabbitmq/connection.ts'
@@ -6,7 +6,7 @@ import { type LogMemory, poll } from '../../../systems/rabbitmq/stream.ts'
 
 type Delivered = readonly [offset: number | undefined, content: string]
 
-/** A stream of these deliveries whatever offset is asked for; `ends`: how the consumer ends after them. */
+/** Fakes a stream that sends these deliveries whatever offset is requested. `ends` selects how the consumer ends. */
 function served(deliveries: readonly Delivered[], ends: 'never' | 'cancelled' | 'refused' = 'never') {
   const asked: Json[] = []
   const channel = {
@@ -37,8 +37,8 @@ function polling(connection: Connection, value: string, memory: LogMemory) {
   return poll(connection, { f: 'poll', key: 'k0', value }, memory, performance.now() + 5_000)
 }
 
-describe('a poll', () => {
-  it('continues where the last one ended, and leaves out what a chunk holds before that', async () => {
+describe('a poll of a RabbitMQ stream', () => {
+  it('continues where the last poll ended, and skips the earlier records of a chunk', async () => {
     const { connection, asked } = served([
       [2, '7'],
       [3, '8'],
@@ -53,20 +53,20 @@ describe('a poll', () => {
     expect([asked, memory.positions.get('k0')]).toEqual([[3], 5])
   })
 
-  it.each(['beginning', 'after-crash'])('is from 0 on where the client seeks: %s', async (value) => {
+  it.each(['beginning', 'after-crash'])('starts at offset 0 if its value is %s', async (value) => {
     const { connection, asked } = served([[0, '7']])
     expect(await polling(connection, value, memoryAt(3))).toMatchObject({ value: { from: 0, next: 1 } })
     expect(asked).toEqual([0])
   })
 
-  it('that brings nothing stays where it is', async () => {
+  it('keeps its offset if it receives no records', async () => {
     const memory = memoryAt(3)
     const nothing = { from: 3, next: 3, records: [] }
     expect(await polling(served([]).connection, 'next', memory)).toEqual({ type: 'ok', value: nothing })
     expect(memory.positions.get('k0')).toBe(3)
   })
 
-  it('tells what it was given before it was ended', async () => {
+  it('returns the records that it received before the server cancelled it', async () => {
     const { connection } = served([[3, '8']], 'cancelled')
     expect(await polling(connection, 'next', memoryAt(3))).toMatchObject({ type: 'ok', value: { next: 4 } })
   })
@@ -75,14 +75,14 @@ describe('a poll', () => {
     ['the server ended the consumer', served([], 'cancelled')],
     ['404 NOT_FOUND', served([], 'refused')],
     ['a delivery without an offset', served([[undefined, '8']])],
-  ])('that was given nothing fails where it was ended: %s', async (message, { connection }) => {
+  ])('fails if it ends without any record because of: %s', async (message, { connection }) => {
     const memory = memoryAt(3)
     const error = { code: 'NOT_POLLED', message }
     expect(await polling(connection, 'next', memory)).toEqual({ type: 'fail', value: 'next', error })
     expect(memory.positions.get('k0')).toBe(3)
   })
 
-  it('hands on as text what no client can have sent', async () => {
+  it('returns a value as text if no client can have sent it', async () => {
     const { connection } = served([[3, 'x']])
     expect(await polling(connection, 'next', memoryAt(3))).toMatchObject({ value: { records: [[3, 'x']] } })
   })

@@ -18,8 +18,8 @@ function environment(given: Settings = {}, run = 'run-42', version = '4.0.5') {
 const configuration = (given?: Settings, version?: string) =>
   environment(given, undefined, version)['ORDEAL_CONFIGURATION']?.split('\n') ?? []
 
-describe('a node', () => {
-  it('is told its name and all members', () => {
+describe('a RabbitMQ node', () => {
+  it('is configured with its name and all cluster members', () => {
     expect(environment()['RABBITMQ_NODENAME']).toBe('rabbit@n2')
     expect(configuration()).toEqual(
       expect.arrayContaining([
@@ -32,35 +32,39 @@ describe('a node', () => {
     )
   })
 
-  it('differs from the default only where a setting says so', () => {
+  it('has its configuration changed only by the settings that concern the server', () => {
     const added = (given: Settings) => configuration(given).filter((line) => !configuration().includes(line))
     expect(added({ 'partition-handling': 'autoheal' })).toEqual(['cluster_partition_handling = autoheal'])
     expect(added({ 'net-ticktime': '5' })).toEqual(['net_ticktime = 5'])
     expect(added({ 'queue-type': 'classic', confirms: 'off', ack: 'auto' })).toEqual([])
   })
 
-  it('shares its cookie with its own run alone', () => {
+  it('has an Erlang cookie that is unique to its run', () => {
     expect(environment()['ORDEAL_COOKIE']).not.toBe(environment({}, 'run-43')['ORDEAL_COOKIE'])
   })
 })
 
-describe('the leader of the queue', () => {
+describe('the reported leader of a RabbitMQ queue', () => {
   const report = (node: string, name = 'k0'): readonly QueueReport[] => [{ name, node: `rabbit@${node}` }]
 
   it.each<[string, (readonly QueueReport[])[], string | undefined]>([
-    ['is not who is known to be gone', [report('n2'), [{ name: 'k0', node: 'rabbit@n1', state: 'down' }]], 'n2'],
-    ['is who all that answer name', [report('n2'), [], report('n2')], 'n2'],
-    ['is not decided where they differ', [report('n2'), report('n1')], undefined],
-    ['is that of the first queue', [[...report('n3', 'k1'), ...report('n1')]], 'n1'],
-    ['is not that of a queue that ends with its connection', [report('n3', 'amq.gen-1')], undefined],
-    ['is nobody where nobody answers', [[], []], undefined],
-    ['is nobody where it is no node of the cluster', [report('n9')], undefined],
+    [
+      'is never a node that is reported as down',
+      [report('n2'), [{ name: 'k0', node: 'rabbit@n1', state: 'down' }]],
+      'n2',
+    ],
+    ['is the node that all replying nodes name', [report('n2'), [], report('n2')], 'n2'],
+    ['is unknown if the nodes disagree', [report('n2'), report('n1')], undefined],
+    ['is the leader of the first queue by name', [[...report('n3', 'k1'), ...report('n1')]], 'n1'],
+    ['is never taken from a temporary queue', [report('n3', 'amq.gen-1')], undefined],
+    ['is unknown if no node replies', [[], []], undefined],
+    ['is unknown if it is not a node of the cluster', [report('n9')], undefined],
   ])('%s', (_, reports, expected) => {
     expect(leaderAmong(NAMES, reports)).toBe(expected)
   })
 })
 
-describe('what a node says of its member of a quorum queue', () => {
+describe('the Raft status of a RabbitMQ node', () => {
   const member = (node: string, state: string, term: number) => ({
     'Node Name': `rabbit@${node}`,
     'Raft State': state,
@@ -70,39 +74,39 @@ describe('what a node says of its member of a quorum queue', () => {
   })
   const common = { node: 'n2', lastIndex: 8, appliedIndex: 7 }
 
-  it('is its own term and indexes, and who leads', () => {
+  it('has the node’s own term and indexes, and the queue’s leader', () => {
     const reports = [member('n1', 'leader', 3), member('n2', 'follower', 3)]
     expect(memberStatus(NAMES, 'n2', reports)).toEqual([{ ...common, leader: 'n1', term: 3 }])
   })
 
-  it('takes the later of two leaders', () => {
+  it('names the leader with the higher term if two members claim leadership', () => {
     const reports = [member('n1', 'leader', 3), member('n2', 'follower', 4), member('n3', 'leader', 4)]
     expect(memberStatus(NAMES, 'n2', reports)).toEqual([{ ...common, leader: 'n3', term: 4 }])
   })
 
-  it('names no leader that cannot be asked, and is nothing where it cannot be asked itself', () => {
+  it('omits an unreachable leader, and is empty for a node that is itself unreachable', () => {
     const silent = { 'Node Name': 'rabbit@n1', 'Raft State': 'noconnection', Term: '' }
     expect(memberStatus(NAMES, 'n2', [silent, member('n2', 'follower', 3)])).toEqual([{ ...common, term: 3 }])
     expect(memberStatus(NAMES, 'n1', [silent, member('n2', 'follower', 3)])).toEqual([])
   })
 })
 
-describe('settings of the node', () => {
-  it('are Khepri by a list of feature flags, and how soon a leader is missed', () => {
+describe('the configuration of a RabbitMQ node', () => {
+  it('enables Khepri with feature flags, and sets the failure detector’s interval', () => {
     expect(environment()['RABBITMQ_FEATURE_FLAGS']).toBe(undefined)
     expect(environment({ metadata: 'khepri' })['RABBITMQ_FEATURE_FLAGS']).toMatch(/,khepri_db$/)
     expect(configuration({ 'failure-detector': '5' })).toContain('raft.adaptive_failure_detector.poll_interval = 5000')
   })
 
-  it('are none of Mnesia from 4.3 on, where Khepri needs no flag', () => {
+  it('has no Khepri flag and no partition handling from version 4.3 on', () => {
     expect(environment({ metadata: 'khepri' }, 'run-42', '4.3.6')['RABBITMQ_FEATURE_FLAGS']).toBe(undefined)
     const gone = configuration().filter((line) => !configuration({}, '4.3.6').includes(line))
     expect(gone).toEqual(['cluster_partition_handling = pause_minority'])
   })
 })
 
-describe('a version', () => {
-  it("is upstream's three numbers; of others the known ones are told", () => {
+describe('the validation of RabbitMQ versions and settings', () => {
+  it('requires a full three-part version, and lists the known versions otherwise', () => {
     expect(rabbitmq.versions).toEqual(['4.0.5', '4.3.6'])
     expect(() => rabbitmq.image('4.3')).toThrow(
       expect.objectContaining({ code: 'UNKNOWN_VERSION', hint: expect.stringContaining('4.0.5, 4.3.6') }),
@@ -129,7 +133,7 @@ describe('a version', () => {
     [LOGS, { 'queue-type': 'stream' }, undefined],
     [LOGS, { 'queue-type': 'stream', confirms: 'off' }, undefined],
     [QUEUES, { ack: 'auto' }, undefined],
-  ])('has %j with %j: %s', (functions, given, message) => {
+  ])('for the functions %j and the settings %j gives the refusal: %s', (functions, given, message) => {
     expect(rabbitmq.refuses?.({ functions, settings: resolveSettings(rabbitmq.options, given) })?.message).toBe(message)
   })
 
@@ -140,7 +144,7 @@ describe('a version', () => {
     ['4.3.6', { metadata: 'mnesia' }],
     ['4.3.0', { 'partition-handling': 'autoheal' }],
     ['5.0.0', { 'partition-handling': 'pause_minority' }],
-  ])('%s is refused %j', (version, given) => {
+  ])('on version %s refuses %j', (version, given) => {
     const [[name, value] = []] = Object.entries(given)
     expect(refusal(version, given)).toEqual({
       message: `RabbitMQ ${version} has no ${name}=${value}: Mnesia and its partition handling ended with 4.2`,
@@ -155,20 +159,20 @@ describe('a version', () => {
     ['4.0.5', { metadata: 'mnesia', 'partition-handling': 'ignore' }],
     ['rabbitmq:4.3.6', { metadata: 'mnesia' }],
     [undefined, { metadata: 'mnesia' }],
-  ])('%s is granted %j', (version, given) => {
+  ])('on version %s accepts %j', (version, given) => {
     expect(refusal(version, given)).toBe(undefined)
   })
 })
 
-describe('a queue', () => {
+describe('a declared RabbitMQ queue', () => {
   const declared = (given: Settings) => queueArguments(resolveSettings(rabbitmq.options, given), 'k0')
 
-  it('has no delivery limit unless one is asked for: -1, since the default of 4.x is 20', () => {
+  it('turns the delivery limit off with -1 unless one is set, because the default of 4.x is 20', () => {
     expect(declared({})).toEqual({ 'x-queue-type': 'quorum', 'x-delivery-limit': -1 })
     expect(declared({ 'delivery-limit': '2' })).toEqual({ 'x-queue-type': 'quorum', 'x-delivery-limit': 2 })
   })
 
-  it('has dead letters at least once, which takes overflow=reject-publish', () => {
+  it('with dead-letter=on uses at-least-once dead-lettering, which needs overflow=reject-publish', () => {
     expect(declared({ 'delivery-limit': '2', 'dead-letter': 'on' })).toEqual({
       'x-queue-type': 'quorum',
       'x-delivery-limit': 2,
@@ -179,20 +183,20 @@ describe('a queue', () => {
     })
   })
 
-  it('has neither where it is classic', () => {
+  it('has neither a delivery limit nor dead-lettering if it is a classic queue', () => {
     expect(declared({ 'queue-type': 'classic', 'dead-letter': 'on' })).toEqual({ 'x-queue-type': 'classic' })
   })
 })
 
-describe('who hangs', () => {
+describe('the search for stuck RabbitMQ nodes', () => {
   const members = NAMES.map((name) => `rabbit@${name}`)
   const queue = (online: readonly string[]) => ({ name: 'k0', members, online: online.map((name) => `rabbit@${name}`) })
 
   it.each<[string, QueueReport, readonly string[]]>([
-    ['nobody while a majority of the members is online', queue(['n1', 'n3']), []],
-    ['whose member is not, when no more than half are', queue(['n1']), ['n2', 'n3']],
-    ['nobody of a classic queue, which has no members', { name: 'k0' }, []],
-  ])('is %s', (_, report, nodes) => {
+    ['no node while a majority of the members is online', queue(['n1', 'n3']), []],
+    ['the offline members if no majority is online', queue(['n1']), ['n2', 'n3']],
+    ['no node for a classic queue, which has no members', { name: 'k0' }, []],
+  ])('finds %s', (_, report, nodes) => {
     const reason = 'queue k0 has no quorum: 1 of 3 members are online'
     expect(withoutQuorum(NODES, [report, report])).toEqual(nodes.map((node) => ({ node, reason })))
   })

@@ -1,4 +1,4 @@
-/** raft-kv with some decisions replaced, as the bug 'broken'. */
+/** Returns raft-kv with a bug named 'broken', which replaces the given rules. */
 
 import type { SimSystem } from '../../../harness/contracts/sim-system.ts'
 import type { Rules } from '../../../systems/raft-kv/raft/rules.ts'

@@ -6,9 +6,9 @@ import { RAFT_RULES } from '../../../systems/raft-kv/raft/rules.ts'
 import { raftKv } from '../../../systems/raft-kv/system.ts'
 import { WATCH_BUGS } from '../../../systems/raft-kv/watch/bugs.ts'
 
-describe('deliberate defects of raft-kv', () => {
+describe('the deliberate bugs of raft-kv', () => {
   it.each(BUGS)(
-    '$name replaces decisions of the healthy record, and says which rule that breaks',
+    'include $name, which replaces existing rules and cites the Raft rule that it violates',
     ({ rules, story, breaks }) => {
       const replaced = Object.entries(rules)
       expect(replaced.length).toBeGreaterThan(0)
@@ -21,12 +21,12 @@ describe('deliberate defects of raft-kv', () => {
     },
   )
 
-  it.each(BUGS)('$name is a file of its own of at most 25 lines', ({ name }) => {
+  it.each(BUGS)('include $name in its own file of at most 25 lines', ({ name }) => {
     const source = readFileSync(new URL(`../../../systems/raft-kv/bugs/${name}.ts`, import.meta.url), 'utf8')
     expect(source.trimEnd().split('\n').length).toBeLessThanOrEqual(25)
   })
 
-  it('have different names, and none is called as no bug is', () => {
+  it('have distinct names, which are the values of the setting `bug` along with "none"', () => {
     const names = [NO_BUG, ...[...BUGS, ...WATCH_BUGS].map(({ name }) => name)]
     expect(new Set(names).size).toBe(names.length)
     expect(raftKv.options['bug']?.values).toEqual(names)

@@ -5,8 +5,8 @@ import { REGISTER_SCHEMA } from '../../../harness/workloads/register-schema.ts'
 import { raftKv } from '../../../systems/raft-kv/system.ts'
 import { RaftWorld } from './raft-world.ts'
 
-describe('raft-kv: clients', () => {
-  it('every node carries out every function of registers, in values of their schema', () => {
+describe('a raft-kv cluster', () => {
+  it('serves read, write and cas at every node, with results that match the register schema', () => {
     const world = new RaftWorld()
     let last = 0
     for (const node of world.cluster.nodes) {
@@ -25,7 +25,7 @@ describe('raft-kv: clients', () => {
     expect(world.call('n1', 'read', null).value).toEqual([15, last])
   })
 
-  it('a watcher at another node is told of a write', () => {
+  it('notifies a watcher of a write that was made at another node', () => {
     const world = new RaftWorld({ nodes: 3 })
     const [one, other] = world.followers as [string, string]
     const watch = world.begin(one, 'watch', 1, 5000)
@@ -36,7 +36,7 @@ describe('raft-kv: clients', () => {
     expect(watch.completion).toEqual({ type: 'ok', value: { events: [[2, 5]], next: 3 } })
   })
 
-  it('a follower that lost its leader fails reads for certain; writes it handed on stay unknown', () => {
+  it('fails the reads at an isolated follower definitely, and leaves its forwarded writes unknown', () => {
     const world = new RaftWorld()
     const node = world.followers[0] as string
     world.isolate(node)
@@ -48,7 +48,7 @@ describe('raft-kv: clients', () => {
     expect(world.call(node, 'write', 6)).toMatchObject({ type: 'fail', error: { code: 'no-leader' } })
   })
 
-  it('a write whose leader dies is done by the next one, once, since its node sends it again', () => {
+  it('applies a write once under the next leader if its leader dies, because the follower resends it', () => {
     const world = new RaftWorld({ nodes: 3 })
     const { leader: old, followers } = world
     const node = followers[0] as string
@@ -62,7 +62,7 @@ describe('raft-kv: clients', () => {
   })
 })
 
-describe('raft-kv: nodes far behind', () => {
+describe('a raft-kv node that is far behind', () => {
   function comesBack(snapshots: string) {
     const world = new RaftWorld({ nodes: 3, settings: { snapshots } })
     const behind = world.followers[0] as string
@@ -74,16 +74,16 @@ describe('raft-kv: nodes far behind', () => {
     return world
   }
 
-  it('catch up by entries', () => {
+  it('catches up from log entries if the log was not compacted', () => {
     expect(comesBack('never').cluster.marks().has('snapshot installed')).toBe(false)
   })
 
-  it('catch up by a snapshot where the entries are compacted away (section 7)', () => {
+  it('catches up from a snapshot if the entries were compacted (Raft paper, section 7)', () => {
     expect(comesBack('30').cluster.marks().get('snapshot installed')).toBe(1)
   })
 })
 
-/** So many vote by the node's configuration, which is no joint one, and that is committed. */
+/** Returns true if the node's latest configuration is committed, is not joint, and has `count` voters. */
 function isAlone(world: RaftWorld, node: string, count: number): boolean {
   const { configurations, commitIndex } = world.state(node)
   const last = configurations.at(-1)
@@ -91,8 +91,8 @@ function isAlone(world: RaftWorld, node: string, count: number): boolean {
   return last.configuration.voters.length === count
 }
 
-describe('raft-kv: operators', () => {
-  it('hand leadership over, and nobody else has to be heard first', () => {
+describe('an operator of raft-kv', () => {
+  it('can transfer leadership without waiting for an election timeout', () => {
     const world = new RaftWorld({ nodes: 3 })
     const { leader: old, followers } = world
     const to = followers[1] as string
@@ -107,7 +107,7 @@ describe('raft-kv: operators', () => {
   it.each([
     ['one after the other', [4, 5]],
     ['both at once', [5]],
-  ])('make three nodes five, %s', (_, counts) => {
+  ])('can grow the cluster from three nodes to five, %s', (_, counts) => {
     const world = new RaftWorld({ nodes: 5, settings: { members: 'three' } })
     world.call('n1', 'write', 7)
     for (const count of counts) {
@@ -121,7 +121,7 @@ describe('raft-kv: operators', () => {
     expect(world.call('n5', 'read', null)).toMatchObject({ type: 'ok', value: [expect.any(Number), 8] })
   })
 
-  it('take the leader out, and the others continue (dissertation 4.2.2)', () => {
+  it('can remove the leader, and the other nodes continue (Raft dissertation 4.2.2)', () => {
     const world = new RaftWorld({ nodes: 3 })
     const { leader: old, followers } = world
     world.call(old, 'write', 7)
@@ -133,14 +133,14 @@ describe('raft-kv: operators', () => {
   })
 })
 
-describe('raft-kv: settings and determinism', () => {
-  it('offers its bugs as settings, none by default', () => {
+describe('raft-kv', () => {
+  it('offers its bugs as values of a setting, with none enabled by default', () => {
     expect(resolveSettings(raftKv.options, {})).toMatchObject({ reads: 'linearizable', bug: 'none' })
     expect(raftKv.bugs).toContain('leader-local-read')
     expect(() => resolveSettings(raftKv.options, { bug: 'leader-local-reed' })).toThrow('leader-local-reed')
   })
 
-  it('the same seed gives the same events to the byte, another seed others', () => {
+  it('produces identical events for the same seed, and different events for another seed', () => {
     const run = (seed: number) => {
       const world = new RaftWorld({ seed })
       world.call('n1', 'write', 1)

@@ -16,7 +16,7 @@ const configuration: fc.Arbitrary<Configuration> = fc
   .record({ voters, outgoing: fc.option(voters, { nil: undefined }), learners: fc.subarray(NODES) })
   .map(({ outgoing, ...rest }) => (outgoing === undefined ? rest : { ...rest, outgoing }))
 
-/** Every set of nodes that is a quorum. */
+/** Returns every set of nodes that is a quorum of the configuration. */
 function quorumsOf(of: Configuration): readonly (readonly string[])[] {
   const sets = Array.from({ length: 2 ** NODES.length }, (_, bits) => NODES.filter((_node, i) => (bits >> i) & 1))
   return sets.filter((set) => isQuorum(of, isMajority, (node) => set.includes(node)))
@@ -26,8 +26,8 @@ const meet = (one: readonly string[], other: readonly string[]) => one.some((nod
 const difference = (one: readonly string[], other: readonly string[]) =>
   [...one, ...other].filter((node) => !one.includes(node) || !other.includes(node)).length
 
-describe('quorums (section 6, dissertation 4)', () => {
-  it('any two of one configuration meet', () => {
+describe('Raft quorums (paper, section 6, and dissertation, chapter 4)', () => {
+  it('of the same configuration always overlap', () => {
     fc.assert(
       fc.property(configuration, (each) => {
         const quorums = quorumsOf(each)
@@ -37,7 +37,7 @@ describe('quorums (section 6, dissertation 4)', () => {
     )
   })
 
-  it('those of configurations that differ by one server meet: so one step is enough (4.1)', () => {
+  it('of configurations that differ by one server overlap, so such a change needs only one step', () => {
     fc.assert(
       fc.property(voters, voters, (one, other) => {
         fc.pre(difference(one, other) === 1)
@@ -49,7 +49,7 @@ describe('quorums (section 6, dissertation 4)', () => {
     )
   })
 
-  it('those of a joint configuration meet those of both its sides (4.3)', () => {
+  it('of a joint configuration overlap those of both the old and the new configuration', () => {
     fc.assert(
       fc.property(voters, voters, (one, other) => {
         const joint = quorumsOf({ voters: one, outgoing: other, learners: [] })
@@ -61,21 +61,21 @@ describe('quorums (section 6, dissertation 4)', () => {
     )
   })
 
-  it('those that differ by two servers need not meet: so they need a joint one', () => {
+  it('of configurations that differ by two servers can be disjoint, so such a change needs a joint configuration', () => {
     const before = quorumsOf({ voters: ['n1', 'n2', 'n3'], learners: [] })
     const after = quorumsOf({ voters: ['n1', 'n2', 'n3', 'n4', 'n5'], learners: [] })
     expect(before).toContainEqual(['n1', 'n2'])
     expect(after).toContainEqual(['n3', 'n4', 'n5'])
   })
 
-  it('learners are of no quorum', () => {
+  it('do not count learners', () => {
     const each = { voters: ['n1', 'n2', 'n3'], learners: ['n4', 'n5'] }
     expect(isQuorum(each, isMajority, (node) => node !== 'n2' && node !== 'n3')).toBe(false)
   })
 })
 
-describe('the value that a quorum has reached', () => {
-  it('is the highest that enough nodes have, found by trying them all', () => {
+describe('quorumValue', () => {
+  it('returns the highest value that a quorum of the nodes has reached', () => {
     const reached = fc.dictionary(fc.constantFrom(...NODES), fc.nat(9))
     fc.assert(
       fc.property(configuration, reached, (each, values) => {
@@ -90,8 +90,8 @@ describe('the value that a quorum has reached', () => {
   })
 })
 
-describe('members', () => {
-  it('are voters of both sides and learners, each once', () => {
+describe('the members of a Raft configuration', () => {
+  it('are its old voters, new voters and learners, without duplicates', () => {
     const each = { voters: ['n1', 'n2'], outgoing: ['n2', 'n3'], learners: ['n4'] }
     expect(membersOf(each)).toEqual(['n1', 'n2', 'n3', 'n4'])
     expect(NODES.filter((node) => isVoter(each, node))).toEqual(['n1', 'n2', 'n3'])

@@ -4,47 +4,47 @@ import { OneNode } from './one-node.ts'
 
 const ELECTION_TIMER = { type: 'timer', timer: 'election' } as const
 
-describe('Raft, Figure 2: followers', () => {
-  it('servers start up as followers with an election timer (5.2)', () => {
+describe('Raft followers (Figure 2)', () => {
+  it('are the initial role of a node, and have an election timer', () => {
     const node = new OneNode()
     expect(node.state.role).toMatchObject({ type: 'follower', leader: undefined })
     expect(node.hasSetTimer('election')).toBe(true)
   })
 
-  it('stand for election only when a whole timeout has passed since they heard the leader, by whatever message', () => {
-    for (const hear of [(node: OneNode) => node.append({}), (node: OneNode) => node.heartbeat()]) {
+  it('start an election only after a full timeout since the leader’s last append or heartbeat', () => {
+    for (const receive of [(node: OneNode) => node.append({}), (node: OneNode) => node.heartbeat()]) {
       const node = new OneNode({ term: 1 })
-      const timeoutUs = hear(node).setTimer('election')
-      hear(node.elapse(timeoutUs - 100))
-      // The timer of the first message comes up, and is set again for what is left.
-      expect(node.elapse(100).tell(ELECTION_TIMER).setTimer('election')).toBe(timeoutUs - 100)
+      const timeoutUs = receive(node).setTimer('election')
+      receive(node.elapse(timeoutUs - 100))
+      // The timer set by the first message fires, and is set again for the remaining time.
+      expect(node.elapse(100).handle(ELECTION_TIMER).setTimer('election')).toBe(timeoutUs - 100)
       expect(node.state.role.type).toBe('follower')
       expect(
         node
           .elapse(timeoutUs - 101)
-          .tell(ELECTION_TIMER)
+          .handle(ELECTION_TIMER)
           .setTimer('election'),
       ).toBe(1)
-      expect(node.elapse(1).tell(ELECTION_TIMER).state.role.type).toBe('candidate')
+      expect(node.elapse(1).handle(ELECTION_TIMER).state.role.type).toBe('candidate')
     }
   })
 
-  it('are not kept waiting by a leader of an earlier term whom they hear no more', () => {
+  it('start an election one timeout after granting a vote, regardless of the previous term’s leader', () => {
     const node = new OneNode({ term: 1 }).heartbeat()
     const timeoutUs = node
       .elapse(100)
-      .hear('n3', requestVote(2, 0, 0))
+      .receive('n3', requestVote(2, 0, 0))
       .setTimer('election')
-    expect(node.elapse(timeoutUs).tell(ELECTION_TIMER).state).toMatchObject({ term: 3, role: { type: 'candidate' } })
+    expect(node.elapse(timeoutUs).handle(ELECTION_TIMER).state).toMatchObject({ term: 3, role: { type: 'candidate' } })
   })
 
-  it('restart the timer when they grant a vote, and not when they refuse one', () => {
+  it('restart the election timer when they grant a vote, but not when they refuse one', () => {
     const node = new OneNode({ entries: entries(1) })
-    expect(node.hear('n2', requestVote(2, 0, 0)).hasSetTimer('election')).toBe(false)
-    expect(node.hear('n2', requestVote(2, 1, 1)).hasSetTimer('election')).toBe(true)
+    expect(node.receive('n2', requestVote(2, 0, 0)).hasSetTimer('election')).toBe(false)
+    expect(node.receive('n2', requestVote(2, 1, 1)).hasSetTimer('election')).toBe(true)
   })
 
-  it('do not wait for a leader of an earlier term', () => {
+  it('do not reset their timeout for messages from the leader of an earlier term', () => {
     const node = new OneNode({ term: 3 })
     for (const { state, effects } of [node.append({ term: 2 }), node.heartbeat({ term: 2 })]) {
       expect(state.leaderContactUs).toBe(node.nowUs)
@@ -53,7 +53,7 @@ describe('Raft, Figure 2: followers', () => {
     expect(node.elapse(1).heartbeat({ term: 2 }).state.leaderContactUs).toBe(node.nowUs - 1)
   })
 
-  it('draw the timeout anew for each leader, from once to twice the shortest', () => {
+  it('draw a new random timeout for each leader, between the minimum and twice the minimum', () => {
     const node = new OneNode({ term: 1 })
     const delays = Array.from({ length: 200 }, (_, i) => node.heartbeat({ term: i + 2 }).setTimer('election'))
     expect(Math.min(...delays)).toBeGreaterThanOrEqual(1_000_000)
@@ -62,8 +62,8 @@ describe('Raft, Figure 2: followers', () => {
   })
 })
 
-describe('Raft, Figure 2: candidates', () => {
-  it('on conversion raise the term, vote for themselves, set the timer and ask all others', () => {
+describe('Raft candidates (Figure 2)', () => {
+  it('increment the term, vote for themselves, set the timer and request votes from all other nodes', () => {
     const node = new OneNode({ term: 4, entries: entries(1, 4) }).campaign()
     expect(node.state).toMatchObject({ term: 5, vote: 'n1', role: { type: 'candidate', votes: ['n1'] } })
     expect(node.hasSetTimer('election')).toBe(true)
@@ -73,8 +73,8 @@ describe('Raft, Figure 2: candidates', () => {
     ])
   })
 
-  it('lead with the votes of a majority, and assert it at once', () => {
-    const node = new OneNode().campaign().hear('n2', vote(1))
+  it('become leader with a majority of votes, and at once send appends and heartbeats', () => {
+    const node = new OneNode().campaign().receive('n2', vote(1))
     expect(node.state.role.type).toBe('leader')
     expect(node.hasSetTimer('heartbeat')).toBe(true)
     expect(node.effects).toContainEqual({ type: 'cancel-timer', timer: 'election' })
@@ -86,15 +86,15 @@ describe('Raft, Figure 2: candidates', () => {
     ])
   })
 
-  it('lead at once in a cluster of one', () => {
+  it('become leader at once in a single-node cluster', () => {
     expect(new OneNode({}, { nodes: 1 }).campaign().state).toMatchObject({ role: { type: 'leader' }, commitIndex: 1 })
   })
 
   it.each([
-    ['two of five', 5, [['n2', vote(1)]]],
-    ['two of four: half is no majority', 4, [['n2', vote(1)]]],
+    ['two votes of five', 5, [['n2', vote(1)]]],
+    ['two votes of four', 4, [['n2', vote(1)]]],
     [
-      'three of six',
+      'three votes of six',
       6,
       [
         ['n2', vote(1)],
@@ -111,61 +111,61 @@ describe('Raft, Figure 2: candidates', () => {
     ],
     ['a refusal', 3, [['n2', vote(1, false)]]],
     ['a vote of an earlier term', 3, [['n2', vote(0)]]],
-    ['a vote of one that is no member', 3, [['n9', vote(1)]]],
-  ] as const)('do not lead by %s', (_, nodes, votes) => {
+    ['a vote from a node that is not a member', 3, [['n9', vote(1)]]],
+  ] as const)('do not become leader with %s', (_, nodes, votes) => {
     const node = new OneNode({}, { nodes }).campaign()
-    for (const [from, message] of votes) node.hear(from, message)
+    for (const [from, message] of votes) node.receive(from, message)
     expect(node.state.role.type).toBe('candidate')
   })
 
   it.each([
-    ['three of five', 5, ['n2', 'n3']],
-    ['three of four', 4, ['n2', 'n3']],
-  ])('lead by %s', (_, nodes, voters) => {
+    ['three votes of five', 5, ['n2', 'n3']],
+    ['three votes of four', 4, ['n2', 'n3']],
+  ])('become leader with %s', (_, nodes, voters) => {
     const node = new OneNode({}, { nodes }).campaign()
-    for (const voter of voters) node.hear(voter, vote(1))
+    for (const voter of voters) node.receive(voter, vote(1))
     expect(node.state.role.type).toBe('leader')
   })
 
-  it('follow the leader of their term when they hear it', () => {
+  it('become followers when they receive an append from the leader of their term', () => {
     const node = new OneNode().campaign().append({ term: 1, from: 'n3' })
     expect(node.state.role).toMatchObject({ type: 'follower', leader: 'n3' })
     expect(node.state.vote).toBe('n1')
   })
 
-  it('stay candidates when they hear a leader of an earlier term', () => {
+  it('stay candidates when they receive an append from the leader of an earlier term', () => {
     const node = new OneNode({ term: 4 }).campaign().append({ term: 4, from: 'n3' })
     expect(node.state.role.type).toBe('candidate')
   })
 
-  it('begin a further election, in a further term, when the timeout passes', () => {
-    const node = new OneNode().campaign().hear('n9', vote(1)).campaign()
+  it('start another election in a new term when the timeout passes', () => {
+    const node = new OneNode().campaign().receive('n9', vote(1)).campaign()
     expect(node.state).toMatchObject({ term: 2, role: { type: 'candidate', votes: ['n1'] } })
   })
 
-  it('take no vote that comes when they lead already, or follow', () => {
-    expect(new OneNode().lead().hear('n3', vote(1)).sent).toEqual([])
-    expect(new OneNode({ term: 1 }).hear('n3', vote(1)).state.role.type).toBe('follower')
+  it('ignore votes that arrive once they are leader or follower', () => {
+    expect(new OneNode().lead().receive('n3', vote(1)).sent).toEqual([])
+    expect(new OneNode({ term: 1 }).receive('n3', vote(1)).state.role.type).toBe('follower')
   })
 })
 
-describe('Raft, section 5.1: terms, for all servers', () => {
+describe('terms in Raft (section 5.1)', () => {
   it.each([
     ['a leader', (node: OneNode) => node.lead()],
     ['a candidate', (node: OneNode) => node.campaign()],
     ['a follower', (node: OneNode) => node.append({})],
-  ])('%s follows on a higher term, writes it down and has no vote in it', (_, prepare) => {
+  ])('%s that sees a higher term becomes a follower, stores the term and clears its vote', (_, prepare) => {
     const node = new OneNode()
     prepare(node)
-    node.hear('n3', { type: 'heartbeat-reply', term: 9, round: 0, sentUs: 0 })
+    node.receive('n3', { type: 'heartbeat-reply', term: 9, round: 0, sentUs: 0 })
     expect(node.state).toMatchObject({ term: 9, vote: undefined, role: { type: 'follower', leader: undefined } })
     expect(node.written).toMatchObject([{ type: 'hard-state', term: 9, vote: undefined }])
   })
 
   it.each([
     ['a vote', vote(9, false)],
-    ['an acceptance', { type: 'append-accepted', term: 9, matchIndex: 0 }],
-    ['a rejection', { type: 'append-rejected', term: 9, prevIndex: 0, conflictTerm: 0, conflictIndex: 1 }],
+    ['an accepted append', { type: 'append-accepted', term: 9, matchIndex: 0 }],
+    ['a rejected append', { type: 'append-rejected', term: 9, prevIndex: 0, conflictTerm: 0, conflictIndex: 1 }],
     [
       'an AppendEntries',
       {
@@ -181,19 +181,19 @@ describe('Raft, section 5.1: terms, for all servers', () => {
     ['a heartbeat', { type: 'heartbeat', term: 9, commit: 0, round: 1, sentUs: 0 }],
     ['a RequestVote', requestVote(9)],
     ['a refused pre-vote', { type: 'pre-vote-reply', term: 9, granted: false }],
-  ] as const)('%s of a higher term ends a leadership', (_, message) => {
-    const node = new OneNode().lead().hear('n2', message)
+  ] as const)('%s with a higher term makes a leader step down', (_, message) => {
+    const node = new OneNode().lead().receive('n2', message)
     expect(node.state).toMatchObject({ term: 9, role: { type: 'follower' } })
   })
 
-  it('a leader that steps down has an election timer again, and none for heartbeats', () => {
+  it('a leader that steps down sets its election timer and cancels its heartbeat timer', () => {
     const node = new OneNode().lead().append({ term: 7 })
     expect(node.state.role).toMatchObject({ type: 'follower', leader: 'n2' })
     expect(node.hasSetTimer('election')).toBe(true)
     expect(node.effects).toContainEqual({ type: 'cancel-timer', timer: 'heartbeat' })
   })
 
-  it('a timer for heartbeats that fires late, after a leadership, does nothing', () => {
+  it('a heartbeat timer that fires after the leader has stepped down does nothing', () => {
     expect(new OneNode().lead().append({ term: 7 }).fire('heartbeat').effects).toEqual([])
   })
 })

@@ -1,6 +1,7 @@
 /**
- * Raft nodes whose messages lie on the table until the test delivers them: for schedules that need one message to pass and
- * another to be held or shortened, as Figure 8 does. What is not delivered is lost. Raft's monitors look on.
+ * Provides a cluster of Raft nodes whose messages stay pending until the test delivers them. It is for schedules that
+ * need one message to pass and another to be held or shortened, as in Figure 8 of the Raft paper. Raft's invariant
+ * monitors observe every step.
  */
 import { createRaftMonitor } from '../../../checkers/raft/monitor/raft-monitor.ts'
 import type { Settings } from '../../../harness/contracts/options.ts'
@@ -12,7 +13,7 @@ import type { RaftState } from '../../../systems/raft-kv/raft/state.ts'
 import { raftKvWith } from './broken.ts'
 import { Bench } from './golden/bench.ts'
 
-export type OnTheTable = { readonly from: string; readonly to: string; readonly message: Message }
+export type Pending = { readonly from: string; readonly to: string; readonly message: Message }
 
 const PAPER: Settings = { 'pre-vote': 'off', 'check-quorum': 'off' }
 
@@ -26,7 +27,7 @@ export class HandCluster {
     const settings = resolveSettings(system.options, { ...PAPER, bug: 'broken' })
     this.#bench = new Bench(system, RAFT_KV_INSIDE, count, settings, () => {})
     this.#names = [...this.#bench.nodes.keys()]
-    this.#look()
+    this.#monitorAll()
   }
 
   state(node: string): RaftState {
@@ -38,7 +39,7 @@ export class HandCluster {
   start(node: string): void {
     this.monitor.started(node, 0)
     this.#bench.start(node)
-    this.#look()
+    this.#monitorAll()
   }
 
   kill(node: string): void {
@@ -46,52 +47,58 @@ export class HandCluster {
     this.monitor.stopped(node, 'kill', 0)
   }
 
-  /** All that is on the table is lost. */
+  /** Drops all pending messages. */
   clear(): void {
     this.#bench.underWay = []
   }
 
   write(node: string, value: number): void {
     this.#bench.request(node, 'write', 'k', value)
-    this.#look()
+    this.#monitorAll()
   }
 
   heartbeat(leader: string): void {
     this.#bench.fire(leader, 'heartbeat')
-    this.#look()
+    this.#monitorAll()
   }
 
-  /** `candidate` campaigns, hears only `voters`, and leads if they grant; its first AppendEntries lie on the table then. */
+  /**
+   * Runs an election in which only `voters` take part. If the candidate wins, its first AppendEntries messages are left
+   * pending.
+   */
   elect(candidate: string, voters: readonly string[]): void {
     this.#bench.fire(candidate, 'election')
-    this.#look()
+    this.#monitorAll()
     const among = [candidate, ...voters]
     for (const type of ['request-vote', 'vote'])
       this.deliver(({ from, to, message }) => message.type === type && among.includes(from) && among.includes(to))
   }
 
-  /** Lets these nodes talk until they have nothing more to say; `cutAfter` shortens AppendEntries behind that index. */
-  talk(nodes: readonly string[], cutAfter: number = Number.POSITIVE_INFINITY): void {
+  /**
+   * Delivers the messages among these nodes until none is left. `cutAfter` removes the entries after that index from
+   * each AppendEntries.
+   */
+  exchange(nodes: readonly string[], cutAfter: number = Number.POSITIVE_INFINITY): void {
     for (let turn = 0; turn < 100; turn++)
       if (!this.deliver(({ from, to }) => nodes.includes(from) && nodes.includes(to), cutAfter)) return
     throw new Error('they never stop talking')
   }
 
-  /** Takes what is chosen from the table and delivers it. False if nothing was. */
-  deliver(chosen: (item: OnTheTable) => boolean, cutAfter: number = Number.POSITIVE_INFINITY): boolean {
-    const items = this.#bench.underWay as OnTheTable[]
+  /** Delivers the pending messages that `chosen` selects. Returns false if there were none. */
+  deliver(chosen: (item: Pending) => boolean, cutAfter: number = Number.POSITIVE_INFINITY): boolean {
+    const items = this.#bench.underWay as Pending[]
     this.#bench.underWay = items.filter((item) => !chosen(item))
     const delivered = items.filter(chosen)
     for (const { from, to, message } of delivered) {
       if (this.#bench.node(to).state === undefined) continue
       this.#bench.step(to, { type: 'message', from, message: RAFT_KV_INSIDE.cut(message, cutAfter) })
-      this.#look()
+      this.#monitorAll()
     }
     return delivered.length > 0
   }
 
-  /** The monitors are told after each act what all nodes are like. */
-  #look(): void {
+  /** Reports the state of all running nodes to the invariant monitors. It is called after every action. */
+  #monitorAll(): void {
     for (const node of this.#names) {
       const { state } = this.#bench.node(node)
       if (state !== undefined) this.monitor.stepped(node, RAFT_KV_INSIDE.view(state), 0)

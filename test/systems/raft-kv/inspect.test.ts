@@ -32,7 +32,9 @@ const heartbeat = { type: 'heartbeat', term: 3, commit: 6, round: 2, sentUs: 9 }
 const install = { type: 'install-snapshot', term: 3, snapshot: snapshotAt(5, 2) } as const
 const session = { id: 'n1.1', serial: 1, ackedBelow: 1 }
 
-/** Every message there is, and what it is in Raft's terms beside the fields that say nothing. */
+/**
+ * Lists every kind of raft-kv message with its generic Raft description, omitting the fields that have default values.
+ */
 const MESSAGES: readonly (readonly [Message, Partial<RaftMessage>])[] = [
   [preVote(4, 7, 2), { type: 'pre-vote', term: 4, index: 7, logTerm: 2 }],
   [preVoteReply(4), { type: 'pre-vote-reply', term: 4 }],
@@ -72,15 +74,15 @@ const MESSAGES: readonly (readonly [Message, Partial<RaftMessage>])[] = [
   ],
 ]
 
-describe('raft-kv’s messages in Raft’s terms', () => {
-  it.each(MESSAGES)('%o', (message, meaning) => {
+describe('the generic Raft description of a raft-kv message', () => {
+  it.each(MESSAGES)('is correct for %o', (message, meaning) => {
     const plain = { term: 0, index: 0, logTerm: 0, commit: 0, reject: false, entries: [] }
     expect(RAFT_KV_INSIDE.describe('n1', 'n2', message)).toEqual({ from: 'n1', to: 'n2', ...plain, ...meaning })
     expect(RAFT_KV_INSIDE.typeOf(message)).toBe(meaning.type)
   })
 })
 
-describe('a message cut behind an index', () => {
+describe('cutting a raft-kv message after an index', () => {
   const cut = (message: Message, afterIndex: number) => RAFT_KV_INSIDE.cut(message, afterIndex)
 
   it.each([
@@ -89,29 +91,29 @@ describe('a message cut behind an index', () => {
     [5, 1, 5],
     [4, 0, 4],
     [2, 0, 2],
-  ])('at %i keeps %i entries, and commits up to %i', (afterIndex, count, leaderCommit) => {
+  ])('at %i leaves an append with %i entries and the commit index %i', (afterIndex, count, leaderCommit) => {
     expect(cut(append, afterIndex)).toEqual({ ...append, entries: append.entries.slice(0, count), leaderCommit })
   })
 
-  it('a heartbeat says no more than that is committed', () => {
+  it('caps the commit index of a heartbeat', () => {
     expect(cut(heartbeat, 4)).toEqual({ ...heartbeat, commit: 4 })
     expect(cut(heartbeat, 9)).toEqual(heartbeat)
   })
 
-  it('a snapshot stays whole, or nothing is left of it', () => {
+  it('keeps a snapshot whole or drops it', () => {
     expect(cut(install, 5)).toBe(install)
     expect(cut(install, 4)).toBeUndefined()
   })
 
-  it('others stay as they are', () => {
+  it('leaves other messages unchanged', () => {
     for (const message of [accepted(3, 7), requestVote(4, 7, 2)]) expect(cut(message, 1)).toBe(message)
   })
 })
 
-describe('a node seen from outside', () => {
-  const leader = () => new OneNode({ entries: entries(1) }).lead().hear('n2', accepted(2, 2))
+describe('the inspection of a raft-kv node', () => {
+  const leader = () => new OneNode({ entries: entries(1) }).lead().receive('n2', accepted(2, 2))
 
-  it('by monitors: role, term, vote, indexes, the log as a value', () => {
+  it('gives monitors its role, term, vote, indexes and log', () => {
     const { state } = leader()
     const view = RAFT_KV_INSIDE.view(state)
     expect(view).toMatchObject({ role: 'leader', term: 2, vote: 'n1', commitIndex: 2, appliedIndex: 2 })
@@ -121,12 +123,12 @@ describe('a node seen from outside', () => {
     expect(view.log.commandAt(1)).toBe(state.log.at(1))
   })
 
-  it('with both lists of voters in a joint configuration', () => {
+  it('lists both sets of voters in a joint configuration', () => {
     const joint = change(1, ['n1'], { outgoing: ['n1', 'n2', 'n3'] })
     expect(RAFT_KV_INSIDE.view(new OneNode({ entries: [joint] }).state).voters).toEqual([['n1'], ['n1', 'n2', 'n3']])
   })
 
-  it('digests agree where as much is applied of the same log, however it came there', () => {
+  it('gives equal digests for nodes that have applied the same entries, however they got them', () => {
     const one = new OneNode().append({ entries: entries(1, 1, 1), leaderCommit: 2 })
     const other = new OneNode({ entries: entries(1, 1) }, { node: 'n3' }).heartbeat({ commit: 1 })
     const digest = ({ state }: OneNode) => RAFT_KV_INSIDE.view(state).digest
@@ -138,7 +140,7 @@ describe('a node seen from outside', () => {
     expect(hash(one)).toMatchObject({ revision: 2, latestRevision: 2, compactRevision: -1 })
   })
 
-  it('by its own word: whom it follows, and how far it is', () => {
+  it('gives a status with the node’s known leader, term and indexes', () => {
     const status = (node: OneNode) => RAFT_KV_INSIDE.status('n1', node.state)
     expect(status(new OneNode())).toEqual({ node: 'n1', term: 0, lastIndex: 0, appliedIndex: 0 })
     expect(status(leader())).toEqual({ node: 'n1', leader: 'n1', term: 2, lastIndex: 2, appliedIndex: 2 })
@@ -146,7 +148,7 @@ describe('a node seen from outside', () => {
     expect(status(new OneNode().heartbeat().campaign())).not.toHaveProperty('leader')
   })
 
-  it('by scripts, in plain words', () => {
+  it('gives scripts a plain summary of its state', () => {
     expect(raftKv.describe(leader().state)).toEqual({
       role: 'leader',
       term: 2,
@@ -161,16 +163,16 @@ describe('a node seen from outside', () => {
   })
 })
 
-describe('what people are told', () => {
+describe('raft-kv’s descriptions for reports', () => {
   it.each([
     [write(1, 5), 'r/k=5'],
     [{ type: 'no-op', term: 1 } as const, 'no-op'],
     [change(1, ['n1']), 'configuration'],
-  ])('of an entry: %o', (entry, words) => {
-    expect(RAFT_KV_INSIDE.words(entry)).toBe(words)
+  ])('give a short text for the log entry %o', (entry, text) => {
+    expect(RAFT_KV_INSIDE.words(entry)).toBe(text)
   })
 
-  it('of its times, by the settings', () => {
+  it('give its timeouts according to the settings', () => {
     const timing = (elections: string) => RAFT_KV_INSIDE.timing(resolveSettings(raftKv.options, { elections }))
     expect(timing('default')).toEqual({ electionTimeoutUs: 1e6, heartbeatUs: 1e5, requestTimeoutUs: 7e6 })
     expect(timing('slow').electionTimeoutUs).toBe(3e6)

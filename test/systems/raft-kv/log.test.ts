@@ -10,11 +10,11 @@ const step = fc.record({
   terms: fc.array(fc.nat(9)),
 })
 
-/** A log as plain values: how much of it is compacted, and all of its terms. */
+/** A simple model of a log: the number of compacted entries, and the terms of all entries. */
 type Naive = { readonly base: number; readonly terms: readonly number[] }
 
-describe('log', () => {
-  it('never changes under those who hold an older view, whoever appends, truncates or compacts', () => {
+describe('raft-kv’s immutable log', () => {
+  it('leaves older versions unchanged when it is appended to, truncated or compacted', () => {
     const first = logOf(1, 1)
     const left = first.append(entries(2))
     const right = first.append(entries(3, 3))
@@ -29,7 +29,7 @@ describe('log', () => {
     ])
   })
 
-  it('agrees with plain arrays, however views are branched', () => {
+  it('matches a model of plain arrays, however its versions branch', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
         const logs = [Log.of([])]
@@ -59,7 +59,7 @@ describe('log', () => {
     )
   })
 
-  it('knows terms within its bounds only', () => {
+  it('looks up terms and entries only within its bounds', () => {
     const log = logOf(1, 2, 2, 5).truncatedFrom(4)
     expect([0, 1, 3, 4].map((index) => log.termAt(index))).toEqual([0, 1, 2, undefined])
     expect([1, 2, 3, 9].map((term) => log.firstIndexOfTerm(term))).toEqual([1, 2, 4, 4])
@@ -68,7 +68,7 @@ describe('log', () => {
     expect(() => log.at(4)).toThrow('within the log')
   })
 
-  it('compacted, it knows the term of the last entry that went, and none before', () => {
+  it('remembers the term of the last compacted entry, but no earlier one', () => {
     const log = logOf(1, 2, 2, 5).compactedTo(2)
     expect([1, 2, 3].map((index) => log.termAt(index))).toEqual([undefined, 2, 2])
     expect([log.firstIndex, log.lastIndex, log.lastTerm]).toEqual([3, 4, 5])
@@ -80,15 +80,15 @@ describe('log', () => {
   })
 })
 
-describe('where one log begins to differ from the one that it was made from', () => {
+describe('the first difference between a log and a log derived from it', () => {
   const log = logOf(1, 1, 2, 2)
 
   it.each([
-    ['not at all', log, 5],
-    ['behind its end', log.append(entries(3)), 5],
-    ['where it is shorter', log.truncatedFrom(3), 3],
-    ['where another entry stands', log.truncatedFrom(2).append(entries(4, 4)), 2],
-    ['not before what is compacted', log.compactedTo(3).append(entries(3)), 5],
+    ['is after the end if they are equal', log, 5],
+    ['is after the old end if entries were appended', log.append(entries(3)), 5],
+    ['is the first removed index after a truncation', log.truncatedFrom(3), 3],
+    ['is the first overwritten index', log.truncatedFrom(2).append(entries(4, 4)), 2],
+    ['is not affected by a compaction', log.compactedTo(3).append(entries(3)), 5],
   ])('%s', (_, after, index) => {
     expect(firstDifference(log, after)).toBe(index)
   })

@@ -1,4 +1,4 @@
-/** Entries, logs, disks and messages of raft-kv made by hand, as short as a test can say them. */
+/** Provides short builders for raft-kv's entries, logs, disks and messages in tests. */
 
 import type { DiskImage, StoredRecord } from '../../../harness/contracts/sim-system.ts'
 import type { Session } from '../../../systems/raft-kv/machine/command.ts'
@@ -17,13 +17,13 @@ import type {
 import type { Snapshot } from '../../../systems/raft-kv/raft/snapshot.ts'
 import type { LogRecord } from '../../../systems/raft-kv/raft/storage.ts'
 
-/** A write of `value` to 'k' by a session of its own, unless one is given. */
+/** Builds an entry that writes `value` to 'k'. It has its own session unless one is given. */
 export function write(term: number, value: number, session: Partial<Session> = {}): Entry {
   const whose: Session = { id: `c${value}`, serial: 1, ackedBelow: 1, openedAt: 0, ...session }
   return { type: 'command', term, command: { type: 'write', key: 'k', value }, session: whose }
 }
 
-/** Entries of these terms, each a write of its index to 'k'. */
+/** Builds entries with these terms. Each writes its own index to 'k'. */
 export function entries(...terms: readonly number[]): readonly Entry[] {
   return terms.map((term, i) => write(term, i + 1))
 }
@@ -40,7 +40,7 @@ export function termsOf(log: Log): readonly number[] {
   return log.entriesFrom(log.firstIndex).map(({ term }) => term)
 }
 
-/** What a node has on its disk: everything absent is as on a node that never did anything. */
+/** The initial contents of a node's disk. An absent field has the value of a new node. */
 export type Before = {
   readonly term?: number
   readonly vote?: string
@@ -49,7 +49,7 @@ export type Before = {
   readonly snapshot?: Snapshot
 }
 
-/** A snapshot that covers entries up to this one, of a cluster of three. */
+/** Builds a snapshot that covers the entries up to `index`. By default the cluster has three voters. */
 export function snapshotAt(index: number, term: number, voters: readonly string[] = ['n1', 'n2', 'n3']): Snapshot {
   const machine = { ...emptyMachine(), appliedIndex: index }
   return { index, term, configuration: { voters, learners: [] }, machine }
@@ -62,7 +62,7 @@ export function headerOf(before: Before = {}, voters?: readonly string[]): LogRe
   return { type: 'header', term, vote, commit, snapshot, base, entries: before.entries ?? [] }
 }
 
-/** The first and only file, of one record; nothing at all if nothing is known. */
+/** Builds a disk with one log file that holds only a header, or an empty disk if `before` is empty. */
 export function diskOf(before: Before, voters: readonly string[]): DiskImage {
   if (Object.keys(before).length === 0) return new Map()
   return new Map([['log.1', whole(headerOf(before, voters))]])
@@ -72,12 +72,12 @@ export function whole(...records: readonly LogRecord[]): readonly StoredRecord[]
   return records.map((value) => ({ value, whole: true }))
 }
 
-/** A record that power loss hit. */
+/** Builds a record that a power loss has torn. */
 export function torn(value: LogRecord): StoredRecord {
   return { value, whole: false }
 }
 
-// --- messages ---
+// The following functions build messages.
 
 export function requestVote(term: number, lastIndex = 0, lastTerm = 0, transfer = false): RequestVote {
   return { type: 'request-vote', term, lastIndex, lastTerm, transfer }
@@ -99,7 +99,7 @@ export function accepted(term: number, matchIndex: number): AppendAccepted {
   return { type: 'append-accepted', term, matchIndex }
 }
 
-/** By a follower whose log ends before `conflictIndex`, unless the term of its own entry is given. */
+/** Builds a rejection from a follower whose log ends before `conflictIndex`, unless a conflicting term is given. */
 export function rejected(term: number, prevIndex: number, conflictIndex: number, conflictTerm = 0): AppendRejected {
   return { type: 'append-rejected', term, prevIndex, conflictTerm, conflictIndex }
 }

@@ -1,9 +1,9 @@
-/** Raft's monitors as an observer of a simulated raft-kv cluster. */
+/** Connects Raft's invariant monitors to a simulated raft-kv cluster as an observer. */
 import type { RaftMonitor } from '../../../checkers/raft/monitor/monitor.ts'
 import type { SimObserver } from '../../../harness/runtime/sim/observer.ts'
 import { RAFT_KV_INSIDE } from '../../../systems/raft-kv/inspect.ts'
 
-const UNHEARD = [
+const IGNORED_TYPES = [
   'heartbeat',
   'heartbeat-reply',
   'pre-vote',
@@ -18,7 +18,7 @@ export function watchedBy(monitor: RaftMonitor): SimObserver {
   return {
     step: (node, state, timeUs) => monitor.stepped(node, view(state), timeUs),
     sent: (from, to, message, timeUs) => {
-      if (!UNHEARD.includes(typeOf(message))) monitor.sent(describe(from, to, message), timeUs)
+      if (!IGNORED_TYPES.includes(typeOf(message))) monitor.sent(describe(from, to, message), timeUs)
     },
     started: (node, timeUs) => monitor.started(node, timeUs),
     ended: (node, timeUs, how) => monitor.stopped(node, how, timeUs),

@@ -1,6 +1,7 @@
 /**
- * Drives one raft-kv node by hand: every event is told to it, every effect is looked at. For tests of single rules. By default
- * it is the paper's Raft, without pre-vote and check-quorum, on a disk that answers every sync at once.
+ * Drives one raft-kv node by hand, for tests of single rules. The test feeds it each event and inspects its effects. By
+ * default it runs the Raft of the paper, without pre-vote and check-quorum, on a disk that completes every sync at
+ * once.
  */
 
 import type { Completion } from '../../../harness/contracts/client.ts'
@@ -21,29 +22,31 @@ const PAPER: Settings = { 'pre-vote': 'off', 'check-quorum': 'off' }
 
 export type Given = {
   readonly node?: string
-  /** How many nodes there are; all of them vote at first, unless settings or a snapshot say otherwise. */
+  /** The number of nodes in the cluster. All are voters at first, unless the settings or a snapshot say otherwise. */
   readonly nodes?: number
   readonly rules?: Partial<Rules>
   readonly settings?: Settings
-  /** Syncs are answered by `sync` alone. */
+  /** If this is true, a sync completes only when the test calls `sync`. */
   readonly slow?: boolean
   readonly life?: number
 }
 
 export class OneNode {
   state: RaftState
-  /** Effects of the last act, with those of the syncs that were answered in it. */
+  /** The effects of the last action, including those of the syncs that completed during it. */
   effects: readonly SimEffect[] = []
-  /** What it found, and what it wrote since. */
+  /** The node's disk, with its initial contents and everything written since. */
   readonly disk: BenchDisk
-  /** Tickets that are not answered, in order. */
+  /** The pending syncs, in order. */
   tickets: readonly { readonly ticket: number; readonly files: readonly string[] }[] = []
   #nowUs = 1_000_000
   readonly #given: Given
   readonly #context: Omit<SimNodeContext, 'nowUs'>
   readonly #variant
 
-  /** A node that starts on this disk, or on one with these things on it; n1 of three unless told otherwise. */
+  /**
+   * Starts a node on the given disk, or on a disk with the given contents. By default it is n1 in a cluster of three.
+   */
   constructor(before: Before | BenchDisk = {}, given: Given = {}) {
     const { node = 'n1', nodes = 3, rules = {}, life = 1 } = given
     const settings = resolveSettings(raftKv.options, { ...PAPER, ...given.settings })
@@ -53,55 +56,55 @@ export class OneNode {
     this.#variant = { rules: { ...RAFT_RULES, ...rules }, features: featuresOf(settings) }
     this.disk = before instanceof BenchDisk ? before : new BenchDisk(diskOf(before, names))
     this.state = emptyState({ ...this.#context, nowUs: this.#nowUs }, this.#variant.features)
-    this.tell({ type: 'start', disk: this.disk.image })
+    this.handle({ type: 'start', disk: this.disk.image })
   }
 
-  /** The same node in its next life, on what its disk holds now. */
+  /** Returns the same node after a restart on its current disk. */
   restarted(given: Partial<Given> = {}): OneNode {
     return new OneNode(this.disk, { ...this.#given, life: this.#context.life + 1, ...given })
   }
 
-  tell(event: SimEvent): this {
+  handle(event: SimEvent): this {
     this.effects = []
     this.#step(event)
     if (this.#given.slow !== true) while (this.tickets.length > 0) this.#answer()
     return this
   }
 
-  /** Answers the first sync that is open, of a slow disk. */
+  /** Completes the first pending sync of a slow disk. */
   sync(): this {
     this.effects = []
     this.#answer()
     return this
   }
 
-  /** Answers all that are open. */
+  /** Completes all pending syncs. */
   syncAll(): this {
     this.effects = []
     while (this.tickets.length > 0) this.#answer()
     return this
   }
 
-  hear(from: string, ...messages: readonly Message[]): this {
-    for (const message of messages) this.tell({ type: 'message', from, message })
+  receive(from: string, ...messages: readonly Message[]): this {
+    for (const message of messages) this.handle({ type: 'message', from, message })
     return this
   }
 
-  /** An AppendEntries of n2, leader of term 1, unless told otherwise. */
+  /** Delivers an AppendEntries, by default from n2 as the leader of term 1. */
   append({ from = 'n2', ...given }: Partial<AppendEntries> & { readonly from?: string }): this {
     const at = { term: 1, prevIndex: 0, prevTerm: 0, leaderCommit: 0 }
-    return this.hear(from, { type: 'append-entries', ...at, entries: [], wantsReply: true, ...given })
+    return this.receive(from, { type: 'append-entries', ...at, entries: [], wantsReply: true, ...given })
   }
 
   heartbeat({ from = 'n2', ...given }: Partial<Heartbeat> & { readonly from?: string } = {}): this {
-    return this.hear(from, { type: 'heartbeat', term: 1, commit: 0, round: 1, sentUs: 0, ...given })
+    return this.receive(from, { type: 'heartbeat', term: 1, commit: 0, round: 1, sentUs: 0, ...given })
   }
 
-  /** The timer is due: for that of elections its time has passed, to this one step. */
+  /** Fires a timer. For the election timer, the clock is advanced past the timeout during this one step. */
   fire(timer: 'election' | 'heartbeat' | 'requests'): this {
     const nowUs = this.#nowUs
     if (timer === 'election') this.#nowUs += 2 * this.#variant.features.electionTimeoutUs
-    this.tell({ type: 'timer', timer })
+    this.handle({ type: 'timer', timer })
     this.#nowUs = nowUs
     return this
   }
@@ -110,27 +113,27 @@ export class OneNode {
     return this.fire('election')
   }
 
-  /** Campaigns and gets enough votes. */
+  /** Starts an election and delivers enough votes to make the node leader. */
   lead(): this {
     this.campaign()
     for (const voter of this.#others) {
       const { role, term } = this.state
-      if (role.type === 'pre-candidate') this.hear(voter, { type: 'pre-vote-reply', term: term + 1, granted: true })
+      if (role.type === 'pre-candidate') this.receive(voter, { type: 'pre-vote-reply', term: term + 1, granted: true })
     }
     if (this.#given.slow === true) this.syncAll()
     for (const voter of this.#others) {
       const { role, term } = this.state
-      if (role.type === 'candidate') this.hear(voter, { type: 'vote', term, granted: true })
+      if (role.type === 'candidate') this.receive(voter, { type: 'vote', term, granted: true })
     }
     return this
   }
 
   request(request: number, f: string, value: unknown, key: string | null = 'k'): this {
     const body = { f, value: value as never, ...(key === null ? {} : { key }) }
-    return this.tell({ type: 'request', request, body })
+    return this.handle({ type: 'request', request, body })
   }
 
-  /** Its clock continues; no timer fires. */
+  /** Advances the node's clock without firing any timer. */
   elapse(us: number): this {
     this.#nowUs += us
     return this
@@ -140,26 +143,26 @@ export class OneNode {
     return this.#nowUs
   }
 
-  /** As a leader; fails if it does not lead. */
+  /** Returns the node's state as leader, and throws if it is not the leader. */
   get leading(): LeaderRole {
     const { role } = this.state
     if (role.type !== 'leader') throw new Error(`${this.#context.node} is a ${role.type}`)
     return role
   }
 
-  /** Messages that the last act sent, with their receivers. */
+  /** Returns the messages that the last action sent, with their receivers. */
   get sent(): readonly (Message & { readonly to: string })[] {
     return this.effects.flatMap((effect) =>
       effect.type === 'send' ? [{ ...(effect.message as Message), to: effect.to }] : [],
     )
   }
 
-  /** The same, of one type. */
+  /** Returns the messages of one type that the last action sent. */
   sentOf<Type extends Message['type']>(type: Type): readonly (Extract<Message, { type: Type }> & { to: string })[] {
     return this.sent.filter((message) => message.type === type) as never
   }
 
-  /** Answers that the last act gave to clients. */
+  /** Returns the replies that the last action gave to clients. */
   get replies(): readonly (Completion & { readonly request: number })[] {
     return this.effects.flatMap((effect) =>
       effect.type === 'reply' ? [{ ...effect.completion, request: effect.request }] : [],
@@ -170,7 +173,7 @@ export class OneNode {
     return this.effects.flatMap((effect) => (effect.type === 'mark' ? [effect.name] : []))
   }
 
-  /** Records that the last act wrote. */
+  /** Returns the records that the last action wrote to disk. */
   get written(): readonly LogRecord[] {
     return this.effects.flatMap((effect) =>
       effect.type === 'append' ? effect.records.map(({ value }) => value as LogRecord) : [],
@@ -185,7 +188,7 @@ export class OneNode {
     return this.setTimer(timer) > 0
   }
 
-  /** After how many us the last act had the timer come up; 0: it did not set it. */
+  /** Returns the delay in microseconds to which the last action set this timer, or 0 if it did not set it. */
   setTimer(timer: string): number {
     const set = this.effects.find((effect) => effect.type === 'set-timer' && effect.timer === timer)
     return set?.type === 'set-timer' ? set.delayUs : 0

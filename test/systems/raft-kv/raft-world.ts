@@ -1,4 +1,7 @@
-/** A raft-kv cluster in the simulated world, for directed scenarios: acts, and advances until something is true. */
+/**
+ * Wraps a simulated raft-kv cluster for tests that inject faults and then advance the simulation until a condition
+ * holds.
+ */
 
 import type { Completion } from '../../../harness/contracts/client.ts'
 import { resolveSettings, type Settings } from '../../../harness/contracts/options.ts'
@@ -15,7 +18,7 @@ export class RaftWorld {
   readonly trace: TraceEvent[] = []
   #fault = 0
 
-  /** Ready when it is made, unless told otherwise. */
+  /** Creates the cluster and advances the simulation until it is ready. */
   constructor({ nodes = 5, seed = 1, settings = {} }: Given = {}) {
     const resolved = resolveSettings(raftKv.options, settings)
     this.cluster = createSimCluster(raftKv, { nodes, seed, settings: resolved, observe: recorder(this.trace) })
@@ -37,7 +40,7 @@ export class RaftWorld {
     return this.cluster.states().get(node) as RaftState
   }
 
-  /** Lets events happen until the condition holds; gives up after a simulated minute. */
+  /** Advances the simulation until the condition holds. Throws after one simulated minute. */
   until(condition: () => boolean): void {
     const endNs = this.cluster.nowNs() + 60e9
     while (!condition()) {
@@ -45,7 +48,7 @@ export class RaftWorld {
     }
   }
 
-  /** Until another node than this one is the leader of the highest term; answers it. */
+  /** Waits until a node other than `old` is the leader of the highest term, and returns that node. */
   untilLeaderOtherThan(old: string): string {
     this.until(() => ![undefined, old].includes(this.cluster.leader?.()))
     return this.leader
@@ -56,7 +59,7 @@ export class RaftWorld {
     this.until(() => this.cluster.nowNs() >= endNs)
   }
 
-  /** One operation on key 'k', begun now. */
+  /** Starts an operation on the key 'k'. The returned object receives its completion later. */
   begin(node: string, f: string, value: Json, deadlineMs = 1000): { completion: Completion | undefined } {
     const box: { completion: Completion | undefined } = { completion: undefined }
     this.cluster.invoke(node, { f, value, key: 'k' }, deadlineMs, (completion) => {
@@ -65,7 +68,7 @@ export class RaftWorld {
     return box
   }
 
-  /** The same, and waits for its completion. */
+  /** Runs an operation on the key 'k' and waits for its completion. */
   call(node: string, f: string, value: Json, deadlineMs = 1000): Completion {
     const box = this.begin(node, f, value, deadlineMs)
     this.until(() => box.completion !== undefined)
@@ -80,29 +83,29 @@ export class RaftWorld {
     this.cluster.ports.perform({ port: 'process', do: 'start', nodes })
   }
 
-  /** They lose power: what was not synced is lost, or not. */
+  /** Cuts the power of these nodes, which may lose their unsynced writes. */
   losePower(...nodes: readonly string[]): void {
     this.cluster.ports.perform({ port: 'process', do: 'power', nodes })
   }
 
-  /** The next sync of each fails. */
+  /** Makes the next sync of each of these nodes fail. */
   failSync(...nodes: readonly string[]): void {
     this.cluster.ports.perform({ port: 'disk', do: 'fail-sync', fault: ++this.#fault, nodes })
   }
 
-  /** Their clocks run so much faster or slower from now on. */
+  /** Makes the clocks of these nodes run faster or slower by `ratePpm` parts per million. */
   clockRate(ratePpm: number, ...nodes: readonly string[]): void {
     this.cluster.ports.perform({ port: 'clock', do: 'set', nodes, ratePpm })
   }
 
-  /** Nothing sent by `from` arrives at `to`. Answers the fault's number. */
+  /** Drops all messages from the nodes `from` to the nodes `to`. Returns the fault's number. */
   cut(from: readonly string[], to: readonly string[]): number {
     const grudge = Object.fromEntries(to.map((node) => [node, from]))
     this.cluster.ports.perform({ port: 'links', do: 'drop', fault: ++this.#fault, grudge })
     return this.#fault
   }
 
-  /** Cuts these nodes off from all others, both ways. */
+  /** Partitions these nodes from all others, in both directions. */
   isolate(...nodes: readonly string[]): void {
     const others = this.cluster.nodes.filter((node) => !nodes.includes(node))
     this.cut(nodes, others)

@@ -1,6 +1,6 @@
 /**
- * What happens in one random run of raft-kv: settings, network, disks, and troubles within raft-kv's promises. All of it follows
- * from the seed.
+ * Draws the plan of one random raft-kv run from a seed: its settings, network, disks, and faults that raft-kv claims to
+ * tolerate.
  */
 
 import { resolveSettings, type Settings } from '../../../harness/contracts/options.ts'
@@ -10,20 +10,23 @@ import { Random } from '../../../harness/core/random.ts'
 import type { SimOptions } from '../../../harness/runtime/sim/options.ts'
 import { raftKv } from '../../../systems/raft-kv/system.ts'
 
-export const TROUBLES_MS = 12_000
-/** The fastest clock runs four times as fast as the slowest: raft/timing.ts, CLOCK_DRIFT_MAX. */
+export const FAULTS_MS = 12_000
+/**
+ * With these rates the fastest clock runs four times as fast as the slowest, which is CLOCK_DRIFT_MAX in
+ * raft-kv/timing.ts.
+ */
 const RATES_PPM = [-500_000, -100_000, 100_000, 1_000_000]
 
-/** At a time something goes wrong, and `steps` of the second kind end it later. */
-export type Trouble = {
+/** A fault that the steps in `begin` inject at `atMs`, and that the steps in `end` heal at `untilMs`. */
+export type Fault = {
   readonly atMs: number
   readonly untilMs: number
   readonly begin: readonly PortStep[]
   readonly end: readonly PortStep[]
 }
 
-/** What an operator asks whoever leads then. */
-export type Wish = {
+/** An operator's request, which goes to the node that is leader at that time. */
+export type OperatorRequest = {
   readonly atMs: number
   readonly f: 'members' | 'transfer'
   readonly value: string | readonly string[]
@@ -31,8 +34,8 @@ export type Wish = {
 
 export type RandomPlan = {
   readonly options: Omit<SimOptions, 'observe'>
-  readonly troubles: readonly Trouble[]
-  readonly wishes: readonly Wish[]
+  readonly faults: readonly Fault[]
+  readonly requests: readonly OperatorRequest[]
 }
 
 export function drawPlan(seed: number, given: Settings = {}): RandomPlan {
@@ -42,15 +45,15 @@ export function drawPlan(seed: number, given: Settings = {}): RandomPlan {
   const network = random.pick([{}, {}, { order: 'any', latencyUsMean: 5_000 }, { order: 'any', latencyUsMean: 30_000 }])
   const disk = random.pick([{}, {}, { latencyUsMean: 10_000 }])
   const clocksMayJump = settings['reads'] !== 'lease'
-  const wishes: Wish[] = []
-  for (let i = random.integer(0, 6); i > 0; i--) wishes.push(drawWish(random, nodes))
-  const troubles: Trouble[] = []
+  const requests: OperatorRequest[] = []
+  for (let i = random.integer(0, 6); i > 0; i--) requests.push(drawRequest(random, nodes))
+  const faults: Fault[] = []
   for (let fault = random.integer(3, 30); fault > 0; fault--)
-    troubles.push(drawTrouble(random, nodes, fault, clocksMayJump))
-  return { options: { nodes: nodes.length, seed, settings, network, disk } as RandomPlan['options'], troubles, wishes }
+    faults.push(drawFault(random, nodes, fault, clocksMayJump))
+  return { options: { nodes: nodes.length, seed, settings, network, disk } as RandomPlan['options'], faults, requests }
 }
 
-/** Every setting is drawn but the bug; reads are such as are linearizable. */
+/** Draws every setting except `bug` at random, but never selects serializable reads. */
 function drawSettings(random: Random, given: Settings): Settings {
   const drawn = Object.entries(raftKv.options).flatMap(([name, { values }]) => {
     if (name === 'bug') return []
@@ -59,15 +62,15 @@ function drawSettings(random: Random, given: Settings): Settings {
   return { ...resolveSettings(raftKv.options, Object.fromEntries(drawn)), ...given }
 }
 
-function drawWish(random: Random, nodes: readonly string[]): Wish {
-  const atMs = random.integer(0, TROUBLES_MS)
+function drawRequest(random: Random, nodes: readonly string[]): OperatorRequest {
+  const atMs = random.integer(0, FAULTS_MS)
   if (random.integer(0, 1) === 0) return { atMs, f: 'transfer', value: random.pick(nodes) }
   return { atMs, f: 'members', value: random.shuffle(nodes).slice(0, random.integer(1, nodes.length)) }
 }
 
-function drawTrouble(random: Random, nodes: readonly string[], fault: number, clocksMayJump: boolean): Trouble {
-  const atMs = random.integer(0, TROUBLES_MS - 200)
-  const untilMs = Math.min(TROUBLES_MS, atMs + random.pick([100, 500, 2_000, 4_000]))
+function drawFault(random: Random, nodes: readonly string[], fault: number, clocksMayJump: boolean): Fault {
+  const atMs = random.integer(0, FAULTS_MS - 200)
+  const untilMs = Math.min(FAULTS_MS, atMs + random.pick([100, 500, 2_000, 4_000]))
   const hit = random.shuffle(nodes).slice(0, random.integer(1, random.pick([1, 2, nodes.length])))
   const kind = random.pick([
     'kill',
@@ -85,7 +88,7 @@ function drawTrouble(random: Random, nodes: readonly string[], fault: number, cl
   return { atMs, untilMs, ...stepsOf(kind === 'jump' && !clocksMayJump ? 'clock' : kind, random, nodes, hit, fault) }
 }
 
-type Steps = Pick<Trouble, 'begin' | 'end'>
+type Steps = Pick<Fault, 'begin' | 'end'>
 
 function stepsOf(kind: string, random: Random, nodes: readonly string[], hit: readonly string[], fault: number): Steps {
   switch (kind) {
@@ -130,7 +133,7 @@ function stepsOf(kind: string, random: Random, nodes: readonly string[], hit: re
   }
 }
 
-/** The nodes hit are cut off from the others: both ways, or one. */
+/** Returns a partition that separates the nodes in `hit` from the others, in one or both directions. */
 function grudge(
   random: Random,
   nodes: readonly string[],

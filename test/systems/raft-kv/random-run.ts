@@ -1,6 +1,6 @@
 /**
- * One random run of raft-kv in the simulated world under every kind of fault within its promises, with changes of members and
- * transfers of leadership, watched by Raft's monitors and judged by its clients' history.
+ * Runs raft-kv once in the simulator with random tolerated faults, membership changes and leadership transfers. Raft's
+ * invariant monitors watch the run, and the clients' history is checked for linearizability.
  */
 
 import { linearizability } from '../../../checkers/linearizability/linearizability.ts'
@@ -16,14 +16,14 @@ import type { Rules } from '../../../systems/raft-kv/raft/rules.ts'
 import { configurationOf, type RaftState } from '../../../systems/raft-kv/raft/state.ts'
 import { raftKvWith } from './broken.ts'
 import { watchedBy } from './monitored.ts'
-import { drawPlan, type RandomPlan, TROUBLES_MS } from './random-plan.ts'
+import { drawPlan, FAULTS_MS, type RandomPlan } from './random-plan.ts'
 import { RegisterClients } from './register-clients.ts'
 
 export type RunResult = {
-  /** What the monitors found, by their names and sentences, and stale or lost values that clients saw. */
+  /** The findings of the invariant monitors and of the linearizability checker, each as a name and a sentence. */
   readonly violations: readonly string[]
   readonly oks: number
-  /** After all was healed all nodes became voters again, and each answered a read. */
+  /** This is true if, after all faults were healed, every node became a voter again and answered reads. */
   readonly recovered: boolean
 }
 
@@ -31,17 +31,17 @@ const WORKERS = 6
 const RECOVERY_MS = 60_000
 
 export function randomRun(seed: number, rules: Partial<Rules> = {}, given: Settings = {}): RunResult {
-  const { options, troubles, wishes } = drawPlan(seed, { ...given, bug: 'broken' })
+  const { options, faults, requests } = drawPlan(seed, { ...given, bug: 'broken' })
   const monitor = createRaftMonitor()
   const cluster = createSimCluster(raftKvWith(rules), { ...options, observe: watchedBy(monitor), keepTrace: false })
   const clients = new RegisterClients(cluster, Random.stream(seed, 'clients of the test'))
-  schedule(cluster, troubles, wishes)
-  clients.work(WORKERS, TROUBLES_MS)
-  advance(cluster, () => monitor.foundCount > 0, TROUBLES_MS)
-  heal(cluster, troubles)
+  schedule(cluster, faults, requests)
+  clients.work(WORKERS, FAULTS_MS)
+  advance(cluster, () => monitor.foundCount > 0, FAULTS_MS)
+  heal(cluster, faults)
   const before = () => monitor.foundCount > 0 || haveAllVoters(cluster)
   restoreMembers(cluster)
-  advance(cluster, before, TROUBLES_MS + RECOVERY_MS)
+  advance(cluster, before, FAULTS_MS + RECOVERY_MS)
   const isWhole = haveAllVoters(cluster)
   const missing = clients.readAll()
   advance(cluster, () => monitor.foundCount > 0 || missing() === 0, cluster.nowNs() / 1e6 + 11_000)
@@ -68,12 +68,12 @@ function advance(cluster: ObservableSimCluster, until: () => boolean, endMs: num
   while (!until() && cluster.nowNs() < endMs * 1e6 && cluster.advance()) {}
 }
 
-function schedule(cluster: ObservableSimCluster, troubles: RandomPlan['troubles'], wishes: RandomPlan['wishes']): void {
-  for (const { atMs, untilMs, begin, end } of troubles) {
+function schedule(cluster: ObservableSimCluster, faults: RandomPlan['faults'], requests: RandomPlan['requests']): void {
+  for (const { atMs, untilMs, begin, end } of faults) {
     cluster.wakeAt(atMs * 1e6, () => perform(cluster, begin))
     cluster.wakeAt(untilMs * 1e6, () => perform(cluster, end))
   }
-  for (const { atMs, f, value } of wishes)
+  for (const { atMs, f, value } of requests)
     cluster.wakeAt(atMs * 1e6, () => {
       const leader = cluster.leader?.()
       if (leader !== undefined) cluster.invoke(leader, { f, value }, 1_000, () => {})
@@ -84,15 +84,15 @@ function perform({ ports }: ObservableSimCluster, steps: readonly PortStep[]): v
   for (const step of steps) ports.perform(step)
 }
 
-/** Ends every trouble again: two may have overlapped. */
-function heal(cluster: ObservableSimCluster, troubles: RandomPlan['troubles']): void {
+/** Heals every fault once more, because two faults may have overlapped. */
+function heal(cluster: ObservableSimCluster, faults: RandomPlan['faults']): void {
   const { nodes, ports } = cluster
-  for (const { end } of troubles) perform(cluster, end)
+  for (const { end } of faults) perform(cluster, end)
   ports.perform({ port: 'process', do: 'resume', nodes })
   ports.perform({ port: 'process', do: 'start', nodes })
 }
 
-/** Whoever leads is asked again and again to take all nodes in. */
+/** Keeps asking the current leader to make all nodes voters, until they are. */
 function restoreMembers(cluster: ObservableSimCluster): void {
   if (haveAllVoters(cluster)) return
   const leader = cluster.leader?.()
@@ -100,7 +100,7 @@ function restoreMembers(cluster: ObservableSimCluster): void {
   cluster.wakeAt(cluster.nowNs() + 300e6, () => restoreMembers(cluster))
 }
 
-/** All nodes run, and vote by a committed configuration that all of them have, and the cluster answers. */
+/** Returns true if the cluster is ready and every node's configuration has all nodes as voters and is not joint. */
 function haveAllVoters(cluster: ObservableSimCluster): boolean {
   if (!cluster.ready()) return false
   return [...cluster.states().values()].every((each) => {

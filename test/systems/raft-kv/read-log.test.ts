@@ -10,8 +10,8 @@ const read = (files: { readonly [file: string]: readonly StoredRecord[] }) => [
   ...readLog(new Map(Object.entries(files))),
 ]
 
-/** What was told of entries and their fate, in short. */
-function told(events: Iterable<RaftLogEvent>): readonly string[] {
+/** Summarises the appended and overwritten entries as short strings. */
+function summary(events: Iterable<RaftLogEvent>): readonly string[] {
   return [...events].flatMap((event) => {
     if (event.type === 'entry') return [`+(${event.term}, ${event.index})`]
     if (event.type === 'truncation') return [`-(${event.oldTerm}, ${event.index}) by ${event.newTerm}`]
@@ -25,12 +25,12 @@ const entry = (index: number, term: number, value = index): LogRecord => ({
   entry: write(term, value),
 })
 
-describe('a disk as evidence', () => {
-  it('of a node that never did anything', () => {
+describe('the reader of a raft-kv node’s disk', () => {
+  it('reports only a clean end for an empty disk', () => {
     expect(read({})).toEqual([{ type: 'end', state: 'clean', place: { file: 'log.0', offset: 0 } }])
   })
 
-  it('records in their order, with their places, to the end', () => {
+  it('reports the records in order, with their positions', () => {
     const records = [headerOf(), { type: 'hard-state', term: 1, vote: 'n2', commit: 0 } as const, entry(1, 1)]
     const request = { kind: 'write', writes: [{ key: 'r/k', value: '1' }], conditional: false, once: 'c1/1' }
     expect(read({ 'log.1': whole(...records) })).toEqual([
@@ -41,7 +41,7 @@ describe('a disk as evidence', () => {
     ])
   })
 
-  it('no-ops and changes of the membership', () => {
+  it('recognises no-ops and membership changes', () => {
     const log = [{ type: 'no-op', term: 1 } as const, change(1, ['n1'])]
     expect(read({ 'log.1': whole(headerOf({ entries: log })) })).toMatchObject([
       { type: 'hard-state' },
@@ -51,9 +51,9 @@ describe('a disk as evidence', () => {
     ])
   })
 
-  it('an entry overwrites what stood at its index and behind it, which is told before', () => {
+  it('reports the overwritten entries before the entry that overwrites them', () => {
     const events = read({ 'log.1': whole(headerOf({ entries: entries(1, 1, 1) }), entry(2, 2, 7)) })
-    expect(told(events)).toEqual(['+(1, 1)', '+(1, 2)', '+(1, 3)', '-(1, 2) by 2', '-(1, 3) by 2', '+(2, 2)'])
+    expect(summary(events)).toEqual(['+(1, 1)', '+(1, 2)', '+(1, 3)', '-(1, 2) by 2', '-(1, 3) by 2', '+(2, 2)'])
     expect(events.find(({ type }) => type === 'truncation')).toMatchObject({
       from: 2,
       oldRequest: { writes: [{ key: 'r/k', value: '2' }] },
@@ -62,20 +62,20 @@ describe('a disk as evidence', () => {
     })
   })
 
-  it('a truncation overwrites by nothing', () => {
+  it('reports truncated entries with the new term 0', () => {
     const events = read({
       'log.1': whole(headerOf({ entries: entries(1, 1) }), { type: 'truncation', lastIndex: 1 }, entry(2, 3)),
     })
-    expect(told(events)).toEqual(['+(1, 1)', '+(1, 2)', '-(1, 2) by 0', '+(3, 2)'])
+    expect(summary(events)).toEqual(['+(1, 1)', '+(1, 2)', '-(1, 2) by 0', '+(3, 2)'])
   })
 
-  it('a torn record ends it', () => {
+  it('stops at a torn record', () => {
     const events = read({ 'log.1': [...whole(headerOf(), entry(1, 1)), torn(entry(2, 1)), ...whole(entry(3, 1))] })
-    expect(told(events)).toEqual(['+(1, 1)'])
+    expect(summary(events)).toEqual(['+(1, 1)'])
     expect(events.at(-1)).toEqual({ type: 'end', state: 'torn', place: { file: 'log.1', offset: 2 } })
   })
 
-  it('a snapshot, and the entries that are kept before and after it', () => {
+  it('reports a snapshot and the retained entries before and after it', () => {
     const header = headerOf({ entries: entries(2, 2), snapshot: snapshotAt(6, 2), commit: 6 })
     const events = read({ 'log.3': whole({ ...header, base: { term: 1, index: 5 } }) })
     expect(events).toMatchObject([
@@ -87,24 +87,24 @@ describe('a disk as evidence', () => {
     ])
   })
 
-  it('of several files the newest with a whole header', () => {
+  it('reads the newest file that has an intact header', () => {
     const events = read({
       'log.9': whole(headerOf({ entries: entries(1) })),
       'log.10': whole(headerOf({ entries: entries(1, 2) })),
       'log.11': [torn(headerOf())],
     })
-    expect(told(events)).toEqual(['+(1, 1)', '+(2, 2)'])
+    expect(summary(events)).toEqual(['+(1, 1)', '+(2, 2)'])
   })
 
-  it('what a start copied reads as before, so nothing that was overwritten is forgotten by a restart', () => {
+  it('still reports overwritten entries after restarts have copied the log', () => {
     const node = new OneNode().append({ entries: entries(1, 1) })
     node.append({ term: 2, from: 'n3', prevIndex: 1, prevTerm: 1, entries: entries(2) })
-    const before = told(readLog(node.image))
+    const before = summary(readLog(node.image))
     expect(before).toContain('-(1, 2) by 2')
-    expect(told(readLog(node.restarted().restarted().image))).toEqual(before)
+    expect(summary(readLog(node.restarted().restarted().image))).toEqual(before)
   })
 
-  it('a node reads its disk as its evidence does', () => {
+  it('agrees with the log that the node itself recovers', () => {
     const node = new OneNode({ entries: entries(1, 1, 2) }).append({ term: 3, prevIndex: 1, prevTerm: 1 })
     node.append({ term: 4, from: 'n3', prevIndex: 1, prevTerm: 1, entries: entries(4, 4) })
     const standing = new Map<number, number>()

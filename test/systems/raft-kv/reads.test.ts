@@ -3,9 +3,9 @@ import type { Settings } from '../../../harness/contracts/options.ts'
 import { RaftWorld } from './raft-world.ts'
 
 const SEEDS = Array.from({ length: 10 }, (_, i) => i + 1)
-const CREDULOUS: Settings = { 'check-quorum': 'off' }
+const NO_CHECK_QUORUM: Settings = { 'check-quorum': 'off' }
 
-/** Cuts the leader off, writes on the other side, and reads at the old leader, which still believes. */
+/** Isolates the leader, writes at its successor, and then reads from the old leader. */
 function readAtDeposed(seed: number, settings: Settings) {
   const world = new RaftWorld({ seed, settings })
   const old = world.leader
@@ -16,20 +16,20 @@ function readAtDeposed(seed: number, settings: Settings) {
   return { world, old, read: world.call(old, 'read', null) }
 }
 
-describe('raft-kv: reads at a leader that is cut off', () => {
-  it.each(SEEDS)('seed %i: never answer by ReadIndex, and answer what is overwritten with the bug', (seed) => {
-    const { world, old, read } = readAtDeposed(seed, CREDULOUS)
+describe('reads at an isolated raft-kv leader', () => {
+  it.each(SEEDS)('get no answer with ReadIndex, but a stale value with the bug leader-local-read (seed %i)', (seed) => {
+    const { world, old, read } = readAtDeposed(seed, NO_CHECK_QUORUM)
     expect(world.state(old).role.type).toBe('leader')
     expect(read).toMatchObject({ type: 'info', error: { code: 'deadline' } })
-    const broken = readAtDeposed(seed, { ...CREDULOUS, bug: 'leader-local-read' })
+    const broken = readAtDeposed(seed, { ...NO_CHECK_QUORUM, bug: 'leader-local-read' })
     expect(broken.read).toEqual({ type: 'ok', value: [2, 1] })
   })
 
-  it.each(SEEDS)('seed %i: never answer by a lease either', (seed) => {
+  it.each(SEEDS)('do not succeed with leases once a new leader has written (seed %i)', (seed) => {
     expect(readAtDeposed(seed, { reads: 'lease' }).read.type).not.toBe('ok')
   })
 
-  it('fail for certain when the leader steps down for want of a quorum', () => {
+  it('fail definitely when the leader steps down for lack of a quorum', () => {
     const world = new RaftWorld()
     const old = world.leader
     world.isolate(old)
@@ -38,12 +38,12 @@ describe('raft-kv: reads at a leader that is cut off', () => {
     expect(read.completion).toMatchObject({ type: 'fail', error: { code: 'leader-changed' } })
   })
 
-  it('answer what is overwritten when reads are serializable, which promises no more', () => {
-    expect(readAtDeposed(1, { ...CREDULOUS, reads: 'serializable' }).read).toEqual({ type: 'ok', value: [2, 1] })
+  it('return a stale value with reads=serializable, which allows that', () => {
+    expect(readAtDeposed(1, { ...NO_CHECK_QUORUM, reads: 'serializable' }).read).toEqual({ type: 'ok', value: [2, 1] })
   })
 
-  it('are stale for clients of its companions too with the bug, since these ask it', () => {
-    const world = new RaftWorld({ settings: { ...CREDULOUS, bug: 'leader-local-read' } })
+  it('are also stale at a follower on the same side with the bug leader-local-read', () => {
+    const world = new RaftWorld({ settings: { ...NO_CHECK_QUORUM, bug: 'leader-local-read' } })
     const old = world.leader
     const companion = world.followers[0] as string
     world.call(old, 'write', 1)
@@ -54,8 +54,11 @@ describe('raft-kv: reads at a leader that is cut off', () => {
   })
 })
 
-describe('raft-kv: lease reads and clocks (dissertation 6.4.1)', () => {
-  /** The leader's clock is slow and the others' are fast; they elect another, which writes; then the old one is asked. */
+describe('raft-kv’s lease reads under clock drift (Raft dissertation 6.4.1)', () => {
+  /**
+   * Slows the leader's clock, speeds up the others and isolates the leader. After a new leader has written, it reads
+   * from the old one.
+   */
   function readUnderSkew(settings: Settings, slowPpm: number, fastPpm: number) {
     const world = new RaftWorld({ nodes: 3, settings: { reads: 'lease', ...settings } })
     const { leader: old, followers } = world
@@ -68,11 +71,11 @@ describe('raft-kv: lease reads and clocks (dissertation 6.4.1)', () => {
     return world.call(old, 'read', null, 300)
   }
 
-  it('are safe while no clock runs faster than another by more than the bound', () => {
+  it('are safe while the drift stays within the bound', () => {
     expect(readUnderSkew({}, -500_000, 1_000_000).type).not.toBe('ok')
   })
 
-  it('are stale under the same clocks if the lease lasts an election timeout', () => {
+  it('are stale under the same drift if the lease lasts a whole election timeout', () => {
     const read = readUnderSkew({ bug: 'lease-read-skew' }, -500_000, 1_000_000)
     expect(read).toEqual({ type: 'ok', value: [2, 1] })
   })

@@ -1,4 +1,4 @@
-/** Clients of registers in a simulated cluster, one to a node and more, and the history that they make. */
+/** Runs register clients against a simulated cluster and records their history. */
 import { HistoryBuilder } from '../../../harness/core/history/history-builder.ts'
 import type { CompletionType } from '../../../harness/core/history/op.ts'
 import type { Json } from '../../../harness/core/json.ts'
@@ -8,7 +8,7 @@ import type { ObservableSimCluster } from '../../../harness/runtime/sim/cluster.
 const KEYS = 3
 const GAP_MS = 60
 const DEADLINE_MS = 1_500
-/** Of the last reads: disks may still be busy with what was written while they were slow. */
+/** The final reads get a long deadline, because disks may still be working off the writes from when they were slow. */
 const LAST_DEADLINE_MS = 10_000
 
 type Asked = { readonly f: string; readonly value: Json; readonly key: string }
@@ -20,7 +20,7 @@ export class RegisterClients {
   readonly #random: Random
   #processes = 0
   #values = 0
-  /** The latest value that somebody read or wrote, by key: so that a compare-and-set has a chance. */
+  /** The latest value that any client read or wrote for each key. A compare-and-set uses it so that it can succeed. */
   readonly #seen = new Map<string, number>()
 
   constructor(cluster: ObservableSimCluster, random: Random) {
@@ -28,13 +28,16 @@ export class RegisterClients {
     this.#random = random
   }
 
-  /** So many clients, pinned to the nodes in turn, work from now until then. */
+  /** Starts `count` clients, assigned to the nodes round-robin, which work until `endMs`. */
   work(count: number, endMs: number): void {
     for (let i = 0; i < count; i++)
       this.#next(this.#processes++, this.#cluster.nodes[i % this.#cluster.nodes.length] as string, endMs)
   }
 
-  /** A read of every key at every node, asked again until it is answered; answers how many are not yet. */
+  /**
+   * Reads every key at every node, retrying until each read succeeds. The returned function counts the reads that are
+   * still missing.
+   */
   readAll(): () => number {
     let missing = 0
     const read = (node: string, key: string) =>
@@ -55,7 +58,7 @@ export class RegisterClients {
     if (timeMs > endMs) return
     this.#cluster.wakeAt(timeMs * 1e6, () =>
       this.#send(process, node, this.#draw(), DEADLINE_MS, (type) =>
-        // After `info` a process never acts again.
+        // As in Jepsen, a process is replaced by a new one after an `info` outcome.
         this.#next(type === 'info' ? this.#processes++ : process, node, endMs),
       ),
     )

@@ -3,9 +3,9 @@ import { REQUEST_TIMEOUT_US } from '../../../systems/raft-kv/timing.ts'
 import { accepted, entries, write } from './made.ts'
 import { OneNode } from './one-node.ts'
 
-const leader = () => new OneNode().lead().hear('n2', accepted(1, 1))
+const leader = () => new OneNode().lead().receive('n2', accepted(1, 1))
 
-describe('requests of clients', () => {
+describe('a raft-kv node that receives a client request', () => {
   it.each([
     ['read', null],
     ['write', 5],
@@ -13,7 +13,7 @@ describe('requests of clients', () => {
     ['append', 5],
     ['acquire', 'me'],
     ['holder', null],
-  ])('a %s is refused for certain by a node that knows no leader, which sends nothing', (f, value) => {
+  ])('fails a %s definitely and sends nothing if it knows no leader', (f, value) => {
     const node = new OneNode().request(7, f, value)
     expect(node.replies).toMatchObject([{ type: 'fail', value, error: { code: 'no-leader' } }])
     expect(node.sent).toEqual([])
@@ -24,13 +24,13 @@ describe('requests of clients', () => {
     ['enqueue', 1],
     ['write', null],
     ['cas', [1]],
-  ])('%s of %o is refused at the door: it cannot be understood', (f, value) => {
+  ])('rejects %s with the value %o as a bad request without proposing it', (f, value) => {
     const node = leader().request(7, f, value)
     expect(node.replies).toMatchObject([{ type: 'fail', value, error: { code: 'bad-request' } }])
     expect(node.state.log.lastIndex).toBe(1)
   })
 
-  it('a command is handed to the leader, and answered by the node that took it when that has applied it', () => {
+  it('forwards a command to the leader, and replies once it has applied the command itself', () => {
     const node = new OneNode().append({}).request(7, 'write', 5)
     const [propose] = node.sentOf('propose')
     expect(propose).toMatchObject({ to: 'n2', command: { type: 'write', key: 'k', value: 5 } })
@@ -39,20 +39,20 @@ describe('requests of clients', () => {
     expect(node.state.waits.size).toBe(0)
   })
 
-  it('a proposal falls where nobody leads', () => {
+  it('drops a forwarded proposal if it is not the leader', () => {
     const session = { id: 'n3.1', serial: 1, ackedBelow: 1, openedAt: 0 }
     const command = { type: 'write', key: 'k', value: 5 } as const
-    expect(new OneNode().hear('n3', { type: 'propose', command, session }).effects).toEqual([])
+    expect(new OneNode().receive('n3', { type: 'propose', command, session }).effects).toEqual([])
   })
 
-  it('a compare-and-set that saw another value is answered with what it saw', () => {
-    const node = leader().request(7, 'cas', [1, 2]).hear('n2', accepted(1, 2))
+  it('answers a failed compare-and-set with the value that it saw', () => {
+    const node = leader().request(7, 'cas', [1, 2]).receive('n2', accepted(1, 2))
     expect(node.replies).toEqual([{ request: 7, type: 'ok', value: { applied: false, seen: [0, null] } }])
   })
 })
 
-describe('requests that are given up', () => {
-  it('a command may have been applied all the same: unknown', () => {
+describe('a request that times out in raft-kv', () => {
+  it('has an unknown outcome if it is a command, which may still be applied', () => {
     const node = leader().request(7, 'write', 5).elapse(REQUEST_TIMEOUT_US).fire('requests')
     expect(node.replies).toMatchObject([{ request: 7, type: 'info', value: 5, error: { code: 'timed-out' } }])
     expect(node.state.waits.size).toBe(0)
@@ -62,12 +62,12 @@ describe('requests that are given up', () => {
   it.each([
     ['read', null],
     ['watch', 9],
-  ])('a %s has observed nothing: failed for certain', (f, value) => {
+  ])('fails definitely if it is a %s, which has observed nothing', (f, value) => {
     const node = leader().request(7, f, value).elapse(REQUEST_TIMEOUT_US).fire('requests')
     expect(node.replies).toMatchObject([{ request: 7, type: 'fail', value, error: { code: 'timed-out-read' } }])
   })
 
-  it('none is before its time', () => {
+  it('is not given up before its deadline', () => {
     const node = leader()
       .request(7, 'read', null)
       .elapse(REQUEST_TIMEOUT_US - 1)
@@ -76,36 +76,36 @@ describe('requests that are given up', () => {
     expect(node.hasSetTimer('requests')).toBe(true)
   })
 
-  it('what is applied later answers nobody', () => {
+  it('gets no second reply when its command is applied later', () => {
     const node = leader().request(7, 'write', 5).elapse(REQUEST_TIMEOUT_US).fire('requests')
-    expect(node.hear('n2', accepted(1, 2)).replies).toEqual([])
+    expect(node.receive('n2', accepted(1, 2)).replies).toEqual([])
     expect(node.state.appliedIndex).toBe(2)
   })
 })
 
-describe('reads that ask nobody', () => {
+describe('a raft-kv node answers from its own state', () => {
   const behind = () => new OneNode({ entries: entries(1, 1) }).heartbeat({ commit: 1 })
 
-  it('with serializable reads every read', () => {
+  it('every read under reads=serializable', () => {
     const node = new OneNode({}, { settings: { reads: 'serializable' } }).request(7, 'read', null)
     expect(node.replies).toEqual([{ request: 7, type: 'ok', value: [0, null] }])
     expect(node.sent).toEqual([])
   })
 
-  it('read-local always, and it shows only what is committed', () => {
+  it('every read-local, which shows only committed entries', () => {
     const node = behind().request(7, 'read-local', null)
     expect(node.replies).toEqual([{ request: 7, type: 'ok', value: [1, 1] }])
     expect(node.sent).toEqual([])
   })
 })
 
-describe('watches', () => {
-  it('are answered at once where there is something to tell', () => {
+describe('raft-kv’s watch requests', () => {
+  it('are answered at once if there already are events', () => {
     const node = new OneNode({ entries: entries(1, 1) }).heartbeat({ commit: 2 }).request(7, 'watch', 2)
     expect(node.replies).toEqual([{ request: 7, type: 'ok', value: { events: [[2, 2]], next: 3 } }])
   })
 
-  it('wait for the next committed change of their key, and no other', () => {
+  it('wait for the next committed change of their own key', () => {
     const node = new OneNode().append({ entries: entries(1, 1) }).request(7, 'watch', 1)
     node.request(8, 'watch', 1, 'other')
     expect(node.replies).toEqual([])
@@ -115,7 +115,7 @@ describe('watches', () => {
     expect(node.heartbeat({ commit: 2 }).replies).toEqual([])
   })
 
-  it('outlast a change of leader: they need none', () => {
+  it('survive a change of leader, because they need no leader', () => {
     const node = new OneNode()
       .append({ entries: entries(1) })
       .request(7, 'watch', 1)

@@ -5,8 +5,8 @@ import { randomRun } from './random-run.ts'
 
 const SEEDS = Array.from({ length: 40 }, (_, i) => i + 1)
 
-describe('raft-kv under every fault within its promises, with changes of members and leaders', () => {
-  it.each(SEEDS)('seed %i: Raft’s properties hold, registers are linearizable, and all is well again', (seed) => {
+describe('raft-kv under random tolerated faults, membership changes and leadership transfers', () => {
+  it.each(SEEDS)('keeps Raft’s invariants, stays linearizable and recovers (seed %i)', (seed) => {
     const { violations, recovered, oks } = randomRun(seed)
     expect(violations).toEqual([])
     expect(recovered).toBe(true)
@@ -14,7 +14,7 @@ describe('raft-kv under every fault within its promises, with changes of members
   })
 })
 
-/** What the first violation is within these runs; undefined if there is none. */
+/** Returns the first violation that the random runs find with these rules replaced, or undefined if there is none. */
 function firstViolation(rules: Partial<Rules>, settings = {}): string | undefined {
   for (const seed of SEEDS) {
     const [violation] = randomRun(seed, rules, settings).violations
@@ -23,7 +23,7 @@ function firstViolation(rules: Partial<Rules>, settings = {}): string | undefine
   return undefined
 }
 
-/** Bugs that these few runs find; scripts and campaigns find the others. */
+/** These few random runs find the following bugs. Scripts and campaigns find the others. */
 const FOUND = [
   'forget-vote-on-restart',
   'log-before-fsync',
@@ -34,22 +34,22 @@ const FOUND = [
   'apply-uncommitted',
 ]
 
-/** Further decisions that are wrong. */
+/** These are further wrong rules that the random runs must detect. */
 const BROKEN: readonly (readonly [string, Partial<Rules>])[] = [
   [
-    'a follower commits as far as its leader, whatever it has (Figure 2, AppendEntries 5)',
+    'a follower takes the leader’s commit index regardless of its own log',
     { followerCommit: (commitIndex, leaderCommit) => Math.max(commitIndex, leaderCommit) },
   ],
-  ['reads before the index is applied (dissertation 6.4 step 4)', { mayServeRead: () => true }],
+  ['reads are served before their index is applied (dissertation 6.4 step 4)', { mayServeRead: () => true }],
   ['term and vote are not synced (Figure 2)', { syncs: (what) => what === 'entries' }],
 ]
 
-describe('whoever looks on at these runs', () => {
-  it.each(BUGS.filter(({ name }) => FOUND.includes(name)))('sees the bug $name', ({ rules, settings }) => {
+describe('the checks of raft-kv’s random runs', () => {
+  it.each(BUGS.filter(({ name }) => FOUND.includes(name)))('detect the bug $name', ({ rules, settings }) => {
     expect(firstViolation(rules, settings)).toBeDefined()
   })
 
-  it.each(BROKEN)('sees it when %s', (_, rules) => {
+  it.each(BROKEN)('detect a violation when %s', (_, rules) => {
     expect(firstViolation(rules)).toBeDefined()
   })
 })

@@ -6,22 +6,22 @@ import { RaftWorld } from './raft-world.ts'
 
 const SEEDS = Array.from({ length: 10 }, (_, i) => i + 1)
 
-describe('raft-kv: elections', () => {
-  it.each([1, 2, 3, 4, 5, 7])('%i nodes elect one leader whom all follow', (nodes) => {
+describe('in raft-kv’s elections', () => {
+  it.each([1, 2, 3, 4, 5, 7])('%i nodes elect exactly one leader and agree on the term', (nodes) => {
     const world = new RaftWorld({ nodes })
     const leading = world.cluster.nodes.filter((node) => world.state(node).role.type === 'leader')
     expect(leading).toEqual([world.leader])
     expect(new Set(world.cluster.nodes.map((node) => world.state(node).term)).size).toBe(1)
   })
 
-  it('a leader keeps its term as long as nothing goes wrong', () => {
+  it('a leader keeps its term as long as there are no faults', () => {
     const world = new RaftWorld()
     const { term } = world.state(world.leader)
     world.wait(50_000)
     expect(world.state(world.leader).term).toBe(term)
   })
 
-  it('nobody is elected without a majority', () => {
+  it('no new leader is elected without a majority', () => {
     const world = new RaftWorld({ settings: { 'check-quorum': 'off' } })
     const { leader, followers } = world
     world.kill(...followers.slice(0, 3))
@@ -31,7 +31,7 @@ describe('raft-kv: elections', () => {
     expect(world.cluster.ready()).toBe(false)
   })
 
-  it('without a majority a leader steps down, and terms do not grow', () => {
+  it('a leader without a majority steps down, and its term does not grow', () => {
     const world = new RaftWorld()
     const { leader, followers } = world
     const { term } = world.state(leader)
@@ -41,7 +41,7 @@ describe('raft-kv: elections', () => {
     expect(world.state(leader).term).toBe(term)
   })
 
-  it('a leader whom nobody hears is replaced, and steps down when it hears the new one', () => {
+  it('a leader whose messages are dropped is replaced, and then becomes a follower', () => {
     const world = new RaftWorld()
     const old = world.leader
     world.cut([old], world.followers)
@@ -49,7 +49,7 @@ describe('raft-kv: elections', () => {
     world.until(() => world.state(old).role.type === 'follower')
   })
 
-  it('a node that was cut off comes back without deposing anybody (dissertation 9.6)', () => {
+  it('a node that was isolated rejoins without deposing the leader (Raft dissertation 9.6)', () => {
     const world = new RaftWorld()
     const { leader, followers } = world
     const { term } = world.state(leader)
@@ -61,7 +61,7 @@ describe('raft-kv: elections', () => {
     expect(world.state(leader).term).toBe(term)
   })
 
-  it('without pre-vote and check-quorum such a node brings a new term: so those are needed', () => {
+  it('a node that was isolated forces a higher term if pre-vote and check-quorum are off', () => {
     const world = new RaftWorld({ settings: { 'pre-vote': 'off', 'check-quorum': 'off' } })
     const { term } = world.state(world.leader)
     world.isolate(world.followers[0] as string)
@@ -72,8 +72,8 @@ describe('raft-kv: elections', () => {
   })
 })
 
-describe('raft-kv: readiness', () => {
-  it('is not given while a follower is dead, and comes back with it', () => {
+describe('a raft-kv cluster', () => {
+  it('is not ready while a follower is dead, and becomes ready after it has restarted', () => {
     const world = new RaftWorld()
     const dead = world.followers[0] as string
     world.kill(dead)
@@ -84,9 +84,9 @@ describe('raft-kv: readiness', () => {
   })
 
   it.each([
-    ['cannot hear', (world: RaftWorld, node: string) => world.cut([world.leader], [node])],
-    ['cannot answer', (world: RaftWorld, node: string) => world.cut([node], [world.leader])],
-  ])('is not given while a follower %s the leader, however short the cut', (_, cut) => {
+    ['cannot receive from', (world: RaftWorld, node: string) => world.cut([world.leader], [node])],
+    ['cannot send to', (world: RaftWorld, node: string) => world.cut([node], [world.leader])],
+  ])('is not ready while a follower %s the leader, however short the partition', (_, cut) => {
     const world = new RaftWorld()
     cut(world, world.followers[0] as string)
     expect(world.cluster.ready()).toBe(false)
@@ -94,19 +94,19 @@ describe('raft-kv: readiness', () => {
     expect(world.cluster.ready()).toBe(true)
   })
 
-  it('needs by the states a leader that has committed an entry of its own term, and everyone’s following', () => {
+  it('is ready only if its leader has committed an entry of its own term and all nodes follow it', () => {
     const leader = new OneNode().lead()
     const followers = ['n2', 'n3'].map((node) => new OneNode({}, { node }).append({ from: 'n1' }))
     const states = (...nodes: readonly OneNode[]) => new Map(nodes.map(({ state }, i) => [`n${i + 1}`, state]))
     expect(raftKv.ready?.(states(leader, ...followers))).toBe(false)
-    leader.hear('n2', accepted(1, 1))
+    leader.receive('n2', accepted(1, 1))
     expect(raftKv.ready?.(states(leader, ...followers))).toBe(true)
     expect(raftKv.ready?.(states(leader, new OneNode({ term: 1 }), new OneNode({ term: 1 })))).toBe(false)
   })
 })
 
-describe('raft-kv: a committed entry survives', () => {
-  it.each(SEEDS)('seed %i: an acknowledged write is read after its leader was killed', (seed) => {
+describe('an acknowledged write in raft-kv survives', () => {
+  it.each(SEEDS)('the death of its leader (seed %i)', (seed) => {
     const world = new RaftWorld({ seed })
     const old = world.leader
     expect(world.call(old, 'write', 7)).toEqual({ type: 'ok', value: [2, 7] })
@@ -115,7 +115,7 @@ describe('raft-kv: a committed entry survives', () => {
     expect(world.call(reader, 'read', null)).toEqual({ type: 'ok', value: [2, 7] })
   })
 
-  it('the death of all: their disks bring everything back', () => {
+  it('a kill and restart of all nodes', () => {
     const world = new RaftWorld()
     world.call('n1', 'write', 7)
     world.kill(...world.cluster.nodes)
@@ -125,7 +125,7 @@ describe('raft-kv: a committed entry survives', () => {
     expect(world.call('n2', 'read', null)).toEqual({ type: 'ok', value: [2, 7] })
   })
 
-  it.each(SEEDS)('seed %i: a loss of power everywhere, right after the acknowledgement', (seed) => {
+  it.each(SEEDS)('a power loss on all nodes right after the acknowledgement (seed %i)', (seed) => {
     const world = new RaftWorld({ seed, nodes: 3 })
     for (let value = 1; value <= 5; value++) {
       expect(world.call(world.followers[0] as string, 'write', value).type).toBe('ok')
@@ -136,7 +136,7 @@ describe('raft-kv: a committed entry survives', () => {
     }
   })
 
-  it.each(SEEDS)('seed %i: an I/O error, and then a loss of power of those that read what it left', (seed) => {
+  it.each(SEEDS)('a failed sync on the followers that is followed by a power loss (seed %i)', (seed) => {
     const world = new RaftWorld({ seed, nodes: 3 })
     for (let value = 1; value <= 5; value++) {
       const { followers } = world
@@ -152,8 +152,8 @@ describe('raft-kv: a committed entry survives', () => {
   })
 })
 
-describe('raft-kv: an uncommitted entry', () => {
-  it.each(SEEDS)('seed %i: written on a minority it is rolled back, and never seen', (seed) => {
+describe('an uncommitted entry in raft-kv', () => {
+  it.each(SEEDS)('is rolled back and never read if only a minority has it (seed %i)', (seed) => {
     const world = new RaftWorld({ seed })
     const old = world.leader
     const companion = world.followers[0] as string
@@ -171,7 +171,7 @@ describe('raft-kv: an uncommitted entry', () => {
     expect(world.state(old).log.at(3)).toMatchObject({ term: world.state(world.leader).term })
   })
 
-  it('is committed by a later leader that has it, once, with an entry of its own term', () => {
+  it('is committed once by a later leader that has it, together with an entry of the new term', () => {
     const world = new RaftWorld({ nodes: 3 })
     const old = world.leader
     const [heir, other] = world.followers as [string, string]

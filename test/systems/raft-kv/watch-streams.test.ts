@@ -8,20 +8,20 @@ import { PLANTED_IN_WATCHES } from '../../support/planted-watches.ts'
 import { watchScenario } from '../../support/sample-watches.ts'
 import { play } from '../../support/simulate.ts'
 
-describe('the planted defects of watches', () => {
+describe('the deliberate bugs in raft-kv’s watches', () => {
   it('all have a test', () => {
     expect(Object.keys(PLANTED_IN_WATCHES)).toEqual(WATCH_BUGS.map(({ name }) => name))
   })
 
-  it.each(Object.entries(PLANTED_IN_WATCHES))('%s is found as %s', (bug, anomaly) => {
+  it.each(Object.entries(PLANTED_IN_WATCHES))('include %s, which is detected as the anomaly %s', (bug, anomaly) => {
     const { results } = play(watchScenario(bug)).record
     expect(results.flatMap(({ anomalies }) => anomalies.map(({ name }) => name))).toContain(anomaly)
   })
 })
 
-describe('watches without a defect', () => {
+describe('raft-kv’s watches without a bug', () => {
   it.each(['partition', 'power', 'packet', 'client-cut'])(
-    'are valid under %s, and the run uses every feature',
+    'are valid under the fault %s, in a run that exercises every feature',
     (family) => {
       const { record, history } = play(watchScenario('none', { nemeses: [{ family }] }))
       const { verdict, results } = record
@@ -32,7 +32,7 @@ describe('watches without a defect', () => {
     },
   )
 
-  it('run with a single client', () => {
+  it('are valid with a single client', () => {
     expect(play(watchScenario('none', { concurrency: 1, nemeses: [] })).record.verdict).toBe('valid')
   })
 
@@ -55,7 +55,7 @@ it.each<Json>([
     ],
   },
   { ms: 1, watches: [null] },
-])('refuses the request %j', (value) => {
+])('raft-kv refuses a change, compaction or watch stream with the value %j', (value) => {
   expect(parseRequest({ f: 'change', value })).toBeUndefined()
   expect(parseRequest({ f: 'compact', value })).toBeUndefined()
   expect(openStream(1, value)).toBeUndefined()

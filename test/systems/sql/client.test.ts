@@ -13,7 +13,10 @@ const REQUEST = {
   ],
 }
 
-/** A server that answers the messages with `word` by `trouble`. `sent` has the first word of each message. */
+/**
+ * Opens a client on a fake server that calls `trouble` for every message that contains `word`. `sent` records the first
+ * word of each message.
+ */
 function session(word: string, trouble: () => Promise<readonly Rows[]>, options: Partial<TransactionOptions> = {}) {
   const sent: string[] = []
   const connection = {
@@ -38,14 +41,14 @@ describe('a SQL client', () => {
     ['SELECT 1', 'lost', true, 'fail'],
     ['INSERT', '40P01', true, 'fail'],
     ['INSERT', 'lost', true, 'info'],
-  ])('reports %s with the error %s (batch: %s) as %s', async (word, code, isBatch, type) => {
+  ])('classifies an error at %s with the code %s (batch: %s) as %s', async (word, code, isBatch, type) => {
     const error = code === 'lost' ? new Error(code) : new ServerError(code, '')
     const { client, sent } = session(word, () => Promise.reject(error), { isBatch })
     expect(await client.invoke(REQUEST, 60_000)).toMatchObject({ type, value: REQUEST.value })
     expect(sent.at(-1)).toBe(code === 'lost' ? 'closed' : 'ROLLBACK')
   })
 
-  it('never commits after it reported fail at the deadline', async () => {
+  it('never sends COMMIT after it has reported a failure at the deadline', async () => {
     let answer = (_: readonly Rows[]) => {}
     const { client, sent } = session(
       'INSERT',
@@ -60,7 +63,7 @@ describe('a SQL client', () => {
     expect(sent.slice(-2)).toEqual(['INSERT', 'closed'])
   })
 
-  it('holds a transaction before its first write, and gives each read its own rows', async () => {
+  it('pauses a held transaction before its first write, and still gives each read its own rows', async () => {
     const { client, sent } = session('WAIT', async () => [[]], { hold: 'WAIT' })
     const { value } = await client.invoke(REQUEST, 60_000)
     expect(value).toEqual([

@@ -6,15 +6,15 @@ it.each([
   ['guarantees --system txn-kv --out OUT', 'NO_SCENARIO'],
   ['run --system txn-kv --out OUT', 'append, rw-register, bank, long-fork'],
   ['bugs write-skew', '--set bug=write-skew'],
-])('ordeal %s is refused', async (line, why) => {
+])('the command "ordeal %s" is refused with an explanation', async (line, why) => {
   const { exitCode, stderr } = await ordealHere(line.replace('OUT', temporaryFolder()).split(' '))
   expect([exitCode, stderr.replaceAll(/\s+/g, ' ')]).toEqual([2, expect.stringContaining(why)])
 })
 
 it('an invalid run of txn-kv can be checked again, but not shrunk', async () => {
   const out = temporaryFolder()
-  const words = 'run --system txn-kv --workload append --set bug=write-skew --nemesis none --time 2s --seed 1'
-  expect(await ordealHere([...words.split(' '), '--out', out])).toMatchObject({ exitCode: 1 })
+  const args = 'run --system txn-kv --workload append --set bug=write-skew --nemesis none --time 2s --seed 1'
+  expect(await ordealHere([...args.split(' '), '--out', out])).toMatchObject({ exitCode: 1 })
   expect(await ordealHere(['check', `${out}/latest`])).toMatchObject({ exitCode: 1 })
   expect(await ordealHere(['shrink', `${out}/latest`])).toMatchObject({
     exitCode: 2,

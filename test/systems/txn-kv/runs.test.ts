@@ -21,34 +21,43 @@ const PLANTED = [
   ['long-fork', 'long-fork', 'long-fork'],
 ] as const
 
-describe('the planted defects of txn-kv', () => {
+describe('the deliberate bugs of txn-kv', () => {
   it('all have a test', () => {
     expect(PLANTED.map(([bug]) => bug)).toEqual(txnKv.bugs)
   })
 
-  it.each(PLANTED)('%s: the workload %s finds %s', (bug, workload, anomaly) => {
+  it.each(PLANTED)('include %s, which the workload %s detects as %s', (bug, workload, anomaly) => {
     expect(run(workload, { bug })).toMatchObject({ verdict: 'invalid', found: [anomaly] })
   })
 })
 
-describe('txn-kv without a defect', () => {
+describe('txn-kv without a bug', () => {
   describe.each(['read-committed', 'snapshot-isolation', 'serializable'])('at %s', (isolation) => {
     it.each([
       ['append', 'power'],
       ['rw-register', 'disk'],
       ['bank', 'kill'],
       ['long-fork', 'pause'],
-    ])('is valid under %s with bad links and %s of the primary', (workload, family) => {
-      const nemeses = [{ family, target: 'leader' as const }, { family: 'packet' }, { family: 'partition' }]
-      expect(run(workload, { isolation }, { nemeses, rate: 200, timeMs: 20_000 }).verdict).toBe('valid')
-    })
+    ])(
+      'is valid under the workload %s with bad links, partitions and the fault %s on the primary',
+      (workload, family) => {
+        const nemeses = [{ family, target: 'leader' as const }, { family: 'packet' }, { family: 'partition' }]
+        expect(run(workload, { isolation }, { nemeses, rate: 200, timeMs: 20_000 }).verdict).toBe('valid')
+      },
+    )
   })
 
   it.each([
     ['read-committed', 'bank', 'wrong-total'],
     ['snapshot-isolation', 'append', 'write-skew'],
-  ])('at %s, %s shows %s, which only a stronger check forbids', (isolation, workload, anomaly) => {
-    expect(run(workload, { isolation })).toEqual({ verdict: 'valid', found: [], allowed: [anomaly] })
-    expect(run(workload, { isolation, check: 'serializable' })).toMatchObject({ verdict: 'invalid', found: [anomaly] })
-  })
+  ])(
+    'at %s shows under the workload %s the anomaly %s, which only a stronger check forbids',
+    (isolation, workload, anomaly) => {
+      expect(run(workload, { isolation })).toEqual({ verdict: 'valid', found: [], allowed: [anomaly] })
+      expect(run(workload, { isolation, check: 'serializable' })).toMatchObject({
+        verdict: 'invalid',
+        found: [anomaly],
+      })
+    },
+  )
 })

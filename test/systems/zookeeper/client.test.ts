@@ -1,4 +1,7 @@
-/** What a real server does only by chance. The client check and the laws of systems run against a real one. */
+/**
+ * Tests the ZooKeeper client against scripted replies that a real server gives only by chance. The client check and the
+ * conformance tests use a real server.
+ */
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
 import { describe, expect, it, onTestFinished } from 'vitest'
@@ -16,7 +19,10 @@ const CHECKED = [0, 13, false, 0]
 const [NO_NODE, BAD_VERSION, NODE_EXISTS] = [[-101], [-103], [-110]]
 const [SESSION, ZXID] = [7n, 42n]
 
-/** A reply is an error code with fields, or raw text after which the server closes the connection. */
+/**
+ * Opens a client on a fake server that sends these replies in order. A reply is either an error code with fields, or
+ * raw text after which the server closes the connection.
+ */
 async function scripted(replies: (readonly Field[] | string)[], reads: Reads = 'local') {
   const opcodes: number[] = []
   const handshakes: { zxid: bigint; session: bigint }[] = []
@@ -50,7 +56,7 @@ describe("ZooKeeper's client", () => {
     ['quorum', [MULTI], undefined],
     ['sync', [SYNC], true],
     ['local', [], true],
-  ] as const)('with reads=%s sends %j before getData', async (reads, before, mayBeOld) => {
+  ] as const)('with reads=%s sends the opcodes %j before getData', async (reads, before, mayBeOld) => {
     const { invoke, opcodes } = await scripted([...before.map(() => CHECKED), znode('5', 2)], reads)
     expect(await invoke('read')).toEqual({ type: 'ok', value: [3, 5] })
     expect(opcodes).toEqual([...before, GET_DATA])
@@ -58,13 +64,13 @@ describe("ZooKeeper's client", () => {
     expect(runFacts(scenario, workloadNamed('register')).readsMayBeOld).toBe(mayBeOld)
   })
 
-  it('writes although another client creates the znode first', async () => {
+  it('completes a write even if another client creates the znode first', async () => {
     const { invoke, opcodes } = await scripted([NO_NODE, NODE_EXISTS, [0, ...stat(1)]])
     expect(await invoke('write', 9)).toEqual({ type: 'ok', value: [2, 9] })
     expect(opcodes).toEqual([SET_DATA, CREATE, SET_DATA])
   })
 
-  it('reports what a cas saw that lost the race', async () => {
+  it('reports the value that a cas saw after it lost a race', async () => {
     const { invoke } = await scripted([CHECKED, znode('1', 0), BAD_VERSION, CHECKED, znode('3', 1)])
     expect(await invoke('cas', [1, 2])).toEqual({ type: 'ok', value: { applied: false, seen: [2, 3] } })
   })
@@ -76,14 +82,14 @@ describe("ZooKeeper's client", () => {
     ['info', 'CONNECTIONLOSS', [znode('[1]', 0), '']],
     ['info', 'BAD_REPLY', [znode('[1]', 0), 'HTTP/1.1 400 Bad Request']],
     ['info', 'BAD_REPLY', [znode('[1]', 0), [0]]],
-  ])('ends an append with %s %s', async (type, code, replies) => {
+  ])('completes an append as %s with the error %s', async (type, code, replies) => {
     expect(await (await scripted(replies)).invoke('append', 2)).toMatchObject({ type, error: { code } })
   })
 
   it.each([
-    ['continues its session', [[0, '/n-0000000003']], SESSION, GET_CHILDREN],
-    ['leaves a session whose znode is unknown', [NO_NODE, NODE_EXISTS], 0n, CREATE],
-  ])('as a candidate %s after a lost connection', async (_, replies, session, next) => {
+    ['resumes its session', [[0, '/n-0000000003']], SESSION, GET_CHILDREN],
+    ['abandons a session whose znode is unknown', [NO_NODE, NODE_EXISTS], 0n, CREATE],
+  ])('as an election candidate %s after a lost connection', async (_, replies, session, next) => {
     const { invoke, handshakes, opcodes } = await scripted(replies)
     for (const type of ['ok', 'info', 'info']) expect(await invoke('campaign', 'n1')).toMatchObject({ type })
     expect([handshakes[1], opcodes.at(-1)]).toEqual([{ zxid: ZXID, session }, next])

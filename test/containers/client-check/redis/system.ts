@@ -1,6 +1,6 @@
 /**
- * One Redis server, for the proof that the client check bites: no system of ordeal, only what the suite needs of one. A
- * write is an RPUSH, so that the length of a list counts how often it was done.
+ * Defines a minimal single-node Redis system, used only to show that the client check detects real problems. A write is
+ * an RPUSH, so the list's length counts how often it was applied.
  */
 import { Redis } from 'ioredis'
 import type { ServerView } from '../../../../harness/contracts/checked-client.ts'
@@ -43,7 +43,7 @@ export const REDIS: ContainerSystem = {
   open: () => ({ invoke: async ({ value }) => ({ type: 'info', value }), close: async () => {} }),
 }
 
-/** Past the proxy. */
+/** Observes the Redis server directly, bypassing the proxy. */
 export function redisView(target: string): ServerView {
   const redis = new Redis(`redis://${target}`)
   const before = new Map<string, number>()

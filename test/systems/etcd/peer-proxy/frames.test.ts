@@ -16,7 +16,7 @@ const entriesFrame = (entries: readonly Uint8Array[], commit: number) =>
   ])
 const HEARTBEAT = Buffer.from([0])
 
-/** The stream in pieces of these lengths, again and again. */
+/** Splits the stream into chunks, cycling through the given lengths. */
 function chunks(stream: Buffer, lengths: readonly number[]): readonly Uint8Array[] {
   const pieces: Uint8Array[] = []
   for (let at = 0, i = 0; at < stream.length; i++) {
@@ -30,8 +30,8 @@ function chunks(stream: Buffer, lengths: readonly number[]): readonly Uint8Array
 const bodies = fc.array(fc.uint8Array({ maxLength: 40 }), { maxLength: 6 })
 const pieces = fc.array(fc.integer({ min: 1, max: 30 }), { minLength: 1, maxLength: 5 })
 
-describe('a message stream', () => {
-  it('gives the same frames however it is cut into chunks, byte for byte', () => {
+describe('the parser of a rafthttp message stream', () => {
+  it('returns the same frames however the bytes are split into chunks', () => {
     fc.assert(
       fc.property(bodies, pieces, (messages, lengths) => {
         const stream = Buffer.concat(messages.map((body) => frameOf('message', body)))
@@ -46,14 +46,14 @@ describe('a message stream', () => {
     )
   })
 
-  it('refuses a length that no message has, and keeps every byte', () => {
+  it('rejects an impossible frame length and keeps the unparsed bytes', () => {
     const deframer = new Deframer('message')
     const bytes = Buffer.concat([u64(2n ** 50n), Buffer.from('x')])
     expect(() => deframer.push(bytes)).toThrow(UnknownFrame)
     expect(Buffer.from(deframer.rest)).toEqual(bytes)
   })
 
-  it('gives the good frames before a bad one first', () => {
+  it('returns the valid frames before it throws for an invalid one', () => {
     const deframer = new Deframer('message')
     const good = frameOf('message', Buffer.from('good'))
     const bad = u64(2n ** 50n)
@@ -63,10 +63,10 @@ describe('a message stream', () => {
   })
 })
 
-describe('a msgappv2 stream', () => {
+describe('the parser of a rafthttp msgappv2 stream', () => {
   const kinds = (frames: readonly Frame[]) => frames.map(({ kind }) => kind)
 
-  it('gives heartbeats, entries and whole messages, however it is cut', () => {
+  it('returns heartbeats, entries and complete messages however the bytes are split into chunks', () => {
     fc.assert(
       fc.property(bodies, fc.nat(1_000), pieces, (entries, commit, lengths) => {
         const stream = Buffer.concat([
@@ -85,12 +85,12 @@ describe('a msgappv2 stream', () => {
     )
   })
 
-  it('refuses a type that there is not, and more entries than there can be', () => {
+  it('rejects an unknown frame type and an impossible number of entries', () => {
     expect(() => new Deframer('msgappv2').push(Buffer.from([7]))).toThrow(UnknownFrame)
     expect(() => new Deframer('msgappv2').push(Buffer.concat([Buffer.from([1]), u64(2n ** 40n)]))).toThrow(UnknownFrame)
   })
 
-  it('joins a large frame once, not with each of its chunks', () => {
+  it('assembles a frame of 8 MB from many small chunks', () => {
     const body = Buffer.alloc(8 << 20, 1)
     const deframer = new Deframer('message')
     const stream = Buffer.from(frameOf('message', body))

@@ -1,4 +1,4 @@
-/** The proxy's own process, between members and diallers of a few lines. */
+/** Tests the peer proxy's real process between minimal fake etcd members. */
 import { once } from 'node:events'
 import { readdirSync, readFileSync } from 'node:fs'
 import { connect, createServer, type Server, type Socket } from 'node:net'
@@ -23,7 +23,7 @@ const vote = (term: number, from: bigint, bytes = 0) =>
       'message',
       encodeMessage({
         ...{ type: 5, to: 3n - from, from, term, logTerm: 0, index: 0, commit: 0, reject: false, entries: [] },
-        // A field that nobody knows (15, length-delimited) makes it as long as is asked for.
+        // An unknown protobuf field (15, length-delimited) pads the message to the requested length.
         rest: bytes === 0 ? [] : [Buffer.concat([Buffer.from([0x7a, ...varint(bytes)]), Buffer.alloc(bytes, term)])],
       }),
     ),
@@ -33,7 +33,9 @@ function varint(value: number): readonly number[] {
   return value < 128 ? [value] : [(value & 127) | 128, ...varint(value >> 7)]
 }
 
-/** Answers every request with an endless body, whose connections it gives out. */
+/**
+ * Starts a fake member that answers each stream request with an endless body, and exposes those sockets to the test.
+ */
 async function member() {
   const bodies: Socket[] = []
   const server: Server = createServer((socket) => {
@@ -64,7 +66,7 @@ async function ask(address: string, path: string, from: number, to: number) {
   while (!all().includes('\r\n\r\n')) await turn()
   const headBytes = all().indexOf('\r\n\r\n') + 4
   const body = () => all().subarray(headBytes)
-  /** Waits for so many bytes as are expected. */
+  /** Waits until as many bytes have arrived as expected, and checks that they match. */
   const arrived = async (bytes: Uint8Array) => {
     while (body().length < bytes.length) await turn()
     expect(body().equals(bytes)).toBe(true)
@@ -72,14 +74,15 @@ async function ask(address: string, path: string, from: number, to: number) {
   return { socket, arrived }
 }
 
-/** A stream of n1 to n2 and one the other way. */
+/** Starts the proxy with one stream from n1 to n2 and one in the opposite direction. */
 async function proxied() {
   const members = [await member(), await member()] as const
   const nodes = members.map(({ address }, i) => ({ name: `n${i + 1}`, address }))
   const proxy = await startPeerProxy({ nodes, listenAddress: '127.0.0.1' })
   undo.push(() => proxy.stop())
   const { n1 = '', n2 = '' } = proxy.addresses
-  await ask(n2, '/version', 1, 2) // members that share an address are known by what is dialled
+  // This request teaches the proxy a member id, which it needs because both members share an address.
+  await ask(n2, '/version', 1, 2)
   const from1 = await ask(n1, '/raft/stream/message/1', 2, 1)
   const from2 = await ask(n2, '/raft/stream/message/2', 1, 2)
   const body = async (i: 0 | 1) => {
@@ -101,7 +104,10 @@ async function fates(proxy: PeerProxy) {
   return (await proxy.trace()).records.map(({ message, fate }) => `${message.from} ${message.term} ${fate}`)
 }
 
-/** Of /proc/PID/stat, after the name: state, parent, group, session, ..., nice value (16), ..., policy (38). */
+/**
+ * Returns the fields of /proc/PID/stat after the name: state, parent, group, session, ..., nice value (16), ..., policy
+ * (38).
+ */
 const statOf = (pid: number) => readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ') ?? []
 
 const SCHED_BATCH = 3
@@ -114,13 +120,13 @@ function proxiesOf(parent: number): readonly number[] {
         const isChild = Number(statOf(pid)[1]) === parent
         return isChild && readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes('peer-proxy/main')
       } catch {
-        return false // it has ended, or is none
+        return false // The process has ended, or this entry of /proc is not a process.
       }
     })
 }
 
-describe('the process of the proxy', () => {
-  it('forwards frames in whatever pieces they come, both ways, and records each with its time', async () => {
+describe('the peer proxy’s process', () => {
+  it('forwards frames in both directions however they are split, and records each with a timestamp', async () => {
     const { proxy, streams } = await proxied()
     const before = Number(process.hrtime.bigint())
     const sent = streams.map((_, i) => Buffer.concat([1, 2, 3, 4].map((term) => vote(term, BigInt(i + 1), 300))))
@@ -139,13 +145,13 @@ describe('the process of the proxy', () => {
     expect((await proxy.linkCounts()).map(({ delivered }) => delivered)).toEqual([4, 4])
   })
 
-  it('applies rules, once they are answered, to every frame that ends later, wherever it was cut', async () => {
+  it('applies new rules to every frame that is completed afterwards, even if part of it arrived earlier', async () => {
     const { proxy, streams } = await proxied()
     const expected = [Buffer.alloc(0), Buffer.alloc(0)]
     const frame = vote(100, 1n).length
     for (let cut = 0; cut < frame; cut++) {
       for (const [i, { member }] of streams.entries()) member.write(vote(100, BigInt(i + 1)).subarray(0, cut))
-      if (cut % 2 === 0) await turn() // the proxy may have read it or not
+      if (cut % 2 === 0) await turn() // The proxy may or may not have read the first part of the frame yet.
       await proxy.setRules(DROP)
       for (const [i, { member, arrived }] of streams.entries()) {
         const id = BigInt(i + 1)
@@ -164,7 +170,7 @@ describe('the process of the proxy', () => {
     for (const node of ['n1', 'n2']) expect(all.filter((each) => each === `${node} 100 dropped`)).toHaveLength(frame)
   })
 
-  it('applies a partition in one direction alone as soon as it is answered', async () => {
+  it('applies a one-way partition as soon as it has confirmed it', async () => {
     const { proxy, streams } = await proxied()
     const [one, two] = streams
     await proxy.setGrudge({ n2: ['n1'] })
@@ -178,7 +184,7 @@ describe('the process of the proxy', () => {
     await one.arrived(vote(2, 1n))
   })
 
-  it('loses nothing to a receiver that stalls, nor of a large frame', async () => {
+  it('loses no data when the receiver stalls or a frame is large', async () => {
     const { proxy, streams } = await proxied()
     const [{ member, socket, arrived }] = streams
     socket.pause()
@@ -192,8 +198,8 @@ describe('the process of the proxy', () => {
     expect(unknownFrames).toBe(0)
   })
 
-  describe.skipIf(process.platform !== 'linux')('as the kernel sees it', () => {
-    it('gives way to the members, with a whole share of the processors, in a session of its own', async () => {
+  describe.skipIf(process.platform !== 'linux')('on Linux', () => {
+    it('runs with batch scheduling and an unchanged nice value, in its own session', async () => {
       const { proxy } = await proxied()
       const pids = proxiesOf(process.pid)
       const stats = pids.map(statOf)

@@ -1,4 +1,4 @@
-/** The server that peers take for a member, between a dialler and a member of a few lines. */
+/** Tests the proxy's server that stands in for a member, between a test client and a minimal fake member. */
 import { createServer, get, type IncomingMessage, type RequestListener, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterEach, describe, expect, it } from 'vitest'
@@ -54,8 +54,8 @@ const heartbeat = (commit: number) => {
 }
 const FRAMES = Buffer.concat([1, 2, 3].map(heartbeat))
 
-describe('a stream', () => {
-  it('goes from the member to who dialled it, head and frames, and ends with it', async () => {
+describe('a proxied rafthttp stream', () => {
+  it('forwards the member’s headers and frames to the peer, and ends when the member ends it', async () => {
     let asked: IncomingMessage | undefined
     const { ask, trace } = await proxied((incoming, outgoing) => {
       asked = incoming
@@ -75,14 +75,14 @@ describe('a stream', () => {
     ])
   })
 
-  it('is refused as the member refuses it', async () => {
+  it('forwards the member’s refusal to the peer', async () => {
     const { ask } = await proxied((_, outgoing) => outgoing.writeHead(412).end('cluster ID mismatch'))
     const answer = await ask(STREAM)
     expect(answer.statusCode).toBe(412)
     expect(`${await bodyOf(answer)}`).toBe('cluster ID mismatch')
   })
 
-  it('ends for its dialler when the member breaks off, and for the member when the dialler does', async () => {
+  it('is closed for the peer when the member disconnects, and for the member when the peer does', async () => {
     const dying = await proxied((_, outgoing) => {
       outgoing.write(FRAMES, () => outgoing.socket?.resetAndDestroy())
     })
@@ -98,7 +98,7 @@ describe('a stream', () => {
     await closed.promise
   })
 
-  it('is not begun over a cut link, in whichever direction, and no member is asked', async () => {
+  it('never reaches the member if the link is cut in either direction', async () => {
     let asked = 0
     const { ask, traffic } = await proxied((_, outgoing) => {
       asked++
@@ -112,7 +112,7 @@ describe('a stream', () => {
   })
 })
 
-it('passes other requests with what they are answered', async () => {
+it('the peer proxy forwards other HTTP requests and their responses', async () => {
   const { ask } = await proxied((incoming, outgoing) => outgoing.end(`${incoming.url} over ${incoming.httpVersion}`))
   expect(`${await bodyOf(await ask('/version'))}`).toBe('/version over 1.1')
 })

@@ -29,8 +29,8 @@ function append(...entries: readonly (readonly [number, number])[]): Uint8Array 
   ])
 }
 
-describe('a message between members', () => {
-  it('is read as etcd writes it, with ids of 64 bits', () => {
+describe('a Raft message between etcd members', () => {
+  it('is decoded from etcd’s encoding, including its 64-bit ids', () => {
     const message = decodeMessage(append([4, 11], [5, 12]))
     expect(message).toMatchObject({
       type: 3,
@@ -58,13 +58,13 @@ describe('a message between members', () => {
     })
   })
 
-  it('keeps fields that are not understood when it is written again', () => {
+  it('keeps its unknown fields when it is encoded again', () => {
     const again = decodeMessage(encodeMessage(decodeMessage(append([4, 11]))))
     expect(again.rest.map((chunk) => [...chunk])).toEqual([number(11, 3), bytes(12, [9, 9])])
     expect([...(again.entries[0]?.bytes ?? [])]).toEqual([...entry(4, 11)])
   })
 
-  it('is the same after any way there and back', () => {
+  it('is unchanged by encoding and decoding', () => {
     const messages = fc.record({
       type: fc.integer({ min: 0, max: 40 }),
       term: fc.nat(),
@@ -92,17 +92,17 @@ describe('a message between members', () => {
     )
   })
 
-  it('of a snapshot tells the index that it covers, not its own', () => {
+  it('that carries a snapshot reports the snapshot’s index and term', () => {
     const metadata = [...bytes(1, []), ...number(2, 60), ...number(3, 4)]
     const snapshot = Uint8Array.from([...number(1, 7), ...bytes(9, [...bytes(1, [1]), ...bytes(2, metadata)])])
     expect(inRaftTerms(decodeMessage(snapshot), 'n1', 'n2')).toMatchObject({ type: 'snapshot', index: 60, logTerm: 4 })
   })
 
-  it('of a type that there is not is called other', () => {
+  it('of an unknown type gets the type "other"', () => {
     expect(inRaftTerms(decodeMessage(Uint8Array.from(number(1, 99))), 'n1', 'n2').type).toBe('other')
   })
 
-  it('that is none is refused', () => {
+  it('that is malformed makes the decoder throw', () => {
     expect(() => decodeMessage(Uint8Array.from([0xff, 0xff]))).toThrow()
     expect(() => decodeMessage(Uint8Array.from(number(4, 2n ** 60n)))).toThrow(/2\^53/)
   })
@@ -111,13 +111,13 @@ describe('a message between members', () => {
 describe('cutMessage', () => {
   const message = decodeMessage(append([4, 11], [5, 12]))
 
-  it('takes off entries after the index, and knowledge of commits beyond it', () => {
+  it('removes the entries after the index and caps the commit index there', () => {
     const cut = cutMessage({ ...message, commit: 12 }, 11)
     expect(cut.entries.map(({ index }) => index)).toEqual([11])
     expect(cut.commit).toBe(11)
   })
 
-  it('leaves what has nothing to cut, and what is no append, as it is', () => {
+  it('returns the same message if there is nothing to remove or it is not an append', () => {
     expect(cutMessage(message, 12)).toBe(message)
     const heartbeat = { ...message, type: 8, commit: 20 }
     expect(cutMessage(heartbeat, 5)).toBe(heartbeat)

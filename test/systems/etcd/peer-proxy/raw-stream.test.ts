@@ -21,8 +21,11 @@ const INCOMING = {
   rawHeaders: ['Host', 'n2', 'X-Raft-To', '2', 'Connection', 'keep-alive'],
 } as unknown as IncomingMessage
 
-/** What the dialler hears of a member that does this with its connection, until it ends or fails. */
-async function heard(member: (socket: Socket, asked: string) => void) {
+/**
+ * Opens a stream to a fake member that behaves like `member`, and returns everything received until the stream ends or
+ * fails.
+ */
+async function receivedFrom(member: (socket: Socket, asked: string) => void) {
   const target = await listening(createServer((socket) => socket.once('data', (bytes) => member(socket, `${bytes}`))))
   const heads: Head[] = []
   const body: Uint8Array[] = []
@@ -39,23 +42,23 @@ async function heard(member: (socket: Socket, asked: string) => void) {
   return { heads, body: Buffer.concat(body), how }
 }
 
-describe('a stream that is dialled', () => {
-  it('is asked for as it came, but for the version and what is of one hop', async () => {
+describe('dialStream', () => {
+  it('repeats the incoming request as HTTP/1.0, without hop-by-hop headers', async () => {
     let request = ''
-    await heard((socket, asked) => {
+    await receivedFrom((socket, asked) => {
       request = asked
       socket.end('HTTP/1.0 200 OK\r\n\r\n')
     })
     expect(request).toBe('GET /raft/stream/message/1 HTTP/1.0\r\nHost: n2\r\nX-Raft-To: 2\r\n\r\n')
   })
 
-  it('has a head and a body, wherever they are parted', async () => {
+  it('separates the response’s headers from its body however the bytes are split', async () => {
     const answer = Buffer.from(
       'HTTP/1.0 200 OK\r\nX-Etcd-Cluster-Id: a\r\nConnection: close\r\n\r\n\0\x01\r\n\r\n\xff',
       'latin1',
     )
     for (const parts of [[answer], [...answer].map((byte) => Buffer.from([byte]))]) {
-      const { heads, body, how } = await heard(async (socket) => {
+      const { heads, body, how } = await receivedFrom(async (socket) => {
         socket.setNoDelay(true)
         for (const part of parts) await new Promise((resolve) => socket.write(part, () => setImmediate(resolve)))
         socket.end()
@@ -66,7 +69,7 @@ describe('a stream that is dialled', () => {
     }
   })
 
-  it('keeps chunks apart that arrive one after the other', async () => {
+  it('does not overwrite an earlier chunk when the next one arrives', async () => {
     const chunks: Uint8Array[] = []
     const target = await listening(
       createServer((socket) => {
@@ -87,10 +90,13 @@ describe('a stream that is dialled', () => {
     expect(chunks.map((chunk) => `${Buffer.from(chunk)}`)).toEqual(['first', 'second'])
   })
 
-  it('fails where there is no answer, half of one, or something else', async () => {
-    expect(await heard((socket) => socket.destroy())).toMatchObject({ how: 'failure', heads: [] })
-    expect(await heard((socket) => socket.end('HTTP/1.0 200 OK\r\nX-A'))).toMatchObject({ how: 'failure', heads: [] })
-    expect(await heard((socket) => socket.end('SSH-2.0-x\r\n\r\n'))).toMatchObject({ how: 'failure', heads: [] })
-    expect(await heard((socket) => socket.end('x'.repeat(20_000)))).toMatchObject({ how: 'failure', heads: [] })
+  it('reports a failure if the response is missing, incomplete or not HTTP', async () => {
+    expect(await receivedFrom((socket) => socket.destroy())).toMatchObject({ how: 'failure', heads: [] })
+    expect(await receivedFrom((socket) => socket.end('HTTP/1.0 200 OK\r\nX-A'))).toMatchObject({
+      how: 'failure',
+      heads: [],
+    })
+    expect(await receivedFrom((socket) => socket.end('SSH-2.0-x\r\n\r\n'))).toMatchObject({ how: 'failure', heads: [] })
+    expect(await receivedFrom((socket) => socket.end('x'.repeat(20_000)))).toMatchObject({ how: 'failure', heads: [] })
   })
 })

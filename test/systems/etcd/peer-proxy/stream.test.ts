@@ -33,7 +33,7 @@ const whole = (term: number, index: number, ...indexes: readonly number[]): Peer
   rest: [],
 })
 const wholeFrame = (message: PeerMessage) => Buffer.from(frameOf('msgappv2', encodeMessage(message)))
-/** An entries frame: what it continues is implied. */
+/** Builds an `entries` frame, which omits the log position that it continues from. */
 const entriesFrame = (term: number, commit: number, ...indexes: readonly number[]) =>
   Buffer.concat([
     Buffer.from([1]),
@@ -56,7 +56,7 @@ function proxied(rules: readonly MessageRule[] = []) {
   return { stream, traffic, trace, out: () => Buffer.concat(written) }
 }
 
-/** What a member understands of the bytes: (prev term, prev index) and the entries of each append, as its decoder has it. */
+/** Decodes the stream as a member would, into each append's previous term and index, entries and commit index. */
 function understood(stream: Buffer) {
   let at = { term: 0, index: 0 }
   return new Deframer('msgappv2').push(stream).flatMap((frame) => {
@@ -78,14 +78,14 @@ function understood(stream: Buffer) {
 
 const FRAMES = [wholeFrame(whole(2, 10, 11)), entriesFrame(2, 11, 12, 13), Buffer.from([0]), entriesFrame(2, 13, 14)]
 
-describe('a stream of appends', () => {
-  it('goes through byte for byte where no rule names anything', () => {
+describe('a proxied stream of appends', () => {
+  it('is forwarded byte for byte if there are no rules', () => {
     const { stream, out } = proxied()
     for (const frame of FRAMES) stream.push(frame)
     expect(out()).toEqual(Buffer.concat(FRAMES))
   })
 
-  it('is traced with what its frames imply', () => {
+  it('is traced with the log positions that its frames omit', () => {
     const { stream, trace } = proxied()
     for (const frame of FRAMES) stream.push(frame)
     expect(trace.trace.records.map(({ message }) => [message.logTerm, message.index, message.commit])).toEqual([
@@ -95,7 +95,7 @@ describe('a stream of appends', () => {
     ])
   })
 
-  it('means the same to its receiver after one was dropped, held or cut', () => {
+  it('still gives the receiver the right log positions after an append was dropped, held or shortened', () => {
     const dropped = proxied([{ when: { lastIndexAtLeast: 12 }, action: { do: 'drop' } }])
     dropped.stream.push(FRAMES[0] as Buffer)
     dropped.stream.push(FRAMES[1] as Buffer)
@@ -117,7 +117,7 @@ describe('a stream of appends', () => {
     expect(understood(held.out())).toEqual(understood(Buffer.concat(FRAMES)))
   })
 
-  it('passes the heartbeat of the link unless the link is cut', () => {
+  it('forwards link heartbeats unless the link is cut', () => {
     const { stream, traffic, out } = proxied()
     traffic.grudge = { n2: ['n1'] }
     stream.push(Buffer.from([0]))
@@ -128,7 +128,7 @@ describe('a stream of appends', () => {
     expect(out()).toEqual(Buffer.from([0]))
   })
 
-  it('goes through as it is from the first frame that is not understood, which is counted', () => {
+  it('is forwarded unparsed from the first invalid frame on, which is counted', () => {
     const { stream, trace, out } = proxied()
     const strange = Buffer.from([9, 1, 2, 3])
     stream.push(Buffer.concat([FRAMES[0] as Buffer, strange]))
@@ -138,7 +138,7 @@ describe('a stream of appends', () => {
     expect(trace.trace.unknownFrames).toBe(1)
   })
 
-  it('passes a frame whose message cannot be read, unchanged and counted, and continues after it', () => {
+  it('forwards and counts a frame whose message cannot be decoded, and keeps parsing after it', () => {
     const { stream, trace, out } = proxied()
     const strange = Buffer.from(frameOf('msgappv2', Uint8Array.from([0xff, 0xff])))
     stream.push(strange)

@@ -39,11 +39,11 @@ const rule = (action: MessageRule['action'], rest: Omit<MessageRule, 'action'> =
   action,
 })
 
-describe('message rules', () => {
+describe('the peer proxy’s message rules', () => {
   beforeEach(() => void vi.useFakeTimers())
   afterEach(() => void vi.useRealTimers())
 
-  it('let pass what none names', () => {
+  it('let a message pass if no rule matches it', () => {
     const { traffic, send, delivered, fates } = proxy()
     traffic.rules = [rule({ do: 'drop' }, { to: ['n3'] })]
     send(append(9, 11))
@@ -51,7 +51,7 @@ describe('message rules', () => {
     expect(fates()).toEqual(['passed'])
   })
 
-  it('from now on hold new messages, and release those that were held', () => {
+  it('with fromNow hold only new messages, and release those that were already held', () => {
     const { traffic, send, fates } = proxy()
     traffic.rules = [rule({ do: 'hold' })]
     send(append(9, 11))
@@ -60,7 +60,7 @@ describe('message rules', () => {
     expect(fates()).toEqual(['held', 'released', 'held'])
   })
 
-  it('lose a held message whose connection has closed', () => {
+  it('drop a held message whose connection has closed', () => {
     const { traffic, fates } = proxy()
     traffic.rules = [rule({ do: 'hold' })]
     traffic.message(append(9, 11), 'n1', 'n2', vi.fn(), () => false)
@@ -68,7 +68,7 @@ describe('message rules', () => {
     expect(fates()).toEqual(['held', 'dropped'])
   })
 
-  it('drop new connections only where they name them', () => {
+  it('drop new connections only if a rule names the type "connect"', () => {
     const { traffic, send, fates } = proxy()
     traffic.rules = [rule({ do: 'drop' }, { from: ['n1'], types: ['connect'] }), rule({ do: 'drop' }, { from: ['n2'] })]
     send(append(9, 11))
@@ -77,7 +77,7 @@ describe('message rules', () => {
     expect(fates()).toEqual(['passed', 'dropped'])
   })
 
-  it('drain a link after its slowest message', async () => {
+  it('report a link as drained only after its slowest delayed message has arrived', async () => {
     const { traffic, send, delivered } = proxy()
     for (const ms of [200, 100]) {
       traffic.rules = [rule({ do: 'delay', ms })]
@@ -88,7 +88,7 @@ describe('message rules', () => {
     expect(await arrived).toBe(2)
   })
 
-  it('drop by commit index, and not one below it', () => {
+  it('can drop one sender’s messages from a given commit index on', () => {
     const { traffic, send, delivered, fates } = proxy()
     traffic.rules = [rule({ do: 'drop' }, { from: ['n1'], when: { commitAtLeast: 10 } })]
     send(heartbeat(9))
@@ -98,7 +98,7 @@ describe('message rules', () => {
     expect(fates()).toEqual(['passed', 'dropped', 'passed'])
   })
 
-  it('cut entries off and tell in the trace what arrived', () => {
+  it('can remove entries from an append, and the trace shows which entries arrived', () => {
     const { traffic, send, delivered, trace } = proxy()
     traffic.rules = [rule({ do: 'cut', afterIndex: 11 })]
     send(append(12, 11, 12))
@@ -111,7 +111,7 @@ describe('message rules', () => {
     expect(trace.trace.records[0]?.message.entries).toHaveLength(2)
   })
 
-  it('hold until they change, then release in order, once', () => {
+  it('hold messages until the rules change, and then release each once and in order', () => {
     const { traffic, send, delivered, fates } = proxy()
     traffic.rules = [rule({ do: 'hold' }, { to: ['n2'] })]
     send(append(1, 11))
@@ -125,7 +125,7 @@ describe('message rules', () => {
     expect(fates()).toEqual(['held', 'held', 'passed', 'released', 'released'])
   })
 
-  it('delay by their time, and lose what a partition meets on its way', () => {
+  it('delay a message by the given time, and drop it if a partition starts meanwhile', () => {
     const { traffic, send, delivered } = proxy()
     traffic.rules = [rule({ do: 'delay', ms: 50 })]
     send(append(1, 11))
@@ -140,8 +140,8 @@ describe('message rules', () => {
   })
 })
 
-describe('a partition', () => {
-  it('drops in its direction alone, before any rule, and counts it', () => {
+describe('a partition in the peer proxy', () => {
+  it('drops and counts messages in one direction only, before any rule applies', () => {
     const { traffic, send, delivered, fates, countOf } = proxy()
     traffic.rules = [rule({ do: 'hold' })]
     traffic.grudge = { n2: ['n1'] }
@@ -154,7 +154,7 @@ describe('a partition', () => {
     expect(countOf('n2', 'n1')).toMatchObject({ delivered: 1, cut: 0 })
   })
 
-  it('is what probes are counted by', () => {
+  it('decides whether a probe is counted as cut or as delivered', () => {
     const { traffic, countOf } = proxy()
     traffic.grudge = { n2: ['n1'] }
     expect([traffic.probe('n1', 'n2'), traffic.probe('n2', 'n1')]).toEqual([false, true])
@@ -163,8 +163,8 @@ describe('a partition', () => {
   })
 })
 
-describe('the trace', () => {
-  it('keeps a heartbeat only when it says something new, or did not pass; and counts them all', () => {
+describe('the peer proxy’s trace', () => {
+  it('counts every heartbeat, but records one only if it changed or was not delivered', () => {
     const { traffic, send, trace } = proxy()
     send(heartbeat(1))
     send(heartbeat(1))
@@ -181,7 +181,7 @@ describe('the trace', () => {
     expect(trace.trace.counts).toEqual({ heartbeat: 5 })
   })
 
-  it('is bounded, says what it did not keep, and still answers who waits', async () => {
+  it('counts the records beyond its size limit, and still passes them to waiting callers', async () => {
     const { send, trace } = proxy(2)
     for (const commit of [1, 2, 3]) send(append(commit, 11))
     const waiting = trace.wait([{ type: 'append', commitAtLeast: 4 }], 0, 1_000)
@@ -191,7 +191,7 @@ describe('the trace', () => {
     expect((await waiting)?.[0]?.message.commit).toBe(4)
   })
 
-  it('finds the first record for each pattern, from the given one on, and gives up at its deadline', async () => {
+  it('finds the first match for each pattern from a given record on, and gives up at the deadline', async () => {
     const { send, trace } = proxy()
     send(append(1, 11))
     send(append(2, 12))

@@ -18,14 +18,14 @@ function eventsIn(directory: string): readonly RaftLogEvent[] {
 const eventsOf = (wal: WalWriter) => eventsIn(wal.write())
 const types = (events: readonly RaftLogEvent[]) => events.map(({ type }) => type)
 const last = (events: readonly RaftLogEvent[]) => events.at(-1)
-/** What is said of the first request in a log of one. */
+/** Writes a WAL with one entry that holds `data`, and returns the request that the reader decodes from it. */
 const requestOf = (data: readonly number[]) => {
   const found = eventsOf(new WalWriter().entry(1, 1, data)).find(({ type }) => type === 'entry')
   return found?.type === 'entry' ? found.request : undefined
 }
 
-describe('a whole WAL', () => {
-  it('is read record for record, with the place of each, over its segments', () => {
+describe('the reader of etcd’s WAL', () => {
+  it('reads every record with its position, across segments', () => {
     const wal = sampleWal()
     const [first, second] = wal.segments.map(({ name }) => name)
     const events = eventsOf(wal)
@@ -58,7 +58,7 @@ describe('a whole WAL', () => {
     expect(last(events)).toMatchObject({ state: 'clean', place: { file: second } })
   })
 
-  it('keeps what was overwritten: index, terms, the old request and both places', () => {
+  it('reports an overwritten entry with its index, both terms, its old request and both positions', () => {
     const events = eventsOf(sampleWal())
     const [one, two] = events.filter(({ type }) => type === 'truncation')
     const places = events.flatMap((event) => (event.type === 'entry' ? [event.place] : []))
@@ -66,11 +66,11 @@ describe('a whole WAL', () => {
     expect(two).toMatchObject({ index: 5, oldTerm: 2, oldRequest: { writes: [{ key: 'r/k', value: '3' }] } })
   })
 
-  it('calls nothing a truncation where the log only grows', () => {
+  it('reports no truncation for a log that only grows', () => {
     expect(types(eventsOf(new WalWriter().entry(1, 1).entry(1, 2).entry(2, 3)))).not.toContain('truncation')
   })
 
-  it('reads zero fields that are left out, as etcd 3.7 does', () => {
+  it('accepts records that omit zero fields, as etcd 3.7 writes them', () => {
     const wal = new WalWriter().record(2, [...number(2, 1), ...number(3, 1)]).record(3, number(1, 1))
     expect(eventsOf(wal).slice(1, 3)).toMatchObject([
       { term: 1, index: 1, kind: 'no-op' },
@@ -78,25 +78,25 @@ describe('a whole WAL', () => {
     ])
   })
 
-  it('continues after a snapshot that the member was sent, and says that entries before it are missing', () => {
+  it('reports a snapshot that the member received, and continues with the entries after it', () => {
     const events = eventsOf(new WalWriter().entry(1, 1).snapshot(50, 3).entry(3, 51))
     expect(types(events)).toEqual(['identity', 'entry', 'snapshot', 'entry', 'end'])
     expect(events[2]).toMatchObject({ index: 50, term: 3 })
   })
 
-  it('says that entries are missing where the first segments were purged', () => {
+  it('begins with a snapshot event if the first segments were purged', () => {
     const wal = sampleWal()
     expect(eventsIn(writeSegments(wal.segments.slice(1)))[0]).toMatchObject({ type: 'snapshot', index: 3 })
   })
 
-  it('ignores what is no segment', () => {
+  it('ignores files that are not segments', () => {
     const directory = new WalWriter().entry(1, 1).write()
     for (const name of ['0.tmp', 'x.wal', '0000000000000001-0000000000000009.wal.broken'])
       writeFileSync(join(directory, name), 'x')
     expect(last(eventsIn(directory))).toMatchObject({ type: 'end', state: 'clean' })
   })
 
-  it('throws LOG_UNREADABLE where there is no log at all', () => {
+  it('throws LOG_UNREADABLE if there is no log at all', () => {
     const empty = mkdtempSync(join(tmpdir(), 'ordeal-wal-'))
     for (const directory of [empty, join(empty, 'missing')])
       expect(() => [...etcdRaftLog.read(directory)]).toThrow(EnvironmentError)
@@ -104,30 +104,30 @@ describe('a whole WAL', () => {
   })
 })
 
-describe('requests', () => {
+describe('requests in etcd’s WAL', () => {
   const compare = bytes(1, bytes(3, text('k')))
   const putOp = bytes(2, bytes(2, [...bytes(1, text('a')), ...bytes(2, text('1'))]))
   const failOp = bytes(3, bytes(2, [...bytes(1, text('b')), ...bytes(2, text('2'))]))
   const header = bytes(100, number(1, 1))
   const txn = (...parts: readonly number[][]) => [...header, ...bytes(6, parts.flat())]
 
-  it('of every kind are named', () => {
+  it('are named by their kind, or as unknown', () => {
     expect(requestOf([...header, ...bytes(7, number(1, 5))])).toMatchObject({ kind: 'compaction', writes: [] })
     expect(requestOf([...header, ...bytes(1300, [])])).toMatchObject({ kind: 'cluster-version-set' })
     expect(requestOf([...header, ...bytes(4000, [])])).toMatchObject({ kind: 'unknown' })
   })
 
-  it('without a header are those of the v2 API', () => {
+  it('without a header are read as requests of the v2 API', () => {
     expect(requestOf(bytes(2, text('PUT')))).toMatchObject({ kind: 'v2', writes: [] })
   })
 
-  it('that delete have no value', () => {
+  it('that delete a key are read as writes of null', () => {
     expect(requestOf([...header, ...bytes(5, bytes(1, text('k')))])).toMatchObject({
       writes: [{ key: 'k', value: null }],
     })
   })
 
-  it('of a transaction have the writes of both branches, and are conditional if it compares, reads, or one inside does', () => {
+  it('that are transactions list the writes of both branches, and are conditional if they contain a comparison or a read', () => {
     const writes = [
       { key: 'a', value: '1' },
       { key: 'b', value: '2' },
@@ -141,21 +141,21 @@ describe('requests', () => {
     })
   })
 
-  it('that are no protobuf are unknown, not an error', () => {
+  it('that are not valid protobuf are reported as unknown without an error', () => {
     expect(requestOf([0xff, 0xff, 0xff])).toMatchObject({ kind: 'unknown' })
   })
 
-  it('of the register’s client are found by key and value', () => {
+  it('from the register client are identified by key and value', () => {
     expect(etcdRaftLog.logged({ f: 'write', key: 'k', value: 7 })).toEqual({ key: 'r/k', value: '7' })
     expect(etcdRaftLog.logged({ f: 'cas', key: 'k', value: [7, 8] })).toEqual({ key: 'r/k', value: '8' })
     expect(etcdRaftLog.logged({ f: 'read', key: 'k', value: null })).toBeUndefined()
   })
 })
 
-describe('a torn tail', () => {
+describe('a torn tail of etcd’s WAL', () => {
   const whole = () => new WalWriter().entry(1, 1, put('r/k', 'x'.repeat(2_000)))
 
-  it('is a record that the last file ends within', () => {
+  it('is reported if the last file ends inside a record', () => {
     const wal = whole()
     for (const cut of [1, 9, 700, 2_000]) {
       const content = wal.last.content.slice(0, -cut)
@@ -166,13 +166,13 @@ describe('a torn tail', () => {
     }
   })
 
-  it('is a record of which a sector was never written', () => {
+  it('is reported if a sector of the last record is all zeros', () => {
     const wal = whole().zeros(1_024)
     const content = wal.last.content.map((byte, at) => (at >= 1_024 && at < 1_536 ? 0 : byte))
     expect(last(eventsIn(writeSegments([{ ...wal.last, content }])))).toMatchObject({ type: 'end', state: 'torn' })
   })
 
-  it('is not one whose bytes are only wrong, nor one in a segment that another follows', () => {
+  it('is not reported for a flipped bit or a truncated earlier segment, which are corruption', () => {
     const wal = whole()
     const content = wal.last.content.map((byte, at) => (at === 1_200 ? byte ^ 1 : byte))
     expect(last(eventsIn(writeSegments([{ ...wal.last, content }])))).toMatchObject({
@@ -191,7 +191,7 @@ describe('a torn tail', () => {
   })
 })
 
-describe('corruption', () => {
+describe('the reader of a corrupt WAL', () => {
   const named = (events: readonly RaftLogEvent[], what: RegExp) => {
     const found = last(events)
     expect(found).toMatchObject({ type: 'corruption' })
@@ -199,30 +199,30 @@ describe('corruption', () => {
   }
 
   it.each<[string, WalWriter, RegExp]>([
-    ['a record under a wrong checksum', new WalWriter().frame(2, entry(1, 1), 5), /checksum/],
-    ['a type that etcd never writes', new WalWriter().record(6, entry(1, 1)), /type 6/],
-    ['an entry of a type that there is not', new WalWriter().entry(1, 1, [], 9), /entry of type 9/],
+    ['a record with a wrong checksum', new WalWriter().frame(2, entry(1, 1), 5), /checksum/],
+    ['a record type that etcd never writes', new WalWriter().record(6, entry(1, 1)), /type 6/],
+    ['an entry of an unknown type', new WalWriter().entry(1, 1, [], 9), /entry of type 9/],
     ['an entry without a term', new WalWriter().entry(0, 1), /term 0/],
     ['a gap between entries', new WalWriter().entry(1, 1).entry(1, 3), /entry 3 after entry 1/],
     [
-      'an index beyond what can be',
+      'an impossibly large index',
       new WalWriter().record(2, [...number(2, 1), ...number(3, 2n ** 60n)]),
       /term or index/,
     ],
     ['fields that no hard state has', new WalWriter().record(3, bytes(4, [1])), /field 4/],
-    ['an identity amid a segment', new WalWriter().record(1, number(1, 5)), /identity/],
+    ['a member identity in the middle of a segment', new WalWriter().record(1, number(1, 5)), /identity/],
     ['a hard state of term 0', new WalWriter().record(3, [...number(2, 5), ...number(3, 1)]), /term 0/],
     ['a change of membership without a body', new WalWriter().entry(1, 1, [], 1), /without a body/],
     ['a snapshot at index 0 amid entries', new WalWriter().entry(1, 1).snapshot(0, 0), /index 0/],
     ['bytes after the end', new WalWriter().zeros(64).entry(1, 1), /after the end/],
     ['a checksum record with data', new WalWriter().frame(4, [1]), /checksum record/],
-  ])('%s is named, with its place', (_what, wal, words) => {
+  ])('reports %s, with its position', (_what, wal, pattern) => {
     const events = eventsOf(wal)
-    named(events, words)
+    named(events, pattern)
     expect(last(events)?.place.file).toBe(wal.segments[0]?.name)
   })
 
-  it('of segments that were swapped, lost or repeated is named', () => {
+  it('reports segments that were swapped, repeated or lost', () => {
     const [first, second] = sampleWal().cut(9).segments
     const contents = { first: first?.content ?? [], second: second?.content ?? [] }
     const names = { first: first?.name ?? '', second: second?.name ?? '' }
@@ -248,7 +248,7 @@ describe('corruption', () => {
     named(eventsIn(writeSegments([one, three].flatMap((segment) => segment ?? []))), /segment 2 follows segment 0/)
   })
 
-  it('of padding, of the padding’s length and of a frame’s length is told by the frame itself', () => {
+  it('reports a wrong frame length, padding length or padding byte', () => {
     const at = (index: number, change: (byte: number) => number) => {
       const wal = new WalWriter().entry(1, 1, put('r/k', '1')).entry(1, 2)
       const content = wal.last.content.map((byte, i) => (i === index ? change(byte) : byte))

@@ -4,12 +4,12 @@ import { put } from './wal-writer.ts'
 
 const logged = (value: string) => decodeRequest(Uint8Array.from(put('l/k', value))).writes[0]?.value
 
-describe('a value in a log', () => {
-  it('is kept whole up to a kibibyte', () => {
+describe('a value decoded from etcd’s log', () => {
+  it('is kept in full up to 1 KiB', () => {
     expect(logged('x'.repeat(1024))).toBe('x'.repeat(1024))
   })
 
-  it('is known by its beginning, its length and a digest beyond that, so that a log of long ones can be held', () => {
+  it('is abbreviated to its beginning, length and hash if it is longer than 1 KiB', () => {
     const long = '1,'.repeat(10_000)
     expect(logged(long)).toMatch(/^(1,){32}\.\.\. \(20000 bytes, sha256 [0-9a-f]{32}\)$/)
     expect(logged(long)).toBe(logged(long))

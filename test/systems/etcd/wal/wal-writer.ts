@@ -1,6 +1,6 @@
 /**
- * Writes WALs as etcd does, byte by byte and by hand: a second reading of the format, so that the reader is not held
- * against itself. Varints, protobuf and the checksum are this file's own.
+ * Writes WALs in etcd's format, as an independent implementation against which the reader is tested. It has its own
+ * code for varints, protobuf and the checksum.
  */
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -21,7 +21,7 @@ export const bytes = (field: number, value: readonly number[]): number[] => [
 ]
 export const text = (value: string): number[] => [...Buffer.from(value)]
 
-/** CRC-32C bit by bit. */
+/** Computes CRC-32C bit by bit. */
 function crc32c(before: number, data: readonly number[]): number {
   let crc = ~before >>> 0
   for (const byte of data) {
@@ -42,7 +42,7 @@ const hardState = (term: number, vote: bigint, commit: number): number[] => [
   ...number(2, vote),
   ...number(3, commit),
 ]
-/** InternalRaftRequest { 100 header, 4 put { 1 key, 2 value } }. */
+/** Encodes a put as the protobuf InternalRaftRequest { 100 header, 4 put { 1 key, 2 value } }. */
 export const put = (key: string, value: string): number[] => [
   ...bytes(100, number(1, 7)),
   ...bytes(4, [...bytes(1, text(key)), ...bytes(2, text(value))]),
@@ -62,7 +62,7 @@ export class WalWriter {
     this.cut(firstIndex)
   }
 
-  /** Begins the next segment: its head repeats the checksum and the metadata. */
+  /** Begins the next segment, whose first records repeat the checksum and the metadata. */
   cut(firstIndex: number): this {
     this.segments.push({ name: NAME(this.segments.length, firstIndex), content: [] })
     this.frame(4, undefined)
@@ -86,7 +86,7 @@ export class WalWriter {
     return this.frame(type, data)
   }
 
-  /** A record under the running checksum, or under another. */
+  /** Writes a record with the running checksum, or with the given one. */
   frame(type: number, data: readonly number[] | undefined, crc: number = this.#crc): this {
     const record = [...number(1, type), ...number(2, crc), ...(data === undefined ? [] : bytes(3, data))]
     const padding = (8 - (record.length % 8)) % 8
@@ -106,7 +106,7 @@ export class WalWriter {
     return this.segments.at(-1) as Segment
   }
 
-  /** Writes all segments into a fresh folder. */
+  /** Writes all segments into a new folder and returns its path. */
   write(): string {
     return writeSegments(this.segments)
   }
@@ -119,7 +119,7 @@ export function writeSegments(segments: readonly { name: string; content: ArrayL
   return directory
 }
 
-/** A log of three entries with a rollback, over two segments. */
+/** Builds a sample WAL of two segments, in which a new leader overwrites the last two entries. */
 export function sampleWal(): WalWriter {
   return new WalWriter()
     .snapshot(0, 0)

@@ -1,4 +1,7 @@
-/** Decisions about commands and reads of clients (section 8; dissertation 6.3, 6.4). */
+/**
+ * Lists test cases for the rules about clients' commands and reads (Raft paper, section 8, and dissertation 6.3 and
+ * 6.4).
+ */
 import { accepted, entries, heartbeatReply, write } from '../made.ts'
 import type { OneNode } from '../one-node.ts'
 import { type Decision, nodeWith } from './decision.ts'
@@ -6,12 +9,12 @@ import { type Decision, nodeWith } from './decision.ts'
 const answered = (node: OneNode) => node.replies.map(({ request }) => request)
 const LEASE = { settings: { reads: 'lease', 'check-quorum': 'on' } }
 
-export const OF_CLIENTS: readonly Decision[] = [
+export const CLIENT_DECISIONS: readonly Decision[] = [
   {
     rule: 'mayAnswerUncommitted',
     see: (rules) => answered(nodeWith(rules).lead().request(7, 'write', 5)),
     right: [],
-    wrong: { 'when it is in the own log': () => true },
+    wrong: { 'as soon as it is in the leader’s log': () => true },
   },
   {
     rule: 'isAwaited',
@@ -22,7 +25,7 @@ export const OF_CLIENTS: readonly Decision[] = [
       return [others, answered(node.append(own))]
     },
     right: [[], [7]],
-    wrong: { 'whosever it is': () => true, never: () => false },
+    wrong: { 'a command of any session': () => true, never: () => false },
   },
   {
     rule: 'isRepeat',
@@ -40,9 +43,9 @@ export const OF_CLIENTS: readonly Decision[] = [
       const node = nodeWith(rules, { entries: entries(1), commit: 1 })
         .lead()
         .request(7, 'read', null)
-      const early = answered(node.hear('n2', heartbeatReply(2, node.leading.round)))
-      node.hear('n2', accepted(2, 2))
-      return [early, answered(node.hear('n2', heartbeatReply(2, node.leading.round)))]
+      const early = answered(node.receive('n2', heartbeatReply(2, node.leading.round)))
+      node.receive('n2', accepted(2, 2))
+      return [early, answered(node.receive('n2', heartbeatReply(2, node.leading.round)))]
     },
     right: [[], [7]],
     wrong: { 'whatever is committed': () => true, never: () => false },
@@ -50,8 +53,8 @@ export const OF_CLIENTS: readonly Decision[] = [
   {
     rule: 'confirmsRead',
     see: (rules) => {
-      const node = nodeWith(rules).lead().hear('n2', accepted(1, 1), heartbeatReply(1, 1)).request(7, 'read', null)
-      return [answered(node), answered(node.hear('n2', heartbeatReply(1, 1), heartbeatReply(1, 2)))]
+      const node = nodeWith(rules).lead().receive('n2', accepted(1, 1), heartbeatReply(1, 1)).request(7, 'read', null)
+      return [answered(node), answered(node.receive('n2', heartbeatReply(1, 1), heartbeatReply(1, 2)))]
     },
     right: [[], [7]],
     wrong: {
@@ -66,7 +69,7 @@ export const OF_CLIENTS: readonly Decision[] = [
       const node = nodeWith(rules)
         .append({ entries: entries(1, 1) })
         .request(7, 'read', null)
-      const early = answered(node.hear('n2', { type: 'read-index-reply', request: 7, index: 2 }))
+      const early = answered(node.receive('n2', { type: 'read-index-reply', request: 7, index: 2 }))
       return [early, answered(node.heartbeat({ commit: 1 })), answered(node.heartbeat({ commit: 2 }))]
     },
     right: [[], [], [7]],
@@ -80,10 +83,10 @@ export const OF_CLIENTS: readonly Decision[] = [
     rule: 'leaseUs',
     see: (rules) =>
       [249_999, 250_000].map((us) => {
-        const node = nodeWith(rules, {}, LEASE).lead().hear('n2', accepted(1, 1))
+        const node = nodeWith(rules, {}, LEASE).lead().receive('n2', accepted(1, 1))
         return answered(
           node
-            .hear('n2', heartbeatReply(1, 1, node.nowUs))
+            .receive('n2', heartbeatReply(1, 1, node.nowUs))
             .elapse(us)
             .request(7, 'read', null),
         )
@@ -94,8 +97,8 @@ export const OF_CLIENTS: readonly Decision[] = [
   {
     rule: 'keepsLeaseInTransfer',
     see: (rules) => {
-      const node = nodeWith(rules, {}, LEASE).lead().hear('n2', accepted(1, 1))
-      node.hear('n2', heartbeatReply(1, 1, node.nowUs)).request(6, 'transfer', 'n2')
+      const node = nodeWith(rules, {}, LEASE).lead().receive('n2', accepted(1, 1))
+      node.receive('n2', heartbeatReply(1, 1, node.nowUs)).request(6, 'transfer', 'n2')
       return answered(node.request(7, 'read', null))
     },
     right: [],

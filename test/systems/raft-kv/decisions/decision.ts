@@ -1,19 +1,19 @@
-/** A decision of the core (raft/rules.ts) put to the test: where it shows, and ways of getting it wrong. */
+/** A test case for one rule of raft/rules.ts: a situation in which the rule matters, and wrong variants of the rule. */
 import type { Rules } from '../../../../systems/raft-kv/raft/rules.ts'
 import { type Given, OneNode } from '../one-node.ts'
 
 export type Decision<Name extends keyof Rules = keyof Rules> = {
   readonly [rule in Name]: {
     readonly rule: rule
-    /** What is looked at, with these decisions replaced. */
+    /** Runs the situation with the given rules replaced, and returns the observed behaviour. */
     see(rules: Partial<Rules>): unknown
     readonly right: unknown
-    /** Each must make a difference there. */
+    /** The wrong variants of the rule. Each must change the observed behaviour. */
     readonly wrong: { readonly [how: string]: Rules[rule] }
   }
 }[Name]
 
-/** A node with these decisions; n1 of three unless told otherwise. */
+/** Returns a node with the given rules replaced. By default it is n1 in a cluster of three. */
 export function nodeWith(
   rules: Partial<Rules>,
   before: ConstructorParameters<typeof OneNode>[0] = {},

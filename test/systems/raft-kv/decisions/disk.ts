@@ -1,4 +1,6 @@
-/** Decisions about the disk (Figure 2, persistent state; dissertation 10.2.1). */
+/**
+ * Lists test cases for the rules about durability (Raft paper, Figure 2, persistent state, and dissertation 10.2.1).
+ */
 import { accepted, entries, requestVote } from '../made.ts'
 import type { OneNode } from '../one-node.ts'
 import { type Decision, nodeWith } from './decision.ts'
@@ -6,13 +8,13 @@ import { type Decision, nodeWith } from './decision.ts'
 const SLOW = { slow: true }
 const sentTypes = (node: OneNode) => node.sent.map(({ type }) => type)
 
-export const OF_THE_DISK: readonly Decision[] = [
+export const DISK_DECISIONS: readonly Decision[] = [
   {
     rule: 'waitsForDisk',
     see: (rules) => {
       const node = nodeWith(rules, { term: 1 }, SLOW).syncAll()
       const beforeDisk = [
-        sentTypes(node.hear('n2', requestVote(2))),
+        sentTypes(node.receive('n2', requestVote(2))),
         sentTypes(node.append({ term: 3, entries: entries(3) })),
         sentTypes(node.campaign()),
       ]
@@ -34,7 +36,7 @@ export const OF_THE_DISK: readonly Decision[] = [
   },
   {
     rule: 'voteToPersist',
-    see: (rules) => nodeWith(rules).hear('n2', requestVote(1)).restarted().hear('n3', requestVote(1)).sent,
+    see: (rules) => nodeWith(rules).receive('n2', requestVote(1)).restarted().receive('n3', requestVote(1)).sent,
     right: [{ type: 'vote', term: 1, granted: false, to: 'n3' }],
     wrong: { nothing: () => undefined },
   },
@@ -43,7 +45,7 @@ export const OF_THE_DISK: readonly Decision[] = [
     see: (rules) => {
       const node = nodeWith(rules, { term: 1 }, SLOW).syncAll()
       return [
-        sentTypes(node.hear('n2', requestVote(2))),
+        sentTypes(node.receive('n2', requestVote(2))),
         sentTypes(node.syncAll().append({ term: 2, entries: entries(2) })),
       ]
     },
@@ -57,8 +59,8 @@ export const OF_THE_DISK: readonly Decision[] = [
   {
     rule: 'endsAtFailedSync',
     see: (rules) => {
-      const node = nodeWith(rules, { term: 1 }, SLOW).syncAll().hear('n2', requestVote(2))
-      node.tell({ type: 'sync-failed', ticket: node.tickets[0]?.ticket ?? 0, code: 'EIO' })
+      const node = nodeWith(rules, { term: 1 }, SLOW).syncAll().receive('n2', requestVote(2))
+      node.handle({ type: 'sync-failed', ticket: node.tickets[0]?.ticket ?? 0, code: 'EIO' })
       return node.effects.map(({ type }) => type)
     },
     right: ['mark', 'exit'],
@@ -67,7 +69,7 @@ export const OF_THE_DISK: readonly Decision[] = [
   {
     rule: 'leaderHolds',
     see: (rules) => {
-      const node = nodeWith(rules, { term: 1 }, SLOW).syncAll().lead().hear('n2', accepted(2, 1))
+      const node = nodeWith(rules, { term: 1 }, SLOW).syncAll().lead().receive('n2', accepted(2, 1))
       return [node.state.commitIndex, node.syncAll().state.commitIndex]
     },
     right: [0, 1],

@@ -1,4 +1,7 @@
-/** Decisions about votes and terms (sections 5.1, 5.2, 5.4.1; dissertation 4.2.3). */
+/**
+ * Lists test cases for the rules about votes and terms (Raft paper, sections 5.1, 5.2 and 5.4.1, and dissertation
+ * 4.2.3).
+ */
 import type { Rules } from '../../../../systems/raft-kv/raft/rules.ts'
 import { entries, requestVote, vote } from '../made.ts'
 import type { OneNode } from '../one-node.ts'
@@ -7,20 +10,23 @@ import { type Decision, nodeWith } from './decision.ts'
 const granted = (node: OneNode) => node.sentOf('vote').map((each) => each.granted)
 const role = ({ state }: OneNode) => state.role.type
 
-/** Asked by candidates whose logs end so: (lastIndex, lastTerm). Its own ends at (3, 2). */
+/**
+ * Returns whether a node whose log ends at index 3 and term 2 votes for candidates whose logs end at each [lastIndex,
+ * lastTerm].
+ */
 function askedBy(rules: Partial<Rules>, ...ends: readonly (readonly [number, number])[]): readonly unknown[] {
   return ends.map(([lastIndex, lastTerm]) =>
-    granted(nodeWith(rules, { entries: entries(1, 2, 2) }).hear('n2', requestVote(3, lastIndex, lastTerm))),
+    granted(nodeWith(rules, { entries: entries(1, 2, 2) }).receive('n2', requestVote(3, lastIndex, lastTerm))),
   )
 }
 
-export const OF_ELECTIONS: readonly Decision[] = [
+export const ELECTION_DECISIONS: readonly Decision[] = [
   {
     rule: 'isMajority',
     see: (rules) => [
-      role(nodeWith(rules, {}, { nodes: 4 }).campaign().hear('n2', vote(1))),
-      role(nodeWith(rules, {}, { nodes: 4 }).campaign().hear('n2', vote(1)).hear('n3', vote(1))),
-      role(nodeWith(rules, {}, { nodes: 5 }).campaign().hear('n2', vote(1)).hear('n3', vote(1))),
+      role(nodeWith(rules, {}, { nodes: 4 }).campaign().receive('n2', vote(1))),
+      role(nodeWith(rules, {}, { nodes: 4 }).campaign().receive('n2', vote(1)).receive('n3', vote(1))),
+      role(nodeWith(rules, {}, { nodes: 5 }).campaign().receive('n2', vote(1)).receive('n3', vote(1))),
     ],
     right: ['candidate', 'leader', 'leader'],
     wrong: {
@@ -32,11 +38,11 @@ export const OF_ELECTIONS: readonly Decision[] = [
   {
     rule: 'voteIsFree',
     see: (rules) => {
-      const node = nodeWith(rules).hear('n2', requestVote(1))
-      return [granted(node.hear('n3', requestVote(1))), granted(node.hear('n2', requestVote(1)))]
+      const node = nodeWith(rules).receive('n2', requestVote(1))
+      return [granted(node.receive('n3', requestVote(1))), granted(node.receive('n2', requestVote(1)))]
     },
     right: [[false], [true]],
-    wrong: { 'whoever asks': () => true, 'once, and not again to the same': (given) => given === undefined },
+    wrong: { 'every candidate': () => true, 'once, and not again to the same': (given) => given === undefined },
   },
   {
     rule: 'isUpToDate',
@@ -53,22 +59,22 @@ export const OF_ELECTIONS: readonly Decision[] = [
   },
   {
     rule: 'isUpToDate',
-    see: (rules) => granted(nodeWith(rules, { entries: entries(1, 2) }).hear('n2', requestVote(3, 1, 1, true))),
+    see: (rules) => granted(nodeWith(rules, { entries: entries(1, 2) }).receive('n2', requestVote(3, 1, 1, true))),
     right: [false],
-    wrong: { 'of one that the leader sent any log': (_candidate, _own, isTransfer) => isTransfer },
+    wrong: { 'any log during a transfer': (_candidate, _own, isTransfer) => isTransfer },
   },
   {
     rule: 'voteCounts',
     see: (rules) => [
-      role(nodeWith(rules, { term: 4 }).campaign().hear('n2', vote(4))),
-      role(nodeWith(rules, { term: 4 }).campaign().hear('n2', vote(5))),
+      role(nodeWith(rules, { term: 4 }).campaign().receive('n2', vote(4))),
+      role(nodeWith(rules, { term: 4 }).campaign().receive('n2', vote(5))),
     ],
     right: ['candidate', 'leader'],
     wrong: { 'of any term': () => true, 'of earlier terms': (voteTerm, ownTerm) => voteTerm < ownTerm },
   },
   {
     rule: 'withVote',
-    see: (rules) => nodeWith(rules, {}, { nodes: 5 }).campaign().hear('n2', vote(1), vote(1)).state.role,
+    see: (rules) => nodeWith(rules, {}, { nodes: 5 }).campaign().receive('n2', vote(1), vote(1)).state.role,
     right: { type: 'candidate', votes: ['n1', 'n2'] },
     wrong: {
       'each time it comes': (votes, voter) => [...votes, voter],
@@ -78,11 +84,11 @@ export const OF_ELECTIONS: readonly Decision[] = [
   {
     rule: 'countVotes',
     see: (rules) => [
-      role(nodeWith(rules, {}, { nodes: 4 }).campaign().hear('n9', vote(1)).hear('n8', vote(1))),
-      role(nodeWith(rules, {}, { nodes: 4 }).campaign().hear('n2', vote(1)).hear('n3', vote(1))),
+      role(nodeWith(rules, {}, { nodes: 4 }).campaign().receive('n9', vote(1)).receive('n8', vote(1))),
+      role(nodeWith(rules, {}, { nodes: 4 }).campaign().receive('n2', vote(1)).receive('n3', vote(1))),
     ],
     right: ['candidate', 'leader'],
-    wrong: { 'of whomever': (votes) => votes.length, none: () => 0 },
+    wrong: { 'votes of non-members too': (votes) => votes.length, none: () => 0 },
   },
   {
     rule: 'entriesAtElection',
@@ -95,7 +101,7 @@ export const OF_ELECTIONS: readonly Decision[] = [
     see: (rules) =>
       [999_999, 1_000_000].map((us) => {
         const node = nodeWith(rules, { term: 1 }, { settings: { 'check-quorum': 'on' } }).heartbeat()
-        return granted(node.elapse(us).hear('n3', requestVote(2)))
+        return granted(node.elapse(us).receive('n3', requestVote(2)))
       }),
     right: [[], [true]],
     wrong: {

@@ -1,4 +1,4 @@
-/** Decisions about the log (sections 5.3, 5.4.2, 7; Figures 2 and 13). */
+/** Lists test cases for the rules about the log (Raft paper, sections 5.3, 5.4.2 and 7, and Figures 2 and 13). */
 import type { Rules } from '../../../../systems/raft-kv/raft/rules.ts'
 import { accepted, entries, snapshotAt, termsOf } from '../made.ts'
 import type { OneNode } from '../one-node.ts'
@@ -6,7 +6,10 @@ import { type Decision, nodeWith } from './decision.ts'
 
 const commits = ({ state: { commitIndex, appliedIndex } }: OneNode) => [commitIndex, appliedIndex]
 
-/** The log of terms `before` after an AppendEntries behind (prevIndex, term 1). */
+/**
+ * Returns the terms in a log that starts as `before` and receives entries with the terms `sent` after (prevIndex, term
+ * 1).
+ */
 function appended(
   rules: Partial<Rules>,
   before: readonly number[],
@@ -20,7 +23,7 @@ function appended(
 const install = (index: number, term: number) =>
   ({ type: 'install-snapshot', term: 3, snapshot: snapshotAt(index, term) }) as const
 
-export const OF_THE_LOG: readonly Decision[] = [
+export const LOG_DECISIONS: readonly Decision[] = [
   {
     rule: 'appendIsCurrent',
     see: (rules) =>
@@ -91,8 +94,8 @@ export const OF_THE_LOG: readonly Decision[] = [
     rule: 'mayCommit',
     see: (rules) => {
       const node = nodeWith(rules, { entries: entries(1, 2) }, { nodes: 5 }).lead()
-      const old = commits(node.hear('n2', accepted(3, 2)).hear('n3', accepted(3, 2)))
-      return [old, commits(node.hear('n2', accepted(3, 3)).hear('n3', accepted(3, 3)))]
+      const old = commits(node.receive('n2', accepted(3, 2)).receive('n3', accepted(3, 2)))
+      return [old, commits(node.receive('n2', accepted(3, 3)).receive('n3', accepted(3, 3)))]
     },
     right: [
       [0, 0],
@@ -113,7 +116,7 @@ export const OF_THE_LOG: readonly Decision[] = [
     rule: 'snapshotIsNews',
     see: (rules) => {
       const node = nodeWith(rules, { entries: entries(1, 1, 1, 1), term: 3 }).heartbeat({ term: 3, commit: 4 })
-      return [commits(node.hear('n2', install(2, 1))), commits(node.hear('n2', install(6, 1)))]
+      return [commits(node.receive('n2', install(2, 1))), commits(node.receive('n2', install(6, 1)))]
     },
     right: [
       [4, 4],
@@ -125,7 +128,7 @@ export const OF_THE_LOG: readonly Decision[] = [
     rule: 'keepsSuffix',
     see: (rules) =>
       [[1, 1, 1], [1, 2, 2], [1]].map(
-        (terms) => nodeWith(rules, { entries: entries(...terms) }).hear('n2', install(2, 1)).state.log.lastIndex,
+        (terms) => nodeWith(rules, { entries: entries(...terms) }).receive('n2', install(2, 1)).state.log.lastIndex,
       ),
     right: [3, 2, 2],
     wrong: {

@@ -1,12 +1,15 @@
-/** The disk of a node on the bench: records by file, and how far each file, and which names, are durable. */
+/**
+ * Simulates the disk of a node on the test bench. It holds the records of each file and tracks how many of them are
+ * durable.
+ */
 import type { DiskImage, DiskRecord, StoredRecord } from '../../../../harness/contracts/sim-system.ts'
 
 export class BenchDisk {
   #files = new Map<string, StoredRecord[]>()
-  /** By file, records that survive a loss of power. A file that is not here is lost as a whole. */
+  /** The number of records in each file that survive a power loss. A file that is not listed here is lost entirely. */
   #durable = new Map<string, number>()
 
-  /** A disk with these files on it, all of them durable. */
+  /** Creates a disk with the given files, all of them durable. */
   constructor(image: DiskImage = new Map()) {
     for (const [file, records] of image) {
       this.#files.set(file, [...records])
@@ -32,7 +35,7 @@ export class BenchDisk {
     for (const file of files) this.#durable.set(file, this.#files.get(file)?.length ?? 0)
   }
 
-  /** Of what was not synced the first `more` records of each file are left. */
+  /** Simulates a power loss. Each file keeps its synced records and the first `more` unsynced ones. */
   losePower(more: number): void {
     const kept = [...this.#files].flatMap(([file, records]) => {
       const length = this.#durable.get(file)

@@ -1,6 +1,7 @@
 /**
- * A bench for raft-kv's step: nodes without a world around them. Messages stay under way until somebody delivers or drops
- * them, timers fire when they are told to, the clock stands until it is moved; so the order is the transcript's own.
+ * Provides a test bench that steps raft-kv nodes without the simulator. Messages stay in flight until the test delivers
+ * or drops them, timers fire only on request, and the clock moves only when told to. The transcript therefore fully
+ * determines the order of events.
  */
 
 import type { Settings } from '../../../../harness/contracts/options.ts'
@@ -8,7 +9,7 @@ import type { SimEffect, SimEvent, SimRaft, SimSystem } from '../../../../harnes
 import { Random } from '../../../../harness/core/random.ts'
 import { BenchDisk } from './bench-disk.ts'
 
-/** Longer than any election timeout. */
+/** This is longer than any election timeout. */
 const OVERDUE_US = 60_000_000
 
 type Sync = { readonly files: readonly string[]; readonly ticket: number }
@@ -19,16 +20,16 @@ export type BenchNode = {
   readonly name: string
   readonly disk: BenchDisk
   readonly random: Random
-  /** Undefined while it is dead. */
+  /** The node's state, or undefined while the node is dead. */
   state: unknown
   life: number
   readonly timers: Set<string>
   syncs: Sync[]
-  /** Syncs stay unanswered. */
+  /** If this is true, the node's syncs stay pending until the test completes them. */
   isSlow: boolean
 }
 
-/** Told of what nodes do beside changing their states. */
+/** Receives a node's replies, coverage marks and exits. */
 export type Listener = (node: string, effect: Extract<SimEffect, { type: 'reply' | 'mark' | 'exit' }>) => void
 
 export class Bench {
@@ -38,15 +39,15 @@ export class Bench {
   #nowUs = 0
   readonly #system: SimSystem
   readonly #settings: Settings
-  readonly #tell: Listener
-  /** Made so far. */
+  readonly #notify: Listener
+  /** The number of client requests made so far. */
   requests = 0
 
-  constructor(system: SimSystem, raft: SimRaft, count: number, settings: Settings, tell: Listener) {
+  constructor(system: SimSystem, raft: SimRaft, count: number, settings: Settings, notify: Listener) {
     this.#system = system
     this.raft = raft
     this.#settings = settings
-    this.#tell = tell
+    this.#notify = notify
     const names = Array.from({ length: count }, (_, i) => `n${i + 1}`)
     this.nodes = new Map(
       names.map((name) => [
@@ -87,14 +88,14 @@ export class Bench {
     node.syncs = []
   }
 
-  /** All clocks continue; no timer fires. */
+  /** Advances the clocks of all nodes without firing any timer. */
   elapse(us: number): void {
     this.#nowUs += us
   }
 
   /**
-   * Fails if the timer is not set: a transcript must not do what could not happen. To the node itself so much time has passed
-   * that the timer is due.
+   * Fires a node's timer, and makes the node see enough elapsed time for it to be due. It throws if the timer is not
+   * set, because a transcript must not do what could not happen.
    */
   fire(name: string, timer: string): void {
     if (!this.node(name).timers.delete(timer)) throw new Error(`${name} has no timer '${timer}'`)
@@ -107,18 +108,18 @@ export class Bench {
     this.step(name, { type: 'request', request, body })
   }
 
-  /** Of what was not synced, the first `more` records of each file are left. */
+  /** Cuts the node's power. Each file keeps its synced records and the first `more` unsynced ones. */
   losePower(name: string, more: number): void {
     this.kill(name)
     this.node(name).disk.losePower(more)
   }
 
-  /** Its syncs stay unanswered until `sync`. */
+  /** Leaves the node's syncs pending until `sync` is called. */
   slow(name: string): void {
     this.node(name).isSlow = true
   }
 
-  /** Answers the syncs that are open, and from then on each at once. */
+  /** Completes the node's pending syncs, and makes later ones complete at once. */
   sync(name: string): void {
     const node = this.node(name)
     node.isSlow = false
@@ -143,7 +144,7 @@ export class Bench {
     else if (effect.type === 'send') this.underWay.push({ from: node.name, to: effect.to, message: effect.message })
     else if (effect.type === 'set-timer') node.timers.add(effect.timer)
     else if (effect.type === 'cancel-timer') node.timers.delete(effect.timer)
-    else this.#tell(node.name, effect)
+    else this.#notify(node.name, effect)
   }
 
   #context({ name, random, life }: BenchNode, aheadUs = 0) {

@@ -1,15 +1,19 @@
-/** How a transcript shows nodes and messages: one line each, in fixed columns. (term, index) names an entry, as everywhere. */
+/**
+ * Formats nodes and messages for a transcript, one line each in fixed columns. An entry is written as (term, index).
+ */
 import type { RaftMessage } from '../../../../harness/core/raft/message.ts'
 import type { LogView, RaftView } from '../../../../harness/core/raft/view.ts'
 
-/** Entries of one term that are shown one by one. */
+/** Up to this many consecutive entries of one term are shown individually. */
 const RUN_SHOWN = 6
 
 /**
+ * Formats a node's state as a line like this:
+ *
  *     n2  follower       term 2  vote n1  last (2, 4)  commit 3  applied 3  log 1 1 2 | 2
  *
- * `log` are the terms of the entries, many of the same as '3x20', with a bar behind the last one that it knows to be
- * committed; entries that are in the snapshot alone are counted. Voters are named where not all of the nodes are.
+ * `log` lists the terms of the entries, with a long run shortened to '3x20' and a bar after the last committed entry.
+ * Entries that exist only in the snapshot are counted. The voters are listed only if they are not simply all nodes.
  */
 export function nodeLine(node: string, view: RaftView | undefined, nodes: number): string {
   if (view === undefined) return `${node}  dead`
@@ -39,18 +43,18 @@ function logText({ log, commitIndex }: RaftView): string {
 }
 
 function termsText(log: LogView, from: number, to: number): readonly string[] {
-  const words: string[] = []
+  const parts: string[] = []
   for (let index = from; index <= to; ) {
     const term = log.termAt(index)
     let count = 1
     while (index + count <= to && log.termAt(index + count) === term) count++
-    words.push(...(count <= RUN_SHOWN ? Array.from({ length: count }, () => `${term}`) : [`${term}x${count}`]))
+    parts.push(...(count <= RUN_SHOWN ? Array.from({ length: count }, () => `${term}`) : [`${term}x${count}`]))
     index += count
   }
-  return words
+  return parts
 }
 
-/** `became`: what became of it, if it was not delivered. */
+/** Formats a message as a line. If the message was not delivered, `became` gives the reason. */
 export function messageLine(message: RaftMessage, became?: string): string {
   const { from, to, type } = message
   const line = `${from}->${to}  ${type.padEnd(16)}  ${contents(message)}`.trimEnd()

@@ -1,4 +1,6 @@
-/** Carries out the commands of a transcript on a bench, and says what came of each. Commands: transcript.ts. */
+/**
+ * Executes a transcript's commands on the test bench and returns the output of each. transcript.ts lists the commands.
+ */
 
 import { resolveSettings } from '../../../../harness/contracts/options.ts'
 import type { SimSystem } from '../../../../harness/contracts/sim-system.ts'
@@ -7,7 +9,7 @@ import type { RaftMessage } from '../../../../harness/core/raft/message.ts'
 import { Bench, type UnderWay } from './bench.ts'
 import { messageLine, nodeLine } from './print.ts'
 
-/** Deliveries of all that is under way, until the nodes must have come to rest. */
+/** The nodes must stop sending messages within this many rounds of deliveries. */
 const ROUNDS_MAX = 200
 
 type Matcher = (message: RaftMessage) => boolean
@@ -23,14 +25,14 @@ export class Runner {
     this.#system = system
   }
 
-  /** What came of a command. Throws for one that is not understood, or cannot happen. */
+  /** Executes one command and returns its output lines. Throws if the command is unknown or impossible. */
   run(command: string): readonly string[] {
-    const said = command.split(/\s+/)
-    const isQuiet = said[0] === 'quietly'
-    const [verb = '', ...words] = isQuiet ? said.slice(1) : said
+    const tokens = command.split(/\s+/)
+    const isQuiet = tokens[0] === 'quietly'
+    const [verb = '', ...args] = isQuiet ? tokens.slice(1) : tokens
     this.#lines = []
-    if (verb === 'cluster') this.#open(words)
-    else this.#carryOut(verb, words)
+    if (verb === 'cluster') this.#open(args)
+    else this.#carryOut(verb, args)
     if (isQuiet) this.#lines = []
     for (const [name, { state }] of this.#nodes.nodes) {
       const view = state === undefined ? undefined : this.#nodes.raft.view(state)
@@ -56,28 +58,28 @@ export class Runner {
       else if (effect.type === 'exit') this.#lines.push(`${node} ends itself: ${effect.reason}`)
       else {
         const { type, value, error } = effect.completion
-        const said = error === undefined ? JSON.stringify(value) : error.code
-        this.#lines.push(`${node} answers request ${effect.request}: ${type} ${said}`)
+        const result = error === undefined ? JSON.stringify(value) : error.code
+        this.#lines.push(`${node} answers request ${effect.request}: ${type} ${result}`)
       }
     })
   }
 
-  #carryOut(verb: string, words: readonly string[]): void {
+  #carryOut(verb: string, args: readonly string[]): void {
     const bench = this.#nodes
-    const [node = '', argument = ''] = words
+    const [node = '', argument = ''] = args
     const commands: { readonly [verb: string]: () => void } = {
       campaign: () => bench.fire(node, 'election'),
       heartbeat: () => bench.fire(node, 'heartbeat'),
       propose: () => this.#propose(node, argument),
       read: () => this.#request(node, 'read', argument, null),
-      members: () => this.#request(node, 'members', undefined, words.slice(1)),
+      members: () => this.#request(node, 'members', undefined, args.slice(1)),
       transfer: () => this.#request(node, 'transfer', undefined, argument),
-      deliver: () => this.#deliver(this.#take(matcher(words))),
-      overtake: () => this.#deliver(this.#takeLast(matcher(words))),
-      drop: () => this.#drop(matcher(words)),
-      cut: () => this.#cut(matcher(words.slice(0, 1)), Number(argument)),
+      deliver: () => this.#deliver(this.#take(matcher(args))),
+      overtake: () => this.#deliver(this.#takeLast(matcher(args))),
+      drop: () => this.#drop(matcher(args)),
+      cut: () => this.#cut(matcher(args.slice(0, 1)), Number(argument)),
       stabilize: () => this.#stabilize(),
-      block: () => this.#blocks.push(matcher(words)),
+      block: () => this.#blocks.push(matcher(args)),
       unblock: () => this.#blocks.splice(0),
       kill: () => bench.kill(node),
       power: () => bench.losePower(node, Number(argument)),
@@ -130,7 +132,7 @@ export class Runner {
     )
   }
 
-  /** Those that are under way now, in order; what comes of them is not among them. */
+  /** Removes and returns the matching messages that are currently in flight, in order. */
   #take(matches: Matcher): readonly UnderWay[] {
     const taken = this.#nodes.underWay.filter((each) => matches(this.#describe(each)))
     this.#nodes.underWay = this.#nodes.underWay.filter((each) => !taken.includes(each))
@@ -148,10 +150,10 @@ export class Runner {
   }
 }
 
-/** ['n1->*', 'append']: what is absent does not matter. */
-function matcher(words: readonly string[]): Matcher {
-  const link = words.find((word) => word.includes('->')) ?? '*->*'
-  const types = words.filter((word) => word !== link)
+/** Builds a message filter from arguments such as ['n1->*', 'append']. An omitted link or type matches everything. */
+function matcher(args: readonly string[]): Matcher {
+  const link = args.find((word) => word.includes('->')) ?? '*->*'
+  const types = args.filter((word) => word !== link)
   const [from, to] = link.split('->')
   return (message) =>
     (from === '*' || message.from === from) &&

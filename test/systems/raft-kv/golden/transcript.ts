@@ -1,30 +1,31 @@
 /**
- * Runs a transcript (after etcd-raft's interaction tests): lines that begin with '>' are commands, each followed by what came
- * of it; '#' begins a line for people. What is run gives the whole text again, so a file is right if it gives itself.
+ * Runs a transcript, modelled on etcd-raft's interaction tests. A line that begins with '>' is a command and is
+ * followed by its output, and a line that begins with '#' is a comment. Running a transcript regenerates its whole
+ * text, so a file is correct if it reproduces itself.
  *
- *     > cluster 3 pre-vote=off       nodes n1, n2, ... and settings; first of all, and once
- *     > campaign n1                  its election timer fires; `heartbeat n1`: that of heartbeats
- *     > propose n1 k=2               a client's write at n1; `read n1 k`: a read. `k=1..40`: so many writes
- *     > members n1 n1 n2 n4          an operator's word to n1: who is to vote; `transfer n1 n2`: who is to lead
- *     > deliver                      all that is under way now, in order; `deliver n1->n2 append`: only such
- *     > overtake n1->n2 append       the last of such, before those that were sent earlier
- *     > drop n1->n3 append           loses such messages that are under way
- *     > cut n1->n3 4                  such appends that are under way end with index 4
- *     > stabilize                    delivers until nothing is under way
- *     > block n1->n3 append          such messages are lost on arrival from now on; `unblock`: none are
- *     > kill n2                      by SIGKILL; `start n2`
- *     > power n2                     what was not synced is lost; `power n2 1`: all of it but the first record
- *     > slow n2                      its syncs are not answered; `sync n2`: they are, and from then on at once
- *     > elapse 2s                    the clocks of all nodes continue; no timer fires
- *     > quietly stabilize            any command, without what it delivers and answers
+ *     > cluster 3 pre-vote=off       creates nodes n1, n2, ... with these settings, once and as the first command
+ *     > campaign n1                  fires n1's election timer, and `heartbeat n1` fires its heartbeat timer
+ *     > propose n1 k=2               writes at n1 (`k=1..40` makes 40 writes), and `read n1 k` reads
+ *     > members n1 n1 n2 n4          asks n1 to change the voters, and `transfer n1 n2` to transfer leadership
+ *     > deliver                      delivers all messages in flight, or only some with `deliver n1->n2 append`
+ *     > overtake n1->n2 append       delivers the last matching message before the earlier ones
+ *     > drop n1->n3 append           drops the matching messages in flight
+ *     > cut n1->n3 4                 shortens the matching appends in flight to end at index 4
+ *     > stabilize                    delivers until no message is in flight
+ *     > block n1->n3 append          drops matching messages on arrival until `unblock`
+ *     > kill n2                      kills n2 as SIGKILL would, and `start n2` restarts it
+ *     > power n2                     loses n2's unsynced records, and `power n2 1` keeps the first of them
+ *     > slow n2                      leaves n2's syncs pending until `sync n2`
+ *     > elapse 2s                    advances the clocks of all nodes without firing timers
+ *     > quietly stabilize            runs any command without printing its messages and replies
  *
- * A link is `n1->n2`, with `*` for any node. Shown are replies, marks, messages with what became of them, and those nodes
- * that are not as they were shown last.
+ * A link is written `n1->n2`, with `*` for any node. The output shows replies, coverage marks, messages with their
+ * fate, and the nodes whose state has changed since it was last shown.
  */
 import type { SimSystem } from '../../../../harness/contracts/sim-system.ts'
 import { Runner } from './runner.ts'
 
-/** The same text with what came of its commands. */
+/** Runs a transcript and returns its text with freshly generated output after each command. */
 export function runTranscript(system: SimSystem, text: string): string {
   const lines = text.split('\n').filter((line) => line === '' || line.startsWith('#') || line.startsWith('>'))
   const runner = new Runner(system)

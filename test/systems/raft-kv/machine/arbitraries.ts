@@ -1,4 +1,7 @@
-/** Random commands and logs for the state machine: few keys, few values, so that they meet. */
+/**
+ * Generates random commands and logs for the state machine. There are few keys and values, so that commands often
+ * conflict.
+ */
 import fc from 'fast-check'
 import type { Command, Compare, MicroOp, Session } from '../../../../systems/raft-kv/machine/command.ts'
 
@@ -33,7 +36,10 @@ const command: fc.Arbitrary<Command> = fc.oneof(
   }),
 ) as fc.Arbitrary<Command>
 
-/** Whatever a client might send, right or wrong: serials out of order and again, acknowledgements ahead of them. */
+/**
+ * Generates any session data that a client might send, including repeated and out-of-order serials and premature
+ * acknowledgements.
+ */
 const session: fc.Arbitrary<Session> = fc.record({
   id: fc.constantFrom('n1/1', 'n1/2', 'n2/1', 'n3/1'),
   serial: fc.nat(6),

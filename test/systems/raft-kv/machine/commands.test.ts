@@ -3,7 +3,7 @@ import type { Json } from '../../../../harness/core/json.ts'
 import { bytesOf, type Command } from '../../../../systems/raft-kv/machine/command.ts'
 import { applyCommand, emptyMachine, type Machine, readMachine } from '../../../../systems/raft-kv/machine/machine.ts'
 
-/** Applies the commands as entries 1, 2, ... */
+/** Applies the commands to an empty machine as log entries 1, 2, and so on. */
 function applied(...commands: readonly Command[]): { readonly machine: Machine; readonly values: readonly Json[] } {
   let machine = emptyMachine()
   const values = commands.map((command, i) => {
@@ -20,8 +20,8 @@ const append = (value: number, key = 'k'): Command => ({ type: 'append', key, va
 const acquire = (owner: string): Command => ({ type: 'acquire', lock: 'k', owner })
 const release = (owner: string, fence: number): Command => ({ type: 'release', lock: 'k', owner, fence })
 
-describe('registers', () => {
-  it('answer with the index of the entry that last changed them', () => {
+describe('raft-kv’s registers', () => {
+  it('have the index of the entry that last changed them as their revision', () => {
     const { machine, values } = applied(cas(1, 2), write(1), cas(3, 4), { type: 'no-op' }, cas(1, 5), cas(1, 6))
     expect(values).toEqual([
       { applied: false, seen: [0, null] },
@@ -36,15 +36,15 @@ describe('registers', () => {
     expect(machine.appliedIndex).toBe(6)
   })
 
-  it('are left as they were by those who hold an older machine', () => {
+  it('stay unchanged in an older version of the state machine', () => {
     const { machine } = applied(write(1))
     applyCommand(machine, 2, write(2), undefined)
     expect(readMachine(machine, { type: 'read', key: 'k' })).toEqual([1, 1])
   })
 })
 
-describe('lists', () => {
-  it('grow at their end, and what was read of them stays', () => {
+describe('raft-kv’s lists', () => {
+  it('grow at the end, without changing a list that was read earlier', () => {
     const { machine, values } = applied(append(7), append(8), append(7))
     expect(values).toEqual([
       [1, 7],
@@ -57,7 +57,7 @@ describe('lists', () => {
     expect(readMachine(machine, { type: 'read-list', key: 'other' })).toEqual([0, []])
   })
 
-  it('are apart from registers and locks of the same name', () => {
+  it('are separate from registers and locks with the same name', () => {
     const { machine } = applied(append(7), write(1), acquire('p1'))
     expect(readMachine(machine, { type: 'read-list', key: 'k' })).toEqual([1, [7]])
     expect(readMachine(machine, { type: 'read', key: 'k' })).toEqual([2, 1])
@@ -65,8 +65,8 @@ describe('lists', () => {
   })
 })
 
-describe('locks', () => {
-  it('are held by one, who gets the same token again, and tokens grow', () => {
+describe('raft-kv’s locks', () => {
+  it('have one holder, who gets the same token on a repeated acquire, while each new grant gets a higher token', () => {
     const { machine, values } = applied(
       acquire('p1'),
       acquire('p2'),
@@ -87,7 +87,7 @@ describe('locks', () => {
     expect(readMachine(machine, { type: 'holder', lock: 'other' })).toBeNull()
   })
 
-  it('are released by their owner alone, and not by a token of an earlier grant', () => {
+  it('can be released only by their owner with the current token', () => {
     const { values } = applied(
       acquire('p1'),
       release('p2', 1),
@@ -109,8 +109,8 @@ describe('locks', () => {
   })
 })
 
-describe('the size of a command', () => {
-  it('grows with its names and numbers', () => {
+describe('the estimated size of a raft-kv command', () => {
+  it('grows with the length of its keys and the number of its values', () => {
     const commands: readonly Command[] = [
       { type: 'no-op' },
       write(1, 'key'),

@@ -11,31 +11,31 @@ import {
   withRegister,
 } from '../../../../systems/raft-kv/machine/store.ts'
 import { log } from './arbitraries.ts'
-import { run, runTwin } from './runs.ts'
+import { run, runReference } from './runs.ts'
 
-describe('the digest and the size of a state machine', () => {
-  it('are those of its content, counted from scratch', () => {
+describe('the state machine’s digest', () => {
+  it('and size equal those that the reference model computes from scratch', () => {
     fc.assert(
       fc.property(log, (entries) => {
         const { machine } = run(entries)
-        const { twin } = runTwin(entries)
-        expect(digestOf(machine)).toBe(twin.digest())
-        expect(bytesOfMachine(machine)).toBe(twin.bytes() + bytesOfWindow(machine.store.events))
+        const { reference } = runReference(entries)
+        expect(digestOf(machine)).toBe(reference.digest())
+        expect(bytesOfMachine(machine)).toBe(reference.bytes() + bytesOfWindow(machine.store.events))
       }),
       { numRuns: 300 },
     )
   })
 
-  it('the digest is equal exactly where the content is', () => {
+  it('is equal for two machines exactly if their contents are equal', () => {
     fc.assert(
       fc.property(log, fc.nat(), fc.nat(), (entries, at, gone) => {
-        // The same log but for one entry, which is often overwritten later.
+        // This log differs in only one entry, whose effect a later entry often overwrites.
         const other = entries.map((entry, i) =>
           i === at % entries.length ? { ...entry, command: { type: 'no-op' } as const } : entry,
         )
         const shorter = entries.slice(0, entries.length - (gone % 3))
         for (const entriesToo of [other, shorter]) {
-          const isEqual = runTwin(entries).twin.content() === runTwin(entriesToo).twin.content()
+          const isEqual = runReference(entries).reference.content() === runReference(entriesToo).reference.content()
           expect(digestOf(run(entriesToo).machine) === digestOf(run(entries).machine)).toBe(isEqual)
         }
       }),
@@ -43,7 +43,7 @@ describe('the digest and the size of a state machine', () => {
     )
   })
 
-  it('do not depend on the order of unrelated changes', () => {
+  it('and size do not depend on the order of unrelated changes', () => {
     const changes = [
       (store: Store) => withRegister(store, 5, 'a', 1),
       (store: Store) => withRegister(store, 6, 'b', 1),

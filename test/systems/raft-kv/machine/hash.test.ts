@@ -4,8 +4,8 @@ import { hashOf, hashOfText, hashReplaced, hashSum } from '../../../../systems/r
 
 const hash = fc.nat().map((i) => hashOf(1, i, 0, 0))
 
-describe('hashes', () => {
-  it('are integers below 2^52, all different over what a run may hold', () => {
+describe('the state machine’s hashes', () => {
+  it('are integers below 2^52, without collisions among 100 000 typical inputs', () => {
     const seen = new Set<number>()
     for (let kind = 1; kind <= 4; kind++)
       for (let a = 0; a < 50; a++)
@@ -14,7 +14,7 @@ describe('hashes', () => {
     expect(seen.size).toBe(100_000)
   })
 
-  it('tell numbers apart beyond 32 bits, and signs', () => {
+  it('distinguish numbers that differ only in sign or above 32 bits', () => {
     const values = [
       -1,
       0,
@@ -34,13 +34,13 @@ describe('hashes', () => {
       )
   })
 
-  it('tell texts apart, as names are', () => {
+  it('distinguish 10 000 similar key names', () => {
     const names = Array.from({ length: 10_000 }, (_, i) => `k${i}`)
     expect(new Set(names.map(hashOfText)).size).toBe(names.length)
     expect(hashOfText('costarring')).not.toBe(hashOfText('liquid'))
   })
 
-  it('are the same on every engine', () => {
+  it('have fixed values, so that every JavaScript engine must agree', () => {
     expect([hashOf(1, 2, 3, 4), hashOf(7, 2 ** 40, -5, 0), hashOfText('n1/1'), hashOfText('')]).toMatchInlineSnapshot(`
       [
         180235613884885,
@@ -51,7 +51,7 @@ describe('hashes', () => {
     `)
   })
 
-  it('have sums that forget the order, and from which one is taken out again', () => {
+  it('can be summed in any order, and removed from a sum again', () => {
     fc.assert(
       fc.property(hash, hash, hash, (a, b, c) => {
         const sum = hashSum(hashSum(a, b), c)

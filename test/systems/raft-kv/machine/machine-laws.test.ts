@@ -3,26 +3,26 @@ import { describe, expect, it } from 'vitest'
 import type { Json } from '../../../../harness/core/json.ts'
 import { applyCommand, digestOf, readMachine } from '../../../../systems/raft-kv/machine/machine.ts'
 import { log } from './arbitraries.ts'
-import { run, runTwin, start, told } from './runs.ts'
+import { outcomeOf, run, runReference, start } from './runs.ts'
 
-describe('the state machine', () => {
-  it('answers what its plain twin answers, and what is in it is the same', () => {
+describe('raft-kv’s state machine', () => {
+  it('has the same results and contents as a simple reference model', () => {
     fc.assert(
       fc.property(log, (entries) => {
         const { machine, results } = run(entries)
-        const { twin, results: expected } = runTwin(entries)
+        const { reference, results: expected } = runReference(entries)
         expect(results).toEqual(expected)
         for (const key of ['a', 'b', 'c']) {
-          const register = twin.registers.get(key)
-          const list = twin.lists.get(key)
-          const lock = twin.locks.get(key)
+          const register = reference.registers.get(key)
+          const list = reference.lists.get(key)
+          const lock = reference.locks.get(key)
           expect(readMachine(machine, { type: 'read', key })).toEqual([
             register?.revision ?? 0,
             register?.value ?? null,
           ])
           expect(readMachine(machine, { type: 'read-list', key })).toEqual([list?.revision ?? 0, list?.value ?? []])
           expect(readMachine(machine, { type: 'holder', lock: key })).toEqual(lock ? [lock.owner, lock.fence] : null)
-          const events = twin.events
+          const events = reference.events
             .filter((event) => event.key === key)
             .map(({ revision, value }) => [revision, value])
           expect(readMachine(machine, { type: 'watch', key, revision: 0 })).toEqual({
@@ -35,7 +35,7 @@ describe('the state machine', () => {
     )
   })
 
-  it('is its own snapshot: whoever continues from it comes to the same', () => {
+  it('serves as its own snapshot: continuing from it equals applying the whole log', () => {
     fc.assert(
       fc.property(log, log, (before, after) => {
         const snapshot = run(before).machine
@@ -49,13 +49,13 @@ describe('the state machine', () => {
     )
   })
 
-  it('is changed by repeated entries in nothing that clients see', () => {
+  it('shows clients no change when log entries are repeated', () => {
     const repeats = fc.array(fc.record({ entry: fc.nat(), later: fc.nat(200) }), { maxLength: 20 })
     const commands = fc.array(fc.record({ entry: log.map(([first]) => first), client: fc.nat(2) }), { maxLength: 20 })
     fc.assert(
       fc.property(commands, repeats, (drawn, again) => {
         const serials = new Map<number, number>()
-        // Entry i at index 10 (i + 1): repeats come in between and after, and shift no revision.
+        // The original entries are ten indexes apart, so that repeats fit in between without shifting any revision.
         const once = drawn.flatMap(({ entry, client }, i) => {
           if (entry === undefined) return []
           const serial = (serials.get(client) ?? 0) + 1
@@ -74,17 +74,18 @@ describe('the state machine', () => {
           entries
             .toSorted((a, b) => a.index - b.index)
             .reduce(
-              ({ machine, told: all }, { index, command, session }) => {
+              ({ machine, outcomes: all }, { index, command, session }) => {
                 const applied = applyCommand(machine, index, command, session)
                 const name = `${session.id}:${session.serial}`
-                return { machine: applied.machine, told: [...all, [name, told(applied.result)] as const] }
+                return { machine: applied.machine, outcomes: [...all, [name, outcomeOf(applied.result)] as const] }
               },
-              { machine: start(), told: [] as (readonly [string, Json])[] },
+              { machine: start(), outcomes: [] as (readonly [string, Json])[] },
             )
         const [clean, noisy] = [apply(once), apply([...once, ...free])]
         expect(noisy.machine.store).toEqual(clean.machine.store)
-        const results = new Map(clean.told)
-        for (const [name, value] of noisy.told) if (value !== 'stale-session') expect(value).toEqual(results.get(name))
+        const results = new Map(clean.outcomes)
+        for (const [name, value] of noisy.outcomes)
+          if (value !== 'stale-session') expect(value).toEqual(results.get(name))
       }),
       { numRuns: 300 },
     )

@@ -2,11 +2,11 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { PersistentMap } from '../../../../systems/raft-kv/machine/persistent-map.ts'
 
-// FNV-1a, 32 bits: the words of each pair have the same hash.
+// Each pair of these words has the same 32-bit FNV-1a hash.
 const COLLIDING = ['costarring', 'liquid', 'declinate', 'macallums', 'altarage', 'zinke']
 
-describe('persistent map', () => {
-  it('agrees with Map, and older maps stay as they were', () => {
+describe('the persistent map', () => {
+  it('behaves like Map, and leaves its older versions unchanged', () => {
     const key = fc.oneof(
       fc.integer({ min: 0, max: 300 }).map((i) => `k${i}`),
       fc.constantFrom(...COLLIDING),
@@ -31,7 +31,7 @@ describe('persistent map', () => {
     )
   })
 
-  it('keeps keys apart whose hashes are equal', () => {
+  it('distinguishes keys whose hashes are equal', () => {
     const map = COLLIDING.reduce((built, word, i) => built.set(word, i), PersistentMap.empty<number>())
     expect(COLLIDING.map((word) => map.get(word))).toEqual([0, 1, 2, 3, 4, 5])
     const again = map.set('liquid', 7).delete('costarring').delete('zinke')
@@ -40,7 +40,7 @@ describe('persistent map', () => {
     expect(map.get('costarring')).toBe(0)
   })
 
-  it('is iterated in one order, whatever the order in which it was built', () => {
+  it('iterates in the same order regardless of the order of insertion', () => {
     const keys = Array.from({ length: 100 }, (_, i) => `k${i}`)
     const build = (names: readonly string[]) => names.reduce((map, name) => map.set(name, 1), PersistentMap.empty())
     expect([...build(keys).entries()]).toEqual([...build(keys.toReversed()).entries()])

@@ -1,19 +1,19 @@
 /**
- * The state machine once more, as plainly as can be: mutable maps, sessions as a list, digest and size counted from scratch.
- * What the real one keeps incrementally is held against it.
+ * Implements a simple reference model of the state machine, with mutable maps and a digest and size computed from
+ * scratch. Tests compare the real machine's incremental results with it.
  */
 import type { Json } from '../../../../harness/core/json.ts'
 import type { Command, Compare, Session } from '../../../../systems/raft-kv/machine/command.ts'
 import { hashOf, hashOfText, hashSum, KIND } from '../../../../systems/raft-kv/machine/hash.ts'
 
 type Versioned<Value> = { revision: number; value: Value }
-type TwinSession = { last: number; acked: number; kept: Map<number, { result: Json; index: number }> }
+type ReferenceSession = { last: number; acked: number; kept: Map<number, { result: Json; index: number }> }
 
-export class Twin {
+export class ReferenceStore {
   readonly registers = new Map<string, Versioned<number>>()
   readonly lists = new Map<string, Versioned<readonly number[]>>()
   readonly locks = new Map<string, { owner: string; fence: number }>()
-  readonly sessions = new Map<string, TwinSession>()
+  readonly sessions = new Map<string, ReferenceSession>()
   readonly events: { key: string; revision: number; value: number }[] = []
   readonly #maxSessions: number
   #forgotten = 0
@@ -63,7 +63,7 @@ export class Twin {
     return hashes.reverse().reduce(hashSum, 0)
   }
 
-  /** Without the window of events. */
+  /** Returns the estimated size of the contents, excluding the events kept for watchers. */
   bytes(): number {
     const objects = [
       ...[...this.registers.keys()].map((k) => 24 + k.length),
@@ -74,12 +74,14 @@ export class Twin {
     return objects.reduce((a, b) => a + b, 0)
   }
 
-  /** What the digest is a digest of. */
+  /** Returns a canonical text of everything that the digest covers. */
   content(): string {
     const maps = [this.registers, this.lists, this.locks, this.sessions] as ReadonlyMap<string, object>[]
     const sorted = maps.map((map) => [...map].sort(([a], [b]) => (a < b ? -1 : 1)))
     return JSON.stringify([sorted, this.#forgotten], (_, value: unknown) =>
-      value instanceof Map ? [...(value as TwinSession['kept'])].map(([s, { index }]) => [s, index]).sort() : value,
+      value instanceof Map
+        ? [...(value as ReferenceSession['kept'])].map(([s, { index }]) => [s, index]).sort()
+        : value,
     )
   }
 

@@ -12,7 +12,7 @@ const OPS: Json = [
   ['append', 'l', 2],
 ]
 
-describe('requests', () => {
+describe('raft-kv’s request parser', () => {
   it.each([
     { request: { f: 'read', key, value: null }, asked: query({ type: 'read', key }) },
     { request: { f: 'read-local', key, value: null }, asked: query({ type: 'read', key }, true) },
@@ -36,7 +36,7 @@ describe('requests', () => {
       request: { f: 'txn', value: { compares: [['revision', 'k', 2]], ops: [['r', 'k', null]] } },
       asked: query({ type: 'read-txn', compares: [['revision', 'k', 2]], ops: [['r', 'k', null]] }),
     },
-  ])('$request.f of $request.value is understood', ({ request, asked }) => {
+  ])('accepts $request.f with the value $request.value', ({ request, asked }) => {
     expect(parseRequest(request)).toEqual(asked)
     expect(MACHINE_FUNCTIONS).toContain(request.f)
   })
@@ -67,7 +67,7 @@ describe('requests', () => {
     { f: 'release', value: ['p1', -1] },
     { f: 'release', value: [1, 1] },
     { f: 'txn', value: OPS },
-  ])('$f of $value on a key is refused', ({ f, value }) => {
+  ])('refuses $f on a key with the value $value', ({ f, value }) => {
     expect(parseRequest({ f, value, key })).toBeUndefined()
     expect(logged({ f, value, key })).toBeUndefined()
   })
@@ -96,12 +96,12 @@ describe('requests', () => {
     [['x', 'k', 1]],
     [['append', 'k', '1']],
     [['r', 'k', null], null],
-  ])('a transaction of %j is refused', (value) => {
+  ])('refuses the transaction %j', (value) => {
     expect(parseRequest({ f: 'txn', value })).toBeUndefined()
   })
 
   it.each(MACHINE_FUNCTIONS.filter((f) => !['txn', 'change', 'compact'].includes(f)))(
-    '%s without a key, or with an empty one, is refused',
+    'refuses %s with a missing or empty key',
     (f) => {
       for (const value of [null, 1, [1, 2], 'p1', ['p1', 1]]) {
         expect(parseRequest({ f, value })).toBeUndefined()
@@ -111,21 +111,21 @@ describe('requests', () => {
   )
 })
 
-describe('requests in the log', () => {
+describe('the description of a request as writes in raft-kv’s log', () => {
   it.each<{ f: string; value: Json; writes: Json; conditional: boolean }>([
     { f: 'write', value: 7, writes: [{ key: 'r/k', value: '7' }], conditional: false },
     { f: 'append', value: 7, writes: [{ key: 'a/k', value: '7' }], conditional: false },
     { f: 'cas', value: [7, 8], writes: [{ key: 'r/k', value: '8' }], conditional: true },
     { f: 'acquire', value: 'p1', writes: [{ key: 'l/k', value: 'p1' }], conditional: true },
     { f: 'release', value: ['p1', 1], writes: [{ key: 'l/k', value: null }], conditional: true },
-  ])('$f of $value', ({ f, value, writes, conditional }) => {
+  ])('is correct for $f with the value $value', ({ f, value, writes, conditional }) => {
     const request = { f, value, key }
     const asked = parseRequest(request)
     expect(asked?.type === 'command' && logRequestOf(asked.command)).toEqual({ kind: f, writes, conditional })
     expect(logged(request)).toEqual((writes as Json[])[0])
   })
 
-  it('a transaction stands there with all its writes, and is known by the first', () => {
+  it('lists all writes of a transaction, and identifies it by the first', () => {
     const writes = [
       { key: 'r/k', value: '1' },
       { key: 'a/l', value: '2' },
@@ -141,7 +141,7 @@ describe('requests in the log', () => {
     expect(compared?.type === 'command' && logRequestOf(compared.command).conditional).toBe(true)
   })
 
-  it('what reads is not there, and a no-op writes nothing', () => {
+  it('is absent for reads, and empty for a no-op', () => {
     for (const f of ['read', 'read-list', 'read-local', 'holder'])
       expect(logged({ f, key, value: null })).toBeUndefined()
     expect(logged({ f: 'txn', value: [['r', 'k', null]] })).toBeUndefined()

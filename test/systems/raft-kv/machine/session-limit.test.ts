@@ -2,11 +2,11 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Json } from '../../../../harness/core/json.ts'
 import { applyCommand, digestOf } from '../../../../systems/raft-kv/machine/machine.ts'
-import { append, items, played, stamp } from './session-steps.ts'
+import { append, applySteps, items, stamp } from './session-steps.ts'
 
-describe('sessions beyond their number', () => {
-  it('go by the order of the log, the least recently used first', () => {
-    const { machine, told } = played(
+describe('a state machine that exceeds its session limit', () => {
+  it('evicts the least recently used session, in log order', () => {
+    const { machine, results } = applySteps(
       [
         [stamp('a', 1), 1],
         [stamp('b', 1), 2],
@@ -17,16 +17,17 @@ describe('sessions beyond their number', () => {
       ],
       { sessions: 2 },
     )
-    expect(told).toEqual([[1, 1], [2, 2], [1, 1], [4, 3], [1, 1], 'session-expired'])
+    expect(results).toEqual([[1, 1], [2, 2], [1, 1], [4, 3], [1, 1], 'session-expired'])
     expect(items(machine)).toEqual([1, 2, 3])
   })
 
-  it('are not begun again with commands that may have a past', () => {
-    const { told } = played(
+  it('refuses to start a session that might be one that it has evicted', () => {
+    const { results } = applySteps(
       [
         [stamp('a', 1), 1],
         [stamp('b', 1), 2],
-        // The last entry of the one that was dropped is 1: whoever was opened before that may be that one.
+        // The evicted session's last entry has index 1, so any unknown session that was opened before that index could
+        // be the evicted one.
         [stamp('c', 1, 0, 0), 3],
         [stamp('c', 1, 0, 1), 3],
         [stamp('d', 1, 0, 1), 4],
@@ -34,11 +35,11 @@ describe('sessions beyond their number', () => {
       ],
       { sessions: 1 },
     )
-    expect(told).toEqual([[1, 1], [2, 2], 'session-expired', [4, 3], 'session-expired', [6, 4]])
+    expect(results).toEqual([[1, 1], [2, 2], 'session-expired', [4, 3], 'session-expired', [6, 4]])
   })
 
-  it('an expired command leaves no trace', () => {
-    const { machine } = played(
+  it('keeps its digest unchanged when it refuses a command of an expired session', () => {
+    const { machine } = applySteps(
       [
         [stamp('a', 1), 1],
         [stamp('b', 1, 0, 1), 2],
@@ -50,13 +51,16 @@ describe('sessions beyond their number', () => {
     expect(after.appliedIndex).toBe(3)
   })
 
-  /** Entries of many sessions, again and again in any order; each opened somewhere up to the entry before its first. */
+  /**
+   * Generates repeated entries of many sessions in any order. Each session was opened at some index before its first
+   * entry.
+   */
   const entries = fc.array(
     fc.record({ client: fc.nat(5), serial: fc.nat(3), lag: fc.nat(3), ackLag: fc.option(fc.nat(2)) }),
     { maxLength: 60, size: 'max' },
   )
 
-  it('never let a command take effect twice, however often it is in the log', () => {
+  it('never applies a command twice, however often it is in the log', () => {
     fc.assert(
       fc.property(entries, fc.integer({ min: 1, max: 4 }), (log, sessions) => {
         expect(repeatedAppends(log, sessions, (openedAt) => openedAt)).toEqual([])
@@ -65,7 +69,7 @@ describe('sessions beyond their number', () => {
     )
   })
 
-  it('would let it, were they begun anew without asking when they were opened', () => {
+  it('would apply a command twice if it ignored when a session was opened', () => {
     const check = fc.check(
       fc.property(entries, (log) => repeatedAppends(log, 2, () => Number.MAX_SAFE_INTEGER).length === 0),
       { numRuns: 300 },
@@ -73,10 +77,10 @@ describe('sessions beyond their number', () => {
     expect(check.failed).toBe(true)
   })
 
-  it('admit whoever opened after all that was dropped', () => {
+  it('accepts a new session that was opened after the last entry of every evicted session', () => {
     fc.assert(
       fc.property(entries, fc.integer({ min: 1, max: 4 }), (log, sessions) => {
-        const { machine } = played(
+        const { machine } = applySteps(
           stepsOf(log, (openedAt) => openedAt),
           { sessions },
         )
@@ -95,18 +99,21 @@ type RandomEntry = {
   readonly ackLag: number | null
 }
 
-/** Appends of the same command always carry the same value, so a value that is in the list twice was applied twice. */
-function repeatedAppends(log: readonly RandomEntry[], sessions: number, told: (openedAt: number) => number): Json[] {
-  const list = items(played(stepsOf(log, told), { sessions }).machine) as Json[]
+/**
+ * Returns the values that were appended more than once. Each command has its own value, so such a command was applied
+ * twice.
+ */
+function repeatedAppends(log: readonly RandomEntry[], sessions: number, claimed: (openedAt: number) => number): Json[] {
+  const list = items(applySteps(stepsOf(log, claimed), { sessions }).machine) as Json[]
   return list.filter((value, i) => list.indexOf(value) !== i)
 }
 
-function stepsOf(log: readonly RandomEntry[], told: (openedAt: number) => number) {
+function stepsOf(log: readonly RandomEntry[], claimed: (openedAt: number) => number) {
   const opened = new Map<number, number>()
   return log.map(({ client, serial, lag, ackLag }, i) => {
     const openedAt = opened.get(client) ?? Math.max(0, i - lag)
     opened.set(client, openedAt)
     const ackedBelow = ackLag === null ? 0 : Math.max(0, serial - ackLag)
-    return [stamp(`c${client}`, serial, ackedBelow, told(openedAt)), client * 10 + serial] as const
+    return [stamp(`c${client}`, serial, ackedBelow, claimed(openedAt)), client * 10 + serial] as const
   })
 }

@@ -1,4 +1,4 @@
-/** Entries of sessions played one after another, and what came of them. */
+/** Provides helpers that apply the log entries of client sessions in order and collect their results. */
 import type { Json } from '../../../../harness/core/json.ts'
 import type { Command, Session } from '../../../../systems/raft-kv/machine/command.ts'
 import {
@@ -19,16 +19,19 @@ export const stamp = (id: string, serial: number, ackedBelow = 0, openedAt = 0):
 export const items = (machine: Machine): Json =>
   (readMachine(machine, { type: 'read-list', key: 'k' }) as Json[])[1] ?? null
 
-/** Each step appends its number, so that what was applied can be seen; entries are numbered as the steps. */
-export function played(
+/**
+ * Applies each step as a log entry that appends the step's value to a list, so that the list shows which steps took
+ * effect.
+ */
+export function applySteps(
   steps: readonly (readonly [session: Session, value: number])[],
   { sessions = 10, isRepeat }: { readonly sessions?: number; readonly isRepeat?: IsRepeat } = {},
-): { readonly machine: Machine; readonly told: readonly Json[] } {
+): { readonly machine: Machine; readonly results: readonly Json[] } {
   let machine = emptyMachine({ sessions, events: 10 })
-  const told = steps.map(([session, value], i) => {
+  const results = steps.map(([session, value], i) => {
     const applied = applyCommand(machine, i + 1, append(value), session, isRepeat)
     machine = applied.machine
     return applied.result.type === 'ok' ? applied.result.value : applied.result.error.code
   })
-  return { machine, told }
+  return { machine, results }
 }

@@ -19,7 +19,7 @@ function transact(
   return { machine: after, value: result.type === 'ok' ? result.value : result.type }
 }
 
-/** Register r = 5 at revision 1, list l = [1, 2] at revision 2, in one transaction after another. */
+/** Returns a machine with the register r = 5 at revision 1 and the list l = [1, 2] at revision 2. */
 function filled(): Machine {
   const first = transact(emptyMachine(), 1, [['w', 'r', 5]])
   const second = transact(first.machine, 2, [
@@ -29,8 +29,8 @@ function filled(): Machine {
   return second.machine
 }
 
-describe('transactions', () => {
-  it('do their operations in order, each seeing those before it', () => {
+describe('raft-kv’s transactions', () => {
+  it('run their operations in order, and each operation sees the earlier ones', () => {
     const { machine, value } = transact(filled(), 3, [
       ['r', 'l', null],
       ['append', 'l', 3],
@@ -64,14 +64,14 @@ describe('transactions', () => {
     { compare: ['revision', 'r', 2], seen: 1 },
     { compare: ['revision', 'l', 1], seen: 2 },
     { compare: ['revision', 'none', 1], seen: 0 },
-  ])('do nothing at all where $compare does not hold', ({ compare, seen }) => {
+  ])('change nothing if the comparison $compare fails', ({ compare, seen }) => {
     const before = filled()
     const { machine, value } = transact(before, 3, [['w', 'r', 6]], [['value', 'r', 5], compare])
     expect(value).toEqual({ applied: false, failed: [[compare[0], compare[1], seen]] })
     expect(digestOf(machine)).toBe(digestOf(before))
   })
 
-  it('are done where all compares hold', () => {
+  it('are applied if all comparisons hold', () => {
     const compares: readonly Compare[] = [
       ['value', 'r', 5],
       ['value', 'none', null],
@@ -83,12 +83,12 @@ describe('transactions', () => {
     expect(value).toEqual({ applied: true, revision: 3, ops: [['w', 'r', 6]] })
   })
 
-  it('compare what was before the first operation', () => {
+  it('evaluate their comparisons before the first operation', () => {
     const { value } = transact(filled(), 3, [['w', 'r', 6]], [['value', 'r', 6]])
     expect(value).toEqual({ applied: false, failed: [['value', 'r', 5]] })
   })
 
-  it('see the list where a key is both', () => {
+  it('read the list if a key names both a list and a register', () => {
     const { machine } = transact(filled(), 3, [
       ['append', 'both', 1],
       ['w', 'both', 2],
@@ -98,7 +98,7 @@ describe('transactions', () => {
     expect(readMachine(machine, { type: 'read', key: 'both' })).toEqual([3, 2])
   })
 
-  it('that only read are answered without the log, with the same words', () => {
+  it('that only read are answered without a log entry, in the same format', () => {
     const query = { type: 'read-txn', compares: [], ops: [['r', 'r', null]] } as const
     expect(readMachine(filled(), query)).toEqual({ applied: true, revision: 2, ops: [['r', 'r', 5]] })
     expect(readMachine(filled(), { ...query, compares: [['value', 'r', 1]] })).toEqual({

@@ -3,7 +3,10 @@ import { describe, expect, it } from 'vitest'
 import type { Json } from '../../../../harness/core/json.ts'
 import { applyCommand, emptyMachine, type Machine, readMachine } from '../../../../systems/raft-kv/machine/machine.ts'
 
-/** Entry i writes i to the register k, or to another at every third. */
+/**
+ * Returns a machine in which entry i has written the value i to the register k, or to another register for every third
+ * entry.
+ */
 function written(entries: number, events: number): Machine {
   let machine = emptyMachine({ sessions: 1, events })
   for (let index = 1; index <= entries; index++) {
@@ -17,8 +20,8 @@ function watched(machine: Machine, revision: number, key = 'k'): Json {
   return readMachine(machine, { type: 'watch', key, revision })
 }
 
-describe('watch', () => {
-  it('tells the changes of a key from a revision on, it included, and where to continue', () => {
+describe('a watch query of the state machine', () => {
+  it('returns a key’s changes from the given revision on, and the revision at which to continue', () => {
     const machine = written(5, 10)
     const all = [
       [1, 1],
@@ -34,11 +37,11 @@ describe('watch', () => {
     expect(watched(machine, 0, 'none')).toEqual({ events: [], next: 6 })
   })
 
-  it('tells who asks for the future of nothing before it', () => {
+  it('for a future revision returns no events and keeps that revision', () => {
     expect(watched(written(5, 10), 9)).toEqual({ events: [], next: 9 })
   })
 
-  it('tells of appends, of compare-and-sets that were applied, and of each write of a transaction', () => {
+  it('reports appends, successful compare-and-sets and each write of a transaction', () => {
     let machine = emptyMachine()
     machine = applyCommand(machine, 1, { type: 'append', key: 'k', value: 1 }, undefined).machine
     machine = applyCommand(machine, 2, { type: 'cas', key: 'k', from: 9, to: 2 }, undefined).machine
@@ -54,7 +57,7 @@ describe('watch', () => {
     expect(watched(machine, 0)).toEqual({ events, next: 5 })
   })
 
-  it('never leaves an event out unsaid, and remembers as many as were asked for', () => {
+  it('returns all events or reports a compaction, and retains at least the configured number of events', () => {
     fc.assert(
       fc.property(fc.nat(300), fc.integer({ min: 1, max: 100 }), fc.nat(320), (entries, events, from) => {
         const answer = watched(written(entries, events), from) as { compacted?: number; events?: Json }
@@ -70,13 +73,13 @@ describe('watch', () => {
     )
   })
 
-  it('does not tell a part of a transaction whose first events are gone', () => {
+  it('never returns part of a transaction whose first events were discarded', () => {
     let machine = emptyMachine({ sessions: 1, events: 1 })
     for (let index = 1; index <= 3; index++) {
       const ops = Array.from({ length: 30 }, (_, i) => ['w', 'k', i] as const)
       machine = applyCommand(machine, index, { type: 'txn', compares: [], ops }, undefined).machine
     }
-    // 90 events in chunks of 32: the first chunk is gone, and with it two events of entry 2.
+    // There are 90 events in chunks of 32. The first chunk has been dropped, including two events of entry 2.
     expect(watched(machine, 2)).toEqual({ compacted: 3 })
     expect(watched(machine, 3)).toMatchObject({ next: 4, events: { length: 30 } })
   })
