@@ -1,6 +1,6 @@
 /**
- * An error planted in each rule of the search is found by the battery that the search itself passes (random.test.ts runs it
- * at length): by a wrong verdict, a prefix that is not the shortest, an order that does not replay, or too many steps.
+ * Plants an error in each rule of the search, and checks that the tests in search-battery.ts find it. They find it by a
+ * wrong verdict, a failing prefix that is not the shortest, an order that cannot be replayed, or too many steps.
  */
 import { expect, it } from 'vitest'
 import { type Plant, withPlanted } from '../support/planted.ts'
@@ -251,12 +251,12 @@ const PLANTS: readonly Plant[] = [
 
 const HISTORIES = 250
 
-it('the battery passes the search as it is', async () => {
+it('the tests of the search pass on a copy without a planted error', async () => {
   const unchanged = { file: 'search/search.ts', from: 'steps = 0\n', to: 'steps = 0\n' }
   expect(await withPlanted(unchanged, (copy) => failing(copy as unknown as Checker, HISTORIES))).toBe(undefined)
 })
 
-it.each(PLANTS)('$name', async (plant) => {
+it.each(PLANTS)('the tests of the search find the planted error $name', async (plant) => {
   const found = await withPlanted(plant, (copy) => {
     try {
       return failing(copy as unknown as Checker, HISTORIES)
@@ -267,7 +267,7 @@ it.each(PLANTS)('$name', async (plant) => {
   expect(found).not.toBe(undefined)
 })
 
-/** After a change `npx vitest run test/checkers/porcupine-ts/planted.test.ts -u` writes it anew. */
-it('planted-errors.md lists them all', async () => {
+/** After changing a plant, rewrite the page with `npx vitest run test/checkers/porcupine-ts/planted.test.ts -u`. */
+it('planted-errors.md lists every planted error', async () => {
   await expect(plantedPage(PLANTS)).toMatchFileSnapshot('../../../docs/measured/results/planted-errors.md')
 })

@@ -7,7 +7,7 @@ import type { CaseResult } from '../../../harness/core/results/case-result.ts'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 import { type Patch, patchedOrdeal, runCommand, UNPATCHED } from '../../support/patched-ordeal.ts'
 
-/** n2 throws when it takes its tenth snapshot; in these seeds that happens to some. */
+/** This patch makes n2 throw when it takes its tenth snapshot, which happens with some of the seeds below. */
 const TENTH_SNAPSHOT: Patch = {
   file: 'systems/raft-kv/raft/apply.ts',
   replace: [
@@ -25,11 +25,11 @@ const SEEDS = ['--set', 'snapshots=30', '--seeds', '4']
 const caseIn = (folder: string) => JSON.parse(readFileSync(join(folder, 'case.json'), 'utf8')) as Case
 const resultIn = (folder: string) => JSON.parse(readFileSync(join(folder, 'result.json'), 'utf8')) as CaseResult
 
-/** Several processes one after the other, each of which loads all sources. */
+/** The timeout is long because a test runs several commands in sequence, each in a new process. */
 const TIMEOUT_MS = 180_000
 
-describe('a node that throws in a campaign', { timeout: TIMEOUT_MS }, () => {
-  it('is a finding: its run is kept, replayed and made smaller, and the other seeds are judged', async () => {
+describe('a simulated node that throws during a campaign', { timeout: TIMEOUT_MS }, () => {
+  it('is reported as a finding whose run can be replayed and shrunk, and the other seeds are still checked', async () => {
     const command = patchedOrdeal([TENTH_SNAPSHOT])
     const out = temporaryFolder()
     const explored = await runCommand(command, ['explore', '--json', '--out', out, ...SEEDS])
@@ -52,7 +52,7 @@ describe('a node that throws in a campaign', { timeout: TIMEOUT_MS }, () => {
     expect(caseIn(shrunk).timeNs).toBeLessThan(caseIn(run).timeNs)
   })
 
-  it('also where it never comes to its first answer', async () => {
+  it('is reported as never ready if it throws at start-up', async () => {
     const command = patchedOrdeal([
       {
         file: 'systems/raft-kv/raft/step.ts',
@@ -70,9 +70,9 @@ describe('a node that throws in a campaign', { timeout: TIMEOUT_MS }, () => {
 })
 
 describe('a campaign that cannot continue', { timeout: TIMEOUT_MS }, () => {
-  it('prints its tally after an interrupt', async () => {
-    const words = ['explore', '--seeds', '1000000', '--out', temporaryFolder()]
-    const { exitCode, stdout } = await runCommand(UNPATCHED, words, (stderr, kill) => {
+  it('prints its counts of verdicts after SIGINT', async () => {
+    const args = ['explore', '--seeds', '1000000', '--out', temporaryFolder()]
+    const { exitCode, stdout } = await runCommand(UNPATCHED, args, (stderr, kill) => {
       if (/^\d+ of 1000000 seeds/m.test(stderr)) kill('SIGINT')
     })
     expect(exitCode).toBe(130)
@@ -80,24 +80,24 @@ describe('a campaign that cannot continue', { timeout: TIMEOUT_MS }, () => {
     expect(stdout).toMatch(/^ {2}verdicts +valid \d+$/m)
   })
 
-  it('prints it when a plugin breaks its contract, and ends with its code', async () => {
+  it('prints its summary and exits with 4 when the simulated system breaks its contract', async () => {
     const command = patchedOrdeal([
       {
         file: 'systems/raft-kv/raft/apply.ts',
         replace: [["  mark(turn, 'log compacted')\n", "  turn.effects.push({ type: 'remove', file: 'none' })\n"]],
       },
     ])
-    const words = ['explore', '--seeds', '50', '--out', temporaryFolder()]
-    const { exitCode, stdout, stderr } = await runCommand(command, words)
+    const args = ['explore', '--seeds', '50', '--out', temporaryFolder()]
+    const { exitCode, stdout, stderr } = await runCommand(command, args)
     expect([exitCode, stderr]).toEqual([4, expect.stringContaining('SIM_SYSTEM_CONTRACT')])
     expect(stdout).toMatch(/cut off: 50 were wanted/)
   })
 
-  it('continues without files where the disk refuses them', async () => {
+  it('still runs all seeds, with a warning, when it cannot write its output folder', async () => {
     const out = join(temporaryFolder(), 'file')
     writeFileSync(out, '')
-    const words = ['explore', '--bug', 'ack-on-leader-write', '--seeds', '4', '--json', '--out', out]
-    const { exitCode, stdout, stderr } = await ordealHere(words)
+    const args = ['explore', '--bug', 'ack-on-leader-write', '--seeds', '4', '--json', '--out', out]
+    const { exitCode, stdout, stderr } = await ordealHere(args)
     const { seeds, verdicts } = JSON.parse(stdout) as CampaignRecord
     expect([exitCode, seeds, verdicts.invalid > 0]).toEqual([1, 4, true])
     expect(stderr).toMatch(/warning: the run of seed \d+ was not kept: .*ENOTDIR/)

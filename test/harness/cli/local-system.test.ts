@@ -1,4 +1,4 @@
-/** `defineSystem({ local: true })`: nodes that are processes of this machine. */
+/** Tests systems defined with `local: true`, whose nodes are processes on this machine. */
 import { spawn } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -8,7 +8,7 @@ import { lookAt } from '../../../harness/runtime/docker/process-identity.ts'
 import { ordeal, SHIM, temporaryFolder } from '../../support/ordeal-command.ts'
 
 const HERE = join(import.meta.dirname, '../runtime/servers')
-/** Like PostgreSQL, it has a child in a session of its own. */
+/** Like PostgreSQL, this server starts a child process in a session of its own. */
 const SERVER = `[ -s started ] && export READ_ONLY=$READ_ONLY_AFTER_KILL
 setsid sleep 300 & echo $$ $! $FOLDER >> started; echo hello; exec '${process.execPath}' ${HERE}/store.mjs`
 const RUN = ['run', '--system', './local.mjs', '--rate', '50', '--concurrency', '1', '--seed', '1']
@@ -33,32 +33,36 @@ export default defineSystem({
   return {
     cwd,
     read,
-    run: (...words: string[]) => ordeal([...RUN, ...words], { cwd, env: { DOCKER_HOST: `unix://${cwd}/no-engine` } }),
+    run: (...args: string[]) => ordeal([...RUN, ...args], { cwd, env: { DOCKER_HOST: `unix://${cwd}/no-engine` } }),
     record: () => JSON.parse(read('runs/latest/record.json')) as RunRecord,
-    /** Processes and folders. */
+    /** Returns the server's processes and folders that still exist. */
     left: () => read('started').split(/\s/).filter(isThere),
   }
 }
 
 describe.skipIf(process.platform !== 'linux')('a system of local processes', () => {
-  it.each(['kill', 'pause'])('keeps its data under %s, needs no engine, and leaves nothing', async (family) => {
-    const { run, record, read, left } = project()
-    const { exitCode, stdout, stderr } = await run('--nemesis', family, '--time', '5s')
-    expect(exitCode, stdout + stderr).toBe(0)
-    expect(stderr).toMatch(/^client +(checked|doubtful)/m)
-    expect(record().faults.filter(({ phases }) => phases.verified !== undefined)).not.toEqual([])
-    expect(read('runs/latest/nodes/n1/server.log')).toMatch(family === 'kill' ? /^hello\nhello\n/ : /^hello\n$/)
-    expect(left()).toEqual([])
-  })
+  it.each(['kill', 'pause'])(
+    'keeps its data under the fault %s, needs no container engine, and leaves no process or folder behind',
+    async (family) => {
+      const { run, record, read, left } = project()
+      const { exitCode, stdout, stderr } = await run('--nemesis', family, '--time', '5s')
+      expect(exitCode, stdout + stderr).toBe(0)
+      expect(stderr).toMatch(/^client +(checked|doubtful)/m)
+      expect(record().faults.filter(({ phases }) => phases.verified !== undefined)).not.toEqual([])
+      expect(read('runs/latest/nodes/n1/server.log')).toMatch(family === 'kill' ? /^hello\nhello\n/ : /^hello\n$/)
+      expect(left()).toEqual([])
+    },
+  )
 
-  it('is killed by default, and loses what it had only in memory', async () => {
-    const { run, record } = project('', "READ_ONLY_AFTER_KILL: 'yes'") // so no later write hides the loss
+  it('gets kill faults by default, and the run is invalid if it loses data that it held only in memory', async () => {
+    // The restarted server is read-only, so no later write hides the loss.
+    const { run, record } = project('', "READ_ONLY_AFTER_KILL: 'yes'")
     const { exitCode, stdout, stderr } = await run('--time', '20s')
     expect([exitCode, record().scenario.nemeses], stdout + stderr).toEqual([1, [{ family: 'kill' }]])
     expect(stdout).not.toContain('simulator')
   })
 
-  it('has roles, and says which faults it cannot have', async () => {
+  it('limits a fault to the nodes of a role, and reports that it cannot have partitions', async () => {
     const { run, record } = project(
       'nodes: undefined, roles: { store: { nodes: 1 }, worker: { nodes: 1, clients: false } }',
     )
@@ -68,21 +72,24 @@ describe.skipIf(process.platform !== 'linux')('a system of local processes', () 
     expect(new Set(record().faults.flatMap(({ nodes }) => nodes))).toEqual(new Set(['n2']))
   })
 
-  it.each(['SIGKILL', 'SIGINT'] as const)('is gone within 10 s when ordeal gets %s during a pause', async (signal) => {
-    const { cwd, read, left } = project()
-    const words = ['--conditions=ordeal-source', SHIM, ...RUN, '--nemesis', 'pause', '--time', '30s']
-    const child = spawn(process.execPath, words, { cwd, stdio: 'ignore' })
-    onTestFinished(() => void child.kill('SIGKILL'))
-    await expect.poll(() => read('runs/latest/history.jsonl'), { timeout: 40_000 }).toContain('"verified"')
-    const states = left()
-      .slice(0, 2)
-      .map((pid) => readFileSync(`/proc/${pid}/stat`, 'utf8'))
-    expect(states).toEqual([expect.stringContaining(') T '), expect.stringContaining(') T ')])
-    child.kill(signal)
-    await expect.poll(left, { timeout: 10_000 }).toEqual([])
-  })
+  it.each(['SIGKILL', 'SIGINT'] as const)(
+    'has its processes and folders removed within 10 s when ordeal gets %s while the node is paused',
+    async (signal) => {
+      const { cwd, read, left } = project()
+      const args = ['--conditions=ordeal-source', SHIM, ...RUN, '--nemesis', 'pause', '--time', '30s']
+      const child = spawn(process.execPath, args, { cwd, stdio: 'ignore' })
+      onTestFinished(() => void child.kill('SIGKILL'))
+      await expect.poll(() => read('runs/latest/history.jsonl'), { timeout: 40_000 }).toContain('"verified"')
+      const states = left()
+        .slice(0, 2)
+        .map((pid) => readFileSync(`/proc/${pid}/stat`, 'utf8'))
+      expect(states).toEqual([expect.stringContaining(') T '), expect.stringContaining(') T ')])
+      child.kill(signal)
+      await expect.poll(left, { timeout: 10_000 }).toEqual([])
+    },
+  )
 
-  it.runIf(process.getuid?.() === 0)('runs as another user, who owns its folder', async () => {
+  it.runIf(process.getuid?.() === 0)('can run as another user, who may write to the node’s folder', async () => {
     const { run } = project(
       `start: (_, { folder }) => ({ user: 'nobody', command: ['sh', '-c', 'touch $0/x && echo I am $(id -un)', folder] })`,
     )
@@ -101,8 +108,11 @@ describe.skipIf(process.platform !== 'linux')('a system of local processes', () 
     ['start: undefined', [], 4, /local.mjs: defineSystem\(\): start/],
     ["image: 'store'", [], 4, /local.mjs: defineSystem\(\): image/],
     ['', ['--node-memory', '1g'], 2, /runs as local processes/],
-  ])('refuses %s %j', async (fields, words, code, why) => {
-    const { exitCode, stderr } = await project(fields).run(...words)
-    expect([exitCode, stderr]).toEqual([code, expect.stringMatching(why)])
-  })
+  ])(
+    'fails with a specific error and exit code for the definition %s and the arguments %j',
+    async (fields, args, code, why) => {
+      const { exitCode, stderr } = await project(fields).run(...args)
+      expect([exitCode, stderr]).toEqual([code, expect.stringMatching(why)])
+    },
+  )
 })

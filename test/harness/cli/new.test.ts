@@ -9,7 +9,7 @@ import { installFromHere, typeLine } from '../../support/typed-lines.ts'
 
 const KINDS = ['system', 'workload', 'checker', 'model', 'nemesis', 'scenario']
 
-/** Runs the tests that lie in this folder, with seconds in place of longer times. */
+/** Runs vitest on the generated test in this folder, after shortening its runs from 10 s to 3 s. */
 function testsIn(folder: string) {
   const test = join(folder, 'mine.test.ts')
   writeFileSync(test, readFileSync(test, 'utf8').replace("time: '10s'", "time: '3s'"))
@@ -18,13 +18,13 @@ function testsIn(folder: string) {
   // Node loads ordeal itself, as it loads an installed package. Vite would transform a thousand files for each test.
   const config = { resolve, ssr: { resolve }, test: { server: { deps: { external: [ROOT] } } } }
   writeFileSync(join(folder, 'vitest.config.mjs'), `export default ${JSON.stringify(config)}`)
-  const words = [join(ROOT, 'node_modules/vitest/vitest.mjs'), 'run', '--root', folder, '--reporter=verbose']
+  const args = [join(ROOT, 'node_modules/vitest/vitest.mjs'), 'run', '--root', folder, '--reporter=verbose']
   const env = { ...process.env, NODE_OPTIONS: '--conditions=ordeal-source' }
-  return spawnSync(process.execPath, words, { cwd: folder, encoding: 'utf8', env })
+  return spawnSync(process.execPath, args, { cwd: folder, encoding: 'utf8', env })
 }
 
 describe('ordeal new', () => {
-  it('writes files that are sound TypeScript, and of which those for the simulator run as they are', async () => {
+  it('writes files that type-check, and whose commands for the simulator run unchanged', async () => {
     const folder = temporaryFolder()
     installFromHere(folder)
     const written = []
@@ -51,7 +51,7 @@ describe('ordeal new', () => {
     ['model', 'answers as mine does'],
     ['nemesis', 'is in force after it was applied'],
     ['scenario', 'a write survives its leader'],
-  ])('makes a %s whose test passes', async (kind, test) => {
+  ])('generates a %s with a test that passes', async (kind, test) => {
     const folder = temporaryFolder()
     installFromHere(folder)
     await ordeal(['new', kind, 'mine'], { cwd: folder })
@@ -63,7 +63,7 @@ describe('ordeal new', () => {
   it.each([
     ['the config', "export default { plugins: ['./mine.ts'] }", ''],
     ['its option plugin', undefined, "plugin: ['./mine.ts'],"],
-  ])('lets a test name a system of %s', (_, config, option) => {
+  ])('lets a vitest scenario use a plugin’s system that is loaded through %s', (_, config, option) => {
     const folder = temporaryFolder()
     installFromHere(folder)
     if (config !== undefined) writeFileSync(join(folder, 'ordeal.config.ts'), config)
@@ -75,7 +75,7 @@ describe('ordeal new', () => {
     expect(status, stdout + stderr).toBe(0)
   })
 
-  it('makes a scenario whose test fails with the fact that does not hold', async () => {
+  it('generates a scenario whose test, once the scenario is broken, fails and names the fact that does not hold', async () => {
     const folder = temporaryFolder()
     installFromHere(folder)
     await ordeal(['new', 'scenario', 'mine'], { cwd: folder })
@@ -86,17 +86,17 @@ describe('ordeal new', () => {
     expect(stdout + stderr).toContain('✗ held    read-from-the-next-leader')
   })
 
-  it('makes a model that answers are compared with', async () => {
+  it('generates a model that a run checks its history against, so that a wrong model makes the run invalid', async () => {
     const folder = temporaryFolder()
     await ordeal(['new', 'model', 'my-model'], { cwd: folder })
     const file = join(folder, 'my-model.ts')
-    // The object forgets every element that is a multiple of ten, which raft-kv does not.
+    // The wrong model forgets every element that is a multiple of ten, but raft-kv keeps them.
     const wrong = readFileSync(file, 'utf8').replace(
       "if (f === 'append')",
       "if (f === 'append' && Number(asked) % 10 === 0) return state\n    $&",
     )
     writeFileSync(file, wrong)
-    const words = [
+    const args = [
       'run',
       '--workload',
       file,
@@ -109,12 +109,12 @@ describe('ordeal new', () => {
       '--expect',
       'invalid:nonlinearizable',
     ]
-    const { exitCode, stdout, stderr } = await ordeal(words, { cwd: folder })
+    const { exitCode, stdout, stderr } = await ordeal(args, { cwd: folder })
     expect(exitCode, stdout + stderr).toBe(0)
     expect(stdout).toContain('the model my-model')
   })
 
-  it('makes a checker that finds an element that is there twice', async () => {
+  it('generates a checker that detects a duplicate element', async () => {
     const folder = temporaryFolder()
     await ordeal(['new', 'checker', 'my-checker'], { cwd: folder })
     const file = join(folder, 'my-checker.ts')
@@ -125,8 +125,8 @@ describe('ordeal new', () => {
         'as any; elements.push(elements[0])',
       ),
     )
-    const words = ['run', '--workload', file, '--nemesis', 'none', '--time', '2s', '--expect', 'invalid:added-twice']
-    const { exitCode, stderr } = await ordeal(words, { cwd: folder })
+    const args = ['run', '--workload', file, '--nemesis', 'none', '--time', '2s', '--expect', 'invalid:added-twice']
+    const { exitCode, stderr } = await ordeal(args, { cwd: folder })
     expect(exitCode, stderr).toBe(0)
     writeFileSync(join(folder, 'alone.jsonl'), readFileSync(join(folder, 'runs/latest/history.jsonl')))
     const alone = await ordeal(['check', 'alone.jsonl', '--plugin', file, '--checker', 'my-checker'], { cwd: folder })
@@ -136,12 +136,12 @@ describe('ordeal new', () => {
   it.each([
     [['sistem', 'x'], "Did you mean 'system'?"],
     [['system', 'My KV'], 'small letters'],
-  ])('refuses %j', async (words, why) => {
-    const { exitCode, stderr } = await ordeal(['new', ...words], { cwd: temporaryFolder() })
+  ])('rejects the arguments %j with a usage error', async (args, why) => {
+    const { exitCode, stderr } = await ordeal(['new', ...args], { cwd: temporaryFolder() })
     expect([exitCode, stderr]).toEqual([2, expect.stringContaining(why)])
   })
 
-  it('writes over no file', async () => {
+  it('does not overwrite an existing file', async () => {
     const folder = temporaryFolder()
     writeFileSync(join(folder, 'mine.test.ts'), 'precious')
     expect((await ordeal(['new', 'nemesis', 'mine'], { cwd: folder })).exitCode).toBe(2)

@@ -1,6 +1,6 @@
 /**
- * The packed tarballs in an empty folder outside the project, by the Node that runs this: what docs/guide/using-vitest.md tells
- * a reader to do. Packages that ours needs are linked and not installed, so that no registry is asked.
+ * Follows docs/guide/using-vitest.md with the packed tarballs, in an empty folder outside the project. Dependencies are
+ * linked instead of installed, so the test needs no registry.
  */
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
@@ -13,12 +13,12 @@ const MINUTE_MS = 60_000
 const APP = mkdtempSync(join(tmpdir(), 'ordeal-packed-'))
 const MODULES = join(APP, 'node_modules')
 
-/** The blocks of code of the page. */
+/** The guide's first two TypeScript blocks are the tests to run. */
 const PAGE = readFileSync(join(ROOT, 'docs/guide/using-vitest.md'), 'utf8')
 const [FIRST_TEST = '', HISTORY_TEST = ''] = [...PAGE.matchAll(/```ts\n([\s\S]*?)```/g)].map(([, code]) => code)
 
-function run(command: string, words: readonly string[], cwd: string, env = process.env): string {
-  return execFileSync(command, words, { cwd, encoding: 'utf8', env, stdio: ['ignore', 'pipe', 'pipe'] })
+function run(command: string, args: readonly string[], cwd: string, env = process.env): string {
+  return execFileSync(command, args, { cwd, encoding: 'utf8', env, stdio: ['ignore', 'pipe', 'pipe'] })
 }
 
 function unpack(workspace: readonly string[], name: string): void {
@@ -33,10 +33,10 @@ function link(name: string): void {
   symlinkSync(join(ROOT, 'node_modules', name), join(MODULES, name))
 }
 
-/** What vitest says without colours, and how it ended. */
+/** Runs vitest on a file, and returns its output without colours and whether it passed. */
 function runVitest(file: string, variables = {}): { readonly text: string; readonly passed: boolean } {
   const entry = join(MODULES, 'vitest/vitest.mjs')
-  // No engine: the tests in containers are to be skipped.
+  // DOCKER_HOST points at no engine, so that the tests that need containers are skipped.
   const env = { PATH: process.env['PATH'], HOME: APP, NO_COLOR: '1', DOCKER_HOST: 'tcp://127.0.0.1:9' }
   try {
     return {
@@ -67,9 +67,9 @@ beforeAll(() => {
 
 afterAll(() => rmSync(APP, { recursive: true, force: true }), 3 * MINUTE_MS)
 
-describe('the packed helper, in an empty folder', () => {
+describe('ordeal/vitest, installed from the packed tarball', () => {
   it(
-    'runs the page’s first test: the simulated one passes, the other is skipped with the reason',
+    'runs the guide’s first example: the simulated test passes, and the container test is skipped with a reason',
     () => {
       writeFileSync(join(APP, 'first.test.ts'), FIRST_TEST)
       const { text, passed } = runVitest('first.test.ts')
@@ -82,7 +82,7 @@ describe('the packed helper, in an empty folder', () => {
   )
 
   it(
-    'fails with the witness and the command that runs it again, in at most 15 lines',
+    'reports an invalid run in at most 15 lines, with the witness and the replay command',
     () => {
       const bug = "settings: { bug: 'leader-local-read', 'check-quorum': 'off' }, nemesis: 'partition:leader'"
       const code = `scenario('breaks', { ${bug}, nodes: 5, workload: 'set', rate: 200, time: '20s', seed: 3 })`
@@ -100,7 +100,7 @@ describe('the packed helper, in an empty folder', () => {
   )
 
   it(
-    'runs its shard of a matrix, and has the valid names in its errors',
+    'runs only its shard of a matrix, and lists the valid names in the error for an unknown scenario',
     () => {
       const code = [
         "import { guarantee, scenarios } from 'ordeal/vitest'",
@@ -117,7 +117,7 @@ describe('the packed helper, in an empty folder', () => {
   )
 
   it(
-    'can be copied with its dependencies, for the runner image',
+    'still runs a suite after being copied with its dependencies, as the runner image does',
     () => {
       const copy = mkdtempSync(join(tmpdir(), 'ordeal-copy-'))
       onTestFinished(() => rmSync(copy, { recursive: true }), 3 * MINUTE_MS)
@@ -129,7 +129,7 @@ describe('the packed helper, in an empty folder', () => {
   )
 
   it(
-    'judges the page’s history, and its types fit',
+    'passes the guide’s example that checks a history, and both examples type-check',
     () => {
       writeFileSync(join(APP, 'history.test.ts'), HISTORY_TEST)
       expect(runVitest('history.test.ts').text).toMatch(/Tests {2}1 passed/)

@@ -1,6 +1,6 @@
 /**
- * The page in a real browser: accessible in both colour schemes, no sideways scrolling on a phone, not a word on the
- * console, not a request. Skipped with the reason where there is no browser.
+ * Opens the HTML reports in a real browser. They must be accessible in both colour schemes, need no horizontal
+ * scrolling on a phone, log nothing to the console, and make no request. The tests are skipped if there is no browser.
  */
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
@@ -34,7 +34,7 @@ const RUNS = {
   'lost message': lostMessageRun(),
   'missed event': missedEventRun(),
 }
-/** A log whose offset 3 two operations have differently. */
+/** Builds a run in which two operations see different values at offset 3 of a log. */
 function logRun() {
   const history = logHistory('0 send 7 @3\n1 poll 0-5 1 2 3 9 8\n2 poll 0-5 1 2 3 9 8')
   const anomaly = {
@@ -63,13 +63,19 @@ const PAGES: Readonly<Record<string, string>> = {
     400,
   ),
 }
-/** Pages without a script are as they stay; the others when all is laid out, and the charts are drawn. */
+/**
+ * This expression is true once the page is ready. A report with a script is ready when it is laid out and its charts
+ * are drawn.
+ */
 const LIVE_OR_STILL = `document.scripts.length === 0 || document.getElementById('runs') !== null ||
   (document.documentElement.className === 'scripted painted' &&
   (document.getElementById('chart-data') === null || document.getElementById('charts-canvas').width !== 300))`
-/** Both schemes and both widths of each; all four combinations would find nothing more and take twice as long. */
+/**
+ * Each page is tested in both colour schemes and both widths. All four combinations would take twice as long and find
+ * nothing more.
+ */
 const CASES = Object.keys(PAGES).flatMap((name) => [[name, 'light', 1200] as const, [name, 'dark', 400] as const])
-/** A node whose log is as hostile as everything else. */
+/** Builds node logs whose node names and lines are injection attempts. */
 function hostileLogs({ record, history }: (typeof RUNS)['hostile']): readonly LogWindow[] {
   return logMoments(record, history).map((atNs) => ({
     atNs,
@@ -80,7 +86,10 @@ function hostileLogs({ record, history }: (typeof RUNS)['hostile']): readonly Lo
   }))
 }
 
-/** Run inside the page. Axe is put in by the test alone. */
+/**
+ * This script runs inside the page, after the test has injected axe. `resultTypes` spares axe from describing every
+ * element that passes.
+ */
 const VIOLATIONS = `axe.run(document, { resultTypes: ['violations'] }).then(({ violations, passes }) => ({
   violations: violations.map(({ id, nodes }) => id + ': ' + nodes.map(({ html }) => html.slice(0, 120)).join(' | ')),
   passes: passes.length,
@@ -88,51 +97,57 @@ const VIOLATIONS = `axe.run(document, { resultTypes: ['violations'] }).then(({ v
 const SIDEWAYS = 'document.documentElement.scrollWidth - document.documentElement.clientWidth'
 
 describe.skipIf(NO_BROWSER !== undefined)(
-  `the page in a browser${NO_BROWSER === undefined ? '' : ` (${NO_BROWSER})`}`,
+  `an HTML report in a browser${NO_BROWSER === undefined ? '' : ` (${NO_BROWSER})`}`,
   () => {
     let browser: Browser
     /** The accessibility tests share one tab, because a new tab costs as much as the test itself. */
-    let shared: { readonly page: Page; readonly heard: string[] }
+    let shared: { readonly page: Page; readonly noise: string[] }
     beforeAll(async () => {
       browser = await launchBrowser()
       // bypassCSP lets axe in. A later test shows that the page works under its own policy.
-      shared = await quiet({ bypassCSP: true })
+      shared = await openTab({ bypassCSP: true })
     })
     afterAll(() => browser.close())
 
-    /** A page that tells of everything it should not do: a word on the console, an error, a dialog, a request. */
-    async function quiet(options: Parameters<Browser['newContext']>[0] = {}) {
+    /**
+     * Opens a tab, and records every console message, error, dialog and request in `noise`. A report must cause none of
+     * these.
+     */
+    async function openTab(options: Parameters<Browser['newContext']>[0] = {}) {
       const context = await browser.newContext(options)
       const page = await context.newPage()
-      const heard: string[] = []
-      page.on('console', (message) => heard.push(message.text()))
-      page.on('pageerror', (error) => heard.push(String(error)))
-      page.on('request', (request) => heard.push(request.url()))
+      const noise: string[] = []
+      page.on('console', (message) => noise.push(message.text()))
+      page.on('pageerror', (error) => noise.push(String(error)))
+      page.on('request', (request) => noise.push(request.url()))
       page.on('dialog', (dialog) => {
-        heard.push(dialog.message())
+        noise.push(dialog.message())
         void dialog.dismiss()
       })
-      return { context, page, heard }
+      return { context, page, noise }
     }
 
-    it.each(CASES)('of the %s, %s, %i px wide, is accessible and quiet', async (name, colorScheme, width) => {
-      const { page, heard } = shared
-      await page.goto('about:blank') // setContent alone would keep the globals and listeners of the previous page.
-      await page.setViewportSize({ width, height: 900 })
-      await page.emulateMedia({ colorScheme })
-      heard.length = 0
-      await page.setContent(PAGES[name] ?? '')
-      await expect.poll(() => page.evaluate(LIVE_OR_STILL), { timeout: 20_000 }).toBe(true)
-      expect(await page.evaluate(SIDEWAYS)).toBe(0)
-      await page.evaluate(AXE)
-      const { violations, passes } = (await page.evaluate(VIOLATIONS)) as { violations: string[]; passes: number }
-      expect(violations).toEqual([])
-      expect(passes).toBeGreaterThan(15)
-      expect(heard).toEqual([])
-    })
+    it.each(CASES)(
+      'for the sample "%s", in the %s scheme and %i px wide, is accessible, fits the width, and logs and requests nothing',
+      async (name, colorScheme, width) => {
+        const { page, noise } = shared
+        await page.goto('about:blank') // setContent alone would keep the globals and listeners of the previous page.
+        await page.setViewportSize({ width, height: 900 })
+        await page.emulateMedia({ colorScheme })
+        noise.length = 0
+        await page.setContent(PAGES[name] ?? '')
+        await expect.poll(() => page.evaluate(LIVE_OR_STILL), { timeout: 20_000 }).toBe(true)
+        expect(await page.evaluate(SIDEWAYS)).toBe(0)
+        await page.evaluate(AXE)
+        const { violations, passes } = (await page.evaluate(VIOLATIONS)) as { violations: string[]; passes: number }
+        expect(violations).toEqual([])
+        expect(passes).toBeGreaterThan(15)
+        expect(noise).toEqual([])
+      },
+    )
 
-    it('of all runs shows those of one verdict, those with the words searched for, and where two runs differ', async () => {
-      const { page, context, heard } = await quiet()
+    it('lets the reader of the index filter runs by verdict, search them, and compare two of them', async () => {
+      const { page, context, noise } = await openTab()
       await page.setContent(PAGES['index'] ?? '')
       const shown = () => page.locator('#runs tbody tr:visible').count()
       const all = await shown()
@@ -153,12 +168,12 @@ describe.skipIf(NO_BROWSER !== undefined)(
       )
       await boxes.nth(1).check()
       expect(await boxes.first().isChecked()).toBe(false)
-      expect(heard).toEqual([])
+      expect(noise).toEqual([])
       await context.close()
     })
 
-    it('obeys its own policy: hostile text stays text, nothing is fetched, and only our script runs', async () => {
-      const { page, heard, context } = await quiet()
+    it('works under its content security policy: injected markup stays text, nothing is fetched, and only our script runs', async () => {
+      const { page, noise, context } = await openTab()
       await page.setContent(PAGES['hostile with logs'] ?? '')
       await expect.poll(() => page.evaluate(LIVE_OR_STILL), { timeout: 20_000 }).toBe(true)
       expect(await page.evaluate("document.querySelectorAll('img, iframe, [onerror]').length")).toBe(0)
@@ -168,13 +183,13 @@ describe.skipIf(NO_BROWSER !== undefined)(
       ])
       expect(await page.title()).toContain('<script src="https://evil.example/x.js">')
       expect(await page.evaluate("document.querySelector('.node-lines').textContent")).toContain(HOSTILE.slice(0, 60))
-      // The charts live, though every label in them is hostile.
+      // The charts are drawn, although every label in them is an injection attempt.
       expect(await page.evaluate('document.documentElement.className')).toBe('scripted painted')
-      expect(heard).toEqual([])
+      expect(noise).toEqual([])
       await context.close()
     })
 
-    it("reads the JUnit file with a real parser's strictness", async () => {
+    it('comes with a JUnit file that the browser’s XML parser accepts', async () => {
       const page = await browser.newPage()
       for (const { record } of Object.values(RUNS)) {
         const parse = `(xml) => new DOMParser().parseFromString(xml, 'application/xml').querySelector('parsererror')?.textContent ?? ''`

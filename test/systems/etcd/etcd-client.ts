@@ -1,14 +1,17 @@
-/** For tests of etcd's client: a fake etcd before each test, and clients of it; closed after each, the latest opened first. */
+/**
+ * Support for the tests of the etcd client. Each test gets a fake etcd, and whatever it opened is closed afterwards in
+ * reverse order.
+ */
 import { afterEach, beforeEach } from 'vitest'
 import { LossyProxy } from '../../../harness/client-check/lossy-proxy.ts'
 import type { AsyncClient, ClientRequest, Completion } from '../../../harness/contracts/client.ts'
 import { openClient, type ReadMode } from '../../../systems/etcd/client.ts'
 import { FakeEtcd } from './fake-etcd.ts'
 
-/** Long enough that no slow machine meets it; tests that wait for a deadline give their own. */
+/** This deadline is too long to expire even on a slow machine. A test that waits for a deadline sets its own. */
 export const DEADLINE_MS = 20_000
 
-/** Of the test that runs. */
+/** The fake etcd of the current test. */
 export let etcd: FakeEtcd
 let opened: (() => Promise<void> | void)[]
 
@@ -23,7 +26,7 @@ export function useFakeEtcd(): void {
   })
 }
 
-/** When the test has ended. */
+/** Registers a function that is called when the current test ends. */
 export function closeLater(close: () => Promise<void> | void): void {
   opened.push(close)
 }
@@ -40,7 +43,7 @@ export async function lossyProxy(): Promise<LossyProxy> {
   return proxy
 }
 
-/** One after the other, by one client. */
+/** Sends the requests in sequence through one client, and returns their completions. */
 export async function all(requests: readonly ClientRequest[]): Promise<readonly Completion[]> {
   const worker = client()
   const completions: Completion[] = []

@@ -1,6 +1,6 @@
 /**
- * Ten thousand damaged WALs: none makes the reader throw or run on, and each either shows its damage or is what an earlier
- * moment of the same log was, which no reader can tell.
+ * Reads ten thousand damaged WALs. None may make the reader throw or loop. Each must either be reported as damaged or
+ * look like an earlier state of the same log, which no reader can detect.
  */
 import { mkdtempSync, rmSync, unlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -94,7 +94,7 @@ const MUTATIONS: readonly Mutation[] = [
   },
 ]
 
-/** Without places: those of what is left shift with a repetition. */
+/** Serialises events without their file positions, which shift when bytes are repeated. */
 const plain = (events: readonly RaftLogEvent[]) =>
   events.map(({ place: _, ...event }) => JSON.stringify({ ...event, oldPlace: 0 }))
 
@@ -125,7 +125,7 @@ describe('a damaged WAL', () => {
   const wholes = ORIGINALS.map((segments) => plain(eventsOf(segments)))
 
   it.each(Array.from({ length: CASES / CHUNK }, (_, i) => [i * CHUNK]))(
-    'ends once, named, and shows nothing that was not written (from case %i)',
+    'is read up to exactly one end or corruption event, and yields no event that was not written (500 cases from case %i)',
     (first) => {
       for (let n = first; n < first + CHUNK; n++) {
         const random = Random.stream(n, 'wal')
@@ -141,14 +141,14 @@ describe('a damaged WAL', () => {
           label,
         ).toEqual([end])
         const before = plain(events.slice(0, -1))
-        const isSuffix = events[0]?.type === 'snapshot' // the first segments are gone, and the reader says so
+        const isSuffix = events[0]?.type === 'snapshot' // The reader reports missing first segments as a snapshot.
         if (!isSuffix) expect(before, label).toEqual((wholes[which] ?? []).slice(0, before.length))
       }
     },
     30_000,
   )
 
-  it('is told from a whole one in every single bit that the checksum, the frame or the meaning covers', () => {
+  it('is read differently from the intact WAL, whichever single bit is flipped', () => {
     const segments = sampleWal().segments
     const whole = plain(eventsOf(segments))
     const unseen: string[] = []
