@@ -1,7 +1,7 @@
 /**
- * What a checker's own twin says of what the checker found. Of linearizability, whose twin may take long and is asked of runs
- * alone, see linearizability/second-opinion.ts.
- * Pure.
+ * Compares the anomalies that a checker found with those of its recheck, an independent second implementation
+ * (`Checker.twin`). The recheck of linearizability can take long and is therefore separate: see
+ * linearizability/recheck.ts.
  */
 
 import type { Checker, RecheckFinding, RunFacts } from '../harness/contracts/checker.ts'
@@ -9,7 +9,10 @@ import type { History } from '../harness/core/history/history.ts'
 import type { Recheck } from '../harness/core/results/confirmation.ts'
 import type { Anomaly, CheckResult } from '../harness/core/verdict.ts'
 
-/** The result; unknown where it is invalid, the checker has a twin, and the twin finds nothing of it. */
+/**
+ * Turns an invalid result into unknown if the checker's recheck finds none of its anomalies. Other results pass
+ * unchanged.
+ */
 export function unknownIfRecheckDisagrees(
   checker: Checker,
   result: CheckResult,
@@ -21,12 +24,15 @@ export function unknownIfRecheckDisagrees(
   if (result.anomalies.some(isFound)) return result
   const [first] = result.anomalies
   const reason =
-    `it found ${first?.name} (${first?.sentence}; ops ${first?.ops.join(', ')}), but the cross-check does not: ` +
+    `it found ${first?.name} (${first?.sentence}; ops ${first?.ops.join(', ')}), but the recheck does not: ` +
     'one of the two is wrong, please report it'
   return { ...result, verdict: 'unknown', reason, anomalies: [] }
 }
 
-/** One opinion for each key that the result tells of, in its order. It agrees where it finds every anomaly of the key. */
+/**
+ * Returns one recheck outcome for each key that has anomalies. The recheck agrees if it finds every anomaly of that
+ * key.
+ */
 export function rechecksOf(checker: Checker, result: CheckResult, history: History, run: RunFacts): readonly Recheck[] {
   if (result.verdict !== 'invalid' || checker.twin === undefined) return []
   const isFound = finding(checker.twin(history, run))

@@ -1,6 +1,6 @@
 /**
- * Runs several checkers over one history, each behind a guard: one that throws is unknown with its message, never green,
- * and never keeps the others from being heard.
+ * Runs several checkers over one history. If a checker throws, its verdict is unknown with the error message as the
+ * reason, and the other checkers still run.
  */
 
 import {
@@ -19,7 +19,7 @@ import { checkerNamed } from './index.ts'
 import { withMeanings } from './meanings.ts'
 import { stats } from './stats.ts'
 
-/** Checkers by their names in the registry, in this order. Throws UsageError UNKNOWN_CHECKER before anything is checked. */
+/** Runs the named checkers in the given order. Throws UsageError UNKNOWN_CHECKER before anything is checked. */
 export function compose(
   names: readonly string[],
   history: History,
@@ -29,7 +29,10 @@ export function compose(
   return runCheckers(names.map(checkerNamed), history, run, budget)
 }
 
-/** The first of these checkers that can judge such a run while it continues; undefined if none can. */
+/**
+ * Returns the watch of the first named checker that can check the run while it is in progress, or undefined if none
+ * can.
+ */
 export function watchOf(names: readonly string[], run: RunFacts): Watch | undefined {
   const watcher = names
     .map(checkerNamed)
@@ -51,7 +54,7 @@ const FACTS: { readonly [name in keyof RunFacts]-?: 1 } = {
 }
 const BUDGET: { readonly [name in keyof Budget]-?: 1 } = { steps: 1, bytes: 1, signal: 1 }
 
-/** One result for each checker, in their order. Each has the whole budget. */
+/** Returns one result for each checker, in the same order. Each checker gets the whole budget. */
 export function runCheckers(
   checkers: readonly Checker[],
   history: History,
@@ -63,7 +66,7 @@ export function runCheckers(
   return unknownIfOnlyStats(checkers.map((checker) => runGuarded(checker, history, run, budget)))
 }
 
-/** Of those that apply; unknown if none does. */
+/** Merges the verdicts of the checkers that apply. The result is unknown if no checker applies. */
 export function overallVerdict(results: readonly CheckResult[]): Verdict {
   return mergeVerdicts(results.flatMap(({ verdict }) => (verdict === 'not-applicable' ? [] : [verdict])))
 }
@@ -80,7 +83,10 @@ function runGuarded(checker: Checker, history: History, run: RunFacts, budget: B
   }
 }
 
-/** `stats` alone judges no guarantee: that a run was not vacuous is no reason to call it valid. */
+/**
+ * Turns valid into unknown if only `stats` applied. That checker shows that operations succeeded, but checks no
+ * guarantee.
+ */
 function unknownIfOnlyStats(results: readonly CheckResult[]): readonly CheckResult[] {
   const judged = results.some(({ checker, verdict }) => checker !== stats.name && verdict !== 'not-applicable')
   if (judged) return results

@@ -1,6 +1,6 @@
 /**
- * Histories in files of any format that porcupine-ts reads, held against any model that it ships, with refusals as this
- * project words them. The command `porcupine-ts` does the same.
+ * Checks history files in any format that porcupine-ts reads against any model that it ships, as the command
+ * `porcupine-ts` does. Errors of that package are translated into ordeal's UsageError.
  */
 import {
   type CheckOptions,
@@ -27,7 +27,10 @@ import { unknownName } from '../harness/core/nearest.ts'
 
 export { showProgress } from 'porcupine-ts/workers'
 
-/** What `--model` takes: one line about the object, how a first state is given, and what the values of its functions look like. */
+/**
+ * The models that `--model` accepts. Each has a summary, the form of its initial state, and the value shapes of its
+ * functions.
+ */
 export const FILE_MODELS: readonly {
   readonly name: string
   readonly summary: string
@@ -46,7 +49,10 @@ function detailsOf({ functions, initial }: ShippedModel): string {
   return `functions\n${lines.join('')}${first}`
 }
 
-/** Throws UsageError UNKNOWN_MODEL, UNKNOWN_FORMAT or OPTION_VALUE, so that a wrong word is told before a long file is read. */
+/**
+ * Validates the options, so that a mistyped one is reported before a long file is read. Throws UsageError
+ * UNKNOWN_MODEL, UNKNOWN_FORMAT or OPTION_VALUE.
+ */
 export function assertNames(options: CommandOptions): void {
   refusing('', () => {
     if (options.model !== undefined) modelOf(options.model)
@@ -54,7 +60,7 @@ export function assertNames(options: CommandOptions): void {
   })
 }
 
-/** The budget as it was typed, where it was. `deadline` in ms. */
+/** Returns the budget limits that the user gave on the command line. `deadline` is in milliseconds. */
 export function budgetIn(options: CommandOptions): Pick<CheckOptions, 'steps' | 'bytes' | 'deadline'> {
   const { steps, bytes, deadline } = refusing('', () => historyOptions(options))
   return {
@@ -64,7 +70,9 @@ export function budgetIn(options: CommandOptions): Pick<CheckOptions, 'steps' | 
   }
 }
 
-/** `start` is how the file begins; ordeal's own format where nothing tells another. */
+/**
+ * Returns the given format, or detects it from `start`, the beginning of the file. The fallback is ordeal's own format.
+ */
 export function formatOfFile(format: string | undefined, start: string): Format {
   try {
     return formatOf(format) ?? detectFormat(start)
@@ -74,27 +82,34 @@ export function formatOfFile(format: string | undefined, start: string): Format 
   }
 }
 
-/** Throws UsageError HISTORY_MALFORMED for what is no text, and whatever the file system throws. */
+/**
+ * Reads a history file. Throws UsageError HISTORY_MALFORMED if it is not text, and passes on errors of the file system.
+ */
 export function readFileText(path: string): string {
   return refusing(path, () => readHistoryText(path))
 }
 
-/** The operations of a file, before any model reads them. Throws UsageError HISTORY_MALFORMED with the line. */
+/**
+ * Parses the operations of a file without applying a model. Throws UsageError HISTORY_MALFORMED with the line number.
+ */
 export function readFileOperations(path: string, text: string, format?: string): ReturnType<typeof operationsInText> {
   return refusing(path, () => operationsInText(text, formatOf(format)))
 }
 
-/** The value of `--initial`. Throws UsageError OPTION_VALUE. */
+/** Parses the value of `--initial`. Throws UsageError OPTION_VALUE. */
 export function initialIn(initial: string | undefined): Value | undefined {
   return refusing('', () => historyOptions({ initial }).initial)
 }
 
-/** Throws UsageError HISTORY_MALFORMED with the line, MODEL_MISSING, UNKNOWN_MODEL or UNKNOWN_FORMAT. */
+/**
+ * Checks the text of a history file. Throws UsageError HISTORY_MALFORMED (with the line number), MODEL_MISSING,
+ * UNKNOWN_MODEL or UNKNOWN_FORMAT.
+ */
 export function checkFileText(path: string, text: string, options: CommandOptions): CommandAnswer {
   return refusing(path, () => checkText(path, text, options))
 }
 
-/** The same with the keys decided by so many threads. Rejects as checkFileText throws. */
+/** Does what `checkFileText` does, but spreads the keys over `workers` threads. It rejects with the same errors. */
 export async function checkFileTextInWorkers(
   path: string,
   text: string,
@@ -115,7 +130,7 @@ function refusing<Answer>(path: string, act: () => Answer): Answer {
   }
 }
 
-/** Throws: as this project words it, or as it is. */
+/** Rethrows an input error of porcupine-ts as a UsageError, and any other error unchanged. */
 function refuse(path: string, error: unknown): never {
   if (error instanceof MalformedHistory)
     throw new UsageError('HISTORY_MALFORMED', `${path}: ${error.message}`, {

@@ -1,6 +1,4 @@
-/**
- * The registry of checkers, and of the models that histories are held against.
- */
+/** The registry of checkers, and of the models that histories are checked against. */
 
 import type { Checker } from '../harness/contracts/checker.ts'
 import { unknownName } from '../harness/core/nearest.ts'
@@ -41,13 +39,13 @@ export const BUILT_IN_CHECKERS: readonly Checker[] = [
   stateHash,
 ]
 
-/** Plugins add theirs. */
+/** All checkers: the built-in ones, and those that plugins add when they are loaded. */
 export const CHECKERS: readonly Checker[] = [...BUILT_IN_CHECKERS]
 
-/** Throws UsageError UNKNOWN_CHECKER. */
+/** Looks up a checker by name. Throws UsageError UNKNOWN_CHECKER. */
 export function checkerNamed(name: string): Checker {
   const found = CHECKERS.find((checker) => checker.name === name)
   if (found !== undefined) return found
-  const legal = CHECKERS.map((checker) => checker.name)
-  throw unknownName('UNKNOWN_CHECKER', 'checker', name, legal)
+  const names = CHECKERS.map((checker) => checker.name)
+  throw unknownName('UNKNOWN_CHECKER', 'checker', name, names)
 }

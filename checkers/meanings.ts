@@ -1,10 +1,13 @@
-/** Brings what checkers declare about their anomalies to records and reports. */
+/** Supplies records and reports with the meanings that checkers declare for their anomalies. */
 import type { Checker, DeclaredAnomaly } from '../harness/contracts/checker.ts'
 import type { Anomaly, CheckResult } from '../harness/core/verdict.ts'
 import { BUILT_IN_CHECKERS } from './index.ts'
 import { MONITOR_MEANINGS } from './raft/monitor/declared.ts'
 
-/** Copies the declared texts to each anomaly, unless a report can look them up: it never executes a plugin. */
+/**
+ * Copies the declared texts into each anomaly. The meanings of built-in checkers are not copied, since a report can
+ * look them up, whereas a report never executes a plugin.
+ */
 export function withMeanings(checker: Checker, result: CheckResult): CheckResult {
   const isBuiltIn = BUILT_IN_CHECKERS.some(({ name }) => name === checker.name)
   const anomalies = result.anomalies.map((anomaly) => {
@@ -16,7 +19,10 @@ export function withMeanings(checker: Checker, result: CheckResult): CheckResult
   return { ...result, anomalies }
 }
 
-/** The stored meaning; without one, that of a checker that found the anomaly, or else of any other. */
+/**
+ * Returns the meaning stored with the anomaly. Failing that, it asks the checkers that found the anomaly, and then all
+ * others.
+ */
 export function meaningOf(
   { name, meaning }: Pick<Anomaly, 'name' | 'meaning'>,
   foundBy: readonly string[] = [],

@@ -1,7 +1,7 @@
-/** Words about one operation of a history, for sentences of anomalies; and its ops for a witness. */
+/** Describes operations of a history for the sentences of anomalies, and lists their ops for a witness. */
 import { type History, NO_NAME, NO_PAIR } from '../harness/core/history/history.ts'
 
-/** `process 4 on n2 (1.203 s to 1.215 s)` for the operation invoked at this index. */
+/** Describes the operation invoked at this index, for example as `process 4 on n2 (1.203 s to 1.215 s)`. */
 export function whoWhen({ columns }: History, invocation: number): string {
   const { process, node, nodes, time, pair } = columns
   const seconds = (index: number) => ((time[index] as number) / 1e9).toFixed(3)
@@ -11,7 +11,7 @@ export function whoWhen({ columns }: History, invocation: number): string {
   return `process ${process[invocation]}${place} (${seconds(invocation)} s${end})`
 }
 
-/** Invocations and completions of these operations, in order, each once. */
+/** Returns the indexes of the invocations and completions of these operations, sorted and without duplicates. */
 export function opsOf({ columns }: History, invocations: readonly number[]): readonly number[] {
   const ops = invocations.flatMap((invocation) => {
     const completion = columns.pair[invocation] as number

@@ -1,4 +1,6 @@
-/** What the twins of all checkers say of the results of a run, for its record. */
+/**
+ * Rechecks the invalid results of a run with each checker's independent second implementation, for the run's record.
+ */
 
 import type { RunFacts } from '../harness/contracts/checker.ts'
 import type { History } from '../harness/core/history/history.ts'
@@ -8,7 +10,7 @@ import { rechecksOf } from './checker-recheck.ts'
 import { CHECKERS } from './index.ts'
 import { recheckLinearizability } from './linearizability/recheck.ts'
 
-/** One opinion for each violated key of each checker that has a twin. */
+/** Returns one recheck outcome for each violated key of each checker that has a recheck. */
 export function recheckResults(history: History, run: RunFacts, results: readonly CheckResult[]): readonly Recheck[] {
   const others = results.flatMap((result) => {
     const checker = CHECKERS.find(({ name }) => name === result.checker)

@@ -1,8 +1,8 @@
 /**
- * Counts, and the rule of vacuous runs: a run in which some function never succeeded, a requested fault never took hold,
- * or the final reads are missing has tested less than it says, so it is unknown and not green (Jepsen's
- * `checker/stats`: every function must have some ok).
- * Says nothing of what the operations saw.
+ * Counts operations and faults, and detects vacuous runs. If some function never succeeded, a requested fault never
+ * took effect, or the final reads are missing, the run tested less than it claims, and the verdict is unknown.
+ * (Jepsen's `checker/stats` likewise requires an ok for every function.) This checker does not look at the values that
+ * operations returned.
  */
 
 import type { Checker, RunFacts } from '../harness/contracts/checker.ts'
@@ -38,7 +38,7 @@ export const stats: Checker = {
   },
 }
 
-/** By function; an operation never completed counts as info. */
+/** Counts the outcomes of each function. An operation that never completed counts as info. */
 function countFunctions(history: History): Map<string, OpCounts> {
   const { f, functions } = history.columns
   const counts = new Map<string, { ok: number; fail: number; info: number }>()
@@ -53,7 +53,7 @@ function countFunctions(history: History): Map<string, OpCounts> {
 
 type PhaseCounts = { [phase in FaultPhase]?: number }
 
-/** By fault family, how many ops there are of each phase. */
+/** Counts for each fault family the ops of each fault phase. */
 function countFaults(history: History): Map<string, PhaseCounts> {
   const counts = new Map<string, PhaseCounts>()
   for (let index = 0; index < history.length; index++) {
@@ -75,14 +75,16 @@ function functionDoubts(functions: ReadonlyMap<string, OpCounts>, { schema }: Ru
   }
   return expected.flatMap((f) => {
     const count = functions.get(f)
-    // The client may not have it.
+    // An optional function may be one that the client does not implement.
     if (count === undefined && schema[f]?.optional === true) return []
     if (count === undefined) return [`'${f}' was never invoked`]
     return count.ok > 0 ? [] : [`'${f}' never succeeded (${count.fail} failed, ${count.info} of unknown outcome)`]
   })
 }
 
-/** What a client answered against its contract was recorded as unknown; a run with such a client proves nothing. */
+/**
+ * An answer that breaks the client contract is recorded as an unknown outcome. A run with such a client proves nothing.
+ */
 function breachDoubts(history: History): readonly string[] {
   const breaches = [...history.columns.error.values()].filter(({ code }) => code === 'contract-breach')
   const [first] = breaches
@@ -95,7 +97,7 @@ function faultDoubt(family: string, phases: PhaseCounts | undefined): readonly s
   return [`the fault '${family}' was never in force (${seen.join(', ') || 'never planned'})`]
 }
 
-/** Every key touched before the final phase must have been answered once within it. */
+/** Every key that was used before the final phase must get at least one ok answer within that phase. */
 function finalPhaseDoubts(history: History): readonly string[] {
   const start = finalPhaseStart(history)
   if (start === undefined) return ['the final phase was never reached']

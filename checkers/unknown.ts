@@ -1,4 +1,4 @@
-/** What a checker answers that can say nothing: the reason, no anomaly, no figure. */
+/** Builds the result of a checker that cannot reach a verdict. It has a reason, but no anomalies and no statistics. */
 import type { CheckResult } from '../harness/core/verdict.ts'
 
 export function unknown(checker: string, reason: string): CheckResult {

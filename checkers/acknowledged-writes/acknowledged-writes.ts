@@ -1,9 +1,9 @@
 /**
- * Acknowledged writes of versioned registers, by revisions alone and without a search: whatever begins after a write was
- * acknowledged sees its revision or a later one (etcd: the key's mod_revision), or makes a later one, and nobody sees a
- * value that no operation can have written. Weaker than linearizability, and judged in one pass: it says of the longest history whether a write
- * was lost. For sets, set-full says the same.
- * O(ops).
+ * Checks the acknowledged writes of versioned registers by their revisions alone, without a search. An operation that
+ * begins after a write was acknowledged must see that revision or a later one (in etcd: the key's mod_revision), or
+ * create a later one. No operation may see a value that nobody can have written.
+ * This is weaker than linearizability, but it takes one pass, O(ops), so it finds lost writes even in the longest
+ * history. The checker set-full does the same for sets.
  */
 
 import type { Checker } from '../../harness/contracts/checker.ts'

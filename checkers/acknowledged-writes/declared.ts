@@ -1,4 +1,4 @@
-/** The anomalies of acknowledged-writes. In the samples, each value has the revision of the same number. */
+/** Declares the anomalies of acknowledged-writes. In the samples, the value n always has the revision n. */
 import type { DeclaredAnomalies, SampleOperation } from '../../harness/contracts/checker.ts'
 
 const facts = { model: 'versioned-register' }

@@ -1,45 +1,49 @@
 /**
- * From misses and ghosts to anomalies that a person can read. A write that some operation missed is lost if that changed
- * the register without it, or if nothing that began later shows it or a later one; else the operation was stale.
+ * Turns missed writes and reads of unwritten values into readable anomalies. A missed write is lost if the operation
+ * that missed it changed the register, or if no later operation sees that write or a newer one. Otherwise the operation
+ * was a stale read.
  */
 
 import { type History, NO_NAME } from '../../harness/core/history/history.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { opsOf, whoWhen } from '../operation-text.ts'
-import { type Ghost, type Miss, type Observation, observationsOf, type Sweep } from './sweep.ts'
+import { type Miss, type Observation, observationsOf, type Sweep, type UnwrittenRead } from './sweep.ts'
 
-/** Of one kind only so many are told; all are counted. */
-const TOLD_MAX = 5
+/** At most this many anomalies of each kind are reported. All of them are counted. */
+const REPORTED_MAX = 5
 
 export type Findings = {
   readonly anomalies: readonly KnownAnomaly[]
-  /** Of `lost` and `stale` how many writes, of the others how many values. */
+  /** The counts of anomalies. `lost` and `stale` count writes, and the other two count values. */
   readonly figures: { readonly [name in 'lost' | 'stale' | 'aborted' | 'garbage']: number }
 }
 
-export function findings(history: History, { misses, ghosts }: Sweep): Findings {
+export function findings(history: History, { misses, unwrittenReads }: Sweep): Findings {
   const [lost, stale]: [MissedWrite[], MissedWrite[]] = [[], []]
   const observations = misses.length === 0 ? new Map() : observationsOf(history)
   for (const missed of missedWrites(misses)) {
     const shown = shownAgain(missed, observations.get(missed.last.key) ?? [])
-    const told = shown === undefined ? missed : { ...missed, shown }
-    if (shown === undefined || missed.last.isChange) lost.push(told)
-    else stale.push(told)
+    const write = shown === undefined ? missed : { ...missed, shown }
+    if (shown === undefined || missed.last.isChange) lost.push(write)
+    else stale.push(write)
   }
-  const aborted = ghosts.filter(({ failed }) => failed.length > 0)
-  const garbage = ghosts.filter(({ failed }) => failed.length === 0)
+  const aborted = unwrittenReads.filter(({ failed }) => failed.length > 0)
+  const garbage = unwrittenReads.filter(({ failed }) => failed.length === 0)
   return {
     anomalies: [
-      ...lost.slice(0, TOLD_MAX).map((missed) => told(history, missed, 'lost-write')),
-      ...stale.slice(0, TOLD_MAX).map((missed) => told(history, missed, 'stale-read')),
-      ...aborted.slice(0, TOLD_MAX).map((ghost) => haunted(history, ghost, 'aborted-read')),
-      ...garbage.slice(0, TOLD_MAX).map((ghost) => haunted(history, ghost, 'garbage-read')),
+      ...lost.slice(0, REPORTED_MAX).map((missed) => missedAnomaly(history, missed, 'lost-write')),
+      ...stale.slice(0, REPORTED_MAX).map((missed) => missedAnomaly(history, missed, 'stale-read')),
+      ...aborted.slice(0, REPORTED_MAX).map((read) => unwrittenAnomaly(history, read, 'aborted-read')),
+      ...garbage.slice(0, REPORTED_MAX).map((read) => unwrittenAnomaly(history, read, 'garbage-read')),
     ],
     figures: { lost: lost.length, stale: stale.length, aborted: aborted.length, garbage: garbage.length },
   }
 }
 
-/** An acknowledged write with the operation that began last of those that missed it, and one that saw it, or a later one, after that. */
+/**
+ * An acknowledged write that was missed. `last` is the last operation to begin that missed it. `shown` is an operation
+ * that began still later and saw the write or a newer one.
+ */
 type MissedWrite = { readonly last: Miss; readonly count: number; readonly shown?: Observation }
 
 function missedWrites(misses: readonly Miss[]): Iterable<MissedWrite> {
@@ -56,7 +60,11 @@ function shownAgain({ last }: MissedWrite, observations: readonly Observation[])
   return observations.find(({ invocation, revision }) => invocation > last.invocation && revision >= last.due.revision)
 }
 
-function told(history: History, { last, count, shown }: MissedWrite, name: 'lost-write' | 'stale-read'): KnownAnomaly {
+function missedAnomaly(
+  history: History,
+  { last, count, shown }: MissedWrite,
+  name: 'lost-write' | 'stale-read',
+): KnownAnomaly {
   const { due, invocation, revision, isChange } = last
   const others = count === 1 ? '' : ` (the last of ${count} that missed it)`
   const sentence =
@@ -69,9 +77,9 @@ function told(history: History, { last, count, shown }: MissedWrite, name: 'lost
   return { name, sentence, ops: opsOf(history, proof), ...keyOf(history, invocation) }
 }
 
-function haunted(
+function unwrittenAnomaly(
   history: History,
-  { invocation, value, failed }: Ghost,
+  { invocation, value, failed }: UnwrittenRead,
   name: 'aborted-read' | 'garbage-read',
 ): KnownAnomaly {
   const why =

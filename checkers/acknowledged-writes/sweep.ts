@@ -1,7 +1,7 @@
 /**
- * One pass over a history in the order of its ops, which is that of real time: what was acknowledged of each key by the
- * time an operation began, whether it saw that or a later version, and whether somebody can have written what it saw.
- * O(ops), and quick: it looks at every op of every run.
+ * Makes one pass over a history in real-time order. For each operation it finds the newest write of its key that was
+ * acknowledged before it began, checks that it saw that version or a later one, and checks that somebody can have
+ * written the value that it saw. The pass is O(ops) and must stay fast, because it reads every op of every run.
  */
 import { type History, NEMESIS, NO_PAIR } from '../../harness/core/history/history.ts'
 import type { Json } from '../../harness/core/json.ts'
@@ -9,59 +9,66 @@ import type { Json } from '../../harness/core/json.ts'
 /** The highest revision of a key that was acknowledged so far, and the invocation of the operation that made it. */
 export type Acknowledged = { readonly revision: number; readonly invocation: number }
 
-/** The ok operation invoked there saw this revision. */
+/** A revision that an ok operation saw, with the index of that operation's invocation. */
 export type Observation = { readonly invocation: number; readonly revision: number }
 
 /**
- * It should have seen `due` or a later one; as a change, which saw what it replaced, it should have made a later one.
- * `key`: its number in the key column.
+ * An operation that missed the acknowledged write `due`. A read should have seen that revision or a later one, and a
+ * change should have created a later one. `key` is the key's number in the key column.
  */
 export type Miss = Observation & { readonly due: Acknowledged; readonly key: number; readonly isChange: boolean }
 
-/** The operation invoked there saw what nobody had tried to write by then, but for the `failed`, which definitely did not. */
-export type Ghost = { readonly invocation: number; readonly value: Json; readonly failed: readonly number[] }
+/**
+ * A read of a value that nobody had tried to write by then, apart from the operations in `failed`, which definitely
+ * failed.
+ */
+export type UnwrittenRead = { readonly invocation: number; readonly value: Json; readonly failed: readonly number[] }
 
 export type Sweep = {
   readonly acknowledged: number
   readonly observed: number
-  /** Observations that began after some write of their key was acknowledged. */
+  /** The number of observations that began after some write of their key was acknowledged. */
   readonly due: number
   readonly misses: readonly Miss[]
-  /** The first sight of each value of a key. */
-  readonly ghosts: readonly Ghost[]
+  /** The reads of values that nobody wrote. Only the first read of each value of a key is listed. */
+  readonly unwrittenReads: readonly UnwrittenRead[]
 }
 
 type Register = {
   newest: Acknowledged | undefined
-  /** By value, whether an operation that may have taken effect had tried to write it. */
+  /** Maps each attempted value to true if one of the operations that tried to write it may have taken effect. */
   readonly tried: Map<Json, boolean>
 }
 
 export function sweepOf(history: History): Sweep {
   const { process, type, pair, key, f, functions, value } = history.columns
-  /** By key; the first is of ops without one. */
+  /** The registers, indexed by key number plus 1. Index 0 is for ops without a key. */
   const registers: Register[] = []
-  /** By invocation. */
+  /** For each invocation, the newest write of its key that had been acknowledged by then. */
   const dueAt = new Array<Acknowledged | undefined>(history.length)
   const misses: Miss[] = []
-  const ghosts: Ghost[] = []
+  const unwrittenReads: UnwrittenRead[] = []
   const counts = { acknowledged: 0, observed: 0, due: 0 }
 
-  /** Notes the value seen by the operation that completed there, if nobody can have written it by then. */
-  function haunt({ tried }: Register, completion: number, seen: Json): void {
+  /** Records the value that the operation at `completion` saw, if nobody can have written that value by then. */
+  function noteIfUnwritten({ tried }: Register, completion: number, seen: Json): void {
     if (tried.get(seen) === true) return
-    tried.set(seen, true) // it is told once
-    ghosts.push({ invocation: pair[completion] as number, value: seen, failed: failedTries(history, completion, seen) })
+    tried.set(seen, true) // so that the value is reported only once
+    unwrittenReads.push({
+      invocation: pair[completion] as number,
+      value: seen,
+      failed: failedTries(history, completion, seen),
+    })
   }
 
   for (let index = 0; index < history.length; index++) {
     if (process[index] === NEMESIS) continue
     const register = registerOf(registers, key[index] as number)
     const name = functions[f[index] as number] as string
-    const told = value[index] as Json
+    const opValue = value[index] as Json
     if (type[index] === INVOKE) {
       dueAt[index] = register.newest
-      const written = writtenBy(name, told)
+      const written = writtenBy(name, opValue)
       if (written === undefined) continue
       const completion = pair[index] as number
       const isPossible = completion === NO_PAIR || type[completion] !== FAIL
@@ -71,27 +78,27 @@ export function sweepOf(history: History): Sweep {
     const invocation = pair[index] as number
     const floor = dueAt[invocation]
     if (type[index] !== OK) continue
-    const made = acknowledgedBy(name, told)
+    const made = acknowledgedBy(name, opValue)
     if (made !== undefined) {
       counts.acknowledged++
       const replaced = replacedBy(name, value[invocation] as Json)
-      if (replaced !== undefined) haunt(register, index, replaced)
+      if (replaced !== undefined) noteIfUnwritten(register, index, replaced)
       if (floor !== undefined && made <= floor.revision)
         misses.push({ invocation, revision: made, due: floor, key: key[index] as number, isChange: true })
       if (made > (register.newest?.revision ?? 0)) register.newest = { revision: made, invocation }
       continue
     }
-    const seen = observedBy(name, told)
+    const seen = observedBy(name, opValue)
     if (seen === undefined) continue
     counts.observed++
     const [revision, content] = seen
-    if (content !== null) haunt(register, index, content)
+    if (content !== null) noteIfUnwritten(register, index, content)
     if (floor === undefined) continue
     counts.due++
     if (revision < floor.revision)
       misses.push({ invocation, revision, due: floor, key: key[index] as number, isChange: false })
   }
-  return { ...counts, misses, ghosts }
+  return { ...counts, misses, unwrittenReads }
 }
 
 function registerOf(registers: Register[], key: number): Register {
@@ -102,7 +109,10 @@ function registerOf(registers: Register[], key: number): Register {
   return fresh
 }
 
-/** By key, in order of invocation. A pass of its own, since only runs that are invalid need it. */
+/**
+ * Returns the observations of each key, in order of invocation. This is a separate pass because only invalid runs need
+ * it.
+ */
 export function observationsOf(history: History): ReadonlyMap<number, readonly Observation[]> {
   const { key, f, functions, value } = history.columns
   const observations = new Map<number, Observation[]>()
@@ -117,7 +127,7 @@ export function observationsOf(history: History): ReadonlyMap<number, readonly O
   return observations
 }
 
-/** Invocations before `end` of the operations on the same key that tried to write `content`. */
+/** Returns the invocations before `end` that tried to write `content` to the key of the op at `end`. */
 function failedTries({ columns }: History, end: number, content: Json): readonly number[] {
   const { type, key, f, functions, value } = columns
   const tries: number[] = []
@@ -128,29 +138,31 @@ function failedTries({ columns }: History, end: number, content: Json): readonly
   return tries
 }
 
-/** Codes of the type column: harness/core/history/history.ts, OP_TYPES. */
+/** The codes of the history's type column, as in OP_TYPES of harness/core/history/history.ts. */
 const INVOKE = 0
 const OK = 1
 const FAIL = 2
 
-// What an operation on a versioned register writes and tells, with the values that harness/workloads/register-schema.ts
-// gives.
+// The functions below extract what an operation on a versioned register wrote or saw. The values have the shapes that
+// harness/workloads/register-schema.ts defines.
 
-/** [revision, value] as an observation has it. */
 type Version = readonly [revision: number, value: Json]
 
-/** The value that an operation invoked so would write; undefined if it writes none. */
+/** Returns the value that an invocation tries to write, or undefined if it writes nothing. */
 function writtenBy(f: string, invoked: Json): Json | undefined {
   if (f === 'write') return invoked
   return f === 'cas' && Array.isArray(invoked) ? (invoked[1] as Json) : undefined
 }
 
-/** The value that an applied compare-and-set invoked so has replaced, and so has seen; undefined for another function. */
+/**
+ * Returns the expected value of a compare-and-set, which it has seen if it was applied. Returns undefined for other
+ * functions.
+ */
 function replacedBy(f: string, invoked: Json): Json | undefined {
   return f === 'cas' && Array.isArray(invoked) ? (invoked[0] as Json) : undefined
 }
 
-/** The revision that an ok write, or an applied compare-and-set, made. */
+/** Returns the revision that an ok write or an applied compare-and-set created. */
 function acknowledgedBy(f: string, completed: Json): number | undefined {
   if (f === 'write') return versionIn(completed)?.[0]
   if (f !== 'cas' || !isObject(completed) || completed['applied'] !== true) return undefined
@@ -158,7 +170,7 @@ function acknowledgedBy(f: string, completed: Json): number | undefined {
   return typeof revision === 'number' ? revision : undefined
 }
 
-/** What an ok read, or a refused compare-and-set, saw. */
+/** Returns the version that an ok read or a refused compare-and-set saw. */
 function observedBy(f: string, completed: Json): Version | undefined {
   if (f === 'read') return versionIn(completed)
   return f === 'cas' && isObject(completed) && completed['applied'] === false ? versionIn(completed['seen']) : undefined

@@ -1,4 +1,7 @@
-/** The anomalies of transactions. Each has its common name, or else the name of its class in Adya's thesis and in Elle. */
+/**
+ * Declares the anomalies of transactions. Each has its common name, or else the name of its class in Adya's thesis and
+ * in Elle.
+ */
 import type { Anomaly } from 'isolation-ts'
 import type { DeclaredAnomalies, DeclaredAnomaly, SampleHistory } from '../../harness/contracts/checker.ts'
 import { type IsolationName, TRANSACTION } from '../../harness/core/isolation.ts'
@@ -23,7 +26,10 @@ export function anomalyName({ name, pattern }: Anomaly): string {
   return pattern ?? NAMES[name]
 }
 
-/** Transactions are separated by `;`, statements by `, `. `{A|B}` is A in the invalid history and B in the valid one. */
+/**
+ * Declares an anomaly with a sample in short notation. Transactions are separated by `;` and statements by `, `.
+ * `{A|B}` is A in the invalid history and B in the valid one.
+ */
 function declared(meaning: string, isolation: IsolationName, text: string): DeclaredAnomaly {
   const history = (choice: string): SampleHistory =>
     text
@@ -37,7 +43,7 @@ function declared(meaning: string, isolation: IsolationName, text: string): Decl
         value: transaction
           .replace('fail ', '')
           .split(', ')
-          .map((statement) => statement.split(' ').map((word, at) => (at === 0 ? word : JSON.parse(word)))),
+          .map((statement) => statement.split(' ').map((token, at) => (at === 0 ? token : JSON.parse(token)))),
       }))
   return { meaning, samples: [{ invalid: history('$1'), valid: history('$2'), facts: { isolation } }] }
 }

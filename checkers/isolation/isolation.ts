@@ -1,4 +1,7 @@
-/** Checks the transactions of a run against the isolation level that the system promises. isolation-ts decides. */
+/**
+ * Checks the transactions of a run against the isolation level that the system promises, using the package
+ * isolation-ts.
+ */
 import { type Anomaly as Found, MalformedHistory, type Transaction } from 'isolation-ts'
 import type { Checker } from '../../harness/contracts/checker.ts'
 import type { History, Operation } from '../../harness/core/history/history.ts'

@@ -1,4 +1,6 @@
-/** Transactions from the operations of Jepsen's tests list-append, rw-register, long-fork, bank, counter and set. */
+/**
+ * Builds transactions from the operations of Jepsen's tests list-append, rw-register, long-fork, bank, counter and set.
+ */
 import { type History, type Initial, MalformedHistory, type Operation, type Transaction } from 'isolation-ts'
 import type { PairedOperation, PairedOperations } from 'porcupine-ts'
 import { operationsOf, withoutAnswers } from './statements.ts'
@@ -18,7 +20,9 @@ export function jepsenTransactions({ operations, failed }: PairedOperations): Hi
   return [...operations.map((each) => transactionOf(each, false)), ...failed.map((each) => transactionOf(each, true))]
 }
 
-/** A history of the bank test does not record its first balances, but a read may have ended before any transfer began. */
+/**
+ * Infers the initial balances, which a bank history does not record, from a read that ended before any transfer began.
+ */
 export function firstBalances({ operations, failed }: PairedOperations): Initial {
   const ofBank = Map.groupBy(operations, (each) => located(each).key)
   const balances = [...accountsOf([...operations, ...failed])].flatMap(([bank, accounts]) => {
@@ -33,7 +37,7 @@ export function firstBalances({ operations, failed }: PairedOperations): Initial
   return Object.fromEntries(balances) as Initial
 }
 
-/** By the key of a bank: the accounts that any operation names. */
+/** Maps the key of each bank to the accounts that any operation names. */
 type Accounts = ReadonlyMap<unknown, ReadonlySet<string>>
 
 function accountsOf(operations: readonly PairedOperation[]): Accounts {
@@ -50,7 +54,7 @@ function accountsOf(operations: readonly PairedOperation[]): Accounts {
   return accounts
 }
 
-/** A read of a bank returns a map, or in older tests a vector. */
+/** Returns the balances that a bank read shows. Jepsen records them as a map, or in older tests as a vector. */
 function balancesOf(operation: PairedOperation): ReadonlyMap<string, unknown> {
   const { key, answered } = located(operation)
   return new Map(
@@ -77,7 +81,7 @@ function translate(
   if (isRead(operation)) {
     const bank = accounts.get(key)
     if (bank === undefined) return [['r', key, answered] as Operation]
-    // An account that the answer lacks has no money.
+    // An account that is missing from the answer has the balance 0.
     const balances = balancesOf(operation)
     return [...bank].map((each) => ['r', each, balances.get(each) ?? 0] as unknown as Operation)
   }
@@ -97,10 +101,13 @@ function translate(
   ]
 }
 
-/** The key of a history that is about one object. */
+/** The key that is used when a history is about a single object and names no key. */
 const ONLY_KEY = 'x'
 
-/** A key stands beside the value, or around it: Jepsen's independent keys write [key value]. */
+/**
+ * Separates an operation's key from its value. The key is either its own field, or part of a [key value] tuple as in
+ * Jepsen's independent keys.
+ */
 function located({ invocation, asked, answered }: PairedOperation): {
   key: unknown
   asked: unknown

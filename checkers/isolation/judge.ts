@@ -1,4 +1,4 @@
-/** Judges transactions at one level, and says where they stand among all levels. */
+/** Checks transactions at one isolation level, and also reports the strongest levels that they satisfy. */
 import {
   type Anomaly,
   checkAllLevels,
@@ -13,9 +13,15 @@ import type { Budget } from '../../harness/contracts/checker.ts'
 import { type IsolationName, isolationName } from '../../harness/core/isolation.ts'
 import type { Verdict } from '../../harness/core/verdict.ts'
 
-/** A step of isolation-ts follows one edge. So many take about as long as a step of the search for a linearization. */
+/**
+ * A step of isolation-ts follows one edge. This many of them take about as long as one step of the linearizability
+ * search.
+ */
 const STEPS_PER_STEP = 40
-/** The other levels do not change the verdict, so each gets only so many times its steps. */
+/**
+ * The other levels do not change the verdict, so each gets at most this multiple of the steps that the requested level
+ * took.
+ */
 const OTHER_LEVELS_FACTOR = 10
 const OTHER_LEVELS_STEPS_MIN = 30_000_000
 
@@ -29,13 +35,16 @@ const UNDECIDED: { readonly [reason in Undecided['reason']]: string } = {
 export type Judgement = {
   readonly verdict: Verdict
   readonly reason?: string
-  /** Invalid: the anomaly of the weakest broken level. Valid: those of the weakest levels that are not promised and not kept. */
+  /**
+   * For an invalid verdict, this holds the anomaly of the weakest violated level. For a valid one, it holds the
+   * anomalies of the weakest violated levels, which the system did not promise.
+   */
   readonly anomalies: readonly Anomaly[]
   readonly strongestKept: readonly IsolationName[]
   readonly undecided: readonly IsolationName[]
 }
 
-/** Throws MalformedHistory. */
+/** Checks the requested guarantee, and then the other levels. Throws MalformedHistory. */
 export function judgeTransactions(
   history: History,
   asked: Guarantee,
@@ -46,12 +55,13 @@ export function judgeTransactions(
   const outcome = checkIsolation(history, { ...asked, ...options })
   if (outcome.verdict === 'undecided')
     return { verdict: 'unknown', reason: UNDECIDED[outcome.reason], anomalies: [], strongestKept: [], undecided: [] }
-  // This level implies all others.
+  // Strict serializability implies all other levels, so they need no check.
   if (outcome.verdict === 'kept' && isolationName(asked) === 'strict-serializable')
     return { verdict: 'valid', anomalies: [], strongestKept: ['strict-serializable'], undecided: [] }
   const steps = Math.min(options.steps, Math.max(OTHER_LEVELS_STEPS_MIN, OTHER_LEVELS_FACTOR * outcome.steps))
   const { strongestKept, weakestViolated, undecided } = checkAllLevels(history, { ...options, steps })
-  // The time may have run out since the verdict.
+  // The time limit may have expired during the check of all levels, so its result is completed with what the verdict
+  // already implies.
   const isKept = outcome.verdict === 'kept'
   const follows = (other: Guarantee) => (isKept ? implies(asked, other) : implies(other, asked))
   const lacksAsked = isKept && !strongestKept.some((other) => implies(other, asked))

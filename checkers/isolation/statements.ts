@@ -1,4 +1,4 @@
-/** The statements of a transaction, as Jepsen and ordeal record them, as operations of isolation-ts. */
+/** Converts the statements of a transaction, as Jepsen and ordeal record them, into operations of isolation-ts. */
 import { MalformedHistory, type Operation } from 'isolation-ts'
 
 const FUNCTIONS = new Map<unknown, string>([
@@ -7,14 +7,17 @@ const FUNCTIONS = new Map<unknown, string>([
   ['a', 'append'],
 ])
 
-/** Without an answer the reads have no value. Throws MalformedHistory; isolation-ts checks keys and values itself. */
+/**
+ * If the transaction has no answer, its reads get no value. Throws MalformedHistory. Keys and values are validated
+ * later by isolation-ts.
+ */
 export function operationsOf(name: string, asked: unknown, answered: unknown): readonly Operation[] {
   if (answered === undefined) return withoutAnswers(parsed(name, asked))
   const ops = parsed(name, answered)
   const invoked = asked === null ? ops : parsed(name, asked)
   const agrees = (op: Operation, at: number) =>
     op.every((part, index) => part === invoked[at]?.[index] || Array.isArray(part) || (op[0] === 'r' && index === 2))
-  // Otherwise a bug of the client would look like an anomaly.
+  // The answer must repeat the invoked statements. Without this check, a bug in the client would look like an anomaly.
   if (ops.length !== invoked.length || !ops.every(agrees))
     throw new MalformedHistory(`${name}: its answer has other statements than its invocation`)
   return ops

@@ -1,4 +1,4 @@
-/** Whether exactly one node leads after the last heal. */
+/** Checks that exactly one node leads after the last fault has been healed. */
 import type { Claim } from '../../harness/core/election.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import type { Answer } from '../../harness/core/tenures.ts'
@@ -6,7 +6,10 @@ import type { Anomaly } from '../../harness/core/verdict.ts'
 import { finalPhaseStart } from '../stats.ts'
 import { finding } from './finding.ts'
 
-/** Judges the first answer of each node after the bound. The final phase gets that far only if no leader was stable before. */
+/**
+ * Checks the first answer of each node after the time bound for an election. The final phase lasts that long only if no
+ * leader became stable earlier.
+ */
 export function missedBound(history: History, claims: readonly Answer<Claim>[], boundMs: number): Anomaly | undefined {
   const start = finalPhaseStart(history)
   if (start === undefined) return undefined
@@ -21,7 +24,10 @@ export function missedBound(history: History, claims: readonly Answer<Claim>[], 
   return finding('no-leader', `no node led ${when}`, late)
 }
 
-/** Why the final phase does not show that one leader remained; undefined if it does. */
+/**
+ * Returns the reason why the final phase does not show that exactly one leader remained, or undefined if it does show
+ * that.
+ */
 export function doubtAtEnd(history: History, claims: readonly Answer<Claim>[]): string | undefined {
   const start = finalPhaseStart(history) ?? history.length
   const last = new Map(claims.map((claim) => [claim.node, claim]))

@@ -1,28 +1,34 @@
-/** Contradictions between the answers to `leads`. Each function returns the first that it finds. `word` names the token. */
+/**
+ * Finds contradictions between the nodes' answers to `leads`. Each function returns the first one that it finds. `tokenName`
+ * is the system's name for its token, such as "term".
+ */
 import type { Claim } from '../../harness/core/election.ts'
 import type { Answer, Tenure } from '../../harness/core/tenures.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { at, finding } from './finding.ts'
 
-export function twoLeaders(tenures: readonly Tenure[], word: string): Anomaly | undefined {
+export function twoLeaders(tenures: readonly Tenure[], tokenName: string): Anomaly | undefined {
   const owners = new Map<number, Answer<Claim>>()
   for (const { node, token, first } of tenures) {
     const owner = owners.get(token) ?? first
     if (owner.node !== node)
-      return finding('two-leaders', `${owner.node} and ${node} both led with ${word} ${token}`, [owner, first])
+      return finding('two-leaders', `${owner.node} and ${node} both led with ${tokenName} ${token}`, [owner, first])
     owners.set(token, owner)
   }
   return undefined
 }
 
-/** Only within one node. Across nodes it is legal: a paused candidate may learn late that it won an old term. */
-export function tokenWentBack(tenures: readonly Tenure[], word: string): Anomaly | undefined {
+/**
+ * Finds a node whose own token decreased. A decrease across nodes is allowed, because a paused candidate may learn late
+ * that it won an old term.
+ */
+export function tokenWentBack(tenures: readonly Tenure[], tokenName: string): Anomaly | undefined {
   const latest = new Map<string, Tenure>()
   for (const tenure of tenures) {
     const { node, token, first } = tenure
     const before = latest.get(node)
     if (before !== undefined && token < before.token && before.last.completed < first.invoked) {
-      const sentence = `${node} led with ${word} ${before.token}, and later with ${word} ${token}`
+      const sentence = `${node} led with ${tokenName} ${before.token}, and later with ${tokenName} ${token}`
       return finding('token-went-back', sentence, [before.last, first])
     }
     latest.set(node, tenure)
@@ -30,7 +36,7 @@ export function tokenWentBack(tenures: readonly Tenure[], word: string): Anomaly
   return undefined
 }
 
-export function overlap(tenures: readonly Tenure[], word: string): Anomaly | undefined {
+export function overlap(tenures: readonly Tenure[], tokenName: string): Anomaly | undefined {
   let running: Tenure[] = []
   for (const tenure of tenures) {
     const { node, token, first, last } = tenure
@@ -38,7 +44,7 @@ export function overlap(tenures: readonly Tenure[], word: string): Anomaly | und
     const other = running.find((each) => each.node !== node && each.first.completed < last.invoked)
     if (other !== undefined) {
       const untilNs = Math.max(first.completedNs, Math.min(last.invokedNs, other.last.invokedNs))
-      const both = `${other.node} (${word} ${other.token}) and ${node} (${word} ${token})`
+      const both = `${other.node} (${tokenName} ${other.token}) and ${node} (${tokenName} ${token})`
       const sentence = `${both} both believed that they led, from ${at(first.completedNs)} to ${at(untilNs)}`
       const isEnclosed = other.first.completed < first.invoked
       return finding('overlap', sentence, [other.first, other.last, first, isEnclosed ? first : last])
@@ -48,8 +54,11 @@ export function overlap(tenures: readonly Tenure[], word: string): Anomaly | und
   return undefined
 }
 
-/** The lease counts from the invocation, since the node answered no earlier. */
-export function leaseEndedEarly(claims: readonly Answer<Claim>[], word: string): Anomaly | undefined {
+/**
+ * Finds a node that led while an earlier leader's lease was valid. A lease is counted from the invocation, since the
+ * node cannot have answered earlier.
+ */
+export function leaseEndedEarly(claims: readonly Answer<Claim>[], tokenName: string): Anomaly | undefined {
   const untilNs = ({ invokedNs, value }: Answer<Claim>) => invokedNs + (value.validMs ?? 0) * 1e6
   const byToken = Map.groupBy(claims, ({ value }) => value.token ?? -1)
   byToken.delete(-1)
@@ -58,8 +67,8 @@ export function leaseEndedEarly(claims: readonly Answer<Claim>[], word: string):
     const next = group[0] as Answer<Claim>
     const held = [...longest.values()].find((claim) => claim.node !== next.node && next.completedNs < untilNs(claim))
     if (held !== undefined) {
-      const lease = `the lease of ${held.node} (${word} ${held.value.token}) was valid until ${at(untilNs(held))}`
-      const sentence = `${lease}, but ${next.node} led with ${word} ${token} at ${at(next.completedNs)}`
+      const lease = `the lease of ${held.node} (${tokenName} ${held.value.token}) was valid until ${at(untilNs(held))}`
+      const sentence = `${lease}, but ${next.node} led with ${tokenName} ${token} at ${at(next.completedNs)}`
       return finding('lease-ended-early', sentence, [held, next])
     }
     for (const claim of group)

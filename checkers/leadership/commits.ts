@@ -1,11 +1,14 @@
-/** Contradictions between commits, which come in the order of their completion. Each function returns the first that it finds. */
+/**
+ * Finds contradictions between commits, which must be in order of completion. Each function returns the first one that
+ * it finds.
+ */
 import type { Commit, Proposal } from '../../harness/core/election.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import type { Answer } from '../../harness/core/tenures.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { at, finding } from './finding.ts'
 
-/** What a commit shows of one position: its own value, or one that precedes it. */
+/** The value that a commit shows at one log position. It is the commit's own value, or one of the entries before it. */
 type Entry = { readonly commit: Answer<Commit>; readonly value: number | null }
 
 export function twoValuesChosen(commits: readonly Answer<Commit>[], { columns }: History): Anomaly | undefined {
@@ -18,7 +21,7 @@ export function twoValuesChosen(commits: readonly Answer<Commit>[], { columns }:
       const first = chosen.get(position)
       if (first === undefined) chosen.set(position, { commit, value })
       else if (first.value !== value) {
-        const both = [first, { commit, value }].map((entry) => entryWords(entry, position)).join(' and ')
+        const both = [first, { commit, value }].map((entry) => entryText(entry, position)).join(' and ')
         return finding('two-values-chosen', `at position ${position}, ${both}`, [first.commit, commit])
       }
     }
@@ -26,15 +29,18 @@ export function twoValuesChosen(commits: readonly Answer<Commit>[], { columns }:
   return undefined
 }
 
-function entryWords({ commit, value }: Entry, position: number): string {
+function entryText({ commit, value }: Entry, position: number): string {
   const what = value === null ? 'a no-op' : `the value ${value}`
   return commit.value.position === position
     ? `${commit.node} committed ${what}`
     : `the committed log of ${commit.node} has ${what}`
 }
 
-/** A commit that overlaps that of the successor is legal: it may have taken effect first. */
-export function deposedLeaderCommits(commits: readonly Answer<Commit>[], word: string): Anomaly | undefined {
+/**
+ * Finds a commit with an old token that began after a successor's commit had ended. Overlapping commits are allowed,
+ * because the old leader's may have taken effect first.
+ */
+export function deposedLeaderCommits(commits: readonly Answer<Commit>[], tokenName: string): Anomaly | undefined {
   let newest: Answer<Commit> | undefined
   let ended = 0
   for (const commit of commits.toSorted((a, b) => a.invoked - b.invoked)) {
@@ -42,8 +48,8 @@ export function deposedLeaderCommits(commits: readonly Answer<Commit>[], word: s
       if (done.value.token > (newest?.value.token ?? -1)) newest = done
     if (newest === undefined || commit.value.token >= newest.value.token) continue
     const sentence =
-      `${newest.node} had committed with ${word} ${newest.value.token} by ${at(newest.completedNs)}. ` +
-      `${commit.node} still committed a request from ${at(commit.invokedNs)} with ${word} ${commit.value.token}`
+      `${newest.node} had committed with ${tokenName} ${newest.value.token} by ${at(newest.completedNs)}. ` +
+      `${commit.node} still committed a request from ${at(commit.invokedNs)} with ${tokenName} ${commit.value.token}`
     return finding('deposed-leader-commits', sentence, [newest, commit])
   }
   return undefined

@@ -1,4 +1,4 @@
-/** The anomalies of the leadership checker. In the samples each process is a node. */
+/** Declares the anomalies of the leadership checker. In the samples, each process stands for one node. */
 import type { DeclaredAnomalies, SampleOperation } from '../../harness/contracts/checker.ts'
 import { USUAL_ELECTION } from '../../harness/core/election.ts'
 

@@ -1,6 +1,6 @@
 /**
- * Tokens that fall from one leader to the next. That alone proves nothing: a candidate may learn late that it won an old term.
- * `word` names the token.
+ * Examines tokens that decrease from one leader to the next. A decrease alone proves nothing, because a candidate may
+ * learn late that it won an old term. `tokenName` is the system's name for its token.
  */
 import type { Claim } from '../../harness/core/election.ts'
 import type { Answer } from '../../harness/core/tenures.ts'
@@ -12,10 +12,10 @@ type Answered = Answer<Claim>
 const tokenOf = (claim: Answered | undefined) => claim?.value.token ?? -1
 
 /**
- * A node that was replaced and has stepped down leads with its old token again. A late renewal can do that to a lease, so
- * `leaseEndedEarly` judges leases.
+ * Finds a node that leads with its old token again after it was replaced and had stepped down. A late renewal can cause
+ * that with a lease, so leases are left to `leaseEndedEarly`.
  */
-export function tokenUsedAgain(claims: readonly Answered[], word: string): Anomaly | undefined {
+export function tokenUsedAgain(claims: readonly Answered[], tokenName: string): Anomaly | undefined {
   const rising: Answered[] = []
   const latest = new Map<string, { readonly led: Answered; end?: { successor: Answered; denial: Answered } }>()
   for (const claim of claims) {
@@ -30,19 +30,22 @@ export function tokenUsedAgain(claims: readonly Answered[], word: string): Anoma
     else if (own.end && own.end.denial.completed < invoked && value.validMs === undefined) {
       const { successor, denial } = own.end
       const sentence =
-        `${successor.node} had led with ${word} ${tokenOf(successor)} and ${node} had stepped down by ${at(denial.completedNs)}, ` +
-        `but ${node} led with its old ${word} ${value.token} again at ${at(claim.completedNs)}`
+        `${successor.node} had led with ${tokenName} ${tokenOf(successor)} and ${node} had stepped down by ${at(denial.completedNs)}, ` +
+        `but ${node} led with its old ${tokenName} ${value.token} again at ${at(claim.completedNs)}`
       return finding('token-went-back', sentence, [own.led, successor, denial, claim])
     }
   }
   return undefined
 }
 
-/** Fencing would refuse the only leader. That is a doubt and no violation, since the node may be about to step down. */
-export function lowTokenRemains(claims: readonly Answered[], word: string): string | undefined {
+/**
+ * Returns a reason for doubt if the only remaining leader has a lower token than an earlier leader, so that fencing
+ * would refuse it. That is not a violation, since the node may be about to step down.
+ */
+export function lowTokenRemains(claims: readonly Answered[], tokenName: string): string | undefined {
   const last = new Map(claims.map((claim) => [claim.node, claim]))
   const [leader, second] = [...last.values()].filter(({ value }) => value.token !== null)
   const higher = claims.find((claim) => tokenOf(claim) > tokenOf(leader))
   if (leader === undefined || second !== undefined || higher === undefined) return undefined
-  return `${leader.node} led at the end with ${word} ${tokenOf(leader)}, although ${higher.node} had led with ${word} ${tokenOf(higher)}`
+  return `${leader.node} led at the end with ${tokenName} ${tokenOf(leader)}, although ${higher.node} had led with ${tokenName} ${tokenOf(higher)}`
 }

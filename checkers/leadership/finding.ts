@@ -12,7 +12,10 @@ export function at(timeNs: number): string {
   return `${(timeNs / 1e9).toFixed(3)} s`
 }
 
-/** A lease assumes that clocks run at the same rate. That holds for the ops before this index, where the first clock fault is planned. */
+/**
+ * Returns the index of the op that plans the first clock fault. Leases assume that clocks run at the same rate, which
+ * holds only before that op.
+ */
 export function firstClockFault(history: History, moreFamilies: readonly string[] = []): number {
   const families = ['clock', 'clock-jump', ...moreFamilies]
   for (let index = 0; index < history.length; index++)

@@ -1,6 +1,6 @@
 /**
- * Judges and measures an election from the answers of its nodes, in O(ops log ops). An anomaly is a violation only if the system rules
- * it out (core/election.ts); the others are reported as allowed.
+ * Checks and measures leader election from the answers of the nodes, in O(ops log ops). An anomaly is a violation only
+ * if the system promises to rule it out (core/election.ts). The others are reported as allowed.
  */
 import type { Checker, RunFacts } from '../../harness/contracts/checker.ts'
 import { type Claim, type Commit, type LeadershipFigures, USUAL_ELECTION } from '../../harness/core/election.ts'
@@ -32,7 +32,7 @@ export const leadership: Checker = {
 
 function check(history: History, run: RunFacts): CheckResult {
   const { election = USUAL_ELECTION, requestedFaults, isUnfenced = false } = run
-  const { token: word, hasUniqueTokens, guardsCommits, exclusiveUnder, isBoundExact } = election
+  const { token: tokenName, hasUniqueTokens, guardsCommits, exclusiveUnder, isBoundExact } = election
   const claims = answersOf<Claim>(history, 'leads')
   const commits = accepted<Commit>(history, 'commit')
   const writes = accepted<number>(history, 'act')
@@ -42,15 +42,15 @@ function check(history: History, run: RunFacts): CheckResult {
   const late = missedBound(history, claims, election.electsWithinMs)
   const skewed = firstClockFault(history, election.leaseMayEndUnder)
   const beforeSkew = claims.filter(({ completed }) => completed < skewed)
-  const early = leaseEndedEarly(beforeSkew, word)
+  const early = leaseEndedEarly(beforeSkew, tokenName)
   const findings = [
     [twoValuesChosen(commits, history), guardsCommits],
-    [twoLeaders(tenures, word), hasUniqueTokens],
-    [deposedLeaderCommits(commits, word), guardsCommits],
-    [tokenWentBack(tenures, word) ?? tokenUsedAgain(claims, word), hasUniqueTokens],
-    [early ?? leaseEndedEarly(claims, word), early !== undefined],
-    [stale && staleEffectFinding(stale, word, !isUnfenced), isUnfenced || hasUniqueTokens],
-    [overlap(tenures, word), exclusiveUnder && requestedFaults.every((fault) => exclusiveUnder.includes(fault))],
+    [twoLeaders(tenures, tokenName), hasUniqueTokens],
+    [deposedLeaderCommits(commits, tokenName), guardsCommits],
+    [tokenWentBack(tenures, tokenName) ?? tokenUsedAgain(claims, tokenName), hasUniqueTokens],
+    [early ?? leaseEndedEarly(claims, tokenName), early !== undefined],
+    [stale && staleEffectFinding(stale, tokenName, !isUnfenced), isUnfenced || hasUniqueTokens],
+    [overlap(tenures, tokenName), exclusiveUnder && requestedFaults.every((fault) => exclusiveUnder.includes(fault))],
     [isBoundExact && late, true],
   ] as const
   const anomalies = findings.flatMap(([anomaly, isRuledOut]) => (anomaly && isRuledOut ? [anomaly] : []))
@@ -67,7 +67,7 @@ function check(history: History, run: RunFacts): CheckResult {
   const reason =
     late?.sentence ??
     (run.expectsFinalPhase ? doubtAtEnd(history, claims) : undefined) ??
-    (hasUniqueTokens ? lowTokenRemains(claims, word) : undefined) ??
+    (hasUniqueTokens ? lowTokenRemains(claims, tokenName) : undefined) ??
     allRefused(history, 'act', writes) ??
     allRefused(history, 'commit', commits)
   return reason === undefined ? { ...result, verdict: 'valid' } : { ...result, verdict: 'unknown', reason }
@@ -77,7 +77,10 @@ function accepted<Value>(history: History, f: string): readonly Answer<Value>[] 
   return answersOf<Value>(history, f).filter(({ value }) => value !== null)
 }
 
-/** A refusal is an ok completion, so the checker `stats` counts it as a success. */
+/**
+ * Returns a reason for doubt if every `f` was refused. The checker `stats` cannot notice that, because a refusal is an
+ * ok completion.
+ */
 function allRefused(history: History, f: string, successes: readonly unknown[]): string | undefined {
   return successes.length === 0 && history.columns.functions.includes(f) ? `no ${f} was ever accepted` : undefined
 }

@@ -1,4 +1,4 @@
-/** The times and messages of LeadershipFigures. */
+/** Computes the durations and message counts of LeadershipFigures. */
 import type { Claim, Commit } from '../../harness/core/election.ts'
 import { type History, NEMESIS } from '../../harness/core/history/history.ts'
 import { isFaultOp, isPhaseOp } from '../../harness/core/history/op.ts'
@@ -34,7 +34,7 @@ export function measures(
   }
 }
 
-/** When the faults were in force, and when the clients stopped committing. */
+/** Returns the periods in which faults were active, and the time at which the clients stopped committing. */
 function scheduleOf(history: History) {
   const endNs = history.columns.time[history.length - 1] ?? 0
   const faults = new Map<number, Period>()
@@ -60,7 +60,7 @@ function totalMs(periods: readonly Period[]): number {
   return Math.round(periods.reduce((sum, { fromNs, toNs }) => sum + toNs - fromNs, 0) / 1e6)
 }
 
-/** A counter starts again at 0 with its process. */
+/** Counts the messages sent since `startNs`. A node's message counter restarts at 0 when its process restarts. */
 function messagesSince(startNs: number, history: History, claims: readonly Answer<Claim>[]): number {
   const counters = new Map<string, number>()
   let total = 0

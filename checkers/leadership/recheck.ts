@@ -1,13 +1,14 @@
 /**
- * A second implementation of the leadership checker. It keeps the extremes of each leader's answers and compares all pairs of leaders,
- * in O(ops × leaders). It ignores what the system promises, and counts a paused leader as a leader.
+ * The recheck of the leadership checker, an independent second implementation. It keeps the first and last answers of
+ * each leader and compares all pairs of leaders, in O(ops × leaders). It ignores what the system promises, and counts a
+ * paused leader as a leader.
  */
 import type { RecheckFinding, RunFacts } from '../../harness/contracts/checker.ts'
 import { type Claim, type Commit, type Proposal, USUAL_ELECTION } from '../../harness/core/election.ts'
 import type { History } from '../../harness/core/history/history.ts'
 import { type ClientOp, isClientOp, isPhaseOp } from '../../harness/core/history/op.ts'
 
-/** All answers of one function with one node and token. */
+/** A summary of all answers that have the same function, node and token. */
 type Group = {
   readonly f: string
   readonly node: string
@@ -75,7 +76,7 @@ function logsDiffer(history: History): boolean {
   return entries.size > positions.size
 }
 
-/** Looks for a "no" between the answers of one leader, after a higher token. */
+/** Looks for a node that denied leading after a higher token had appeared, and later led with its old token again. */
 function returnsToOldToken(history: History, leaders: readonly Group[]): boolean {
   return [...answers(history, 'leads')].some(({ start, end }) => {
     if ((end.value as Claim).token !== null) return false

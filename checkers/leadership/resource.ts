@@ -1,15 +1,19 @@
 /**
- * The outside resource. It gets the writes in the order in which they arrived. With fencing it refuses a token below the highest
- * that it has accepted, as with Chubby's sequencers (Burrows 2006). No node depends on its answers, so one history serves both variants.
+ * Models the external resource that leaders write to. It receives the writes in order of arrival. With fencing it
+ * refuses a token below the highest that it has accepted, as with Chubby's sequencers (Burrows 2006). No node depends
+ * on its answers, so one history can be evaluated both with and without fencing.
  */
 import type { Answer } from '../../harness/core/tenures.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { at, finding } from './finding.ts'
 
-/** `successor` is the first write of the leader that had replaced the author of `write`. */
+/** A write by a deposed leader. `successor` is the first write of the leader that had replaced it. */
 type StaleEffect = { readonly write: Answer<number>; readonly successor: Answer<number> }
 
-/** The stale writes that the resource accepts. Of two leaders with one token, the one that began to write later is the successor. */
+/**
+ * Returns the stale writes that the resource accepts. If two leaders have the same token, the one that began to write
+ * later is the successor.
+ */
 export function staleEffects(writes: readonly Answer<number>[], isFenced: boolean): readonly StaleEffect[] {
   const stale: StaleEffect[] = []
   const leaders = new Set<string>()
@@ -25,10 +29,10 @@ export function staleEffects(writes: readonly Answer<number>[], isFenced: boolea
   return stale
 }
 
-export function staleEffectFinding({ write, successor }: StaleEffect, word: string, isFenced: boolean): Anomaly {
+export function staleEffectFinding({ write, successor }: StaleEffect, tokenName: string, isFenced: boolean): Anomaly {
   const sentence =
-    `${successor.node} wrote to the resource with ${word} ${successor.value} at ${at(successor.completedNs)}. ` +
-    `${isFenced ? 'Despite' : 'Without'} fencing, the resource accepted a write of ${write.node} with ${word} ${write.value} ` +
+    `${successor.node} wrote to the resource with ${tokenName} ${successor.value} at ${at(successor.completedNs)}. ` +
+    `${isFenced ? 'Despite' : 'Without'} fencing, the resource accepted a write of ${write.node} with ${tokenName} ${write.value} ` +
     `at ${at(write.completedNs)}`
   return finding('stale-effect', sentence, [successor, write])
 }

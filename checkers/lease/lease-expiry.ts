@@ -1,6 +1,7 @@
 /**
- * A key lives at least for the TTL that the server granted, counted from the last acknowledged keep-alive. The TTL counts from the
- * invocation of that call, and the key's absence from the completion of the read, so no delay can cause a false alarm. O(ops).
+ * Checks that a key lives at least for the TTL that the server granted, counted from the last acknowledged keep-alive.
+ * The TTL counts from the invocation of that call, and the key's absence from the completion of the read, so no delay
+ * can cause a false alarm. The check is O(ops).
  */
 import type { Checker, RecheckFinding, SampleOperation } from '../../harness/contracts/checker.ts'
 import type { History } from '../../harness/core/history/history.ts'
@@ -57,7 +58,10 @@ type Expiry = {
   /** The grant or keep-alive whose TTL ends last. */
   readonly renewal: Answer<number>
   readonly read: Answer<boolean>
-  /** From the end of that TTL to the end of the first read without the key. */
+  /**
+   * The time from the end of the last TTL to the end of the first read that did not find the key. It is negative if the
+   * key expired early.
+   */
   readonly marginNs: number
 }
 
@@ -82,7 +86,7 @@ function anomalyOf({ key, grant, renewal, read, marginNs }: Expiry): Anomaly {
   return { ...finding(EARLY, sentence, [grant, renewal, read]), key }
 }
 
-/** Follows the ops one by one, with the state of each key. */
+/** The recheck, an independent second implementation. It follows the ops one by one and keeps a state for each key. */
 function recheck(history: History): readonly RecheckFinding[] {
   const keys = new Map<string, { granted?: number; goneNs?: number; promisedNs: number }>()
   for (const op of history.ops()) {

@@ -1,4 +1,4 @@
-/** The anomalies of linearizability. The samples are of a register. */
+/** Declares the anomalies of linearizability. The sample histories use a compare-and-set register. */
 import type { DeclaredAnomalies, SampleOperation } from '../../harness/contracts/checker.ts'
 
 const facts = { model: 'cas-register' }

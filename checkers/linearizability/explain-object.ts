@@ -1,6 +1,6 @@
 /**
- * From a violation of an object that is no register to an anomaly: the few operations that contradict each other already, in the
- * words of the history.
+ * Turns a violation into an anomaly for objects other than registers. The anomaly lists a few operations that already
+ * contradict each other, with the function names and values of the history.
  */
 import { explainViolation, type Violation } from 'porcupine-ts'
 import type { Budget } from '../../harness/contracts/checker.ts'
@@ -11,9 +11,9 @@ import { opsOf, whoWhen } from '../operation-text.ts'
 import { subject } from './anomalies/sentences.ts'
 import type { HistoryModel, KeyHistory, KeyOperation } from './history-model.ts'
 
-/** Of more operations only the last ones are in the sentence; the witness has all. */
-const TOLD_MAX = 6
-/** Letters of a value, such as a whole list. */
+/** The sentence names at most this many operations, the last ones. The witness lists all of them. */
+const NAMED_MAX = 6
+/** A value, such as a whole list, is cut to this many characters. */
 const VALUE_MAX = 200
 
 export function explainObject(
@@ -28,22 +28,25 @@ export function explainObject(
     steps: Math.min(budget.steps, explanationSteps),
   })
   const calls = [...core, ...answers].map((index) => (operations[index] as KeyOperation).call).sort((a, b) => a - b)
-  const told = calls.slice(-TOLD_MAX).map((call) => `${said(history, call)} by ${whoWhen(history, call)}`)
-  const more = calls.length > TOLD_MAX ? `${calls.length - TOLD_MAX} others, ` : ''
+  const named = calls.slice(-NAMED_MAX).map((call) => `${callText(history, call)} by ${whoWhen(history, call)}`)
+  const more = calls.length > NAMED_MAX ? `${calls.length - NAMED_MAX} others, ` : ''
   const why =
     calls.length === 1
       ? `the model ${model.name} never allows this operation`
       : `the model ${model.name} allows no order of these ${calls.length} operations`
   return {
     name: 'nonlinearizable',
-    sentence: `${subject(key, 'object')}: ${why}: ${more}${told.join('; ')}`,
+    sentence: `${subject(key, 'object')}: ${why}: ${more}${named.join('; ')}`,
     ops: opsOf(history, calls),
     ...(key === undefined ? {} : { key }),
   }
 }
 
-/** `enqueue 3`, `dequeue -> 3`, `dequeue -> null`; an answer that only says "done" is left out. */
-function said({ columns }: History, call: number): string {
+/**
+ * Describes a call, for example as `enqueue 3`, `dequeue -> 3` or `dequeue -> null`. An answer that only means "done"
+ * is left out.
+ */
+function callText({ columns }: History, call: number): string {
   const { f, functions, value, pair, type } = columns
   const asked = value[call] as Json
   const completion = pair[call] as number
@@ -60,5 +63,5 @@ function excerpt(value: Json): string {
   return text.length > VALUE_MAX ? `${text.slice(0, VALUE_MAX)}...` : text
 }
 
-/** Code of the type column: harness/core/history/history.ts, OP_TYPES. */
+/** The code of `ok` in the history's type column, as in OP_TYPES of harness/core/history/history.ts. */
 const OK = 1

@@ -1,18 +1,16 @@
-/**
- * From a violation of a register to an anomaly that a person can read: a name, one sentence, and the ops that prove it.
- */
+/** Turns a violation on a register into a readable anomaly: a name, one sentence, and the ops that prove it. */
 import type { Violation } from 'porcupine-ts'
 import type { Budget } from '../../harness/contracts/checker.ts'
 import { type History, NO_PAIR } from '../../harness/core/history/history.ts'
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import type { Finding, Suspect } from './anomalies/finding.ts'
 import { garbageRead } from './anomalies/garbage-read.ts'
-import { subject, tell } from './anomalies/sentences.ts'
+import { operationText, subject } from './anomalies/sentences.ts'
 import { lostUpdate, staleRead } from './anomalies/stale-read.ts'
 import type { KeyHistory, KeyOperation, RegisterModel } from './history-model.ts'
 import { cutAfter, minimize } from './witness.ts'
 
-/** The registry of anomalies that have a name of their own, most telling first. */
+/** The detectors of anomalies that have their own name, the most informative first. */
 const NAMED_ANOMALIES: readonly ((suspect: Suspect) => Finding | undefined)[] = [garbageRead, staleRead, lostUpdate]
 
 export function explain(
@@ -52,12 +50,12 @@ function unnamed(
   witness: readonly KeyOperation[],
 ): Finding {
   const sentence =
-    `${subject(keyHistory.key)}: no order of these ${witness.length} operations explains that ${tell(history, failed)}; ` +
+    `${subject(keyHistory.key)}: no order of these ${witness.length} operations explains that ${operationText(history, failed)}; ` +
     `the longest order of what came before ends with ${deepestState.replace(/^null/, 'nothing')}`
   return { name: 'nonlinearizable', sentence, operations: witness }
 }
 
-/** Invocations and completions, sorted. */
+/** Returns the sorted indexes of the operations' invocations and completions. */
 function opsOf({ columns }: History, operations: readonly KeyOperation[]): readonly number[] {
   const ops = operations.flatMap(({ call }) => {
     const completion = columns.pair[call] as number

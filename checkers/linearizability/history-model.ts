@@ -1,26 +1,29 @@
 /**
- * How a model of porcupine-ts is held against a recorded history: which values its functions carry, and what an operation
- * did, in terms in which an anomaly can be named.
- * Only registers have effects: anomalies of other objects have no names of their own.
+ * Adapts a model of porcupine-ts to recorded histories. An adapter says which values the model's functions carry, and
+ * what effect an operation had, so that an anomaly can be named. Only registers have effects, because the anomalies of
+ * other objects have no specific names.
  */
 import type { Asked, Model, Operation, Scalar } from 'porcupine-ts'
 import type { Json } from '../../harness/core/json.ts'
 
-/** A value of a register, with its revision where the system tells it. */
+/** A value of a register, with its revision if the system reports one. */
 export type Version = { readonly value: Scalar | null; readonly revision?: number }
 
 export type RegisterEffect = {
-  /** What it made of the register, or would have made if it happened. */
+  /** The version that the operation wrote, or would have written if it took effect. */
   readonly writes?: Version
-  /** What it saw; of an applied compare-and-set the value it asked for. */
+  /** The version that the operation saw. For an applied compare-and-set, this is its expected value. */
   readonly observes?: Version
-  /** It needed the register to differ from this value, and saw nothing else. */
+  /**
+   * This is set if the operation showed only that the register did not hold this value, as a refused compare-and-set
+   * does.
+   */
   readonly differsFrom?: Scalar
 }
 
 /**
- * `output` is absent for an operation of unknown outcome. `key`: of an operation that names its key in its value. `refused`: its
- * answer says that nothing happened.
+ * A recorded operation as the model reads it. `output` is absent if the outcome is unknown, and `key` is set if the
+ * operation names its key in its value. The type `refused` means that the answer says that nothing happened.
  */
 export type Translation =
   | { readonly type: 'operation'; readonly input: Asked; readonly output?: unknown; readonly key?: string }
@@ -29,13 +32,19 @@ export type Translation =
 
 export type HistoryModel = {
   readonly name: string
-  /** One line for `ordeal list models`. */
+  /** A one-line description for `ordeal list models`. */
   readonly summary: string
   readonly model: Model<unknown, Asked, unknown>
-  /** `completed` is the value of the `ok` completion, undefined if there is none. */
+  /**
+   * Translates a recorded operation for the model. `completed` is the value of the `ok` completion, or undefined if
+   * there is none.
+   */
   translate(f: string, invoked: Json, completed: Json | undefined, process: number): Translation
   effect?(input: Asked, output: unknown): RegisterEffect
-  /** Steps of the search for the fewest operations that contradict each other; absent: the whole budget. */
+  /**
+   * The step limit of the search for the fewest operations that contradict each other. By default that search gets the
+   * whole budget.
+   */
   readonly explanationSteps?: number
 }
 
@@ -45,15 +54,15 @@ export function isOfRegister(historyModel: HistoryModel): historyModel is Regist
   return historyModel.effect !== undefined
 }
 
-/** An operation of the history on one key. Its call and return are the indices of its ops. */
+/** An operation on one key. Its `call` and `return` are the indexes of its ops in the history. */
 export type KeyOperation = Operation<Asked, unknown>
 
-/** All operations on one key, in order of invocation, but for those that definitely did not happen. */
+/** All operations on one key, in order of invocation, except those that definitely did not happen. */
 export type KeyHistory = {
-  /** Undefined: the ops name no key, the history is about one object. */
+  /** The key is undefined if the ops name none, which means that the history is about a single object. */
   readonly key: string | undefined
   readonly operations: readonly KeyOperation[]
-  /** Values that failed operations would have written. */
+  /** The values that failed operations would have written. */
   readonly failedValues: ReadonlySet<Scalar | null>
 }
 

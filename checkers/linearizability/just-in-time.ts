@@ -1,26 +1,33 @@
 /**
- * A second decider of linearizability, of another kind than porcupine-ts: goes through the history once and keeps every
- * state that the object may be in, with the operations that have already taken effect; an operation is put in its place
- * only when its return demands it. Shares nothing with the search but the model's `step`.
- * After Lowe, "Testing for linearizability" (2017), just-in-time linearization; Knossos calls it `linear`.
- * Exponential in the operations open at once in the worst case; those of unknown outcome stay open forever.
+ * The algorithm that rechecks linearizability, independent of porcupine-ts. It goes through the history once and keeps
+ * every state that the object may be in, with the open operations that have already taken effect. An operation is
+ * linearized only when a return demands it. The only code shared with the main search is the model's `step`.
+ * This is just-in-time linearization from Lowe, "Testing for linearizability" (2017), which Knossos calls `linear`. The
+ * worst case is exponential in the number of operations open at once, and operations of unknown outcome stay open
+ * forever.
  */
 import { ILLEGAL, type Model, type Operation } from 'porcupine-ts'
 
-/** `failed`: the position of the operation whose return no order reaches. `steps`: calls of the model's `step`. */
+/**
+ * The result of the search. `failed` is the index of the operation whose return no order reaches, and `steps` counts
+ * the calls of the model's `step`.
+ */
 export type JustInTimeAnswer =
   | { readonly type: 'order'; readonly steps: number }
   | { readonly type: 'no-order'; readonly failed: number; readonly steps: number }
   | { readonly type: 'undecided'; readonly steps: number }
 
-/** Open operations that have taken effect, ascending: those that return, and those that never do. */
+/**
+ * A state with the open operations that have taken effect, in ascending order. `applied` holds those that return later,
+ * and `appliedForEver` those that never return.
+ */
 type Configuration<State> = {
   readonly state: State
   readonly applied: readonly number[]
   readonly appliedForEver: readonly number[]
 }
 
-/** States must be plain data: equal ones are told by what JSON makes of them. */
+/** Decides linearizability. States must be plain data, because they are compared by their JSON text. */
 export function justInTime<State, Input, Output>(
   model: Pick<Model<State, Input, Output>, 'init' | 'step'>,
   operations: readonly Operation<Input, Output>[],
@@ -30,11 +37,15 @@ export function justInTime<State, Input, Output>(
   let steps = 0
   let configurations: readonly Configuration<State>[] = [{ state: model.init, applied: [], appliedForEver: [] }]
 
-  /** All configurations in which `wanted` has taken effect, last of all where it had not; undefined when steps run out. */
+  /**
+   * Returns all configurations in which `wanted` has taken effect, applying it last where it had not yet. Returns
+   * undefined when the steps run out.
+   */
   function reach(wanted: number): readonly Configuration<State>[] | undefined {
     const reached = new Leading<State>()
     const seen = new Leading<State>()
-    // Those with less applied come first, so that they are there to rule others out.
+    // The search is breadth-first, so configurations with fewer applied operations come first and can rule out the ones
+    // that they dominate.
     const waiting = configurations.filter((configuration) => seen.add(configuration))
     for (const from of waiting) {
       if (from.applied.includes(wanted)) {
@@ -74,13 +85,14 @@ export function justInTime<State, Input, Output>(
 }
 
 /**
- * Configurations of which none is led by another: of two with the same state, in which the same operations that return have
- * taken effect, the one that used up fewer of the others can continue in every way that the other can.
+ * A set of configurations that rejects dominated ones. Take two configurations with the same state and the same
+ * returning operations applied. If one has used only a subset of the other's never-returning operations, it can
+ * continue in every way that the other can.
  */
 class Leading<State> {
   readonly #byName = new Map<string, Configuration<State>[]>()
 
-  /** False if it is led by one that is there, or there itself. */
+  /** Adds a configuration. Returns false if the set already holds it, or holds one that dominates it. */
   add(configuration: Configuration<State>): boolean {
     const name = JSON.stringify([configuration.state, configuration.applied])
     const alike = this.#byName.get(name) ?? []
@@ -101,7 +113,9 @@ function withOne(ascending: readonly number[], one: number): readonly number[] {
 
 type Event = { readonly operation: number; readonly type: 'call' | 'return'; readonly at: number }
 
-/** In order; intervals are closed, so at equal positions calls come first. */
+/**
+ * Returns the calls and returns in time order. Intervals are closed, so calls come before returns at the same position.
+ */
 function eventsOf(operations: readonly Operation<unknown, unknown>[]): readonly Event[] {
   const events = operations.flatMap(({ call, return: end }, operation): Event[] => [
     { operation, type: 'call', at: call },

@@ -1,7 +1,7 @@
 /**
- * Linearizability, key by key: every operation seems to take effect at one moment between its invocation and its
- * completion (Herlihy & Wing, TOPLAS 1990). The verdict is by exhaustive search (porcupine-ts); names and sentences are
- * looked for afterwards and change nothing.
+ * Checks linearizability key by key: every operation must appear to take effect at one moment between its invocation
+ * and its completion (Herlihy & Wing, TOPLAS 1990). The verdict comes from an exhaustive search (porcupine-ts).
+ * Anomalies are named and described afterwards, which cannot change the verdict.
  */
 import { type CheckOutcome, checkOperations, replayProblem, type Violation } from 'porcupine-ts'
 import type { Budget, Checker, RunFacts } from '../../harness/contracts/checker.ts'
@@ -21,9 +21,9 @@ import { splitHistory } from './split-history.ts'
 import { withoutUnseen } from './unseen.ts'
 import { watchLinearizability } from './watch.ts'
 
-/** Of more violated keys only these are explained; all are counted. */
+/** At most this many violated keys are explained. All of them are counted. */
 const ANOMALIES_MAX = 10
-/** For the smallest witness of one key. */
+/** The step limit for shrinking the witness of one key. */
 const WITNESS_STEPS = 5_000_000
 
 const NAME = 'linearizability'
@@ -79,7 +79,7 @@ function conclude(
   }
   if (undecided.length > 0) return { ...unknown(NAME, undecidedReason(undecided, budget)), stats }
   if (operations === 0) return { ...unknown(NAME, 'there is no operation to judge'), stats }
-  // Operations forever open explain any history: nothing was observed that could have contradicted.
+  // A history in which no operation was answered is trivially linearizable, so it must not count as valid.
   const answered = outcomes.some(({ keyHistory }) =>
     keyHistory.operations.some((operation) => operation.return !== undefined),
   )
@@ -87,7 +87,7 @@ function conclude(
   return { checker: NAME, verdict: 'valid', anomalies: [], stats }
 }
 
-/** A violation stands whatever becomes of its explanation. */
+/** Explains a violation. If the explanation throws, the violation is still reported, with a generic sentence. */
 function explained(
   history: History,
   historyModel: HistoryModel,
@@ -112,7 +112,7 @@ function explained(
   }
 }
 
-/** A legal order is done once more by a replayer that knows nothing of the search. */
+/** Verifies each linearization that was found by replaying it with code that is independent of the search. */
 function confirm({ model }: HistoryModel, outcomes: readonly KeyOutcome[]): void {
   for (const { keyHistory, outcome } of outcomes) {
     if (outcome.type !== 'linearizable') continue
@@ -121,7 +121,7 @@ function confirm({ model }: HistoryModel, outcomes: readonly KeyOutcome[]): void
   }
 }
 
-/** So that the anomaly that came first is reported first. */
+/** Returns the position of the failing return, by which anomalies are sorted so that the earliest is reported first. */
 function failedReturn({ keyHistory, violation }: { keyHistory: KeyHistory; violation: Violation }): number {
   return keyHistory.operations[violation.failed]?.return ?? Number.POSITIVE_INFINITY
 }
@@ -146,10 +146,10 @@ function unknownModel({ model = '' }: RunFacts): string {
 type KeyOutcome = { readonly keyHistory: KeyHistory; readonly outcome: CheckOutcome }
 
 /**
- * One budget of steps over many keys. Smallest keys first, each with an equal share of what is left, so that a definite
- * answer never waits behind a hard key; then those undecided again, as long as their share at least doubles.
- * Bytes are held by one search at a time, so each may have them all.
- * Outcomes in the order of `keys`.
+ * Shares one budget of steps among many keys. The smallest keys go first, each with an equal share of what is left, so
+ * that a definite answer never waits behind a hard key. Undecided keys are then tried again, as long as their share at
+ * least doubles. Only one search holds memory at a time, so each may use the whole memory budget. The outcomes are in
+ * the order of `keys`.
  */
 function checkKeys(
   { model }: HistoryModel,

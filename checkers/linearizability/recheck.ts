@@ -1,7 +1,7 @@
 /**
- * Asks the second decider about every key that linearizability was found violated on. It sees all of the key's operations:
- * none of the reductions by which the first search is made quick, and not the witness, which is a result of that search.
- * The history's translation and the model are common to both.
+ * Rechecks every key that was found not linearizable, with a second algorithm. That algorithm sees all of the key's
+ * operations. It uses neither the reductions that speed up the first search, nor the witness, which comes from that
+ * search. The two share only the translation of the history and the model.
  */
 
 import type { RunFacts } from '../../harness/contracts/checker.ts'
@@ -13,10 +13,13 @@ import { linearizability } from './linearizability.ts'
 import { findModel } from './models/index.ts'
 import { splitHistory } from './split-history.ts'
 
-/** For each key. */
+/** The step limit of the recheck for each key. */
 const STEPS_MAX = 2_000_000
 
-/** One opinion for each violated key that the results tell of, in their order. At most `stepsMax` steps a key. */
+/**
+ * Returns one recheck outcome for each violated key in the results, in the same order. Each key gets at most `stepsMax`
+ * steps.
+ */
 export function recheckLinearizability(
   history: History,
   run: RunFacts,

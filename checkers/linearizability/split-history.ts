@@ -1,6 +1,6 @@
 /**
- * From the columns of a history to the operations of each key. Keys are independent objects, so each may be judged
- * alone (locality: Herlihy & Wing, TOPLAS 1990).
+ * Splits a history into the operations of each key. Keys are independent objects, so each may be checked alone
+ * (locality: Herlihy & Wing, TOPLAS 1990).
  */
 
 import type { Scalar } from 'porcupine-ts'
@@ -8,14 +8,14 @@ import { type History, NO_NAME, type Operation as RecordedOperation } from '../.
 import type { Json } from '../../harness/core/json.ts'
 import type { HistoryModel, KeyHistory, KeyOperation } from './history-model.ts'
 
-/** Keys in order of first invocation; or the first operation that the model cannot read. */
+/** Either the keys in order of first invocation, or a description of the first operation that the model cannot read. */
 export type SplitHistory =
   | { readonly type: 'keys'; readonly keys: readonly KeyHistory[]; readonly operationsLeftOut: number }
   | { readonly type: 'problem'; readonly problem: string }
 
 type Growing = { key: string | undefined; operations: KeyOperation[]; failedValues: Set<Scalar | null> }
 
-/** Operations of functions in `leftOut` are none of the model's business. */
+/** Splits the history by key. Operations whose function is in `leftOut` are outside the model and are skipped. */
 export function splitHistory(history: History, model: HistoryModel, leftOut: ReadonlySet<string>): SplitHistory {
   const { columns } = history
   const byKey = new Map<number | string, Growing>()
@@ -45,7 +45,10 @@ function okValue({ columns }: History, { completion, outcome }: RecordedOperatio
   return outcome === 'ok' && completion !== undefined ? columns.value[completion] : undefined
 }
 
-/** `named`: the key that the operation's value names. */
+/**
+ * Returns the growing history of the operation's key. `named` is a key given in the operation's value, and takes
+ * precedence.
+ */
 function keyOf(
   { columns }: History,
   invocation: number,

@@ -1,10 +1,10 @@
 /**
- * Leaves out operations of unknown outcome that can make no difference: reads, and writes of values that nobody saw. If the
- * others can be explained with such a write, they can be without it: it may never have happened, and whatever saw the
- * register after it saw something else, so another write came between. A search that had to place them anywhere, or nowhere,
- * would double with each.
- * Not where an operation told only what the register was not: an unseen write may be why.
- * O(operations) but for chains of compare-and-sets of unknown outcome.
+ * Leaves out operations of unknown outcome that can make no difference: reads, and writes of values that nobody saw. If
+ * the other operations can be explained with such a write, they can be explained without it: it may never have
+ * happened, and whatever saw the register after it saw another value, so another write came between. Each of these
+ * operations would double the work of the search.
+ * Nothing is left out if an operation showed only which value the register did not hold, because an unseen write may be
+ * the reason. The cost is O(operations), except for chains of compare-and-sets of unknown outcome.
  */
 import type { Scalar } from 'porcupine-ts'
 import type { HistoryModel, KeyHistory, KeyOperation } from './history-model.ts'
@@ -18,7 +18,7 @@ export function withoutUnseen(keyHistory: KeyHistory, { effect }: HistoryModel):
   const seen = new Set<Scalar | null>(
     operations.flatMap((each, i) => (isUnknown(each) ? [] : (effects[i]?.observes?.value ?? []))),
   )
-  // One that is kept may have seen what it asked for.
+  // A compare-and-set that is kept may have seen its expected value, so that value also counts as seen.
   for (let before = -1; before < seen.size; ) {
     before = seen.size
     for (const { writes, observes } of effects)

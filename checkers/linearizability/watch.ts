@@ -1,6 +1,6 @@
 /**
- * Linearizability op by op, for runs that stop at the first violation: the monitor of porcupine-ts, key by key. What it
- * sees ends a run and is no verdict; that is for the checker, from the whole history.
+ * Checks linearizability op by op with the online monitor of porcupine-ts, for runs that stop at the first violation. A
+ * violation seen here only ends the run. The verdict comes later from the checker, which reads the whole history.
  */
 import { type Asked, createMonitor, type Monitor } from 'porcupine-ts'
 import type { Budget, RunFacts, Watch } from '../../harness/contracts/checker.ts'
@@ -11,7 +11,10 @@ import { subject } from './anomalies/sentences.ts'
 import type { HistoryModel } from './history-model.ts'
 import { findModel } from './models/index.ts'
 
-/** Nothing is seen of a model that does not exist, and no more once the model cannot read an op: the checker says so. */
+/**
+ * The watch reports nothing if the model does not exist, and stops once the model cannot read an op. The checker
+ * reports both cases later.
+ */
 export function watchLinearizability({ model, schema }: RunFacts, budget: Budget): Watch {
   const historyModel = findModel(model)
   if (historyModel === undefined) return { note: () => undefined }

@@ -1,19 +1,22 @@
 /**
- * The smallest part of a key's history that has no explanation, found by sound steps only: each leaves a history that is
- * linearizable if the one before was. Deleting operations at will would not do: without its write an innocent read looks
- * guilty. The steps:
- * - Cut the tail: linearizability is closed under prefixes. What was called before the failing return and returns after
- *   it becomes optional, with its answer known (a linearization of the whole begins with one of the prefix in which each
- *   such operation is there with that answer, or not there).
- * - Drop a read-only operation: by definition every legal order is legal without it.
- * - Drop a write, or a compare-and-set, whose value no operation that is kept has seen or asks for: in a legal order the
- *   next operation after it does not look at the register, so it may as well come without it, at a smaller revision.
+ * Shrinks a key's history to a minimal part that is not linearizable. It uses only sound steps, which keep a
+ * linearizable history linearizable. Deleting arbitrary operations is not sound: without its write, a correct read
+ * looks wrong. The steps are:
+ * - Cut the tail, since linearizability is closed under prefixes. An operation that was called before the failing
+ *   return and returns after it becomes optional, with its answer known. (A linearization of the whole begins with one
+ *   of the prefix, in which each such operation either appears with that answer or does not appear.)
+ * - Drop a read-only operation. By definition, every legal order stays legal without it.
+ * - Drop a write or compare-and-set whose value no remaining operation has seen or expects. In a legal order the next
+ *   operation does not look at the register, so it can just as well follow the smaller revision before it.
  */
 import { checkOperations } from 'porcupine-ts'
 import type { Budget } from '../../harness/contracts/checker.ts'
 import type { KeyOperation, RegisterModel } from './history-model.ts'
 
-/** Operations in order of call. `failedReturn` is the position of the return that ends the shortest illegal prefix. */
+/**
+ * Cuts the history after `failedReturn`, the position of the return that ends the shortest illegal prefix. Operations
+ * stay in order of call.
+ */
 export function cutAfter(operations: readonly KeyOperation[], failedReturn: number): readonly KeyOperation[] {
   return operations
     .filter(({ call }) => call < failedReturn)
@@ -25,9 +28,9 @@ export function cutAfter(operations: readonly KeyOperation[], failedReturn: numb
 }
 
 /**
- * Drops what can be dropped of `operations`, which are not linearizable, in ever smaller chunks (Zeller & Hildebrandt's
- * delta debugging, TSE 2002, restricted to the steps above). Stops early, with a larger witness, when the budget is
- * spent. What is left is minimal: no single further step keeps it illegal.
+ * Drops as many as possible of `operations`, which are not linearizable, in ever smaller chunks (Zeller & Hildebrandt's
+ * delta debugging, TSE 2002, restricted to the sound steps above). The result is minimal: no single further step keeps
+ * it illegal. If the budget runs out, the search stops early with a larger witness.
  */
 export function minimize(
   historyModel: RegisterModel,
@@ -48,11 +51,12 @@ export function minimize(
   }
 }
 
-/** All of these may go, together or one by one: none is needed by an operation that stays. */
+/** Returns the operations that may be dropped, together or one by one, because no remaining operation needs them. */
 function droppable({ model, effect }: RegisterModel, kept: readonly KeyOperation[]): readonly KeyOperation[] {
   const effects = kept.map(({ input, output }) => effect(input, output))
   const needed = new Set(effects.flatMap(({ observes }) => (observes === undefined ? [] : [observes.value])))
-  // A refusal that saw nothing may hold only thanks to a write that nobody saw.
+  // A refused compare-and-set that reports no value may be explained only by a write that nobody saw, so then all
+  // writes must stay.
   const everyWriteIsNeeded = effects.some(({ differsFrom }) => differsFrom !== undefined)
   return kept.filter(({ input, output }, i) => {
     if (model.isReadOnly?.(input, output) === true) return true

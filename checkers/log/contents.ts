@@ -1,12 +1,12 @@
 /**
- * What polls show against what was sent, and against what others were shown.
- * - `aborted-read`: a value whose send definitely failed (Jepsen: G1a).
- * - `garbage-read`: a value that nobody had begun to send when the poll ended.
- * - `lost-write`: an acknowledged value that no poll shows, though one passed its offset.
- * - `poll-skip`: a poll that passed an offset and does not show what another poll shows there. So two replays differ in nothing.
+ * Compares what polls returned with what was sent, and with what other polls returned.
+ * - `aborted-read`: a poll shows a value whose send definitely failed (Jepsen: G1a).
+ * - `garbage-read`: a poll shows a value that nobody had begun to send when the poll ended.
+ * - `lost-write`: no poll shows an acknowledged value, although a poll passed its offset.
+ * - `poll-skip`: a poll passed an offset without showing what another poll shows there. So all replays must agree.
  *
- * Jepsen counts offsets densely, since transactions leave holes; here a poll says from where to where it goes, so that only what
- * is known to be at an offset can be missed there.
+ * Jepsen renumbers offsets densely, since transactions leave holes. Here a poll reports the range of offsets that it
+ * covers, so it can miss only a record that is known to be in that range.
  */
 import type { LogHistory, Poll } from './log-history.ts'
 import type { Claim, LogTable } from './log-table.ts'
@@ -21,12 +21,13 @@ export function unsentReads({ polls }: LogHistory, { sends }: LogTable): readonl
       if (send !== undefined && send.outcome !== 'fail' && send.invocation < completion) continue
       const isAborted = send !== undefined && send.invocation < completion
       const name = isAborted ? 'aborted-read' : 'garbage-read'
-      // A value may be both: shown before anybody sent it, and after that failed.
+      // One value can be both a garbage read (polled before its send began) and an aborted read (polled after that send
+      // failed).
       const once = `${name} ${value}`
       if (found.has(once)) continue
       found.set(once, {
         name,
-        words: `a poll shows ${value} at offset ${records[i - 1]}, ${isAborted ? 'whose send definitely failed' : 'which nobody had tried to send by then'}`,
+        description: `a poll shows ${value} at offset ${records[i - 1]}, ${isAborted ? 'whose send definitely failed' : 'which nobody had tried to send by then'}`,
         invocations: send === undefined ? [invocation] : [send.invocation, invocation],
       })
     }
@@ -34,7 +35,7 @@ export function unsentReads({ polls }: LogHistory, { sends }: LogTable): readonl
   return [...found.values()]
 }
 
-/** Each value that was missed is told once, with the first poll that missed it. */
+/** Finds the records that polls skipped. Each missed value is reported once, with the first poll that missed it. */
 export function missedRecords({ polls }: LogHistory, table: LogTable): readonly Oddity[] {
   const found = new Map<number, Oddity>()
   for (const poll of polls) {
@@ -61,22 +62,27 @@ function missed(
   const passed = `a poll from ${from} to ${next} does not show ${value} at offset ${offset}`
   const shower = shown.get(value)
   const invocations = [...(send === undefined ? [] : [send.invocation]), shower ?? by, invocation]
-  if (shower !== undefined) return { name: 'poll-skip', words: `${passed}, and another poll does`, invocations }
+  if (shower !== undefined) return { name: 'poll-skip', description: `${passed}, and another poll does`, invocations }
   if (send?.outcome !== 'ok') return undefined
-  return { name: 'lost-write', words: `${passed}, which was acknowledged, and no poll ever does`, invocations }
+  return { name: 'lost-write', description: `${passed}, which was acknowledged, and no poll ever does`, invocations }
 }
 
-/** Acknowledged values that no poll shows, and at whose offset one shows another: overwritten. */
+/**
+ * Finds overwritten records: acknowledged values that no poll shows, while a poll shows another value at their offset.
+ */
 export function overwrittenRecords({ sends }: LogHistory, { shown, shownAt }: LogTable): readonly Oddity[] {
   return sends.flatMap(({ value, offset, invocation }): readonly Oddity[] => {
     const instead = offset === undefined || shown.has(value) ? undefined : shownAt.get(offset)
     if (instead === undefined) return []
-    const words = `${value} was acknowledged at offset ${offset}, where polls show ${instead.value}, and no poll ever shows it`
-    return [{ name: 'lost-write', words, invocations: [invocation, instead.by] }]
+    const description = `${value} was acknowledged at offset ${offset}, where polls show ${instead.value}, and no poll ever shows it`
+    return [{ name: 'lost-write', description, invocations: [invocation, instead.by] }]
   })
 }
 
-/** Ascending; an answer is in order but for what nonmonotonic-poll tells. */
+/**
+ * Returns the offsets of a poll in ascending order. They are already sorted, unless the poll has the anomaly
+ * nonmonotonic-poll.
+ */
 function offsetsOf({ records }: Poll): readonly number[] {
   const offsets = records.filter((_, i) => i % 2 === 0)
   const isSorted = offsets.every((offset, i) => i === 0 || offset > (offsets[i - 1] as number))

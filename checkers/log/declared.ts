@@ -1,10 +1,13 @@
-/** The anomalies of logs. */
+/** Declares the anomalies of the checker for Kafka-style logs. */
 import type { DeclaredAnomalies, SampleOperation } from '../../harness/contracts/checker.ts'
 
 const send = (value: number, offset = value - 1): SampleOperation => ({ f: 'send', value, returns: [offset, value] })
 const failedSend = (value: number): SampleOperation => ({ f: 'send', value, type: 'fail' })
 
-/** Continues at the offset `from`. null: the poll passes that offset without a record. */
+/**
+ * Builds a poll that continues at the offset `from`. A null value means that the poll passes that offset without a
+ * record.
+ */
 function poll(from: number, values: readonly (number | null)[]): SampleOperation {
   const records = values.flatMap((value, i) => (value === null ? [] : [[from + i, value]]))
   return { f: 'poll', value: 'next', returns: { from, next: from + values.length, records } }

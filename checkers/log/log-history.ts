@@ -1,6 +1,6 @@
 /**
- * From the columns of a history to the sends and polls of each log, with the values that harness/workloads/log-schema.ts gives.
- * They are checked once more, since a stored history may come from anywhere.
+ * Extracts the sends and polls of each log from a history. Their values have the shapes that
+ * harness/workloads/log-schema.ts defines, and are validated again here, since a stored history may come from anywhere.
  */
 import { type History, NO_NAME } from '../../harness/core/history/history.ts'
 import type { Json } from '../../harness/core/json.ts'
@@ -8,42 +8,45 @@ import type { Json } from '../../harness/core/json.ts'
 export const SEND = 'send'
 export const POLL = 'poll'
 
-/** `invocation` is the index of an op. */
+/** One send to a log. `invocation` is the index of its invoke op in the history. */
 export type Send = {
   readonly value: number
   readonly invocation: number
   readonly process: number
   readonly outcome: 'ok' | 'fail' | 'info'
-  /** The index of its acknowledgement. */
+  /** The index of the op that acknowledged the send, or undefined if it was not acknowledged. */
   readonly acknowledged: number | undefined
-  /** What its acknowledgement told, if it told any. */
+  /** The offset that the acknowledgement reported, if it reported one. */
   readonly offset: number | undefined
 }
 
-/** One that was answered ok. */
+/** A poll that was answered ok. */
 export type Poll = {
   readonly invocation: number
   readonly completion: number
   readonly process: number
   readonly asked: 'next' | 'beginning' | 'after-crash'
-  /** It says of every offset from `from` (included) to `next` (not included) what is there. */
+  /**
+   * The poll covers the offsets from `from` up to, but not including, `next`. It claims to return every record in that
+   * range.
+   */
   readonly from: number
   readonly next: number
-  /** In the order of the answer, as offset, value, offset, value, ... */
+  /** The returned records in the order of the answer, flattened to offset, value, offset, value, and so on. */
   readonly records: readonly number[]
 }
 
-/** All in order of invocation. */
+/** The operations on one log. Every list is in order of invocation. */
 export type LogHistory = {
-  /** Undefined where the ops name none. */
+  /** The log's name, or undefined if the ops name no key. */
   readonly name: string | undefined
   readonly sends: readonly Send[]
   readonly polls: readonly Poll[]
-  /** Polls that were not answered ok, and before that took their client back to the beginning. */
-  readonly vainSeeks: readonly { readonly invocation: number; readonly process: number }[]
+  /** The polls that rewound their client to the beginning of the log, but were not answered ok. */
+  readonly failedSeeks: readonly { readonly invocation: number; readonly process: number }[]
 }
 
-/** Logs in order of first invocation; or the first op whose value is none of a log's. */
+/** Either the logs in order of first invocation, or a description of the first op with a malformed value. */
 export type LogHistories =
   | { readonly type: 'logs'; readonly logs: readonly LogHistory[] }
   | { readonly type: 'problem'; readonly problem: string }
@@ -52,7 +55,7 @@ type Growing = {
   readonly name: string | undefined
   readonly sends: Send[]
   readonly polls: Poll[]
-  readonly vainSeeks: { invocation: number; process: number }[]
+  readonly failedSeeks: { invocation: number; process: number }[]
 }
 
 export function logHistories(history: History): LogHistories {
@@ -74,7 +77,7 @@ export function logHistories(history: History): LogHistories {
       const seen = seenIn(columns.value[answer])
       if (seen === undefined || !isSeek(asked)) return problem(answer, f, columns.value[answer])
       log.polls.push({ invocation, completion: answer, process, asked, ...seen })
-    } else if (asked !== 'next') log.vainSeeks.push({ invocation, process })
+    } else if (asked !== 'next') log.failedSeeks.push({ invocation, process })
   }
   return { type: 'logs', logs: [...logs.values()] }
 }
@@ -83,7 +86,7 @@ function logOf({ columns }: History, invocation: number, logs: Map<number, Growi
   const id = columns.key[invocation] as number
   const known = logs.get(id)
   if (known !== undefined) return known
-  const fresh = { name: id === NO_NAME ? undefined : columns.keys[id], sends: [], polls: [], vainSeeks: [] }
+  const fresh = { name: id === NO_NAME ? undefined : columns.keys[id], sends: [], polls: [], failedSeeks: [] }
   logs.set(id, fresh)
   return fresh
 }

@@ -1,27 +1,27 @@
 /**
- * What all operations together say of one log: which value stands at which offset, and who says so. After the version orders of
- * Jepsen's kafka workload (jepsen.tests.kafka): fed by acknowledgements and by polls.
- * O(sends + records polled).
+ * Combines what all operations report about one log: which value is at which offset, and which operation reported it.
+ * Like the version orders of Jepsen's kafka workload (jepsen.tests.kafka), it is fed by acknowledgements and by polls.
+ * The cost is O(sends + records polled).
  */
 import type { LogHistory, Send } from './log-history.ts'
 
-/** A value at an offset, and the operation that told so first, by the index of its invocation. */
+/** A claim that a value is at an offset. `by` is the invocation index of the first operation that reported it. */
 export type Claim = { readonly offset: number; readonly value: number; readonly by: number }
 
 export type LogTable = {
-  /** By offset, the first claim. */
+  /** Maps each offset to the first claim about it. */
   readonly at: ReadonlyMap<number, Claim>
-  /** By value, the first claim. */
+  /** Maps each value to the first claim about it. */
   readonly of: ReadonlyMap<number, Claim>
-  /** A second value at an offset, each with the claim it contradicts. */
+  /** Pairs of claims that put different values at the same offset, the earlier claim first. */
   readonly conflicts: readonly (readonly [Claim, Claim])[]
-  /** A second offset of a value, likewise. */
+  /** Pairs of claims that put the same value at different offsets, the earlier claim first. */
   readonly copies: readonly (readonly [Claim, Claim])[]
-  /** By value, the first poll that showed it, by the index of its invocation. */
+  /** Maps each value to the invocation index of the first poll that returned it. */
   readonly shown: ReadonlyMap<number, number>
-  /** By offset, the first claim of a poll. */
+  /** Maps each offset to the first claim about it that came from a poll. */
   readonly shownAt: ReadonlyMap<number, Claim>
-  /** By value. */
+  /** Maps each value to the operation that sent it. */
   readonly sends: ReadonlyMap<number, Send>
 }
 
@@ -32,7 +32,7 @@ export function logTable({ sends, polls }: LogHistory): LogTable {
   const copies: (readonly [Claim, Claim])[] = []
   const shown = new Map<number, number>()
   const shownAt = new Map<number, Claim>()
-  const told = new Set<string>()
+  const reported = new Set<string>()
 
   function claim(offset: number, value: number, by: number): void {
     const there = at.get(offset)
@@ -43,8 +43,8 @@ export function logTable({ sends, polls }: LogHistory): LogTable {
     if (before === undefined) of.set(value, mine)
     if (there === undefined && before === undefined) return
     const name = `${offset} ${value}`
-    if (told.has(name)) return
-    told.add(name)
+    if (reported.has(name)) return
+    reported.add(name)
     if (there !== undefined) conflicts.push([there, mine])
     if (before !== undefined) copies.push([before, mine])
   }
@@ -59,7 +59,7 @@ export function logTable({ sends, polls }: LogHistory): LogTable {
       claim(offset, value, invocation)
     }
   }
-  // No pairs of arrays: half a million of them take longer to make than all else.
+  // A loop fills the map, because allocating half a million [key, value] pairs would take longer than all the rest.
   const byValue = new Map<number, Send>()
   for (const send of sends) byValue.set(send.value, send)
   return { at, of, conflicts, copies, shown, shownAt, sends: byValue }

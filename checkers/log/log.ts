@@ -1,8 +1,8 @@
 /**
- * Logs that only grow: every acknowledged record stays at its offset, each once, in an order that is the same for all who read.
- * After Jepsen's kafka workload (jepsen.tests.kafka) for clients that assign; never red, since allowed: others' records between
- * two sends of a process, and polls that lag.
- * O(sends + offsets polled); what it would need beyond its budget makes it unknown.
+ * Checks append-only logs: every acknowledged record stays at its offset, appears once, and all readers see the same
+ * order. It follows Jepsen's kafka workload (jepsen.tests.kafka) for clients that use `assign`. Two things are allowed:
+ * records of other processes between two sends of a process, and polls that lag behind.
+ * The cost is O(sends + offsets polled). If that exceeds the budget, the verdict is unknown.
  */
 import type { Budget, Checker, RunFacts } from '../../harness/contracts/checker.ts'
 import { type History, NEMESIS } from '../../harness/core/history/history.ts'
@@ -21,12 +21,15 @@ import { pollOrder, sendOrder } from './order.ts'
 import { recheckLog } from './recheck.ts'
 
 const NAME = 'log'
-/** Entries of maps, of each record that is there. */
+/** The estimated memory of the map entries for one distinct record. */
 const BYTES_PER_RECORD = 200
-/** Two numbers, each time that one is shown: a log that is replayed shows the same ones again and again. */
+/**
+ * The estimated memory for each record that a poll returns (two numbers). A log that is replayed returns the same
+ * records many times.
+ */
 const BYTES_PER_SHOWN = 32
-/** Of one kind in one log only so many are told; all are counted. */
-const TOLD_MAX = 3
+/** At most this many anomalies of each kind are reported for one log. All of them are counted. */
+const REPORTED_MAX = 3
 
 export const logChecker: Checker = {
   name: NAME,
@@ -62,7 +65,10 @@ function judged(history: History, run: RunFacts, budget: Budget): CheckResult {
   return doubt === undefined ? { ...common, verdict: 'valid' } : { ...common, verdict: 'unknown', reason: doubt }
 }
 
-/** Of the distinct records there are no more than polls passed offsets. */
+/**
+ * Estimates the memory that checking a log needs. Polls cannot return more distinct records than the highest offset
+ * that they reached.
+ */
 function bytesFor({ sends, polls }: LogHistory): number {
   const shown = shownBy(polls)
   const end = polls.reduce((last, { next }) => Math.max(last, next), 0)
@@ -73,7 +79,7 @@ function odditiesOf(log: LogHistory, table: LogTable): readonly Oddity[] {
   const found = [
     ...missedRecords(log, table),
     ...overwrittenRecords(log, table),
-    ...untoldLosses(log, table),
+    ...lossesWithoutOffset(log, table),
     ...inconsistentOffsets(table),
     ...duplicates(table),
     ...unsentReads(log, table),
@@ -89,10 +95,10 @@ function anomaliesOf(history: History, { log, oddities }: JudgedLog): readonly K
   return ODDITY_NAMES.flatMap((kind) =>
     oddities
       .filter((oddity) => oddity.name === kind)
-      .slice(0, TOLD_MAX)
-      .map(({ words, invocations }) => ({
+      .slice(0, REPORTED_MAX)
+      .map(({ description, invocations }) => ({
         name: kind,
-        sentence: `${name}: ${words}`,
+        sentence: `${name}: ${description}`,
         ops: opsOf(history, invocations),
         ...(log.name === undefined ? {} : { key: log.name }),
       })),
@@ -123,7 +129,10 @@ function doubtOf(judged: readonly JudgedLog[], unread: number): string | undefin
   return unread === 0 ? undefined : `${unread} acknowledged records were never reached by the final polls`
 }
 
-/** Acknowledged sends whose offset no poll passed, in the final phase if there is to be one. */
+/**
+ * Counts the acknowledged sends whose offset no poll passed. If the run should have a final phase, only the polls of
+ * that phase count.
+ */
 function unreadIn(history: History, { log, table }: JudgedLog, { expectsFinalPhase }: RunFacts): number {
   const since = expectsFinalPhase ? finalPhaseAt(history) : 0
   const end = log.polls.reduce((most, { invocation, next }) => (invocation >= since && next > most ? next : most), 0)
@@ -133,7 +142,7 @@ function unreadIn(history: History, { log, table }: JudgedLog, { expectsFinalPha
   }).length
 }
 
-/** Infinity if it was never reached. */
+/** Returns the index of the op that begins the final phase, or Infinity if the run never reached it. */
 function finalPhaseAt(history: History): number {
   for (let index = history.length - 1; index >= 0; index--) {
     if (history.columns.process[index] !== NEMESIS) continue
@@ -152,13 +161,13 @@ function shownBy(polls: readonly Poll[]): number {
 }
 
 /**
- * Offsets and values belong together one to one: `inconsistent-offsets`, an offset at which two values were reported;
- * `duplicate`, a value, sent once, at two offsets.
+ * Offsets and values must correspond one to one. Two values at one offset are `inconsistent-offsets`, and a value that
+ * was sent once but is at two offsets is a `duplicate`.
  */
 function inconsistentOffsets({ conflicts, sends }: LogTable): readonly Oddity[] {
   return conflicts.map(([one, other]) => ({
     name: 'inconsistent-offsets',
-    words: `at offset ${one.offset} is ${one.value} by one operation, and ${other.value} by another`,
+    description: `at offset ${one.offset} is ${one.value} by one operation, and ${other.value} by another`,
     invocations: withSends(sends, [one, other]),
   }))
 }
@@ -166,7 +175,7 @@ function inconsistentOffsets({ conflicts, sends }: LogTable): readonly Oddity[] 
 function duplicates({ copies, sends }: LogTable): readonly Oddity[] {
   return copies.map(([one, other]) => ({
     name: 'duplicate',
-    words: `${one.value}, which was sent once, is at offset ${one.offset}, and at ${other.offset} too`,
+    description: `${one.value}, which was sent once, is at offset ${one.offset}, and at ${other.offset} too`,
     invocations: withSends(sends, [one, other]),
   }))
 }
@@ -179,26 +188,30 @@ function withSends(sends: LogTable['sends'], claims: readonly Claim[]): readonly
 }
 
 /**
- * `lost-write` of records whose acknowledgement gave no offset, as RabbitMQ's confirms do. A log grows at its end alone, so what was
- * acknowledged stands before whatever was sent after that: where polls passed every offset up to such a later record, they
- * passed the earlier one too, wherever it was, and if none of them shows it, it is lost.
+ * Finds lost writes among records whose acknowledgement gave no offset, such as RabbitMQ's confirms. A log grows only
+ * at its end, so an acknowledged record precedes every record that was sent later. If polls passed every offset up to
+ * such a later record, they also passed the earlier one. If none of them returned it, it is lost.
  */
-function untoldLosses({ sends, polls }: LogHistory, { of, shown }: LogTable): readonly Oddity[] {
+function lossesWithoutOffset({ sends, polls }: LogHistory, { of, shown }: LogTable): readonly Oddity[] {
   const end = passedFromStart(polls)
-  // In order of invocation, so none was sent later.
+  // The sends are in order of invocation, so this finds the latest send that the polls reached.
   const later = sends.findLast(({ value }) => shown.has(value) && (of.get(value)?.offset ?? end) < end)
   if (later === undefined) return []
   return sends.flatMap(({ value, invocation, acknowledged, offset }): readonly Oddity[] => {
     if (acknowledged === undefined || offset !== undefined || shown.has(value)) return []
     if (later.invocation < acknowledged) return []
-    const words = `no poll shows ${value}, which was acknowledged, though polls passed all offsets up to that of ${later.value}, which was sent after that`
+    const description = `no poll shows ${value}, which was acknowledged, though polls passed all offsets up to that of ${later.value}, which was sent after that`
     return [
-      { name: 'lost-write', words, invocations: [invocation, later.invocation, shown.get(later.value) as number] },
+      {
+        name: 'lost-write',
+        description,
+        invocations: [invocation, later.invocation, shown.get(later.value) as number],
+      },
     ]
   })
 }
 
-/** The first offset that no poll passed. */
+/** Returns the first offset that no poll passed. */
 function passedFromStart(polls: readonly Poll[]): number {
   const byStart = [...polls].sort((a, b) => a.from - b.from)
   return byStart.reduce((end, { from, next }) => (from <= end && next > end ? next : end), 0)

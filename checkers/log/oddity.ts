@@ -1,13 +1,15 @@
-/** One thing about a log that cannot be, before it is put into a sentence for the report. */
+/** An anomaly found in a log, before it is turned into a full sentence for the report. */
 export type Oddity = {
   readonly name: OddityName
-  /** What follows the log's name in its sentence. */
-  readonly words: string
-  /** Its operations, by the index of their invocations. */
+  /** The part of the report's sentence that follows the name of the log. */
+  readonly description: string
+  /** The operations that prove the anomaly, given by the indexes of their invocations. */
   readonly invocations: readonly number[]
 }
 
-/** After Jepsen's kafka workload; `garbage-read` is a value that nobody had sent. */
+/**
+ * The names of the anomalies follow Jepsen's kafka workload. `garbage-read` is a read of a value that nobody had sent.
+ */
 export const ODDITY_NAMES = [
   'lost-write',
   'inconsistent-offsets',

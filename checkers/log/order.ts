@@ -1,23 +1,25 @@
 /**
- * The order of each process's own operations.
- * - `nonmonotonic-poll`: offsets that do not grow within a poll, or a client that was to continue and went back.
- * - `poll-skip`: a client that was to continue and left some out.
- * - `nonmonotonic-send`: offsets of acknowledged records that do not grow from one send of a process to its next; where no
- *   acknowledgement told one, polls do.
- * Jepsen tells the ones within an operation from those between two (int-); here they are one guarantee.
+ * Checks the order of each process's own operations.
+ * - `nonmonotonic-poll`: offsets do not increase within a poll, or a client that should have continued went back.
+ * - `poll-skip`: a client that should have continued skipped some offsets.
+ * - `nonmonotonic-send`: the offsets of acknowledged records do not increase from one send of a process to its next. If
+ *   an acknowledgement has no offset, the offset is taken from polls.
+ *
+ * Jepsen distinguishes anomalies within one operation (prefix int-) from those between two. Here both have the same
+ * name.
  */
 import type { LogHistory, Poll } from './log-history.ts'
 import type { LogTable } from './log-table.ts'
 import type { Oddity } from './oddity.ts'
 
-export function pollOrder({ polls, vainSeeks }: LogHistory): readonly Oddity[] {
+export function pollOrder({ polls, failedSeeks }: LogHistory): readonly Oddity[] {
   const last = new Map<number, Poll>()
   let seeks = 0
   return polls.flatMap((poll) => {
     for (
-      let seek = vainSeeks[seeks];
+      let seek = failedSeeks[seeks];
       seek !== undefined && seek.invocation < poll.invocation;
-      seek = vainSeeks[++seeks]
+      seek = failedSeeks[++seeks]
     )
       last.delete(seek.process)
     const before = last.get(poll.process)
@@ -31,8 +33,8 @@ function orderWithin({ records, from, next, invocation }: Poll): readonly Oddity
   for (let i = 0; i < records.length; i += 2) {
     const offset = records[i] as number
     if (offset < least || offset >= next) {
-      const words = `a poll from ${from} to ${next} shows offset ${offset} where ${least} or a later one was due`
-      return [{ name: 'nonmonotonic-poll', words, invocations: [invocation] }]
+      const description = `a poll from ${from} to ${next} shows offset ${offset} where ${least} or a later one was due`
+      return [{ name: 'nonmonotonic-poll', description, invocations: [invocation] }]
     }
     least = offset + 1
   }
@@ -43,19 +45,19 @@ function orderBetween(before: Poll | undefined, poll: Poll): readonly Oddity[] {
   const due = poll.asked === 'next' ? (before?.next ?? 0) : 0
   if (poll.from === due) return []
   const name = poll.from < due ? 'nonmonotonic-poll' : 'poll-skip'
-  const words = `a client that had polled up to ${due} polls on from ${poll.from}`
-  return [{ name, words, invocations: [...(before === undefined ? [] : [before.invocation]), poll.invocation] }]
+  const description = `a client that had polled up to ${due} polls on from ${poll.from}`
+  return [{ name, description, invocations: [...(before === undefined ? [] : [before.invocation]), poll.invocation] }]
 }
 
 export function sendOrder({ sends }: LogHistory, { of }: LogTable): readonly Oddity[] {
   const last = new Map<number, { readonly offset: number; readonly invocation: number }>()
-  return sends.flatMap(({ process, value, outcome, offset: told, invocation }): readonly Oddity[] => {
-    const offset = told ?? (outcome === 'ok' ? of.get(value)?.offset : undefined)
+  return sends.flatMap(({ process, value, outcome, offset: acknowledgedOffset, invocation }): readonly Oddity[] => {
+    const offset = acknowledgedOffset ?? (outcome === 'ok' ? of.get(value)?.offset : undefined)
     if (offset === undefined) return []
     const before = last.get(process)
     last.set(process, { offset, invocation })
     if (before === undefined || before.offset < offset) return []
-    const words = `an acknowledged record is at offset ${offset}, and one that the same process sent before at ${before.offset}`
-    return [{ name: 'nonmonotonic-send', words, invocations: [before.invocation, invocation] }]
+    const description = `an acknowledged record is at offset ${offset}, and one that the same process sent before at ${before.offset}`
+    return [{ name: 'nonmonotonic-send', description, invocations: [before.invocation, invocation] }]
   })
 }

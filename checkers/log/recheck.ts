@@ -1,8 +1,8 @@
 /**
- * The twin of log: puts all that operations say of a log into one list, once sorted by offset and once by value, and reads off
- * neighbours what does not belong together; what polls left out is the difference of two sorted lists. The checker keeps maps, and
- * finds each as it comes.
- * Pure. O(n log n), n the sends and all records polled, and all offsets that polls passed and somebody told of.
+ * The recheck of the log checker, an independent second implementation. The checker keeps maps and finds each anomaly
+ * as it comes. This code instead puts everything that operations report about a log into one list, sorts it by offset
+ * and by value, and compares neighbours. What polls skipped is the difference of two sorted lists.
+ * The cost is O(n log n), where n counts the sends, the records polled, and the reported offsets that polls passed.
  */
 
 import type { RecheckFinding } from '../../harness/contracts/checker.ts'
@@ -14,8 +14,8 @@ type Seen = { readonly from: number; readonly next: number; readonly records: re
 type Poll = { readonly call: ClientOp; readonly end: ClientOp | undefined }
 type Log = { readonly sends: Send[]; readonly polls: Poll[] }
 
-/** A value at an offset, by an operation's word. `rank`: in which order they count, sends before polls. */
-type Word = { readonly offset: number; readonly value: number; readonly rank: number }
+/** An operation's claim that a value is at an offset. `rank` gives the order of precedence, with sends before polls. */
+type Claim = { readonly offset: number; readonly value: number; readonly rank: number }
 
 export function recheckLog(history: History): readonly RecheckFinding[] {
   const logs = new Map<string | undefined, Log>()
@@ -30,7 +30,9 @@ export function recheckLog(history: History): readonly RecheckFinding[] {
   )
 }
 
-/** Keeps its place in the order of invocation. Returns what takes its completion. */
+/**
+ * Records an invocation, which reserves its place in the order of invocation. Returns the callback for its completion.
+ */
 function begun({ sends, polls }: Log, call: ClientOp): (end: ClientOp) => void {
   if (call.f === 'poll') {
     const at = polls.push({ call, end: undefined }) - 1
@@ -49,17 +51,17 @@ function wrongWith({ sends, polls }: Log): ReadonlySet<string> {
   const seen = polls.flatMap(({ end }) => (end?.type === 'ok' ? [end.value as unknown as Seen] : []))
   const shown = new Set(seen.flatMap(({ records }) => records.map(([, value]) => value)))
   let rank = 0
-  const words: readonly Word[] = [
+  const claims: readonly Claim[] = [
     ...acknowledged.map(({ offset, value }) => ({ offset, value, rank: rank++ })),
     ...seen.flatMap(({ records }) => records.map(([offset, value]) => ({ offset, value, rank: rank++ }))),
   ]
-  const byOffset = words.toSorted((a, b) => a.offset - b.offset || a.rank - b.rank)
-  // Of each value the first word counts.
-  const places = new Map(words.toReversed().map(({ value, offset }) => [value, offset]))
+  const byOffset = claims.toSorted((a, b) => a.offset - b.offset || a.rank - b.rank)
+  // For each value, the first claim about its offset wins.
+  const places = new Map(claims.toReversed().map(({ value, offset }) => [value, offset]))
   const placed = ok.map(({ offset, ...send }) => ({ ...send, offset: offset ?? places.get(send.value) }))
   return new Set([
     ...mismatched(byOffset),
-    ...outOfNothing(sends, polls),
+    ...unsentReads(sends, polls),
     ...leftOut(new Set(ok.map(({ value }) => value)), shown, seen, byOffset),
     ...overwritten(acknowledged, shown, seen),
     ...fallenBehind(sends, ok, shown, seen, places),
@@ -68,9 +70,9 @@ function wrongWith({ sends, polls }: Log): ReadonlySet<string> {
   ])
 }
 
-function mismatched(byOffset: readonly Word[]): readonly string[] {
-  const differs = (sorted: readonly Word[], same: 'offset' | 'value', other: 'offset' | 'value') =>
-    sorted.some((word, i) => word[same] === sorted[i - 1]?.[same] && word[other] !== sorted[i - 1]?.[other])
+function mismatched(byOffset: readonly Claim[]): readonly string[] {
+  const differs = (sorted: readonly Claim[], same: 'offset' | 'value', other: 'offset' | 'value') =>
+    sorted.some((claim, i) => claim[same] === sorted[i - 1]?.[same] && claim[other] !== sorted[i - 1]?.[other])
   const byValue = byOffset.toSorted((a, b) => a.value - b.value)
   return [
     ...(differs(byOffset, 'offset', 'value') ? ['inconsistent-offsets'] : []),
@@ -78,8 +80,8 @@ function mismatched(byOffset: readonly Word[]): readonly string[] {
   ]
 }
 
-/** Values that a poll shows, and that nobody can have sent. */
-function outOfNothing(sends: readonly Send[], polls: readonly Poll[]): readonly string[] {
+/** Finds values that a poll returned but that nobody can have sent. */
+function unsentReads(sends: readonly Send[], polls: readonly Poll[]): readonly string[] {
   const sentAt = new Map(sends.map((send) => [send.value, send]))
   return polls.flatMap(({ end }) =>
     end?.type !== 'ok'
@@ -92,17 +94,17 @@ function outOfNothing(sends: readonly Send[], polls: readonly Poll[]): readonly 
   )
 }
 
-/** Offsets that somebody told of, that a poll passed, and that are not in its answer. */
+/** Finds offsets that some operation reported, and that a poll passed without returning them. */
 function leftOut(
   ok: ReadonlySet<number>,
   shown: ReadonlySet<number>,
   seen: readonly Seen[],
-  byOffset: readonly Word[],
+  byOffset: readonly Claim[],
 ): readonly string[] {
-  const told = byOffset.filter(({ offset }, i) => offset !== byOffset[i - 1]?.offset)
+  const claimed = byOffset.filter(({ offset }, i) => offset !== byOffset[i - 1]?.offset)
   return seen.flatMap(({ from, next, records }) => {
     const here = new Set(records.map(([offset]) => offset))
-    return told.slice(startOf(told, from), startOf(told, next)).flatMap(({ offset, value }) => {
+    return claimed.slice(startOf(claimed, from), startOf(claimed, next)).flatMap(({ offset, value }) => {
       if (here.has(offset)) return []
       if (shown.has(value)) return ['poll-skip']
       return ok.has(value) ? ['lost-write'] : []
@@ -110,12 +112,12 @@ function leftOut(
   })
 }
 
-/** Where those begin that are at this offset or later. */
-function startOf(told: readonly Word[], offset: number): number {
-  let [low, high] = [0, told.length]
+/** Returns the index of the first claim whose offset is at least `offset`. */
+function startOf(claimed: readonly Claim[], offset: number): number {
+  let [low, high] = [0, claimed.length]
   while (low < high) {
     const middle = (low + high) >> 1
-    if ((told[middle] as Word).offset < offset) low = middle + 1
+    if ((claimed[middle] as Claim).offset < offset) low = middle + 1
     else high = middle
   }
   return low
@@ -130,7 +132,10 @@ function overwritten(
   return acknowledged.flatMap(({ offset, value }) => (offsets.has(offset) && !shown.has(value) ? ['lost-write'] : []))
 }
 
-/** No offset was told, no poll shows it, and polls passed everything up to a record that was sent after its acknowledgement. */
+/**
+ * Finds lost records that were acknowledged without an offset. No poll returned them, although polls passed everything
+ * up to a record that was sent after their acknowledgement.
+ */
 function fallenBehind(
   sends: readonly Send[],
   ok: readonly { readonly value: number; readonly end: ClientOp; readonly offset: number | null }[],
@@ -148,7 +153,7 @@ function fallenBehind(
   )
 }
 
-/** Where each client stands, from poll to poll, and within each answer. */
+/** Checks that each client's offsets increase within each poll, and continue from one poll to the next. */
 function inOwnOrder(polls: readonly Poll[]): readonly string[] {
   const stands = new Map<number, number>()
   return polls.flatMap(({ call, end }) => {
@@ -163,7 +168,10 @@ function inOwnOrder(polls: readonly Poll[]): readonly string[] {
   })
 }
 
-/** By acknowledgements, and where these told nothing by polls. */
+/**
+ * Returns true if the offsets of each process's sends increase. An offset comes from the acknowledgement, or else from
+ * a poll.
+ */
 function isGrowing(placed: readonly { readonly offset: number | undefined; readonly call: ClientOp }[]): boolean {
   const last = new Map<number, number>()
   return placed.every(({ offset, call: { process } }) => {

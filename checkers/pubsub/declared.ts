@@ -1,4 +1,4 @@
-/** The anomalies of pubsub. */
+/** Declares the anomalies of the pubsub checker, each with a sample history. */
 import type { DeclaredAnomalies, SampleOperation } from '../../harness/contracts/checker.ts'
 import { drain } from '../total-queue/declared.ts'
 

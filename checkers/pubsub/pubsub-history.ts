@@ -1,13 +1,17 @@
 /**
- * From the columns of a history to what was emitted, who was bound since when, and what each subscriber's queue gave out, with
- * the values of harness/workloads/pubsub/schema.ts. They are checked once more, since a stored history may come from anywhere.
+ * Extracts from a history the emitted events, the bindings with their times, and the deliveries from each subscriber's
+ * queue. The values have the shapes of harness/workloads/pubsub/schema.ts, and are validated again here, since a stored
+ * history may come from anywhere.
  */
 import type { History } from '../../harness/core/history/history.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { type QueueHistory, queueHistories } from '../total-queue/queue-history.ts'
 import { fits } from './topic-pattern.ts'
 
-/** Ops by their index; `node`: as in the history's columns, NO_NAME where the history names none. */
+/**
+ * The publication of one event. `invocation` and `completion` are op indexes. `node` is the node's number in the
+ * history's columns, or NO_NAME.
+ */
 export type Emit = {
   readonly event: number
   readonly exchange: string
@@ -21,24 +25,24 @@ export type Emit = {
 export type Binding = {
   readonly exchange: string
   readonly pattern: string
-  /** The first invocation that may have made it. */
+  /** The index of the first invocation that may have created the binding. */
   readonly notBefore: number
-  /** The first completion that says that it is there; undefined: nobody said so. */
+  /** The index of the first completion that confirmed the binding, or undefined if none did. */
   readonly since: number | undefined
-  /** The same by the node through which it was made. */
+  /** For each node, the index of the first completion that confirmed a subscribe through that node. */
   readonly sinceByNode: ReadonlyMap<number, number>
-  /** Whether the binding, if it is there, takes what was emitted so. */
+  /** Returns true if the binding matches the exchange and route of the emitted event. */
   takes(emit: Emit): boolean
 }
 
 export type Subscriber = {
   readonly queue: string
   readonly bindings: readonly Binding[]
-  /** What its queue gave out and said; it has no publishes. */
+  /** The deliveries and drain reports of the subscriber's queue. Its list of publishes is empty. */
   readonly received: QueueHistory
 }
 
-/** Emits in order of invocation. */
+/** The emits, in order of invocation, and the subscribers of a history. */
 export type PubsubHistory = { readonly emits: readonly Emit[]; readonly subscribers: readonly Subscriber[] }
 
 type Growing = {
@@ -49,7 +53,10 @@ type Growing = {
   readonly sinceByNode: Map<number, number>
 }
 
-/** A text: the first value that is none of the workload's. O(operations). */
+/**
+ * Reads the history in O(operations). If a value does not fit the workload, it returns a description of the first such
+ * value instead.
+ */
 export function pubsubHistory(history: History): PubsubHistory | string {
   const { columns } = history
   const emits: Emit[] = []
@@ -78,12 +85,12 @@ export function pubsubHistory(history: History): PubsubHistory | string {
   const subscribers = [...queues].map((queue) => ({
     queue,
     bindings: [...(bindings.get(queue)?.values() ?? [])].map((each) => ({ ...each, takes: taking(each) })),
-    received: received.get(queue) ?? { key: queue, publishes: [], deliveries: [], reports: [], unheard: [] },
+    received: received.get(queue) ?? { key: queue, publishes: [], deliveries: [], reports: [], unaccounted: [] },
   }))
   return { emits, subscribers }
 }
 
-/** Routes are few, and each is held against the pattern once. */
+/** Builds the matcher of a binding. There are few routes, so the result for each is cached. */
 function taking({ exchange, pattern }: Growing): Binding['takes'] {
   if (exchange === 'fanout') return (emit) => emit.exchange === exchange
   const known = new Map<string, boolean>()
@@ -97,7 +104,10 @@ function taking({ exchange, pattern }: Growing): Binding['takes'] {
   }
 }
 
-/** Many subscribe alike. One that failed may still be bound by another, which is earlier or later: it counts from the first. */
+/**
+ * Finds or creates a binding. Several operations may subscribe to the same one, so it may exist from the first
+ * invocation on, even if that one failed.
+ */
 function bindingOf(
   bindings: Map<string, Map<string, Growing>>,
   queue: string,

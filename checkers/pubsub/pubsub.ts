@@ -1,11 +1,11 @@
 /**
- * Publish and subscribe: every confirmed event is delivered to every subscriber that was bound before its emit began; no
- * subscriber receives what was confirmed before it was bound, or what no binding of its takes, or what nobody emitted.
- * O((emits + deliveries) × bindings); what it would need beyond its budget makes it unknown.
+ * Checks publish and subscribe. Every confirmed event must reach every subscriber that was bound before its emit began.
+ * No subscriber may receive an event that was confirmed before it was bound, that none of its bindings matches, or that
+ * nobody emitted. The cost is O((emits + deliveries) × bindings). If that exceeds the budget, the verdict is unknown.
  *
- * While a binding is being made, an event may be delivered or not. Where the system confirms a binding before every node has it,
- * this lasts until the node definitely has it that the event was published through. Delivered twice is no
- * anomaly, as in total-queue.
+ * While a binding is being created, an event may or may not be delivered. If the system confirms a binding before every
+ * node has it, this lasts until the publishing node definitely has it. As in total-queue, a duplicate delivery is not
+ * an anomaly.
  */
 
 import type { Budget, Checker, RunFacts } from '../../harness/contracts/checker.ts'
@@ -22,10 +22,13 @@ import { recheckPubsub } from './recheck.ts'
 
 const NAME = 'pubsub'
 const BYTES_PER_RECORD = 64
-/** Of one kind and one subscriber; the figures count them all. */
-const TOLD_MAX = 10
+/** At most this many anomalies of each kind are reported for one subscriber. The statistics count all of them. */
+const REPORTED_MAX = 10
 
-/** `emit` and `consumer`: operations of its witness, by their invocations. `knownBy`: the op by which the emit's node had the binding. */
+/**
+ * An anomaly before it is described. `emit` and `consumer` (an invocation index) are the operations of its witness.
+ * `knownBy` is the op by which the emit's node had the binding.
+ */
 type Found = {
   readonly name: AnomalyName
   readonly event: number
@@ -79,7 +82,10 @@ function nothingDue({ bindingsMayLag }: RunFacts): string {
 
 const confirmedBy: KnownSince = ({ since }) => since ?? Infinity
 
-/** The op by which the node that the event was published through had a binding for it; Infinity: none is known of. */
+/**
+ * Returns the index of the op by which the event's publishing node had a matching binding, or Infinity if none is
+ * known.
+ */
 function boundBy(emit: Emit, bindings: readonly Binding[], knownSince: KnownSince): number {
   return Math.min(...bindings.filter(({ takes }) => takes(emit)).map((binding) => knownSince(binding, emit.node)))
 }
@@ -120,7 +126,7 @@ function judge(
   const proof = received.reports.at(-1)?.invocation
   return {
     anomalies: firstOfEach([...(doubt === undefined ? lost : []), ...odd]).map((found) =>
-      told(history, queue, found, proof),
+      anomalyOf(history, queue, found, proof),
     ),
     doubt:
       missed.length > 0 && doubt !== undefined
@@ -136,7 +142,10 @@ function judge(
   }
 }
 
-/** What is wrong with a delivery that was received by then; undefined: nothing. */
+/**
+ * Returns the name of the anomaly in a delivery that was received by the op `receivedBy`, or undefined if the delivery
+ * is fine.
+ */
 function oddity(emit: Emit | undefined, bindings: readonly Binding[], receivedBy: number): AnomalyName | undefined {
   if (emit === undefined || emit.invocation > receivedBy) return 'unexpected'
   if (emit.outcome === 'fail') return 'delivered-though-failed'
@@ -152,18 +161,18 @@ function firstOfEach(found: readonly Found[]): readonly Found[] {
   return found.filter(({ name }) => {
     const count = (counts.get(name) ?? 0) + 1
     counts.set(name, count)
-    return count <= TOLD_MAX
+    return count <= REPORTED_MAX
   })
 }
 
-const WORDS: { readonly [name: string]: string } = {
+const CLAUSES: { readonly [name: string]: string } = {
   unexpected: 'which nobody had emitted by then',
   'delivered-though-failed': 'the emit of which definitely failed',
   misrouted: 'which no binding of its queue takes',
   'before-bind': 'which was confirmed before the queue was bound',
 }
 
-function told(
+function anomalyOf(
   history: History,
   queue: string,
   { name, event, emit, consumer, knownBy }: Found,
@@ -174,26 +183,33 @@ function told(
   const sentence =
     consumer === undefined
       ? `event ${event}${route} was confirmed to ${whoWhen(history, emit?.invocation ?? 0)} when queue '${queue}' was ` +
-        `bound to it${bindingWords(history, emit, knownBy)}, but never came out of that, and at the end the queue is empty`
-      : `${whoWhen(history, consumer)} received event ${event}${route} from queue '${queue}', ${WORDS[name]}`
+        `bound to it${bindingText(history, emit, knownBy)}, but never came out of that, and at the end the queue is empty`
+      : `${whoWhen(history, consumer)} received event ${event}${route} from queue '${queue}', ${CLAUSES[name]}`
   return { name, sentence, ops: opsOf(history, invocations), key: queue }
 }
 
-/** Why that node had to route by the binding, where not every node has it at once. */
-function bindingWords({ columns }: History, emit: Emit | undefined, knownBy: number | undefined): string {
+/**
+ * Returns the clause that says when the publishing node had the binding, for systems in which bindings reach the nodes
+ * with a delay.
+ */
+function bindingText({ columns }: History, emit: Emit | undefined, knownBy: number | undefined): string {
   if (emit === undefined || knownBy === undefined) return ''
   const seconds = ((columns.time[knownBy] as number) / 1e9).toFixed(3)
   return ` (${columns.nodes[emit.node]} had the binding by ${seconds} s)`
 }
 
-/** The index of the op by which the binding was confirmed and the node had it; Infinity: nothing shows that it ever had it. */
+/**
+ * Returns the index of the op by which the binding was confirmed and the node had it, or Infinity if nothing shows that
+ * the node ever had it.
+ */
 type KnownSince = (binding: Binding, node: number) => number
 
 /**
- * Since when a node definitely routes by a binding, where a binding is confirmed before every node has it: since it was made through
- * that node, or since an event that was published through it reached the queue, and no other binding can have brought it there.
- * RabbitMQ with Khepri is such a system (rabbitmq.com/docs/metadata-store/everyday-operations, "Example Scenarios", scenario B).
- * O(deliveries × bindings).
+ * Determines since when each node definitely routes by a binding, for systems that confirm a binding before every node
+ * has it. A node has it once the binding was created through that node, or once an event published through that node
+ * reached the queue and no other binding can have brought it there. RabbitMQ with Khepri is such a system
+ * (rabbitmq.com/docs/metadata-store/everyday-operations, "Example Scenarios", scenario B). The cost is O(deliveries ×
+ * bindings).
  */
 function knownBindings({ bindings, received }: Subscriber, byEvent: ReadonlyMap<number, Emit>): KnownSince {
   const known = new Map(bindings.map((binding) => [binding, new Map(binding.sinceByNode)]))
@@ -206,7 +222,7 @@ function knownBindings({ bindings, received }: Subscriber, byEvent: ReadonlyMap<
     nodes?.set(emit.node, Math.min(nodes.get(emit.node) ?? routedBy, routedBy))
   }
   return (binding, node) => {
-    // Two operations of which the history names no node may have gone to different ones.
+    // Two operations for which the history names no node may have gone to different nodes.
     const shown = node === NO_NAME ? undefined : known.get(binding)?.get(node)
     return Math.max(shown ?? Infinity, binding.since ?? Infinity)
   }

@@ -1,10 +1,11 @@
 /**
- * The cross-check of pubsub: goes through the ops once, in the order in which they were recorded, and decides from what is known by
- * then: when an event is emitted, who is owed it; when it is received, whether anything took it. The checker has all bindings with
- * their times first, and looks back. Patterns are regular expressions here, and rows of a table there. O((emits + deliveries) ×
- * bindings).
+ * The recheck of pubsub, an independent second implementation. The checker first collects all bindings with their times
+ * and then looks back. This code goes through the ops once, in recorded order, and decides from what is known so far:
+ * at an emit, which subscribers must get the event, and at a delivery, whether any binding matched it. It matches
+ * patterns with regular expressions, whereas the checker uses a table. The cost is O((emits + deliveries) × bindings).
  *
- * Where bindings may lag, what is owed is decided at the end: that a node had a binding may show only when a queue is drained.
+ * If bindings may lag, the required deliveries are decided at the end, because only a drain may show that a node had a
+ * binding.
  */
 
 import type { RecheckFinding, RunFacts } from '../../harness/contracts/checker.ts'
@@ -23,21 +24,25 @@ type Binding = {
   readonly takes: (emit: Emit) => boolean
   readonly triedAt: number
   isMade: boolean
-  /** By node, the first op that shows that it has the binding. */
+  /** For each node, the index of the first op that shows that the node has the binding. */
   readonly shownAt: Map<string, number>
 }
 type Drained = { readonly at: number; readonly node: string; readonly isEmpty: boolean }
 
 type Subscriber = {
   readonly bindings: Map<string, Binding>
-  /** Events with the bindings that were made for them by then. */
+  /**
+   * The events that this subscriber must receive, each with the matching bindings that were confirmed before its emit.
+   */
   readonly owed: Map<number, readonly Binding[]>
-  /** Events, and whether they were received at a time when they had been emitted. */
+  /** The received events. Each maps to true if it had already been emitted when it was received. */
   readonly received: Map<number, boolean>
-  /** Of an event, what is wrong with having received it, unless its emit fails. */
+  /**
+   * The suspect deliveries. Each is an anomaly, unless the event's emit fails, which is reported under another name.
+   */
   readonly odd: Map<string, { readonly name: string; readonly event: number }>
   readonly drains: Drained[]
-  isUnheard: boolean
+  isUnaccounted: boolean
 }
 
 export function recheckPubsub(history: History, run?: Pick<RunFacts, 'bindingsMayLag'>): readonly RecheckFinding[] {
@@ -59,13 +64,13 @@ export function recheckPubsub(history: History, run?: Pick<RunFacts, 'bindingsMa
     }
   }
   for (const call of open.values())
-    if (call.f === 'consume' || call.f === 'drain') subscriberAt(subscribers, call).isUnheard = true
+    if (call.f === 'consume' || call.f === 'drain') subscriberAt(subscribers, call).isUnaccounted = true
   return [...subscribers].flatMap(([key, subscriber]) =>
     [...wrongWith(subscriber, emits, run?.bindingsMayLag === true)].map((name) => ({ name, key })),
   )
 }
 
-/** Owed to everybody who is known to be bound by now. */
+/** Records an emit. Every subscriber with a confirmed matching binding must receive the event. */
 function emit(emits: Map<number, Emit>, subscribers: ReadonlyMap<string, Subscriber>, op: ClientOp): void {
   const { event, exchange, route } = op.value as { event: number; exchange: string; route: string }
   const made: Emit = {
@@ -99,9 +104,9 @@ function answered(emits: ReadonlyMap<number, Emit>, call: ClientOp, op: ClientOp
   if (op.type === 'ok') made.confirmedAt = op.index
 }
 
-/** A consume or a drain. */
+/** Records the completion of a consume or a drain. */
 function ended(emits: ReadonlyMap<number, Emit>, subscriber: Subscriber, call: ClientOp, op: ClientOp): void {
-  if (op.type === 'info' && MADE_BY_HARNESS.includes(op.error?.code ?? 'deadline')) subscriber.isUnheard = true
+  if (op.type === 'info' && MADE_BY_HARNESS.includes(op.error?.code ?? 'deadline')) subscriber.isUnaccounted = true
   if (op.type !== 'ok') return
   const { deliveries, ready, held } = op.value as unknown as { deliveries: [number][]; ready?: number; held?: number }
   for (const [event] of deliveries) {
@@ -116,14 +121,20 @@ function ended(emits: ReadonlyMap<number, Emit>, subscriber: Subscriber, call: C
   if (call.f === 'drain') subscriber.drains.push({ at: call.index, node: call.node ?? '', isEmpty })
 }
 
-/** An event that came out of the queue was routed before that, and before it was confirmed; by whom is clear if one alone takes it. */
+/**
+ * A delivered event was routed before it was received, and before it was confirmed. If only one binding matches it, the
+ * publishing node had that binding by then.
+ */
 function showsBinding(made: Emit, bindings: readonly Binding[], receivedAt: number): void {
   const routedBefore = made.outcome === 'ok' ? made.confirmedAt : receivedAt
   const takers = bindings.filter(({ triedAt, takes }) => triedAt < routedBefore && takes(made))
   if (takers.length === 1) shows(takers[0] as Binding, made.node, routedBefore)
 }
 
-/** Of what is received now, with the bindings that were tried until now. */
+/**
+ * Returns the name of the anomaly in an event that is received now, given the bindings attempted so far, or undefined
+ * if there is none.
+ */
 function oddity(made: Emit | undefined, bindings: readonly Binding[]): string | undefined {
   if (made === undefined) return 'unexpected'
   const takers = bindings.filter(({ takes }) => takes(made))
@@ -155,14 +166,17 @@ function wrongWith(subscriber: Subscriber, emits: ReadonlyMap<number, Emit>, may
   return wrong
 }
 
-/** The last drain on every node that an event came from says so, and no other does not; all of them after the last event. */
-function isKnownEmpty({ drains, isUnheard }: Subscriber, due: readonly Emit[]): boolean {
+/**
+ * Returns true if the queue is known to be empty. Every node that published a required event must have drained it after
+ * the last such event, and every node's last drain must report it empty.
+ */
+function isKnownEmpty({ drains, isUnaccounted }: Subscriber, due: readonly Emit[]): boolean {
   const last = due.reduce((most, { index }) => Math.max(most, index), -1)
-  const words = new Map<string, Drained>()
+  const lastDrains = new Map<string, Drained>()
   for (const drain of drains)
-    if (drain.at > last && drain.at > (words.get(drain.node)?.at ?? -1)) words.set(drain.node, drain)
-  const isSaid = words.size > 0 && due.every(({ node }) => words.has(node))
-  return isSaid && !isUnheard && [...words.values()].every(({ isEmpty }) => isEmpty)
+    if (drain.at > last && drain.at > (lastDrains.get(drain.node)?.at ?? -1)) lastDrains.set(drain.node, drain)
+  const isDrainedByAll = lastDrains.size > 0 && due.every(({ node }) => lastDrains.has(node))
+  return isDrainedByAll && !isUnaccounted && [...lastDrains.values()].every(({ isEmpty }) => isEmpty)
 }
 
 function bindingOf({ bindings }: Subscriber, { value, index }: ClientOp): Binding {
@@ -177,7 +191,7 @@ function bindingOf({ bindings }: Subscriber, { value, index }: ClientOp): Bindin
   return fresh
 }
 
-/** Every word of a route with a dot before it. */
+/** Compiles a topic pattern into a regular expression, which matches a route that has a dot put before each word. */
 function matching(pattern: string): (route: string) => boolean {
   const words = pattern.split('.').map((word) => {
     if (word === '#') return '(\\.[^.]*)*'
@@ -196,7 +210,7 @@ function subscriberAt(subscribers: Map<string, Subscriber>, { key = '' }: Client
     received: new Map(),
     odd: new Map(),
     drains: [],
-    isUnheard: false,
+    isUnaccounted: false,
   }
   subscribers.set(key, fresh)
   return fresh

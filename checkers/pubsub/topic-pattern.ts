@@ -1,14 +1,13 @@
 /**
- * Whether a route fits a pattern of a topic exchange (AMQP 0-9-1, 3.1.3.3): words between dots, `*` for one word, `#` for any
- * number of words, none too.
- * Pure.
+ * Matches a route against a pattern of a topic exchange (AMQP 0-9-1, 3.1.3.3). Both consist of words separated by dots.
+ * In a pattern, `*` matches one word, and `#` matches zero or more.
  */
 
-/** O(words of the one × words of the other). */
+/** Returns true if the route matches the pattern. The cost is O(words of the pattern × words of the route). */
 export function fits(pattern: string, route: string): boolean {
   const wanted = pattern.split('.')
   const words = route === '' ? [] : route.split('.')
-  /** By number of words, whether the pattern so far fits that many of them. */
+  /** Entry i is true if the pattern so far matches the first i words of the route. */
   let row = [true, ...words.map(() => false)]
   for (const word of wanted) {
     const before = row

@@ -1,4 +1,4 @@
-/** The anomalies of the white-box checkers. The samples have the logs of three nodes. */
+/** Declares the anomalies of the white-box checkers. Their samples include the Raft logs of three nodes. */
 import type {
   AnomalySample,
   DeclaredAnomalies,
@@ -35,7 +35,10 @@ function logs(first: Log, others: Log): InsideEvidence {
   return { raft: { members, atRest: true }, logged: ({ value }) => ({ key: 'k', value: String(value) }) }
 }
 
-/** The logs of n1 and of the other nodes after one write. In the valid history, all nodes have committed it. */
+/**
+ * Builds a sample from the logs of n1 and of the other nodes after one write. In the valid history, all nodes have
+ * committed that write.
+ */
 function afterWrite(first: Log, others: Log = COMMITTED): AnomalySample {
   return { invalid: WRITE, valid: WRITE, inside: { invalid: logs(first, others), valid: logs(COMMITTED, COMMITTED) } }
 }
@@ -116,7 +119,10 @@ export const STATE_ANOMALIES: DeclaredAnomalies = {
 
 const NO_LOGS: InsideEvidence = { raft: { members: [], atRest: false }, logged: () => undefined }
 
-/** Those of linearizability, which it also finds where the logs settle nothing. */
+/**
+ * The checker settled-linearizability has the anomalies of linearizability, and finds them even if the logs settle no
+ * outcome.
+ */
 export const SETTLED_ANOMALIES: DeclaredAnomalies = Object.fromEntries(
   Object.entries(LINEARIZABILITY_ANOMALIES).map(([name, { meaning, samples }]) => [
     name,

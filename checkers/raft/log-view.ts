@@ -1,13 +1,12 @@
 /**
- * Views of members' logs: what a log held at a moment of its own, what it proves. Small and pure; used by the facts of
- * scenarios and by the oracle of whole runs.
- * A log has no clock: "before" and "after" are positions in one log.
+ * Helpers that read a member's Raft log: what it held at some point, and what it proves. The facts of scenarios and the
+ * checkers of whole runs use them. A log has no clock, so "before" and "after" refer to positions in one log.
  */
 import type { MemberLog } from '../../harness/core/raft/evidence.ts'
 import type { HardState, LogEntry, RaftLogEvent, Truncation } from '../../harness/core/raft/log.ts'
 import type { EntryId } from '../../harness/core/raft/message.ts'
 
-/** A log as it stands after some of its events. */
+/** The state of a Raft log after some of its events have been applied. */
 export class LogReplay {
   readonly #entries = new Map<number, LogEntry>()
   #lastIndex = 0
@@ -27,7 +26,10 @@ export class LogReplay {
     }
   }
 
-  /** Entries up to here came in a snapshot: the log does not have them one by one. 0 if there was none. */
+  /**
+   * The entries up to this index came in a snapshot, so the log does not have them individually. It is 0 if there was
+   * no snapshot.
+   */
   get snapshotIndex(): number {
     return this.#snapshotIndex
   }
@@ -44,20 +46,23 @@ export class LogReplay {
     return this.#entries.get(index)
   }
 
-  /** In order of index. */
+  /** The entries that the log currently holds, in order of index. */
   get entries(): readonly LogEntry[] {
     return [...this.#entries.values()].sort((a, b) => a.index - b.index)
   }
 }
 
-/** The log when all was written. */
+/** Returns the state of the log after all its events. */
 export function finalLog({ events }: MemberLog): LogReplay {
   const replay = new LogReplay()
   for (const event of events) replay.apply(event)
   return replay
 }
 
-/** Why nothing certain can be drawn from this log; undefined if it is whole from its first entry to its end. */
+/**
+ * Returns the reason why nothing certain can be concluded from this log, or undefined if it is complete from index 1 to
+ * its end.
+ */
 export function whyUnreadable({ node, events, problem }: MemberLog): string | undefined {
   if (problem !== undefined) return `the log of ${node} could not be read: ${problem}`
   const last = events.at(-1)
@@ -77,7 +82,7 @@ export function truncationsOf({ events }: MemberLog): readonly Truncation[] {
   return events.filter((event) => event.type === 'truncation')
 }
 
-/** The first time that this entry was written, whatever became of it. */
+/** Returns the event that first wrote this entry, even if the entry was overwritten later. */
 export function entryWritten({ events }: MemberLog, { term, index }: EntryId): LogEntry | undefined {
   return events.find(
     (event): event is LogEntry => event.type === 'entry' && event.term === term && event.index === index,
@@ -88,7 +93,7 @@ export function firstStateAfterTerm(log: MemberLog, term: number): HardState | u
   return hardStatesOf(log).find((state) => state.term > term)
 }
 
-/** A hard state written while the log held this entry, with a commit index that covers it. */
+/** Returns the first hard state that was written while the log held this entry, and whose commit index covers it. */
 export function committedHere(log: MemberLog, { term, index }: EntryId): HardState | undefined {
   const replay = new LogReplay()
   for (const event of log.events) {

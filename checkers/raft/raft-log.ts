@@ -1,6 +1,6 @@
 /**
- * The members' Raft logs against Raft's own properties, and against what the clients were told (Raft paper, Figure 3).
- * White-box: needs the logs.
+ * Checks the members' Raft logs against Raft's own properties (Raft paper, Figure 3), and against the answers that
+ * clients received. It is a white-box checker, and applies only if the logs were collected.
  */
 
 import type { Checker } from '../../harness/contracts/checker.ts'
@@ -27,14 +27,14 @@ export const raftLog: Checker = {
     const anomalies = [
       ...members.flatMap(brokenPromises),
       ...logMismatches(members),
-      // With a log missing, what is on a majority cannot be counted.
+      // If a log is missing, it is impossible to count whether an entry is on a majority.
       ...(isWhole ? brokenDurability(history, inside.raft, inside.logged) : []),
     ]
     const entries = members.reduce((sum, { events }) => sum + events.filter(({ type }) => type === 'entry').length, 0)
     const stats = { members: members.length, entries }
     if (anomalies.length > 0) return { checker: NAME, verdict: 'invalid', anomalies, stats }
     if (isWhole && entries > 0) return { checker: NAME, verdict: 'valid', anomalies, stats }
-    // That evidence is missing says nothing about the system: what clients saw stands as it is.
+    // Missing logs say nothing about the system, so the verdict of the black-box checkers is left as it is.
     const reason =
       unreadable[0] ??
       (atRest ? 'the logs are empty' : 'the logs were copied while something may still have been under way')

@@ -1,6 +1,7 @@
 /**
- * Linearizability once more, with what the logs settle: writes that definitely did not happen may not be seen. White-box:
- * what is found only here, clients alone could not have known. How many writes were settled, and how, is in its stats.
+ * Checks linearizability again, using the Raft logs to settle writes of unknown outcome: a write that definitely did
+ * not happen must not be seen. It is a white-box checker, which finds what clients alone could not have known. Its
+ * statistics count the settled writes by fate.
  */
 
 import type { Checker } from '../../harness/contracts/checker.ts'

@@ -1,6 +1,6 @@
 /**
- * All members end in the same state, by their own digests. White-box. Only at rest, and only between members at the same
- * revision and the same finished compaction: anything else compares nothing (etcd's own suite does the same).
+ * Checks that all members end in the same state, using their own digests. Like etcd's own test suite, it compares only
+ * members at rest with the same revision and the same finished compaction, because other digests are not comparable.
  */
 import type { Checker } from '../../harness/contracts/checker.ts'
 import { STATE_ANOMALIES } from './declared.ts'

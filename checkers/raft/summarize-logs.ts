@@ -40,7 +40,7 @@ export function summarizeLogs({ raft, logged }: InsideEvidence, history: History
   return { logs, indexes, writes }
 }
 
-/** The writes of these operations. A read stands for the write of the value that it returned. */
+/** Returns the writes of these operations. For a read, it returns the write of the value that was read. */
 function writesOf(history: History, ops: readonly number[], logged: InsideEvidence['logged']): readonly string[] {
   const writes = ops.slice(-4 * MOST_WRITES).flatMap((index) => {
     const op = history.op(index)

@@ -1,4 +1,4 @@
-/** The anomalies of set-full. */
+/** Declares the anomalies of set-full, each with a sample history. */
 import type { DeclaredAnomalies, SampleOperation } from '../../harness/contracts/checker.ts'
 
 const add = (value: number): SampleOperation => ({ f: 'append', value, returns: [value, value] })

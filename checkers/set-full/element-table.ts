@@ -1,31 +1,42 @@
 /**
- * The elements of one set with what was tried and seen of each, in typed arrays: a long history shows millions of elements
- * in its reads, and each is looked at a few times.
+ * Records for each element of a set when it was added and seen. It uses typed arrays, because the reads of a long
+ * history return millions of elements, and each is examined a few times.
  */
 import { lowerBound } from '../../harness/core/lower-bound.ts'
 import type { Add, Read, SetHistory } from './set-history.ts'
 
-/** In place of an op's index: it never happened. */
+/** This stands in for the index of an op if the event never happened. */
 export const NEVER = 0x7fffffff
 
-/** Of what a read shows and nobody can have added, or not so often; the first read of each element. */
+/**
+ * An element that a read returned although nobody can have added it, or more often than it was added. One read is kept
+ * for each element.
+ */
 export type Oddity = { readonly element: number; readonly invocation: number; readonly times: number }
 
 type Tries = {
-  /** Numbers of the elements that somebody tried to add, in order of the first try. */
+  /** Numbers the elements that somebody tried to add, in order of the first attempt. */
   readonly ids: ReadonlyMap<number, number>
-  /** By element: of the first try that may have taken effect, its invocation; NEVER if all definitely failed. */
+  /**
+   * For each element, the invocation of its first add that may have taken effect, or NEVER if all its adds definitely
+   * failed.
+   */
   readonly possibleFrom: Int32Array
-  /** By element that was tried more than once: the invocations of the tries that may have taken effect, ascending. */
+  /**
+   * For each element with several adds that may have taken effect, the invocations of those adds in ascending order.
+   */
   readonly repeated: ReadonlyMap<number, readonly number[]>
-  /** By element: the completion of the first ok add; NEVER if there is none. */
+  /** For each element, the completion of its first ok add, or NEVER if there is none. */
   readonly acknowledgedAt: Int32Array
 }
 
 type Sightings = {
-  /** By element: the completion of the first read that shows it; NEVER if there is none. */
+  /** For each element, the completion of the first read that returned it, or NEVER if there is none. */
   readonly firstSeenAt: Int32Array
-  /** By element: positions of the reads that show it, ascending, from `seenFrom[id]` to `seenFrom[id + 1]` (excluded). */
+  /**
+   * The positions of the reads that returned each element, in ascending order. Those of one element run from
+   * `seenFrom[id]` up to `seenFrom[id + 1]`.
+   */
   readonly seen: Int32Array
   readonly seenFrom: Int32Array
   readonly neverTried: readonly Oddity[]
@@ -35,7 +46,7 @@ type Sightings = {
 
 export type ElementTable = Tries & Sightings
 
-/** O(adds + all elements in all reads) time; 8 bytes for each of these. */
+/** Builds the table in O(adds + all elements in all reads) time, with 8 bytes for each of those. */
 export function elementTable({ adds, reads }: SetHistory): ElementTable {
   const tries = triesIn(adds)
   return { ...tries, ...sightingsIn(reads, tries) }
@@ -106,7 +117,10 @@ function sightingsIn(reads: readonly Read[], { ids, possibleFrom, repeated }: Tr
   }
 }
 
-/** As `ids`, -1 for what is not there; by an array where the elements lie close together, which is several times quicker. */
+/**
+ * Returns a function from an element to its number, or -1. If the elements are dense it uses an array, which is several
+ * times faster than the Map.
+ */
 function lookup(ids: ReadonlyMap<number, number>): (element: number) => number {
   let highest = 0
   for (const element of ids.keys()) highest = Math.max(highest, element)
@@ -116,7 +130,7 @@ function lookup(ids: ReadonlyMap<number, number>): (element: number) => number {
   return (element) => dense[element] ?? (element < 0 ? (ids.get(element) ?? -1) : -1)
 }
 
-/** From the elements of each read to the reads of each element. */
+/** Inverts the lists of each read's elements into lists of each element's reads. */
 function readsByElement(shown: Int32Array, shownUpTo: Int32Array, seenFrom: Int32Array): Int32Array {
   const seen = new Int32Array(shownUpTo.at(-1) ?? 0)
   const next = seenFrom.slice()

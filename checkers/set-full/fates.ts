@@ -1,22 +1,24 @@
 /**
- * What became of each element of a set. After Jepsen's set-full (jepsen.checker), with its words:
+ * Determines the fate of each element of a set, in the terms of Jepsen's set-full (jepsen.checker):
  *
- *     add    |--1--ok                       from its ok on, 1 is known: every read that begins must show it
- *     reads        |-?-|  |-1-|  |--|  |-1-|    stale: missed by a read that began when it was known, and shown again
- *                  |-?-|  |-1-|  |--|  |--|     lost: the read that began last does not show it
+ *     add    |--1--ok                           from its ok on, 1 is known, and every later read must return it
+ *     reads        |-?-|  |-1-|  |--|  |-1-|    stale: a read missed it after it was known, but it came back
+ *                  |-?-|  |-1-|  |--|  |--|     lost: the read that began last does not return it
  *
- * A read counts by its invocation, so one that overlaps the add may miss it. What a read showed is known as well, when
- * that read was over.
+ * A read counts from its invocation, so a read that overlaps the add may miss the element. An element also becomes
+ * known when a read that returned it completes.
  */
 import { lowerBound } from '../../harness/core/lower-bound.ts'
 import { type ElementTable, NEVER } from './element-table.ts'
 import type { Read } from './set-history.ts'
 
 /**
- * - `stable`: every read that began when it was known shows it.
- * - `stale`, `lost`: some does not; see above.
- * - `never-read`: acknowledged, and no read began when it was known: nothing tells its fate.
- * - `unseen`: of unknown outcome, and no read shows it: maybe it was never added.
+ * The possible fates of an element:
+ * - `stable`: every read that began after the element was known returned it.
+ * - `stale`: such a read missed it, but the last read returned it.
+ * - `lost`: the last read missed it.
+ * - `never-read`: it was acknowledged, but no read began after that.
+ * - `unseen`: its add has an unknown outcome and no read returned it, so it may never have been added.
  * - `failed`: it was definitely not added.
  */
 export type FateName = 'stable' | 'stale' | 'lost' | 'never-read' | 'unseen' | 'failed'
@@ -24,13 +26,16 @@ export type FateName = 'stable' | 'stale' | 'lost' | 'never-read' | 'unseen' | '
 export type Fate = {
   readonly element: number
   readonly name: FateName
-  /** The op from which on it was known; NEVER if it was not. */
+  /** The index of the op from which on the element was known to be in the set, or NEVER. */
   readonly knownAt: number
-  /** Where reads missed it: the position of the first and the last of them, and how many. */
+  /** If reads missed the element, this gives the positions of the first and the last of them, and their number. */
   readonly missing?: { readonly first: number; readonly last: number; readonly count: number }
 }
 
-/** By element. O(elements x log reads), and O(reads that show it) for an element that was missed. */
+/**
+ * Returns the fate of each element. The cost is O(elements x log reads), plus O(reads that returned it) for each missed
+ * element.
+ */
 export function fatesOf(table: ElementTable, reads: readonly Read[]): readonly Fate[] {
   const began = Int32Array.from(reads, ({ invocation }) => invocation)
   return [...table.ids].map(([element, id]) => fateOf(table, began, element, id))
@@ -51,14 +56,14 @@ function fateOf(table: ElementTable, began: Int32Array, element: number, id: num
   return { element, name, knownAt, missing: { first: firstGap(seen, due), last, count } }
 }
 
-/** The greatest position up to `last` that is not among `seen`. */
+/** Returns the greatest position up to `last` that is not in `seen`. */
 function lastGap(seen: Int32Array, last: number): number {
   let position = last
   for (let at = seen.length - 1; at >= 0 && seen[at] === position; at--) position--
   return position
 }
 
-/** The least position from `first` on that is not among `seen`. */
+/** Returns the least position from `first` on that is not in `seen`. */
 function firstGap(seen: Int32Array, first: number): number {
   let position = first
   for (let at = lowerBound(seen, first); at < seen.length && seen[at] === position; at++) position++

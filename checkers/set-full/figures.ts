@@ -1,5 +1,6 @@
 /**
- * A run's sets in figures: how many elements met which fate, and how long after they were known they were still missed.
+ * Computes the statistics of a run's sets: how many elements met each fate, and for how long known elements were still
+ * missed by reads.
  */
 import type { History } from '../../harness/core/history/history.ts'
 import type { Json } from '../../harness/core/json.ts'
@@ -13,8 +14,9 @@ const WORST_MAX = 8
 const QUANTILES = { p50: 0.5, p95: 0.95, p99: 0.99, max: 1 } as const
 
 /**
- * `staleMs`: of the elements that are stable or stale in the end, from when each was known to when the last read began that
- * missed it, 0 if none did. `worst`: the elements that were missed longest. `lost`: ranges of numbers, the first 20.
+ * `staleMs` gives quantiles over the stable and stale elements, of the time from when each was known to the start of
+ * the last read that missed it (0 if none did). `worst` lists the elements that were missed longest. `lostElements`
+ * lists the first 20 ranges of lost numbers.
  */
 export function figures(history: History, judged: readonly JudgedSet[]): { readonly [name: string]: Json } {
   const fates = judged.flatMap((each) => each.fates.map((fate) => ({ fate, ...each })))
@@ -58,7 +60,7 @@ function quantiles(ascending: readonly number[]): { readonly [name: string]: num
 
 const RANGES_MAX = 20
 
-/** '1-5 7 9-12' */
+/** Formats numbers as ranges, such as '1-5 7 9-12'. */
 function ranges(numbers: readonly number[]): string {
   const found: [number, number][] = []
   for (const number of [...new Set(numbers)].sort((a, b) => a - b)) {
@@ -66,6 +68,6 @@ function ranges(numbers: readonly number[]): string {
     if (last !== undefined && last[1] === number - 1) last[1] = number
     else found.push([number, number])
   }
-  const told = found.slice(0, RANGES_MAX).map(([from, to]) => (from === to ? `${from}` : `${from}-${to}`))
-  return `${told.join(' ')}${found.length > RANGES_MAX ? ' ...' : ''}`
+  const texts = found.slice(0, RANGES_MAX).map(([from, to]) => (from === to ? `${from}` : `${from}-${to}`))
+  return `${texts.join(' ')}${found.length > RANGES_MAX ? ' ...' : ''}`
 }

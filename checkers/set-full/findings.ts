@@ -1,5 +1,6 @@
 /**
- * From fates and oddities to anomalies that a person can read: a name, one sentence, and the operations that prove it.
+ * Turns the fates of elements and impossible reads into readable anomalies, each with a name, one sentence, and the
+ * operations that prove it.
  */
 
 import type { History } from '../../harness/core/history/history.ts'
@@ -9,8 +10,8 @@ import type { ElementTable, Oddity } from './element-table.ts'
 import type { Fate } from './fates.ts'
 import { ADD, type Read, type SetHistory } from './set-history.ts'
 
-/** Of one kind in one set only so many are told; all are counted. */
-const TOLD_MAX = 3
+/** At most this many anomalies of each kind are reported for one set. All of them are counted. */
+const REPORTED_MAX = 3
 
 export function findings(
   history: History,
@@ -34,7 +35,7 @@ export function findings(
     const shownAgain = anomaly === 'stale-read' ? set.reads.slice(missing.last + 1).find(shows(element)) : undefined
     const sentence =
       `${name}: ${element} was ${isAdd ? 'added' : 'read'} by ${whoWhen(history, known)}, ` +
-      `but ${readsWord(missing.count)} that began after that did not show it, ` +
+      `but ${readsText(missing.count)} that began after that did not show it, ` +
       `the last by ${whoWhen(history, last)}; ` +
       (shownAgain === undefined
         ? 'no read that began later did'
@@ -46,9 +47,9 @@ export function findings(
   const lost = fates.filter((fate) => fate.name === 'lost')
   const stale = fates.filter((fate) => fate.name === 'stale')
   const ofFate = (fated: readonly Fate[], anomaly: 'lost-element' | 'stale-read') =>
-    fated.slice(0, TOLD_MAX).flatMap((fate) => missed(fate, anomaly))
+    fated.slice(0, REPORTED_MAX).flatMap((fate) => missed(fate, anomaly))
   const odd = (oddities: readonly Oddity[], anomaly: AnomalyName, why: (oddity: Oddity) => string) =>
-    oddities.slice(0, TOLD_MAX).map((oddity): KnownAnomaly => {
+    oddities.slice(0, REPORTED_MAX).map((oddity): KnownAnomaly => {
       const { element, invocation } = oddity
       const sentence = `${name}: ${whoWhen(history, invocation)} read ${element}${why(oddity)}`
       const before = addsOf(element).filter((add) => add < (columns.pair[invocation] as number))
@@ -67,6 +68,6 @@ function shows(element: number): (read: Read) => boolean {
   return ({ elements }) => elements.includes(element)
 }
 
-function readsWord(count: number): string {
+function readsText(count: number): string {
   return count === 1 ? '1 read' : `${count} reads`
 }

@@ -1,8 +1,8 @@
 /**
- * Sets that only grow: every element that was acknowledged, or shown by a read, is shown by every read that begins later;
- * none is shown more often than it was added, and none that nobody added. After Jepsen's set-full (jepsen.checker), with
- * `linearizable?` on, and with duplicates found, which there a slip hides (`< 1` for `> 1`).
- * O(adds x log reads + all elements in all reads); what it would need beyond its budget makes it unknown.
+ * Checks grow-only sets. An element that was acknowledged or read must be returned by every read that begins later. No
+ * element may be returned more often than it was added, or without being added. This follows Jepsen's set-full
+ * (jepsen.checker) with `linearizable?` on, but also finds duplicates, which a typo hides there (`< 1` for `> 1`).
+ * The cost is O(adds x log reads + all elements in all reads). If that exceeds the budget, the verdict is unknown.
  */
 
 import type { Checker, RunFacts } from '../../harness/contracts/checker.ts'
@@ -51,7 +51,7 @@ function shownIn(reads: SetHistory['reads']): number {
   return reads.reduce((sum, { elements }) => sum + elements.length, 0)
 }
 
-/** Why what was seen is too little to be called valid. */
+/** Returns the reason why the run observed too little to be called valid, or undefined if it observed enough. */
 function doubtOf(history: History, judged: readonly JudgedSet[], { expectsFinalPhase }: RunFacts): string | undefined {
   const fates = judged.flatMap((each) => each.fates)
   if (judged.every(({ set }) => set.reads.length === 0)) return 'no set was ever read'

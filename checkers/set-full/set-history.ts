@@ -1,6 +1,6 @@
 /**
- * From the columns of a history to the adds and whole reads of each set, with the values that
- * harness/workloads/set-schema.ts gives. They are checked once more, since a stored history may come from anywhere.
+ * Extracts the adds and full reads of each set from a history. Their values have the shapes that
+ * harness/workloads/set-schema.ts defines, and are validated again here, since a stored history may come from anywhere.
  */
 import { type History, NO_NAME } from '../../harness/core/history/history.ts'
 import type { Json } from '../../harness/core/json.ts'
@@ -8,7 +8,7 @@ import type { Json } from '../../harness/core/json.ts'
 export const ADD = 'append'
 export const READ = 'read-list'
 
-/** Of ops, by their index. */
+/** One attempt to add an element. `invocation` and `completion` are op indexes. */
 export type Add = {
   readonly element: number
   readonly invocation: number
@@ -16,17 +16,17 @@ export type Add = {
   readonly outcome: 'ok' | 'fail' | 'info'
 }
 
-/** One that was answered ok. */
+/** A read of the whole set that was answered ok. */
 export type Read = { readonly invocation: number; readonly completion: number; readonly elements: readonly number[] }
 
-/** Both in order of invocation. `key` is undefined where the ops name none. */
+/** The adds and reads of one set, both in order of invocation. `key` is undefined if the ops name no key. */
 export type SetHistory = {
   readonly key: string | undefined
   readonly adds: readonly Add[]
   readonly reads: readonly Read[]
 }
 
-/** Sets in order of first invocation; or the first op whose value is none of a set's. */
+/** Either the sets in order of first invocation, or a description of the first op with a malformed value. */
 export type SetHistories =
   | { readonly type: 'sets'; readonly sets: readonly SetHistory[] }
   | { readonly type: 'problem'; readonly problem: string }

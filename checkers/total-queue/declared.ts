@@ -1,4 +1,4 @@
-/** The anomalies of total-queue and queue-order. */
+/** Declares the anomalies of total-queue and queue-order, each with a sample history. */
 import type { DeclaredAnomalies, SampleOperation } from '../../harness/contracts/checker.ts'
 
 const publish = (value: number): SampleOperation => ({ f: 'publish', value })
@@ -10,7 +10,7 @@ const send = (value: number): SampleOperation => ({
 })
 const deliveries = (messages: number[]) => messages.map((message) => [message, 0, 0, 1])
 
-/** Receives and acknowledges these messages, and finds the queue empty. */
+/** Builds a sample drain that receives and acknowledges these messages, and then finds the queue empty. */
 export function drain(...messages: number[]): SampleOperation {
   return { f: 'drain', returns: { deliveries: deliveries(messages), ended: 'idle', ready: 0, held: 0 } }
 }

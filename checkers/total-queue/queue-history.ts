@@ -1,44 +1,54 @@
 /**
- * From the columns of a history to what was published to and delivered from each queue, with the values that
- * harness/workloads/queue/schema.ts gives. They are checked once more, since a stored history may come from anywhere.
+ * Extracts the publishes and deliveries of each queue from a history. Their values have the shapes that
+ * harness/workloads/queue/schema.ts defines, and are validated again here, since a stored history may come from
+ * anywhere.
  */
 import { type History, NO_NAME } from '../../harness/core/history/history.ts'
 import { MADE_BY_HARNESS } from '../../harness/core/history/op.ts'
 import type { Json } from '../../harness/core/json.ts'
 
-/** Of ops, by their index. */
+/** One attempt to publish a message. `invocation` is the index of its invoke op. */
 export type Publish = {
   readonly message: number
   readonly invocation: number
-  /** `sent`: unknown, but the client says that it sent it, and asked for no confirm. */
+  /** The outcome `sent` means that the client sent the message without asking for a confirm, so its fate is unknown. */
   readonly outcome: 'ok' | 'fail' | 'info' | 'sent'
 }
 
 export type Delivery = {
   readonly message: number
   readonly redelivered: boolean
-  /** It came from the queue that takes what this one drops. */
+  /** This is true if the message came from the dead-letter queue, which takes the messages that this queue drops. */
   readonly isDeadLetter: boolean
-  /** Of the consume or drain that received it. */
+  /** The op indexes of the consume or drain that received the message. */
   readonly invocation: number
   readonly completion: number
 }
 
-/** What the broker said was left, at the end of a drain; undefined: it did not say. */
+/**
+ * The numbers of ready and held messages that the broker reported at the end of a drain. A number is undefined if the
+ * broker did not report it.
+ */
 export type Report = {
   readonly invocation: number
   readonly ready: number | undefined
   readonly held: number | undefined
 }
 
-/** All in order of invocation; deliveries of one consumer in order of receipt. */
+/**
+ * The operations on one queue, each list in order of invocation. The deliveries of one consumer are in order of
+ * receipt.
+ */
 export type QueueHistory = {
   readonly key: string | undefined
   readonly publishes: readonly Publish[]
   readonly deliveries: readonly Delivery[]
   readonly reports: readonly Report[]
-  /** Consumes of which nobody knows what they acknowledged: never completed, or given up by the harness. */
-  readonly unheard: readonly number[]
+  /**
+   * The consumes and drains that may have acknowledged unknown messages, because they never completed or the harness
+   * gave up on them.
+   */
+  readonly unaccounted: readonly number[]
 }
 
 export type QueueHistories =
@@ -50,7 +60,7 @@ type Growing = {
   readonly publishes: Publish[]
   readonly deliveries: Delivery[]
   readonly reports: Report[]
-  readonly unheard: number[]
+  readonly unaccounted: number[]
 }
 
 export function queueHistories(history: History): QueueHistories {
@@ -69,7 +79,7 @@ export function queueHistories(history: History): QueueHistories {
       if (!receive(queue, f, invocation, completion, columns.value[completion]))
         return problem(completion, f, columns.value[completion])
     } else if (outcome === 'info' && (code === undefined || MADE_BY_HARNESS.includes(code))) {
-      queue.unheard.push(invocation)
+      queue.unaccounted.push(invocation)
     }
   }
   return { type: 'queues', queues: [...queues.values()] }
@@ -104,7 +114,7 @@ function queueOf({ columns }: History, invocation: number, queues: Map<number, G
   const known = queues.get(id)
   if (known !== undefined) return known
   const key = id === NO_NAME ? undefined : columns.keys[id]
-  const fresh: Growing = { key, publishes: [], deliveries: [], reports: [], unheard: [] }
+  const fresh: Growing = { key, publishes: [], deliveries: [], reports: [], unaccounted: [] }
   queues.set(id, fresh)
   return fresh
 }

@@ -1,7 +1,8 @@
 /**
- * Messages of one publisher reach a consumer in the order in which they were published, of those that are not redelivered.
- * O(publishes + deliveries). A publisher is a process, which sends one message after the other; a
- * consumer is one consume operation. Two consumers may each see a part, and nothing is said of how those interleave.
+ * Checks that a consumer receives the messages of one publisher in the order of publication, except for redelivered
+ * ones. A publisher is a process, which sends one message after another, and a consumer is one consume operation. Two
+ * consumers may each receive some of the messages, and their interleaving is not checked. The cost is O(publishes +
+ * deliveries).
  */
 
 import type { Checker } from '../../harness/contracts/checker.ts'
@@ -14,7 +15,7 @@ import type { Publish, QueueHistory } from './queue-history.ts'
 import { applies, queuesWithin } from './within-budget.ts'
 
 const NAME = 'queue-order'
-const TOLD_MAX = 10
+const REPORTED_MAX = 10
 
 export const queueOrder: Checker = {
   name: NAME,
@@ -42,10 +43,10 @@ function inversions(history: History, { key, publishes, deliveries }: QueueHisto
   const anomalies: KnownAnomaly[] = []
   let compared = 0
   let consumer = -1
-  /** By publisher, its latest message that this consumer received. */
+  /** For each publisher, its latest message that the current consumer has received. */
   let latest = new Map<number, Publish>()
   for (const { message, redelivered, isDeadLetter, invocation } of deliveries) {
-    if (isDeadLetter) continue // it went by another queue
+    if (isDeadLetter) continue // A dead letter went through another queue.
     if (invocation !== consumer) {
       consumer = invocation
       latest = new Map()
@@ -56,7 +57,7 @@ function inversions(history: History, { key, publishes, deliveries }: QueueHisto
     const before = latest.get(publisher)
     if (before !== undefined) compared++
     if (before === undefined || before.invocation < publish.invocation) latest.set(publisher, publish)
-    else if (before.invocation > publish.invocation && anomalies.length < TOLD_MAX)
+    else if (before.invocation > publish.invocation && anomalies.length < REPORTED_MAX)
       anomalies.push({
         name: 'out-of-order',
         sentence:

@@ -1,8 +1,7 @@
 /**
- * The twin of total-queue: goes through the ops once, in the order in which they were recorded, and keeps what is known of each
- * queue by then, as somebody would who stood beside it. Where the checker joins lists of publishes and deliveries, and places losses
- * in rows, this has only the fate of each message; that a message is lost, or should not have come, is said at the end.
- * Pure. O(ops + deliveries).
+ * The recheck of total-queue, an independent second implementation. The checker joins lists of publishes and
+ * deliveries. This code goes through the ops once, in recorded order, keeps only the fate of each message, and decides
+ * at the end which messages are lost or unexpected. The cost is O(ops + deliveries).
  */
 
 import type { RecheckFinding } from '../../harness/contracts/checker.ts'
@@ -11,19 +10,22 @@ import { type ClientOp, isClientOp, MADE_BY_HARNESS } from '../../harness/core/h
 
 type Fate = 'under way' | 'ok' | 'fail' | 'info' | 'sent'
 
-/** `said`: of each node, the latest drain that ended ok, by its invocation, and whether it said that nothing is left. */
+/**
+ * The state of one queue. `lastDrains` gives for each node the invocation of its latest ok drain, and whether that
+ * drain found the queue empty.
+ */
 type Queue = {
   readonly fates: Map<number, Fate>
   readonly received: Set<number>
-  /** Received before their publish began: unexpected, but not lost. */
+  /** The messages that were received before their publish began. They are unexpected, but not lost. */
   readonly early: Set<number>
   readonly askedNodes: Set<string>
-  readonly said: Map<string, { readonly at: number; readonly isEmpty: boolean }>
+  readonly lastDrains: Map<string, { readonly at: number; readonly isEmpty: boolean }>
   lastPublish: number
-  isUnheard: boolean
+  isUnaccounted: boolean
 }
 
-/** What consumers hand on, as far as it is asked for here. */
+/** The fields of a consumer's result that the recheck needs. */
 type Received = {
   readonly deliveries: readonly (readonly [number])[]
   readonly deadLetters?: readonly (readonly [number])[]
@@ -46,10 +48,10 @@ export function recheckQueue(history: History): readonly RecheckFinding[] {
       if (call.f === 'publish')
         queue.fates.set(call.value as number, op.error?.code === 'UNCONFIRMED' ? 'sent' : op.type)
       else if (op.type === 'ok') receive(queue, call, op.value as unknown as Received)
-      else if (op.type === 'info' && MADE_BY_HARNESS.includes(op.error?.code ?? 'deadline')) queue.isUnheard = true
+      else if (op.type === 'info' && MADE_BY_HARNESS.includes(op.error?.code ?? 'deadline')) queue.isUnaccounted = true
     }
   }
-  for (const { f, key } of open.values()) if (f !== 'publish') queueAt(queues, key).isUnheard = true
+  for (const { f, key } of open.values()) if (f !== 'publish') queueAt(queues, key).isUnaccounted = true
   return [...queues].flatMap(([key, queue]) =>
     [...new Set([...(queue.early.size > 0 ? ['unexpected'] : []), ...atTheEnd(queue)])].map((name) =>
       key === undefined ? { name } : { name, key },
@@ -70,7 +72,8 @@ function receive(queue: Queue, call: ClientOp, { deliveries, deadLetters = [], r
   }
   if (call.f !== 'drain') return
   const { index: at, node = '' } = call
-  if ((queue.said.get(node)?.at ?? -1) < at) queue.said.set(node, { at, isEmpty: ready === 0 && held === 0 })
+  if ((queue.lastDrains.get(node)?.at ?? -1) < at)
+    queue.lastDrains.set(node, { at, isEmpty: ready === 0 && held === 0 })
 }
 
 function atTheEnd(queue: Queue): readonly string[] {
@@ -83,12 +86,15 @@ function atTheEnd(queue: Queue): readonly string[] {
   })
 }
 
-/** After the last publish began, every node that was asked to publish said that nothing is left, and none said otherwise. */
-function isKnownEmpty({ said, askedNodes, lastPublish, isUnheard }: Queue): boolean {
-  const words = [...said].filter(([, { at }]) => at > lastPublish)
-  const nodes = new Set(words.map(([node]) => node))
-  const isSaidByAll = words.length > 0 && [...askedNodes].every((node) => nodes.has(node))
-  return isSaidByAll && !isUnheard && words.every(([, { isEmpty }]) => isEmpty)
+/**
+ * Returns true if, after the last publish began, every node that was published to reported the queue empty, and no node
+ * reported otherwise.
+ */
+function isKnownEmpty({ lastDrains, askedNodes, lastPublish, isUnaccounted }: Queue): boolean {
+  const finalDrains = [...lastDrains].filter(([, { at }]) => at > lastPublish)
+  const nodes = new Set(finalDrains.map(([node]) => node))
+  const isDrainedByAll = finalDrains.length > 0 && [...askedNodes].every((node) => nodes.has(node))
+  return isDrainedByAll && !isUnaccounted && finalDrains.every(([, { isEmpty }]) => isEmpty)
 }
 
 function queueAt(queues: Map<string | undefined, Queue>, key: string | undefined): Queue {
@@ -99,9 +105,9 @@ function queueAt(queues: Map<string | undefined, Queue>, key: string | undefined
     received: new Set(),
     early: new Set(),
     askedNodes: new Set(),
-    said: new Map(),
+    lastDrains: new Map(),
     lastPublish: -1,
-    isUnheard: false,
+    isUnaccounted: false,
   }
   queues.set(key, fresh)
   return fresh

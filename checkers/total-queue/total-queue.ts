@@ -1,11 +1,12 @@
 /**
- * What goes into a queue comes out: every confirmed message is delivered at least once, and nothing is delivered that was
- * not published. After Jepsen's total-queue (jepsen.checker), with losses placed in their publisher's row, what is still
- * held told from what is lost, and deliveries that call themselves redelivered told from duplicates that do not.
- * O(publishes + deliveries); what it would need beyond its budget makes it unknown.
+ * Checks that every confirmed message is delivered at least once, and that nothing is delivered that was not published.
+ * It follows Jepsen's total-queue (jepsen.checker). In addition it locates each loss within its publisher's sequence,
+ * distinguishes messages that are still held from lost ones, and distinguishes flagged redeliveries from unflagged
+ * duplicates. The cost is O(publishes + deliveries). If that exceeds the budget, the verdict is unknown.
  *
- * Delivered twice is no anomaly: brokers promise at least once. A dead letter, which the queue gave up and another one gave
- * out, counts as delivered. `recovered` are messages of unknown outcome that came out.
+ * A duplicate delivery is not an anomaly, since brokers promise at-least-once delivery. A message that was delivered
+ * through the dead-letter queue counts as delivered. `recovered` counts the delivered messages whose publish had an
+ * unknown outcome.
  */
 
 import type { Checker } from '../../harness/contracts/checker.ts'
@@ -21,10 +22,10 @@ import { doubtOf } from './settled.ts'
 import { applies, queuesWithin } from './within-budget.ts'
 
 const NAME = 'total-queue'
-/** Of one kind; the figures count them all. */
-const TOLD_MAX = 10
+/** At most this many anomalies of each kind are reported. The statistics count all of them. */
+const REPORTED_MAX = 10
 
-/** An anomaly's name, and the words of its sentence that are its own. */
+/** The name of an anomaly, with the phrase that distinguishes its sentence from those of the others. */
 type Kind = { readonly name: AnomalyName; readonly sentence: string }
 
 const LOST: Kind = { name: 'lost', sentence: 'was confirmed to' }
@@ -70,7 +71,7 @@ function judge(history: History, queue: QueueHistory): Judged {
     const seen = deliveries.get(delivery.message) ?? { count: 0, unflagged: 0 }
     deliveries.set(delivery.message, seen)
     seen.count++
-    // Another queue's flag does not know of the first one's deliveries.
+    // A dead letter is skipped, because its redelivered flag does not reflect deliveries from the original queue.
     if (!delivery.redelivered && !delivery.isDeadLetter) seen.unflagged++
     if (publish === undefined || publish.invocation > delivery.completion) odd.push({ delivery, kind: UNEXPECTED })
     else if (publish.outcome === 'fail') odd.push({ delivery, kind: THOUGH_FAILED })
@@ -86,9 +87,9 @@ function judge(history: History, queue: QueueHistory): Judged {
   return {
     anomalies: [
       ...(doubt === undefined
-        ? [...told(history, queue, lost, LOST), ...told(history, queue, lostSent, LOST_SENT)]
+        ? [...lossAnomalies(history, queue, lost, LOST), ...lossAnomalies(history, queue, lostSent, LOST_SENT)]
         : []),
-      ...odd.slice(0, TOLD_MAX).map(({ delivery, kind }) => oddity(history, queue, delivery, kind)),
+      ...odd.slice(0, REPORTED_MAX).map(({ delivery, kind }) => oddity(history, queue, delivery, kind)),
     ],
     doubt: missing > 0 && doubt !== undefined ? `${missing} messages were not delivered, but ${doubt}` : undefined,
     figures: {
@@ -109,14 +110,14 @@ function judge(history: History, queue: QueueHistory): Judged {
   }
 }
 
-function told(
+function lossAnomalies(
   history: History,
   { key, reports }: QueueHistory,
   losses: readonly Loss[],
   { name, sentence }: Kind,
 ): readonly KnownAnomaly[] {
   const proof = reports.at(-1)?.invocation
-  return losses.slice(0, TOLD_MAX).map(({ publish: { message, invocation }, place }) => ({
+  return losses.slice(0, REPORTED_MAX).map(({ publish: { message, invocation }, place }) => ({
     name,
     sentence:
       `message ${message} ${sentence} ${whoWhen(history, invocation)}, ` +
@@ -146,11 +147,10 @@ type Place = 'prefix' | 'middle' | 'postfix'
 type Loss = { readonly publish: Publish; readonly place: Place }
 
 /**
- * Messages that were published and never delivered, and where in their publisher's row they lie: at its beginning, at its
- * end or between (after Jepsen's NATS test). A lost end is what a leader had not yet replicated; a lost beginning or middle
- * is something else.
- * `kept`: acknowledged, or (`claimed`) sent without asking. In order of invocation. All of a publisher's messages lost is a
- * prefix. O(publishes).
+ * Returns the undelivered messages in order of invocation, each with its position in its publisher's sequence: prefix,
+ * middle or postfix (after Jepsen's NATS test). A lost postfix is typically what a leader had not yet replicated,
+ * whereas a lost prefix or middle has another cause. If all messages of a publisher are lost, they count as a prefix.
+ * `claim` selects the confirmed messages (`ok`) or those sent without a confirm (`sent`). The cost is O(publishes).
  */
 function lossesOf(
   { columns }: History,

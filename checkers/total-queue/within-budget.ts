@@ -1,4 +1,4 @@
-/** The queues of a history for the checkers of queues, as far as the budget allows. O(operations). */
+/** Reads the queues of a history for the queue checkers in O(operations), and enforces the budget. */
 
 import type { Budget, Checker } from '../../harness/contracts/checker.ts'
 import type { History } from '../../harness/core/history/history.ts'
@@ -9,7 +9,7 @@ const BYTES_PER_MESSAGE = 64
 export const applies: Checker['applies'] = ({ schema }) =>
   schema['publish'] !== undefined && schema['consume'] !== undefined ? true : 'the workload has no queues'
 
-/** A text: why they cannot be judged. */
+/** Returns the queues, or a sentence that says why they cannot be checked. */
 export function queuesWithin(history: History, budget: Budget): readonly QueueHistory[] | string {
   const read = queueHistories(history)
   if (read.type === 'problem') return `the history has no queue's values: ${read.problem}`

@@ -4,7 +4,10 @@ import { canReplace, type Revisions } from './revisions.ts'
 import { beforeText, eventText, versionText } from './sentences.ts'
 import { type ChangeCall, opsOf } from './watch-history.ts'
 
-/** Each change that makes an event needs a revision of its own, above all that were acknowledged before its invocation. */
+/**
+ * Each change that causes an event needs its own revision, which must be above all that were acknowledged before its
+ * invocation.
+ */
 export function* revisionConflicts(changes: readonly ChangeCall[], revisions: Revisions): Generator<KnownAnomaly> {
   const effective = changes.filter(madeEvent)
   const byCompletion = effective.toSorted((a, b) => a.completion - b.completion)

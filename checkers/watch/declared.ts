@@ -1,4 +1,4 @@
-/** The anomalies of watches. The words in brackets name the guarantees in etcd's documentation. */
+/** Declares the anomalies of watches. The words in brackets name the guarantees in etcd's documentation. */
 import type { DeclaredAnomalies, SampleHistory, SampleOperation } from '../../harness/contracts/checker.ts'
 import {
   CHANGE,
@@ -8,7 +8,7 @@ import {
   type WatchOptions,
 } from '../../harness/core/watch.ts'
 
-/** The acknowledged change that made these events. */
+/** Builds the sample of an acknowledged change that causes these events. */
 export function changeOf(...events: readonly [WatchEvent, ...WatchEvent[]]): SampleOperation {
   const returns = { revision: events[0][0], previous: events.map((event) => event[3]) }
   return { f: CHANGE, key: null, value: { writes: events.map(([, key, value]) => [key, value]) }, returns }

@@ -9,15 +9,15 @@ import { eventsOf, type WatchCall } from './watch-history.ts'
 
 type Problem = {
   readonly name: AnomalyName
-  /** Continues "The watch ...". */
+  /** The description of the problem. It completes a sentence that begins with "The watch". */
   readonly text: string
   /** The events whose operations belong to the witness. */
   readonly about: readonly (KnownEvent | undefined)[]
-  /** The event that should have come by then. */
+  /** The event that the watch should have received by then, but did not. */
   readonly absent?: KnownEvent
 }
 
-/** `at` counts the events and progress notifications before the problem. */
+/** A problem with its position. `at` is the number of events and progress notifications that came before it. */
 export type Violation = Problem & { readonly at: number }
 
 export function firstViolation(watch: WatchCall, revisions: Revisions): Violation | undefined {
@@ -35,9 +35,9 @@ class Cursor {
   readonly #revisions: Revisions
   readonly #expected: readonly KnownEvent[]
   readonly #received = new Set<KnownEvent>()
-  /** The position of the first expected event that has not come. */
+  /** The position of the first expected event that has not arrived yet. */
   #next: number
-  /** The revision of the last event or progress notification. */
+  /** The revision of the latest event or progress notification that the watch received. */
   #revision = 0
   #isCanceling = false
 
@@ -125,7 +125,8 @@ class Cursor {
         about: [absent],
         absent,
       }
-    // A client resumes after the notified revision, and would then get events again, or from before its start.
+    // A client resumes after the notified revision, so one that is too low would give it events twice, or events from
+    // before its start.
     if (revision < this.#revision)
       return { name: 'stale-progress', text: `${text} after revision ${this.#revision}`, about: [] }
     if (revision + 1 < this.#watch.options.start)
@@ -161,14 +162,20 @@ function torn(absent: KnownEvent): Problem {
   }
 }
 
-/** etcd registers a watch from now before it reads the revision for its answer, so the watch may begin earlier than that. */
+/**
+ * Returns the first revision that the watch must deliver. etcd registers a watch "from now" before it reads the
+ * revision for its answer, so the watch may begin earlier than that revision.
+ */
 function firstRevision(watch: WatchCall): number {
   if (watch.options.start > 0) return watch.options.start
   const unknown = Number.POSITIVE_INFINITY
   return Math.min((watch.created ?? unknown) + 1, eventsOf(watch)[0]?.[0] ?? unknown)
 }
 
-/** "Now" is the state of the watch's node, which may lag. It includes at least what that node had acknowledged. */
+/**
+ * Returns true if the event precedes the start of the watch. A watch "from now" starts at the state of its node, which
+ * may lag, but includes at least what that node had acknowledged.
+ */
 function isBeforeStart({ options, created, node, invocation }: WatchCall, { revision, change }: KnownEvent): boolean {
   if (options.start > 0) return revision < options.start
   return revision <= (created ?? 0) && change !== undefined && change.node === node && change.completion < invocation

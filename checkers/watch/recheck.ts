@@ -1,7 +1,7 @@
 /**
- * A second implementation, which shares no code with the checker. It has no cursor: it collects every
- * claim that a key had a value at a revision, and tests each guarantee by itself on each whole watch. So it also reports
- * the consequences of a violation.
+ * The recheck of the watch checker, a second implementation that shares no code with it. It has no cursor. It collects
+ * every claim that a key had a value at a revision, and tests each guarantee separately on each whole watch. So it also
+ * reports the consequences of a violation.
  */
 import type { RecheckFinding } from '../../harness/contracts/checker.ts'
 import type { History } from '../../harness/core/history/history.ts'
@@ -75,9 +75,9 @@ class Claims {
   readonly owners = new Map<number, Pair>()
   readonly byId = new Map<string, WatchEvent>()
   readonly #before = new Map<string, WatchEvent | undefined>()
-  /** The revisions that have an owner, ascending. */
+  /** The revisions whose change is known, in ascending order. */
   readonly #owned: readonly number[]
-  /** Writes of unknown outcome that no claim has used, by value and key. */
+  /** The writes of unknown outcome that no claim has used yet, grouped by key and value. */
   readonly #open: Map<string, { readonly change: Pair }[]>
 
   constructor(changes: readonly Pair[], watches: readonly Watch[]) {
@@ -114,7 +114,7 @@ class Claims {
       }
   }
 
-  /** From `first` on, and below `end`. */
+  /** Returns true if the change of every revision from `first` up to, but not including, `end` is known. */
   #areOwned(first: number, end: number): boolean {
     return lowerBound(this.#owned, end) - lowerBound(this.#owned, first) === end - first
   }
@@ -190,7 +190,7 @@ function ofEvents(watch: Watch, claims: Claims): Findings {
   }
 }
 
-/** Compares how many events have come with how many the watch should have by each of its messages. */
+/** Compares, at each message of a watch, the number of events received with the number that it should have received. */
 function ofGaps(watch: Watch, { sorted, revisions }: Claims): Findings {
   const { events, messages, start, created } = watch
   const first = start || Math.min(...[created === null ? [] : created + 1, events[0]?.[0] ?? []].flat())

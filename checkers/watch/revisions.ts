@@ -1,7 +1,7 @@
 /**
- * The history of revisions, as far as clients can prove it. An acknowledged change names its revision. A change of unknown
- * outcome gets its revision from the first client that saw one of its values, which are unique. What nobody saw stays open,
- * so nothing is searched, and no state is stored per revision.
+ * Reconstructs the history of revisions, as far as clients can prove it. An acknowledged change reports its revision. A
+ * change of unknown outcome gets its revision from the first client that saw one of its values, which are unique. What
+ * nobody saw stays undetermined, so no search is needed, and no state is stored per revision.
  */
 import { selects, type Version, type WatchEvent, type WatchOptions } from '../../harness/core/watch.ts'
 import { type Call, type ChangeCall, eventsOf, type WatchHistory } from './watch-history.ts'
@@ -10,32 +10,41 @@ export type KnownEvent = {
   readonly revision: number
   readonly key: string
   readonly value: number | null
-  /** Undefined for a delete that any of several changes of unknown outcome may have made. */
+  /**
+   * The change that caused the event. It is undefined for a delete that any of several changes of unknown outcome may
+   * have made.
+   */
   readonly change: ChangeCall | undefined
   /** The operation that reported the revision. */
   readonly seenBy: Call
-  /** What it replaced according to the acknowledgement; undefined without one. */
+  /**
+   * The version that the event replaced, according to the acknowledgement. It is undefined if the change was not
+   * acknowledged.
+   */
   readonly replaced?: Version | null
-  /** The last known event of the key before it. */
+  /** The previous known event of the same key. */
   before?: KnownEvent | undefined
-  /** The change of each revision since `before` is known, so no unseen delete lies between them. */
+  /**
+   * This is true if the change of every revision since `before` is known, so that no unseen delete can lie between the
+   * two events.
+   */
   followsBefore?: boolean
 }
 
 type Revision = { readonly change: ChangeCall | undefined; readonly events: Map<string, KnownEvent> }
 
-/** Events in order, with their revisions for binary search. */
+/** The events that match a watch, in order, with a parallel list of their revisions for binary search. */
 export type Selection = { readonly events: KnownEvent[]; readonly revisions: number[] }
 
 export class Revisions {
-  /** In order of revision. */
+  /** All known events, in order of revision. */
   readonly events: readonly KnownEvent[]
   readonly #revisions = new Map<number, Revision>()
-  /** Changes of unknown outcome without a revision so far, by each value that they put. */
+  /** The changes of unknown outcome that have no revision yet, keyed by each value that they put. */
   readonly #unplaced = new Map<WatchEvent[2], ChangeCall>()
-  /** By key, the number of deletes of unknown outcome that no watch has seen. */
+  /** For each key, the number of deletes of unknown outcome that no watch has seen. */
   readonly #unseenDeletes = new Map<string, number>()
-  /** By the key or prefix of a watch, then by the rest of its selector. */
+  /** The events that each watch selects, keyed first by its key or prefix, and then by its other options. */
   readonly #selections = new Map<string, Map<string, Selection & { readonly options: WatchOptions }>>()
 
   constructor({ changes, watches }: WatchHistory) {
@@ -47,7 +56,7 @@ export class Revisions {
         if (value !== null) this.#placePut(key, [revision, value], watch)
         this.#placePut(key, previous, watch)
       }
-    // Deletes carry no value, so they come last, when the owners of the revisions are known.
+    // Deletes carry no value, so they are placed last, when it is known which change made each revision.
     for (const watch of watches)
       for (const [revision, key, value] of eventsOf(watch)) if (value === null) this.#placeDelete(key, revision, watch)
     this.events = this.#inOrder()
@@ -66,12 +75,12 @@ export class Revisions {
     return this.#revisions.get(revision)?.change
   }
 
-  /** The events that match a watch of the history, whatever its start. */
+  /** Returns the events that match the options of a watch in the history, ignoring its start revision. */
   selectedBy(options: WatchOptions): Selection {
     return this.#selections.get(options.key)?.get(selectorOf(options)) as Selection
   }
 
-  /** Whether the key certainly had a value just before the event. */
+  /** Returns true if the key definitely had a value just before the event. */
   hadValueBefore({ key, value, replaced, before, followsBefore }: KnownEvent): boolean {
     if (value === null || (replaced ?? null) !== null) return true
     return (before?.value ?? null) !== null && (followsBefore === true || (this.#unseenDeletes.get(key) ?? 0) === 0)
@@ -89,7 +98,10 @@ export class Revisions {
     }
   }
 
-  /** One visible put proves all puts of its transaction. */
+  /**
+   * Gives a change of unknown outcome the revision at which a client saw one of its puts. That proves all puts of its
+   * transaction.
+   */
   #placePut(seenKey: string, version: Version | null | undefined, seenBy: Call): void {
     if (version === null || version === undefined) return
     const [revision, seen] = version
@@ -114,10 +126,13 @@ export class Revisions {
     if (revision.change === event.change) revision.events.set(event.key, event)
   }
 
-  /** Links each event to the one before it. A change of unknown outcome that got a revision also deleted each key that existed then. */
+  /**
+   * Sorts the events and links each to the previous one of its key. A change of unknown outcome that got a revision
+   * also performed its deletes of keys that existed then.
+   */
   #inOrder(): readonly KnownEvent[] {
     const latest = new Map<string, KnownEvent>()
-    /** The last revision so far whose change is not known. */
+    /** The latest revision so far whose change is not known. */
     let open = 0
     const isCurrent = (key: string) => (latest.get(key)?.revision ?? -1) >= open
     return [...this.#revisions]
@@ -157,7 +172,7 @@ export class Revisions {
   }
 }
 
-/** Whether the event can have replaced this version. */
+/** Returns true if the event can have replaced this version of its key. */
 export function canReplace({ before, replaced }: KnownEvent, [revision, value]: Version): boolean {
   return replaced !== null && before?.revision === revision && before.value === value
 }

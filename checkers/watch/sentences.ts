@@ -1,4 +1,4 @@
-/** Events and watches in sentences. */
+/** Describes events and watches for the sentences of anomalies. */
 import type { Version, WatchEvent } from '../../harness/core/watch.ts'
 import type { KnownEvent } from './revisions.ts'
 import type { WatchCall } from './watch-history.ts'

@@ -13,7 +13,7 @@ import {
   type WatchOptions,
 } from '../../harness/core/watch.ts'
 
-/** Indices of an operation's ops. `completion` is infinite if the outcome is unknown. */
+/** The op indexes and the node of an operation. `completion` is infinite if the outcome is unknown. */
 export type Call = { readonly invocation: number; readonly completion: number; readonly node: string | undefined }
 
 export type ChangeCall = Call & Change & { readonly result: Changed | undefined }
@@ -27,7 +27,7 @@ export type WatchCall = Call &
   }
 
 export type WatchHistory = {
-  /** In order of invocation. */
+  /** The changes that did not fail, in order of invocation. */
   readonly changes: readonly ChangeCall[]
   readonly watches: readonly WatchCall[]
   readonly brokenStreams: number
@@ -58,7 +58,7 @@ export function watchHistory(history: History): WatchHistory {
   return { changes, watches, brokenStreams }
 }
 
-/** For each op, the highest revision of a compaction that was invoked by then and did not fail. */
+/** Returns for each op the highest revision of a compaction that had been invoked by then and did not fail. */
 function compactionBounds(history: History): Float64Array {
   const { f, functions, value } = history.columns
   const compact = functions.indexOf('compact')

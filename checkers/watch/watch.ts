@@ -20,9 +20,9 @@ import { anomalyOf } from './witness.ts'
 
 const NAME = 'watch'
 const BYTES_PER_WRITE = 600
-/** Of each name; the figure `violations` counts all. */
+/** At most this many anomalies of each kind are reported. The statistic `violations` counts all of them. */
 const REPORTED_MAX = 20
-/** Fewer watches of one kind may all be without an event by chance. */
+/** With fewer watches of one kind than this, all of them may receive no event by chance. */
 const SILENT_MIN = 100
 
 export const watchChecker: Checker = {
@@ -76,7 +76,10 @@ function malformed(history: History, schema: OpSchema): string | undefined {
   return undefined
 }
 
-/** The final watches replay old events, so they do not show that new events arrive. */
+/**
+ * Returns a reason for doubt if no watch of some kind received a new event. The final watches replay old events, so
+ * they cannot show that new ones arrive.
+ */
 function silentKind(watches: readonly WatchCall[]): string | undefined {
   const waiting = watches.filter(
     ({ options: { start }, created }) => created !== null && (start === 0 || start > created),
@@ -87,7 +90,7 @@ function silentKind(watches: readonly WatchCall[]): string | undefined {
   return undefined
 }
 
-/** A watch that stays silent breaks no safety rule, so after recovery each node that accepts watches must deliver. */
+/** A silent watch breaks no safety rule, so this checks that after recovery some watch on each node caught up. */
 function neverCaughtUp(history: History, watches: readonly WatchCall[]): string | undefined {
   const final = finalPhaseStart(history) ?? history.length
   const byNode = Map.groupBy(
@@ -100,7 +103,7 @@ function neverCaughtUp(history: History, watches: readonly WatchCall[]): string 
   return undefined
 }
 
-/** They show which features the run exercised. */
+/** Computes statistics that show which watch features the run exercised. */
 function figuresOf({ watches, brokenStreams }: WatchHistory) {
   const sum = (count: (watch: WatchCall) => number | boolean) =>
     watches.reduce((total, watch) => total + Number(count(watch)), 0)

@@ -1,4 +1,4 @@
-/** Turns a violation into an anomaly, with the lines of the watch around it. */
+/** Turns a violation into an anomaly, with a table of the messages that the watch received just before and after it. */
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import type { WatchEvent, WatchMessage, WatchWitness } from '../../harness/core/watch.ts'
 import type { Violation } from './first-violation.ts'

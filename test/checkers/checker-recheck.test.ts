@@ -1,4 +1,4 @@
-/** What becomes of a verdict when the checker's twin is asked. */
+/** Tests how the recheck, a checker's independent second implementation, affects the verdict. */
 import { describe, expect, it } from 'vitest'
 import { rechecksOf, unknownIfRecheckDisagrees } from '../../checkers/checker-recheck.ts'
 import { compose, runCheckers } from '../../checkers/compose.ts'
@@ -21,35 +21,35 @@ const RED: CheckResult = {
   stats: { confirmed: 1 },
 }
 
-describe('a verdict of invalid', () => {
-  it('stands where the twin finds the same', () => {
+describe('an invalid verdict', () => {
+  it('stays invalid if the recheck finds the same anomaly', () => {
     const [result] = compose(['total-queue'], LOST, RUN)
     expect(result).toEqual(totalQueue.check(LOST, RUN, DEFAULT_BUDGET))
     expect(result?.verdict).toBe('invalid')
   })
 
-  it('is unknown where the twin finds none of it, and says what was found', () => {
+  it('becomes unknown if the recheck finds none of its anomalies, and the reason names the first one', () => {
     expect(unknownIfRecheckDisagrees(totalQueue, RED, SOUND, RUN)).toEqual({
       ...RED,
       verdict: 'unknown',
       anomalies: [],
       reason:
-        'it found lost (message 1 was lost; ops 0, 4), but the cross-check does not: one of the two is wrong, please report it',
+        'it found lost (message 1 was lost; ops 0, 4), but the recheck does not: one of the two is wrong, please report it',
     })
   })
 
-  it('is unknown of another key, too', () => {
+  it('becomes unknown if the recheck finds the anomaly only on another key', () => {
     const elsewhere = { ...RED, anomalies: RED.anomalies.map((each) => ({ ...each, key: 'k1' })) }
     expect(unknownIfRecheckDisagrees(totalQueue, elsewhere, LOST, RUN).verdict).toBe('unknown')
   })
 
-  it('stands where the twin finds some of it', () => {
+  it('stays invalid if the recheck finds only some of its anomalies', () => {
     const more = { ...RED, anomalies: [{ ...RED.anomalies[0], name: 'unexpected' }, ...RED.anomalies] } as CheckResult
     expect(unknownIfRecheckDisagrees(totalQueue, more, LOST, RUN)).toBe(more)
     expect(rechecksOf(totalQueue, more, LOST, RUN)).toMatchObject([{ key: 'k0', opinion: 'disagrees' }])
   })
 
-  it('is unknown where the twin breaks', () => {
+  it('becomes unknown if the recheck throws', () => {
     const broken: Checker = {
       ...totalQueue,
       twin: () => {
@@ -61,12 +61,12 @@ describe('a verdict of invalid', () => {
   })
 })
 
-it('the twin of total-queue believes no drain that began before the last publish', () => {
+it('the recheck of total-queue ignores a drain that began before the last publish', () => {
   expect(recheckQueue(queueHistory(['0 d / 0 0', '1 d / 0 0', '0 p1']))).toEqual([])
   expect(recheckQueue(queueHistory(['0 p1', '0 d / 0 0']))).toEqual([{ name: 'lost', key: 'k0' }])
 })
 
-it('no other verdict is put to the twin', () => {
+it('a verdict other than invalid is not rechecked', () => {
   const alone: Checker = { ...totalQueue, twin: () => expect.unreachable() }
   for (const verdict of ['valid', 'unknown', 'not-applicable'] as const) {
     const result = { ...RED, verdict, anomalies: [] }
@@ -75,14 +75,14 @@ it('no other verdict is put to the twin', () => {
   }
 })
 
-it('the record of a run has an opinion for each key', () => {
+it('rechecking the results of a run gives one outcome for each violated key', () => {
   const results = [RED, { ...RED, checker: 'recovery' }]
   expect(recheckResults(LOST, RUN, results)).toEqual([
     { checker: 'total-queue', key: 'k0', opinion: 'agrees', steps: LOST.length },
   ])
 })
 
-it('the checkers of brokers, elections and watches have twins', () => {
+it('the checkers for brokers, elections and watches each have a recheck', () => {
   expect(CHECKERS.flatMap(({ name, twin }) => (twin === undefined ? [] : [name]))).toEqual([
     'total-queue',
     'pubsub',

@@ -1,11 +1,12 @@
 /**
- * Takes typed arrays from one buffer. V8 collects the whole heap after every 64 MB of new buffers ("external memory pressure" in
- * `node --trace-gc`), and the heap holds the history: with a buffer for each array, that took half the time of a large check.
+ * Allocates typed arrays from one buffer. V8 collects the whole heap after every 64 MB of new buffers ("external memory
+ * pressure" in `node --trace-gc`), and the heap holds the history. With a buffer for each array, those collections take
+ * half the time of a large check.
  */
 
-/** For each operation and each transaction: enough for the index, one decision and its replay. */
+/** The integers reserved per operation and per transaction. They suffice for the index, one decision and its replay. */
 const INTS_EACH = 28
-/** 64 MiB and 1 GiB. */
+/** The limits of the arena's size, counted in integers: 64 MiB and 1 GiB. */
 const ROOM_MIN = 2 ** 24
 const ROOM_MAX = 2 ** 28
 
@@ -13,13 +14,16 @@ export class Arena {
   readonly #ints: Int32Array
   #used = 0
 
-  /** `size`: the operations and transactions of a history. The system gives memory only to the pages that are used. */
+  /**
+   * `size` is the number of operations plus transactions in the history. The operating system commits only the pages
+   * that are used.
+   */
   constructor(size = 0) {
     const room = INTS_EACH * size
     this.#ints = new Int32Array(room < ROOM_MIN ? 0 : Math.min(room, ROOM_MAX))
   }
 
-  /** Zeros. If the arena has no room for them, they get a buffer of their own. */
+  /** Returns a zero-filled array. If the arena has no room left, the array gets its own buffer. */
   ints(length: number): Int32Array {
     if (this.#used + length >= this.#ints.length) return new Int32Array(length)
     this.#used += length

@@ -1,7 +1,13 @@
-/** Limits of a check. Steps and bytes give the same verdict on every machine; a signal does not. */
+/**
+ * The limits of a check. Limits on steps and bytes give the same verdict on every machine, but an abort signal does
+ * not.
+ */
 export type Budget = {
   readonly steps?: number
-  /** For each structure that can outgrow the history: the graph, its reachability, and what the search has learned. */
+  /**
+   * The memory limit for each structure that can outgrow the history: the graph, its reachability, and the learned
+   * clauses.
+   */
   readonly bytes?: number
   readonly signal?: { readonly aborted: boolean }
 }
@@ -10,7 +16,7 @@ const DEFAULT_STEPS = 2_000_000_000
 const DEFAULT_BYTES = 2 ** 30
 const STEPS_BETWEEN_SIGNALS = 100_000
 
-/** The share of the budget for a try at a stronger guarantee. */
+/** The share of the budget that may be spent on trying to prove a stronger guarantee than the requested one. */
 export const TRY_SHARE = 0.25
 
 export type Limit = 'steps' | 'bytes' | 'aborted'
@@ -50,7 +56,7 @@ export class Meter {
     if (bytes > this.bytes) throw new BudgetSpent('bytes')
   }
 
-  /** Gives `work` a share of the remaining steps. Undefined if it reaches a limit. */
+  /** Runs `work` with a share of the remaining steps. Returns undefined if the work reaches a limit. */
   attempt<Result>(share: number, work: () => Result): Result | undefined {
     const whole = this.#stepsMax
     this.#stepsMax = this.steps + (whole - this.steps) * share

@@ -20,19 +20,25 @@ export type HistoryOptions = Budget & { readonly initial?: Initial }
 
 export type CheckOptions = HistoryOptions & {
   readonly level: Level
-  /** Default: false. */
+  /** If true, the transactions of a session must take effect in their order. The default is false. */
   readonly sessionOrder?: boolean
-  /** Default: false. From snapshot isolation on; it needs the times of all transactions. */
+  /**
+   * If true, transactions must respect real-time order. This needs snapshot isolation or a stronger level, and the
+   * times of all transactions. The default is false.
+   */
   readonly realTime?: boolean
 }
 
 export type Kept = { readonly verdict: 'kept'; readonly witness: Witness }
 export type Violated = { readonly verdict: 'violated'; readonly anomaly: Anomaly }
-/** `no-reads`: no committed transaction read anything, so nothing was judged. */
+/** The reason `no-reads` means that no committed transaction read anything, so there was nothing to check. */
 export type Undecided = { readonly verdict: 'undecided'; readonly reason: Limit | 'no-reads' }
 export type Outcome = (Kept | Violated | Undecided) & { readonly steps: number }
 
-/** Whether a history keeps an isolation level. Throws MalformedHistory, and a RangeError for a wrong option. */
+/**
+ * Checks whether a history satisfies an isolation level. Throws MalformedHistory, or a RangeError for an invalid
+ * option.
+ */
 export function checkIsolation(history: History, options: CheckOptions): Outcome {
   assertOptions(options, true)
   const { level, sessionOrder = false, realTime = false, initial = null } = options
@@ -45,7 +51,10 @@ export function checkIsolation(history: History, options: CheckOptions): Outcome
   return { verdict: 'violated', anomaly: explain(indexed, guarantee, result, meter), steps: meter.steps }
 }
 
-/** Why the witness does not explain the history; undefined if it does. It throws as `checkIsolation`, and has no budget. */
+/**
+ * Returns the reason why the witness does not explain the history, or undefined if it does. The replay has no budget,
+ * and throws the same errors as `checkIsolation`.
+ */
 export function replayProblem(
   history: History,
   guarantee: Guarantee,
@@ -53,20 +62,25 @@ export function replayProblem(
   initial: Initial = null,
 ): string | undefined {
   assertOptions({ ...guarantee, initial }, true)
-  // The index checks the form of the history. The replay does not read it.
+  // The index is built only to validate the history. The replay does not use it.
   const { arena } = new IndexedHistory(history, initial).columns
   if (guarantee.realTime) assertTimes(history)
   return replay(history, guarantee, witness, initial, { arena, meter: new Meter({ steps: Number.POSITIVE_INFINITY }) })
 }
 
-/** Guarantees are a partial order, so several may be the strongest or the weakest. */
+/**
+ * The result of checking all levels. Guarantees are partially ordered, so several may be the strongest or the weakest.
+ */
 export type Levels = {
   readonly strongestKept: readonly Guarantee[]
   readonly weakestViolated: readonly Guarantee[]
   readonly undecided: readonly Guarantee[]
 }
 
-/** Judges every level, with each order of clients that the history records. Each guarantee gets the whole budget. */
+/**
+ * Checks every level, also with session order and real-time order if the history records them. Each guarantee gets the
+ * whole budget.
+ */
 export function checkAllLevels(history: History, options: HistoryOptions = {}): Levels {
   assertOptions(options, false)
   const indexed = new IndexedHistory(history, options.initial ?? null)

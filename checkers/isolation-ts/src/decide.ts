@@ -1,4 +1,4 @@
-/** Chooses the decider for a guarantee. */
+/** Chooses the algorithm that decides a guarantee. */
 import { type Meter, TRY_SHARE } from './budget.ts'
 import { type Decision, isRefutation, type Witness } from './decision.ts'
 import { hasTimes, isAnsweredRead } from './history.ts'
@@ -12,12 +12,15 @@ import { chooseSources, decideWith, sourcesIn } from './weak/choose-sources.ts'
 import { decideReadUncommitted } from './weak/read-uncommitted.ts'
 import { decideWeak } from './weak/weak.ts'
 
-/** With about this many sessions, causal takes as long as prefix in real-time order. */
+/**
+ * With about this many sessions, checking causal consistency takes as long as checking prefix consistency in real-time
+ * order.
+ */
 const FEW_SESSIONS = 1_000
 /** Reading one operation takes the time of this many steps. */
 const OP_STEPS = 20
 
-/** Throws BudgetSpent. */
+/** Returns a witness or a refutation of the guarantee. Throws BudgetSpent. */
 export function decide(
   indexed: IndexedHistory,
   guarantee: Guarantee,
@@ -29,7 +32,8 @@ export function decide(
   const observation = observe(indexed, assumed)
   if (isRefutation(observation)) return observation
   const decision = decideObserved(observation, guarantee, meter)
-  // The reads of an optional transaction were left out. They count if it committed, so both outcomes are tried.
+  // The reads of optional transactions (unknown outcome) were left out. They count if the transaction committed, so
+  // both outcomes are tried.
   const reader = observation.optional.find((txn) => indexed.history[txn]?.ops.some(isAnsweredRead))
   if (reader === undefined || isRefutation(decision)) return decision
   const ifAborted = decide(indexed, guarantee, meter, new Map(assumed).set(reader, false))
@@ -52,8 +56,9 @@ function decideObserved(observation: Observation, guarantee: Guarantee, meter: M
 }
 
 /**
- * The cost of causality grows with the paths of the graph. Few sessions give few paths, so session order is tried first. With
- * many sessions, prefix in real-time order is cheaper, and it implies causal.
+ * The cost of checking causality grows with the number of paths that cover the graph. Few sessions give few paths, so
+ * session order is tried first. With many sessions, prefix consistency in real-time order is cheaper to check, and it
+ * implies causal consistency.
  */
 function decideKnownReads(observation: Observation, guarantee: Guarantee, meter: Meter): Decision {
   if (guarantee.level !== 'causal') return decideWeak(observation, guarantee, meter)
@@ -86,7 +91,7 @@ function tryStronger(observation: Observation, asked: Guarantee, meter: Meter): 
   return undefined
 }
 
-/** Undefined if the guarantee is violated, or if its share of the budget is spent. */
+/** Returns a witness, or undefined if the guarantee is violated or the attempt uses up its share of the budget. */
 function witnessWithinShare(observation: Observation, guarantee: Guarantee, meter: Meter): Witness | undefined {
   const decision = meter.attempt(TRY_SHARE, () => decideStrong(observation, guarantee, meter))
   return decision === undefined || isRefutation(decision) ? undefined : decision

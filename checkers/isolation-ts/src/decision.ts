@@ -1,16 +1,24 @@
-/** What a decider returns. A transaction (`txn`) is its index in the history, an operation (`op`) its index in the transaction. */
+/**
+ * The results of the decision algorithms. `txn` is a transaction's index in the history, and `op` is an operation's
+ * index in its transaction.
+ */
 import type { Scalar } from './history.ts'
 
-/** The transactions whose writes a read returned; none for the initial value. */
+/** A read with its sources, the transactions whose writes it returned. A read of the initial value has no sources. */
 export type ReadFrom = { readonly txn: number; readonly op: number; readonly sources: readonly number[] }
 
 /** An execution that explains the history. */
 export type Witness = {
   /** The transactions that count as committed, in the order of their commits. */
   readonly order: readonly number[]
-  /** At prefix and snapshot isolation: for each place in `order`, how many commits its snapshot holds. */
+  /**
+   * For each position in `order`, the number of commits in that transaction's snapshot. Only prefix and snapshot
+   * isolation have it.
+   */
   readonly snapshots?: readonly number[]
-  /** Below prefix: the sources of each read whose value does not name them. */
+  /**
+   * The chosen sources of each read whose value does not identify its writers. Only the levels below prefix have it.
+   */
   readonly readsFrom?: readonly ReadFrom[]
 }
 
@@ -26,14 +34,14 @@ export type BadRead = {
     | 'wrong-total'
   readonly txn: number
   readonly op: number
-  /** The value or element in question. */
+  /** The value or element that makes the read wrong. */
   readonly value?: Scalar
-  /** Its writer, or the reader of the other list. */
+  /** The transaction that wrote the value, or the one that read the conflicting list. */
   readonly other?: number
   readonly otherOp?: number
 }
 
-/** The search for a minimal set of transactions starts at the `suspects`. */
+/** A finding that the guarantee is violated. The search for a minimal set of transactions starts at the `suspects`. */
 export type Refutation = { readonly suspects: readonly number[]; readonly badRead?: BadRead }
 
 export type Decision = Witness | Refutation

@@ -1,6 +1,6 @@
 /**
- * The events of transactions, and the edges "must come before" between them. At prefix and snapshot isolation a transaction
- * has two events: it reads at its begin and writes at its commit. At the other levels both are one event.
+ * The graph of transaction events, whose edges mean "must come before". At prefix and snapshot isolation a transaction
+ * has two events: it reads at its begin and writes at its commit. At the other levels begin and commit are one event.
  */
 import type { Meter } from './budget.ts'
 import { isRefutation, type Refutation, type Witness } from './decision.ts'
@@ -13,17 +13,17 @@ import type { Observation, Writers } from './reads/observe.ts'
 
 export class Events {
   readonly graph: Graph
-  /** Snapshot isolation: two writers of a key must not overlap. */
+  /** This is true under snapshot isolation, where two writers of a key must not overlap. */
   readonly excludesWriters: boolean
   readonly #history: History
   readonly #participants: readonly number[]
-  /** 1 if a transaction has two events, else 0. */
+  /** This is 1 if a transaction has two events, and 0 if it has one. */
   readonly #split: number
-  /** The participants by the time of their answers; absent if times are missing. */
+  /** The participating transactions, sorted by end time. It is undefined if the history lacks times. */
   readonly #byEnd: readonly number[] | undefined
   readonly #ends: Float64Array | undefined
 
-  /** Starts with the edges of session order. */
+  /** The new graph already holds the edges of session order, if the guarantee asks for them. */
   constructor(
     indexed: IndexedHistory,
     participants: readonly number[],
@@ -35,7 +35,8 @@ export class Events {
     this.#participants = participants
     this.excludesWriters = level === 'snapshot-isolation'
     this.#split = this.excludesWriters || level === 'prefix' ? 1 : 0
-    // A guess. Real time adds up to three edges for each transaction, and the strong levels add edges to missed writers.
+    // This estimates the number of edges. Real time adds up to three for each transaction, and the strong levels add
+    // edges to missed writers.
     const edges = (realTime ? 4 : 1) * history.length + (isAtLeast(level, 'prefix') ? 2 : 1) * indexed.opCount
     this.graph = new Graph(history.length << this.#split, meter, edges, indexed.columns.arena)
     this.#ends = history.every(hasTimes) ? this.#times(endOf) : undefined
@@ -52,18 +53,21 @@ export class Events {
     return (txn << this.#split) + this.#split
   }
 
-  /** The event of a writer that the commit of an earlier writer of the key must precede. */
+  /** Returns the event of a writer that must follow the commit of any earlier writer of the same key. */
   overwrite(txn: number): number {
     return this.excludesWriters ? this.begin(txn) : this.commit(txn)
   }
 
-  /** Undefined for a node that stands for a moment in time. */
+  /** Returns the transaction of an event, or undefined for a node that stands for a moment in time. */
   txnOf(event: number): number | undefined {
     const txn = event >> this.#split
     return txn < this.#history.length ? txn : undefined
   }
 
-  /** A chain of nodes for moments in time keeps the number of edges linear. */
+  /**
+   * Adds the edges of real-time order. A chain of nodes that stand for moments in time keeps the number of edges
+   * linear.
+   */
   addRealTime(): void {
     const { graph } = this
     const byEnd = this.#byEnd ?? []
@@ -97,13 +101,13 @@ export class Events {
     if (last !== undefined) for (const txn of unordered) this.graph.add(this.commit(last), this.overwrite(txn))
   }
 
-  /** An order of the events that respects all edges, and the times of the answers where it can. */
+  /** Returns an order of the events that respects all edges, and also the transactions' end times where possible. */
   order(): Int32Array | Refutation {
     const order = this.graph.sorted(this.#byEnd?.map((txn) => this.commit(txn)))
     return 'cycle' in order ? this.refutation(order.cycle) : order
   }
 
-  /** As `order`, and as close to the true one as can be guessed without times. */
+  /** Does what `order` does, but for a history without times it guesses an order that is close to the real one. */
   likelyOrder(predecessors?: Groups): Int32Array | Refutation {
     const order = this.order()
     if (isRefutation(order) || this.#byEnd !== undefined) return order
@@ -115,7 +119,7 @@ export class Events {
   }
 
   witness(events: Int32Array): Witness {
-    // Then each event is a whole transaction that takes part.
+    // If the counts are equal, each event is one whole participating transaction.
     if (events.length === this.#participants.length) return { order: Array.from(events) }
     const takesPart = marked(this.#participants, this.#history.length)
     const snapshot = new Int32Array(this.#history.length)
@@ -164,7 +168,7 @@ function centred(order: Int32Array, predecessors: Groups): Int32Array {
   return grouped(2 * longest + 1, middles, order).items
 }
 
-/** For each node: the length of the longest path to it. */
+/** Returns for each node the length of the longest path that ends at it. */
 function depths(order: Int32Array, { starts, items }: Groups): Int32Array {
   const depth = new Int32Array(order.length)
   for (let place = 0; place < order.length; place++) {
@@ -175,7 +179,7 @@ function depths(order: Int32Array, { starts, items }: Groups): Int32Array {
   return depth
 }
 
-/** For each node: the length of the longest path from it. */
+/** Returns for each node the length of the longest path that starts at it. */
 function heights(order: Int32Array, { starts, items }: Groups): Int32Array {
   const height = new Int32Array(order.length)
   for (let place = order.length - 1; place >= 0; place--) {

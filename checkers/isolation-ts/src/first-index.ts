@@ -1,4 +1,7 @@
-/** The first index from `low` on, and below `high`, where `holds` is true; else `high`. Once true, it must stay true. */
+/**
+ * Binary search: returns the first index in [low, high) where `holds` is true, or else `high`. Once true, `holds` must
+ * stay true.
+ */
 export function firstIndex(low: number, high: number, holds: (index: number) => boolean): number {
   let from = low
   let to = high

@@ -1,22 +1,30 @@
 /**
- * A directed graph in typed arrays, for millions of edges. Long loops have functions of their own: V8 compiles a function
- * during its first long loop, and discards that code at the next statement that has not run yet (`node --trace-deopt`).
+ * A directed graph in typed arrays, built for millions of edges. Each long loop has its own function, because V8
+ * compiles a function during its first long loop, and discards that code at the next statement that has not run yet
+ * (`node --trace-deopt`).
  */
 import { Arena } from './arena.ts'
 import type { Meter } from './budget.ts'
 
-/** The items of group `g` are `items[starts[g]]` up to, and without, `items[starts[g + 1]]`. */
+/**
+ * Lists packed into one array. Group `g` runs from `items[starts[g]]` up to, but not including, `items[starts[g + 1]]`.
+ */
 export type Groups = { readonly starts: Int32Array; readonly items: Int32Array }
 
-/** Paths that share no node. A node reaches the later nodes of its path. */
+/** Paths of the graph that share no node. Each node reaches the later nodes of its path. */
 export type Paths = readonly (readonly number[])[]
 
-/** The edges to a node are a linked list: `latest[node]`, then `earlier[edge]`, until NO_EDGE. */
+/**
+ * The incoming edges of each node as a linked list: start at `latest[node]`, then follow `earlier[edge]` until NO_EDGE.
+ */
 export type Links = { readonly latest: Int32Array; readonly earlier: Int32Array; readonly from: Int32Array }
 
 export const NO_EDGE = -1
 
-/** An edge in the list, and among both the successors and the predecessors. */
+/**
+ * The memory that one edge takes: its entry in the edge list, and its entries among the successors and the
+ * predecessors.
+ */
 const EDGE_BYTES = 20
 
 export class Graph {
@@ -54,7 +62,7 @@ export class Graph {
     this.#latest[to] = edge
   }
 
-  /** An edge from each `from[i]` that is not negative to `to[i]`. */
+  /** Adds an edge from each `from[i]` to `to[i]`, skipping the pairs whose `from[i]` is negative. */
   addAll(from: Int32Array, to: Int32Array): void {
     for (let at = 0; at < from.length; at++)
       if ((from[at] as number) >= 0) this.add(from[at] as number, to[at] as number)
@@ -67,12 +75,15 @@ export class Graph {
     this.#earlier = doubled(this.#earlier)
   }
 
-  /** The edges so far. Later ones do not change the result. */
+  /** Returns a snapshot of the edges. Edges that are added later do not change it. */
   links(): Links {
     return { latest: this.#latest.slice(0, this.nodes), earlier: this.#earlier, from: this.#from }
   }
 
-  /** A topological order, or a cycle. It follows `preferred`, but puts the missing ancestors of a node just before that node. */
+  /**
+   * Returns a topological order, or a cycle. The order follows `preferred`, but puts the unplaced ancestors of a node
+   * just before that node.
+   */
   sorted(preferred: readonly number[] = []): Int32Array | { cycle: number[] } {
     this.#meter.spend(this.nodes + this.edges)
     const order = this.#arena.ints(this.nodes)
@@ -89,8 +100,9 @@ export class Graph {
   }
 
   /**
-   * Of a graph without cycles, the longest first. It prefers the edges that were added first, so that each session stays in one path. `covered` has
-   * a 1 for each node that needs a path, and for all their ancestors.
+   * Covers an acyclic graph with disjoint paths, and returns the longest first. It prefers the edges that were added
+   * first, so that each session stays in one path. `covered` has a 1 for each node that needs a path, and for all their
+   * ancestors.
    */
   paths(covered: Uint8Array = new Uint8Array(this.nodes).fill(1)): Paths {
     const next = new Int32Array(this.nodes).fill(-1)
@@ -102,7 +114,7 @@ export class Graph {
     return paths.sort((a, b) => b.length - a.length)
   }
 
-  /** Takes each edge that leads from the end of one path to the start of another. */
+  /** Joins paths along each edge that leads from the end of one path to the start of another. */
   #link(next: Int32Array, isFirst: Uint8Array): void {
     for (let edge = 0; edge < this.edges; edge++) {
       const from = this.#from[edge] as number
@@ -125,7 +137,7 @@ function pathFrom(first: number, next: Int32Array): number[] {
   return path
 }
 
-/** A counting sort: `values[i]` goes into group `groups[i]`, which is below `count`. */
+/** Groups values by counting sort: `values[i]` goes into group `groups[i]`, which must be below `count`. */
 export function grouped(count: number, groups: Int32Array, values: Int32Array): Groups {
   const starts = runningSums(sizesOf(groups, count + 1))
   const items = new Int32Array(groups.length)
@@ -141,13 +153,13 @@ function sizesOf(groups: Int32Array, count: number): Int32Array {
   return sizes
 }
 
-/** In place. */
+/** Replaces the numbers by their running sums, in place. */
 export function runningSums(numbers: Int32Array): Int32Array {
   for (let at = 1; at < numbers.length; at++) (numbers[at] as number) += numbers[at - 1] as number
   return numbers
 }
 
-/** For each item, which is below `count`: the groups that hold it, in ascending order. */
+/** Returns for each item the groups that hold it, in ascending order. All items must be below `count`. */
 export function inverted({ starts, items }: Groups, count: number): Groups {
   const owners = new Int32Array(starts.at(-1) as number)
   for (let owner = 0; owner < starts.length - 1; owner++) owners.fill(owner, starts[owner], starts[owner + 1])
@@ -164,14 +176,14 @@ export function group({ starts, items }: Groups, of: number): Int32Array {
   return items.subarray(starts[of], starts[of + 1])
 }
 
-/** 1 for these nodes, and 0 for the others below `count`. */
+/** Returns an array of length `count` with a 1 for each of the given nodes and a 0 for the others. */
 export function marked(nodes: ArrayLike<number>, count: number): Uint8Array {
   const marks = new Uint8Array(count)
   for (let at = 0; at < nodes.length; at++) marks[nodes[at] as number] = 1
   return marks
 }
 
-/** For each node its place in the order. */
+/** Returns the position of each node in the order. */
 export function placesIn(order: Int32Array): Int32Array {
   const places = new Int32Array(order.length)
   for (let place = 0; place < order.length; place++) places[order[place] as number] = place
@@ -181,14 +193,17 @@ export function placesIn(order: Int32Array): Int32Array {
 const OPEN = 1
 const DONE = 2
 
-/** A depth-first search, which uses up `latest`. Returns a node of a cycle, if it meets one. */
+/**
+ * Sorts the nodes topologically by depth-first search, and destroys `latest` in doing so. If it meets a cycle, it
+ * returns one of its nodes.
+ */
 function sortInto(
   order: Int32Array,
   { latest, earlier, from }: Links,
   preferred: readonly number[],
 ): number | undefined {
   const state = new Uint8Array(order.length)
-  // The stack grows down from the end of `order`: no node is both placed and on the stack.
+  // The stack grows down from the end of `order`. There is room, because no node is both placed and on the stack.
   for (let placed = 0, top = order.length, root = 0; placed < order.length; ) {
     let next: number
     if (top === order.length) {

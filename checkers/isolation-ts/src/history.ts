@@ -1,12 +1,13 @@
-/** What the checker is given: transactions, each with its operations in the form that Jepsen's Elle uses. */
+/** The input of the checker: transactions whose operations have the form that Jepsen's Elle uses. */
 
 export type Scalar = string | number | boolean | null
 export type KeyName = string | number
 export type ReadValue = Scalar | readonly Scalar[]
 
 /**
- * The writes of a key say what it is: a register (`w`), a list (`append`), a grow-only set (`add`) or a counter (`inc`).
- * A read returns the whole object. A read without a value was not answered, and is not judged.
+ * One operation of a transaction. The writes to a key determine its kind: a register (`w`), a list (`append`), a
+ * grow-only set (`add`) or a counter (`inc`). A read returns the whole object. A read without a value was not answered,
+ * and is not checked.
  */
 export type Operation =
   | readonly [f: 'r', key: KeyName, value?: ReadValue]
@@ -15,23 +16,32 @@ export type Operation =
 
 export type Transaction = {
   readonly ops: readonly Operation[]
-  /** Default: committed. A transaction of unknown outcome has no end: it may commit after later ones of its session. */
+  /**
+   * The outcome, `committed` by default. A transaction of unknown outcome has no end, so it may commit after later ones
+   * of its session.
+   */
   readonly status?: 'committed' | 'aborted' | 'unknown'
-  /** The transactions of one session stand in the history in the order in which they ran. */
+  /**
+   * The client's session. The transactions of one session must appear in the history in the order in which they ran.
+   */
   readonly session?: string | number
-  /** When the client began it and when it got the answer, on one clock. */
+  /**
+   * The times at which the client began the transaction and received the answer. All times must come from one clock.
+   */
   readonly start?: number
   readonly end?: number
-  /** What sentences call it. Default: T and its index in the history. */
+  /** The name that explanations use for the transaction. The default is T followed by its index in the history. */
   readonly name?: string
 }
 
 export type History = readonly Transaction[]
 
-/** First values of registers (default null) and counters (default 0): one for all keys, or one for each. */
+/**
+ * The initial values of registers (default null) and counters (default 0), either one for all keys or one for each key.
+ */
 export type Initial = Scalar | { readonly [key: KeyName]: Scalar }
 
-/** The input is no history. The message names the place and the cause. */
+/** This error is thrown if the input is not a well-formed history. The message names the place and the cause. */
 export class MalformedHistory extends Error {
   override readonly name = 'MalformedHistory'
 }
@@ -49,12 +59,12 @@ export function hasTimes(transaction: Transaction): boolean {
   return status === 'aborted' || (start !== undefined && (end !== undefined || status === 'unknown'))
 }
 
-/** Whether `first` ended before `second` began. False if a time is missing. */
+/** Returns true if `first` ended before `second` began. Returns false if a time is missing. */
 export function endsBefore(history: History, first: number, second: number): boolean {
   return history[first]?.status !== 'unknown' && Number(history[first]?.end) < Number(history[second]?.start)
 }
 
-/** A transaction without a list of operations counts as empty. */
+/** Counts the operations of a history. A transaction without a list of operations counts as empty. */
 export function opCountOf(history: History): number {
   return history.reduce((count, each) => count + (Array.isArray(each?.ops) ? each.ops.length : 0), 0)
 }
@@ -79,7 +89,7 @@ export function nameOf(history: History, txn: number): string {
 const SHOWN_ELEMENTS = 8
 const SHOWN_LETTERS = 100
 
-/** A value for a sentence. Of a long list it shows the end, where versions differ. */
+/** Formats a value for use in a sentence. A long list is cut to its end, because that is where versions differ. */
 export function shown(value: unknown): string {
   if (Array.isArray(value) && value.length > SHOWN_ELEMENTS)
     return `[...,${shown(value.slice(-SHOWN_ELEMENTS)).slice(1)}`

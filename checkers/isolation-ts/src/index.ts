@@ -1,4 +1,4 @@
-/** isolation-ts: exact checking of the isolation levels of transactional histories, within a stated budget. */
+/** isolation-ts checks the isolation levels of transactional histories exactly, within a stated budget. */
 export type { Budget } from './budget.ts'
 export {
   type CheckOptions,

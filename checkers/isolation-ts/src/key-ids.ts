@@ -1,19 +1,19 @@
-/** Numbers the keys of a history from 0. Most histories name their keys by small numbers, which need no Map. */
+/** Numbers the keys of a history from 0. Most histories use small integers as key names, and those need no Map. */
 import type { KeyName } from './history.ts'
 
 export class KeyIds {
-  /** By id. */
+  /** The name of each key, indexed by id. */
   readonly names: KeyName[] = []
-  /** By name: the id plus 1. */
+  /** The id plus 1 of each key whose name is a small integer, indexed by that name. */
   readonly #small: Int32Array
   readonly #others = new Map<KeyName, number>()
 
-  /** The natural numbers below the length of `zeros` are small. */
+  /** `zeros` becomes the lookup table for names that are natural numbers below its length. */
   constructor(zeros: Int32Array) {
     this.#small = zeros
   }
 
-  /** A new name gets the next id. */
+  /** Returns the id of a key name. A new name gets the next free id. */
   of(name: KeyName): number {
     const small = this.#small
     if (typeof name !== 'number' || name >>> 0 !== name || name >= small.length) return this.#ofOther(name)

@@ -1,4 +1,4 @@
-/** The isolation levels, weakest first; each implies those before it. The README has definitions and sources. */
+/** The isolation levels, weakest first. Each level implies those before it. The README has definitions and sources. */
 export const LEVELS = [
   'read-uncommitted',
   'read-committed',
@@ -16,12 +16,12 @@ export type Level = (typeof LEVELS)[number]
 /** Without predicate reads, repeatable read equals serializable (Adya 1999, 3.2.4). */
 export const DISTINCT_LEVELS: readonly Level[] = LEVELS.filter((level) => level !== 'repeatable-read')
 
-/** A level, and which orders of the clients it must respect. */
+/** An isolation level, together with the client-side orders (session, real time) that it must respect. */
 export type Guarantee = {
   readonly level: Level
-  /** A transaction follows the committed transactions before it in its session. */
+  /** If true, a transaction must follow the earlier committed transactions of its session. */
   readonly sessionOrder: boolean
-  /** A transaction follows those that committed before it began. */
+  /** If true, a transaction must follow all transactions that committed before it began. */
   readonly realTime: boolean
 }
 

@@ -5,8 +5,9 @@ export function ascending(numbers: Iterable<number>): number[] {
 }
 
 /**
- * `candidates` violate together. The last of the shortest prefix that still does is needed; the rest of that prefix are the next
- * candidates. Prefixes double in length, so the cost depends on where the needed ones stand and not on how many there are.
+ * Shrinks `candidates`, which together violate a guarantee, to a minimal violating subset. The last item of the
+ * shortest violating prefix is needed, and the rest of that prefix become the next candidates. Prefixes double in
+ * length, so the cost depends on the positions of the needed items and not on the number of candidates.
  */
 export function minimalSubset(
   candidates: readonly number[],

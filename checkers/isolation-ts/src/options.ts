@@ -1,4 +1,4 @@
-/** Refuses options that a check would ignore or misread. */
+/** Rejects options that a check would ignore or misread. */
 import { isScalar, shown } from './history.ts'
 import { allowsRealTime, LEVELS, type Level } from './levels.ts'
 
@@ -20,7 +20,7 @@ const OF_GUARANTEE = {
   realTime: SWITCH,
 } satisfies Record<string, Rule>
 
-/** Throws a RangeError. */
+/** Throws a RangeError for an unknown option or an invalid value. */
 export function assertOptions(options: { readonly [name: string]: unknown }, namesGuarantee: boolean): void {
   const rules = new Map<string, Rule>(Object.entries({ ...(namesGuarantee ? OF_GUARANTEE : {}), ...OF_HISTORY }))
   const unknown = Object.keys(options ?? {}).find((name) => !rules.has(name))

@@ -1,6 +1,7 @@
 /**
- * What an anomaly is named from: one key's history up to the return that has no explanation. The search has decided that
- * it is illegal; here only a name and a sentence are looked for, never a verdict.
+ * Types and helpers for naming an anomaly from one key's history, up to the return that has no explanation. The search
+ * has already decided that the history is not linearizable, so this code finds only a name and a sentence, never a
+ * verdict.
  */
 
 import type { Scalar } from 'porcupine-ts'
@@ -8,7 +9,7 @@ import type { History } from '../../../harness/core/history/history.ts'
 import type { AnomalyName } from '../../../harness/core/results/anomaly-kinds.ts'
 import type { KeyHistory, KeyOperation, RegisterEffect, RegisterModel, Version } from '../history-model.ts'
 
-/** An operation with what it did. */
+/** An operation together with its effect on the register. */
 export type Deed = { readonly operation: KeyOperation; readonly effect: RegisterEffect }
 
 export type Suspect = {
@@ -17,11 +18,11 @@ export type Suspect = {
   readonly keyHistory: KeyHistory
   /** The operation whose return ends the shortest illegal prefix. */
   readonly failed: Deed
-  /** What was called before that return, the failed operation included. In order of call. */
+  /** The operations that were called before the failing return, in order of call. The failed operation is included. */
   readonly deeds: readonly Deed[]
 }
 
-/** `operations` prove the anomaly by themselves. */
+/** A named anomaly. Its `operations` are enough to prove it. */
 export type Finding = {
   readonly name: AnomalyName
   readonly sentence: string
@@ -32,13 +33,16 @@ export function isBefore(a: KeyOperation, b: KeyOperation): boolean {
   return a.return !== undefined && a.return < b.call
 }
 
-/** The only operation that wrote this value, if there is exactly one. */
+/** Returns the operation that wrote this value, if exactly one did. */
 export function onlyWriter(deeds: readonly Deed[], value: Scalar | null): Deed | undefined {
   const writers = deeds.filter(({ effect }) => effect.writes?.value === value)
   return writers.length === 1 ? writers[0] : undefined
 }
 
-/** What the operation shows the register to have held: what it wrote, or else what it saw. */
+/**
+ * Returns the version that the operation shows the register to have held: the one that it wrote, or else the one that
+ * it saw.
+ */
 export function shown({ effect }: Deed): Version | undefined {
   return effect.writes ?? effect.observes
 }

@@ -1,13 +1,11 @@
-/**
- * The parts of a sentence about an operation: who did what, where and when.
- */
+/** Builds the parts of a sentence about an operation: who did what, where and when. */
 import type { RegisterInput } from 'porcupine-ts'
 import { type History, NO_NAME } from '../../../harness/core/history/history.ts'
 import type { KeyOperation, Version } from '../history-model.ts'
 import type { Deed } from './finding.ts'
 
-/** `process 4 read 3 at revision 7 on n2 (1.203 s to 1.215 s)` */
-export function tell(history: History, deed: Deed): string {
+/** Describes an operation, for example as `process 4 read 3 at revision 7 on n2 (1.203 s to 1.215 s)`. */
+export function operationText(history: History, deed: Deed): string {
   return `${actor(history, deed.operation)} ${did(deed)}${place(history, deed.operation)}`
 }
 
@@ -15,11 +13,11 @@ export function actor({ columns }: History, { call }: KeyOperation): string {
   return `process ${columns.process[call]}`
 }
 
-/** ` on n2 (1.203 s to 1.215 s)`, with a space in front. */
+/** Describes the node and time of an operation, with a leading space, for example as ` on n2 (1.203 s to 1.215 s)`. */
 export function place({ columns }: History, operation: KeyOperation): string {
   const node = columns.node[operation.call] as number
   const seconds = (index: number) => `${((columns.time[index] as number) / 1e9).toFixed(3)} s`
-  // Times of the ops themselves, also where the witness does not use the return.
+  // The end time comes from the history, so it is also shown for an operation whose return was cut from the witness.
   const completion = columns.pair[operation.call] as number
   const end = operation.output === undefined || completion < 0 ? 'never answered' : `to ${seconds(completion)}`
   const when = end.startsWith('to') ? `${seconds(operation.call)} ${end}` : `${seconds(operation.call)}, ${end}`
@@ -45,12 +43,12 @@ function did({ operation, effect }: Deed): string {
   }
 }
 
-/** `3 at revision 7`, `3`, `nothing`. */
+/** Describes a version, for example as `3 at revision 7`, `3` or `nothing`. */
 export function version({ value, revision }: Version): string {
   return `${value ?? 'nothing'}${revision === undefined ? '' : ` at revision ${revision}`}`
 }
 
-/** `key 'a'`, or `the register` where the history has no keys. */
+/** Names the object in a sentence: `key 'a'`, or `the register` if the history has no keys. */
 export function subject(key: string | undefined, object = 'register'): string {
   return key === undefined ? `the ${object}` : `key '${key}'`
 }

@@ -1,12 +1,12 @@
 /**
- * Stale read: a read, or a refused compare-and-set, saw a version older than one that had been written or seen before it
- * was even invoked.
- * With revisions the proof needs two operations, since the order of versions is known (Gibbons & Korach, "Testing shared
- * memories", SIAM J. Comput. 1997, section 4: with the write order given, one sweep decides). Without, values that were
- * written once give part of that order by real time.
+ * Finds a stale read: a read or a refused compare-and-set saw a version older than one that had been written or seen
+ * before it was invoked.
+ * With revisions the proof needs two operations, since the order of versions is known (Gibbons & Korach, "Testing
+ * shared memories", SIAM J. Comput. 1997, section 4: with the write order given, one sweep decides). Without revisions,
+ * real time gives part of that order for values that were written only once.
  */
 import { type Deed, type Finding, isBefore, onlyWriter, type Suspect, shown } from './finding.ts'
-import { actor, place, subject, tell, version } from './sentences.ts'
+import { actor, operationText, place, subject, version } from './sentences.ts'
 
 export function staleRead(suspect: Suspect): Finding | undefined {
   const { failed, deeds } = suspect
@@ -17,7 +17,7 @@ export function staleRead(suspect: Suspect): Finding | undefined {
   const seen = failed.effect.observes
   const due = shown(newer)
   const sentence =
-    `${subject(keyHistory.key)}: ${tell(history, failed)}, although ${tell(history, newer)} before that began; ` +
+    `${subject(keyHistory.key)}: ${operationText(history, failed)}, although ${operationText(history, newer)} before that began; ` +
     `it should have seen ${due === undefined ? 'that' : version(due)} or later`
   const writers = [seen.value, due?.value ?? null].map((value) => onlyWriter(deeds, value))
   const proof = [...writers, newer, failed].flatMap((deed) => (deed === undefined ? [] : [deed.operation]))
@@ -25,8 +25,9 @@ export function staleRead(suspect: Suspect): Finding | undefined {
 }
 
 /**
- * Lost update: a compare-and-set took effect although the value it asked for had been replaced, so one of two changes
- * made from the same value is lost (Berenson et al., "A critique of ANSI SQL isolation levels", SIGMOD 1995, P4).
+ * Finds a lost update: a compare-and-set took effect although its expected value had been replaced, so one of two
+ * changes made from the same value is lost (Berenson et al., "A critique of ANSI SQL isolation levels", SIGMOD 1995,
+ * P4).
  */
 export function lostUpdate(suspect: Suspect): Finding | undefined {
   const { history, keyHistory, failed, deeds } = suspect
@@ -45,12 +46,15 @@ export function lostUpdate(suspect: Suspect): Finding | undefined {
   if (replacement === undefined) return undefined
   const begun = rival === undefined ? 'before that began' : 'as well'
   const sentence =
-    `${subject(keyHistory.key)}: ${tell(history, failed)}, although ${tell(history, replacement)} ${begun} and ` +
+    `${subject(keyHistory.key)}: ${operationText(history, failed)}, although ${operationText(history, replacement)} ${begun} and ` +
     `${observes.value} was written only once, by ${actor(history, writer.operation)}${place(history, writer.operation)}`
   return { name: 'lost-update', sentence, operations: [writer.operation, replacement.operation, failed.operation] }
 }
 
-/** Of the operations over before `late` was invoked, one that shows a version newer than what `late` saw; the newest. */
+/**
+ * Returns an operation that ended before `late` was invoked and shows a newer version than `late` saw. If several do,
+ * it picks the newest.
+ */
 function newerVersion(late: Deed, deeds: readonly Deed[]): Deed | undefined {
   const seen = late.effect.observes
   if (seen === undefined) return undefined
@@ -66,13 +70,13 @@ function newerVersion(late: Deed, deeds: readonly Deed[]): Deed | undefined {
   return earlier.findLast((deed) => isOverwrittenBy(seen.value, deed, deeds))
 }
 
-/** Whether `deed` shows a value whose write began after the only write of `value` was over. */
+/** Returns true if `deed` shows a value whose write began after the only write of `value` had ended. */
 function isOverwrittenBy(value: unknown, deed: Deed, deeds: readonly Deed[]): boolean {
   const held = shown(deed)?.value
   if (held === undefined || held === null || held === value) return false
   const newWriter = deed.effect.writes === undefined ? onlyWriter(deeds, held) : deed
   if (newWriter === undefined) return false
-  // Nothing is older than every write.
+  // The initial value, null, is older than every write.
   if (value === null) return true
   const oldWriters = deeds.filter(({ effect }) => effect.writes?.value === value)
   const [oldWriter] = oldWriters

@@ -1,6 +1,6 @@
 /**
- * The registry of models that a history can be held against: all that porcupine-ts ships, and those of plugins. The registers have translations of
- * their own here, which also name anomalies.
+ * The registry of models that a history can be checked against: all that porcupine-ts ships, and those of plugins. The
+ * registers have their own adapters here, which also allow anomalies to be named.
  */
 import { type Asked, SHIPPED_MODELS, type ShippedModel, shippedModel, type Translated } from 'porcupine-ts'
 import type { Json } from '../../../harness/core/json.ts'
@@ -10,7 +10,10 @@ import { OWN_MODELS, ownModel } from './own.ts'
 import { casRegisterModel, registerModel } from './register.ts'
 import { versionedRegisterModel } from './versioned-register.ts'
 
-/** Any model of porcupine-ts against recorded histories, with the shapes of values that the package gives for it. */
+/**
+ * Adapts any model of porcupine-ts to recorded histories, validating values against the shapes that the package
+ * declares for it.
+ */
 function objectModel(shipped: ShippedModel): HistoryModel {
   const { name, summary, model } = shipped
   return {
@@ -47,17 +50,20 @@ function translation(
   return { ...operation, key: String(key) }
 }
 
-/** `list-append` for clients without transactions, too: `append v` and `read` are transactions of one step. */
+/**
+ * Extends `list-append` to clients without transactions, by treating `append v` and `read` as transactions of one
+ * statement.
+ */
 function withPlainList(listAppend: HistoryModel): HistoryModel {
   return {
     ...listAppend,
     translate(f, asked, answered, process) {
       if (f !== 'append' && f !== 'read') return listAppend.translate(f, asked, answered, process)
       const step = (value: Json) => [[f === 'read' ? 'r' : f, 'list', value]]
-      const told = answered === undefined ? undefined : step(f === 'read' ? answered : asked)
-      const translation = listAppend.translate('txn', step(asked), told, process)
+      const output = answered === undefined ? undefined : step(f === 'read' ? answered : asked)
+      const translation = listAppend.translate('txn', step(asked), output, process)
       if (translation.type !== 'operation') return translation
-      // The list is named by the op's key, if it has one.
+      // The placeholder key is dropped, so that the op's own key, if it has one, identifies the list.
       const { key: _, ...operation } = translation
       return operation
     },
@@ -66,10 +72,10 @@ function withPlainList(listAppend: HistoryModel): HistoryModel {
 
 const REGISTERS: readonly HistoryModel[] = [registerModel, casRegisterModel, versionedRegisterModel]
 
-/** As `ordeal list models` has them; `semaphore:N` stands for a name with a number. */
+/** The model names as `ordeal list models` prints them. In `semaphore:N`, N stands for a number. */
 export const MODEL_NAMES: readonly string[] = SHIPPED_MODELS.map(({ name }) => name)
 
-/** Those whose name says all, so not `semaphore:N`. */
+/** The built-in models that take no parameter, which excludes `semaphore:N`. */
 export const MODELS: readonly HistoryModel[] = MODEL_NAMES.flatMap((name) => findModel(name) ?? [])
 
 export function findModel(name: string | undefined): HistoryModel | undefined {
@@ -82,7 +88,7 @@ export function findModel(name: string | undefined): HistoryModel | undefined {
   return name === 'list-append' ? withPlainList(objectModel(shipped)) : objectModel(shipped)
 }
 
-/** Throws UsageError UNKNOWN_MODEL. */
+/** Looks up a model by name. Throws UsageError UNKNOWN_MODEL. */
 export function modelNamed(name: string): HistoryModel {
   const found = findModel(name)
   if (found !== undefined) return found

@@ -1,17 +1,21 @@
-/** Models of a user's own (harness/contracts/model.ts), as the checker needs them. Their states are compared as JSON. */
+/** Adapts user-defined models (harness/contracts/model.ts) for the checker. Their states are compared as JSON. */
 import { ILLEGAL } from 'porcupine-ts'
 import type { ObjectModel } from '../../../harness/contracts/model.ts'
 import type { Json } from '../../../harness/core/json.ts'
 import type { HistoryModel } from '../history-model.ts'
 
-/** What plugins brought. */
+/** The models that loaded plugins have added. */
 export const OWN_MODELS: readonly ObjectModel[] = []
 
-/** A step of theirs is slow, and the witness is right even where it is not the smallest. */
+/**
+ * Explanations get few steps, because a user-defined model is slow, and a witness is correct even if it is not the
+ * smallest.
+ */
 const EXPLANATION_STEPS = 100_000
 
 export function ownModel({ name, summary, initial, apply }: ObjectModel): HistoryModel {
-  // As text, states are compared at once. Most are met again and again.
+  // States are held as JSON text, which is quick to compare. Most states recur often, so this map caches their parsed
+  // form.
   const states = new Map([[JSON.stringify(initial), initial]])
   return {
     name,

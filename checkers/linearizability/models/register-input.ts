@@ -1,17 +1,21 @@
 /**
- * What register operations are invoked with, the same for every register model: read null, write v, cas [from, to].
+ * Parses the invocations of register operations, which are the same for every register model: read null, write v, cas
+ * [from, to].
  */
 import type { RegisterInput } from 'porcupine-ts'
 import type { Json } from '../../../harness/core/json.ts'
 import { isScalar } from '../history-model.ts'
 
-/** The input, or what is wrong with it. Null is no value to be written: it means that nothing was. */
+/**
+ * Returns the model's input, or a sentence that says what is wrong. Null cannot be written, because it means that
+ * nothing was written yet.
+ */
 export function registerInput(f: string, invoked: Json): RegisterInput | string {
   switch (f) {
     case 'read':
       return { f, value: null }
     case 'write':
-    // What a transaction reads beside its write is of no interest to the register.
+    // These variants count as plain writes. Whatever else their transaction reads does not concern the register.
     case 'write-after-range':
     case 'slow-write':
       return isScalar(invoked)

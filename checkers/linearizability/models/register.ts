@@ -1,6 +1,7 @@
 /**
- * `register` and `cas-register` against histories with Jepsen's values: read v or null, write v, cas [from, to]. `ok` of a
- * cas means applied, unless its value is false or { applied: false }; whatever is `fail` did not happen and constrains nothing.
+ * Adapts `register` and `cas-register` to histories with Jepsen's values: read v or null, write v, cas [from, to]. An
+ * `ok` cas was applied, unless its value is false or { applied: false }. An operation that ends in `fail` did not
+ * happen and constrains nothing.
  */
 import { casRegister, type Model, type RegisterInput, type RegisterOutput, register } from 'porcupine-ts'
 import type { Json } from '../../../harness/core/json.ts'

@@ -1,6 +1,7 @@
 /**
- * `versioned-register` against histories of the register workload, whose shapes harness/workloads/register-schema.ts
- * gives. They are checked here once more, since a stored history may come from anywhere; values may be any plain ones.
+ * Adapts `versioned-register` to histories of the register workload, whose value shapes
+ * harness/workloads/register-schema.ts defines. The shapes are validated again here, since a stored history may come
+ * from anywhere. A register's value may be any scalar.
  */
 import { type RegisterInput, type VersionedOutput, versionedRegister } from 'porcupine-ts'
 import type { Json } from '../../../harness/core/json.ts'
@@ -20,7 +21,7 @@ function translate(f: string, invoked: Json, completed: Json | undefined): Trans
   if (typeof input === 'string') return problem(input)
   if (completed === undefined) return { type: 'operation', input }
   if (!isOkValue(input.f, completed)) return problem(`an ok ${f} of ${JSON.stringify(completed)}`)
-  // The reply of a write repeats its argument; if it does not, the client is wrong and not the system.
+  // The reply to a write repeats the written value. If it does not, the client is at fault and not the system.
   if (input.f === 'write' && Array.isArray(completed) && completed[1] !== input.value)
     return problem(`a write of ${input.value} that was answered with ${JSON.stringify(completed)}`)
   return { type: 'operation', input, output: completed }
@@ -34,7 +35,7 @@ function isOkValue(f: RegisterInput['f'], completed: Json): boolean {
     : completed['applied'] === false && isVersioned(completed['seen'])
 }
 
-/** [revision, value], or [0, null] of a register that was never written. */
+/** Accepts [revision, value], or [0, null] for a register that was never written. */
 function isVersioned(json: Json | undefined): boolean {
   if (!Array.isArray(json) || json.length !== 2) return false
   const [revision, value] = json as readonly Json[]
@@ -61,7 +62,10 @@ function effect(input: RegisterInput, output: VersionedOutput | undefined): Regi
   }
 }
 
-/** What the output says of a version with its value. */
+/**
+ * Returns the revision and value that the output reports. An applied compare-and-set reports no value, and gives
+ * undefined.
+ */
 function versionIn(output: VersionedOutput) {
   if (!('applied' in output)) return { revision: output[0], value: output[1] }
   return output.applied ? undefined : { revision: output.seen[0], value: output.seen[1] }

@@ -1,7 +1,8 @@
 #!/usr/bin/env node
 /**
- * The command `porcupine-ts check FILE --model M`: reads the file, prints the answer, ends with its exit code. Takes the
- * sources where it stands in its own project, else what was built of them. Plain JavaScript, since packages hold no other.
+ * The command `porcupine-ts check FILE --model M` reads the file, prints the verdict and sets the exit code. In a
+ * checkout it runs the TypeScript sources, and under node_modules it runs the compiled code. This file is plain
+ * JavaScript, because Node does not run TypeScript from an installed package.
  */
 import { dirname, join, sep } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
@@ -64,8 +65,9 @@ function wordsOf(argv) {
 }
 
 /**
- * Values of a history may hold escape sequences, which would repaint a terminal, or what CI systems take for commands:
- * `::error::` first in a line, `##[error]`, `##vso[...]`. Their first characters are written as \uXXXX, which JSON reads alike.
+ * Escapes text that is unsafe to print. Values in a history may hold escape sequences that would repaint a terminal, or
+ * text that CI systems treat as commands: `::error::` at the start of a line, `##[error]`, `##vso[...]`. Their first
+ * characters are written as \uXXXX, which means the same in JSON.
  */
 function visible(text) {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: finding them is the purpose
@@ -97,7 +99,7 @@ function run(argv) {
     throw new WrongUse('it wants: check FILE --model MODEL (see --help)')
   const { 'time-limit': timeLimit, 'no-validate': unchecked, help: _, ...others } = values
   const options = { ...others, timeLimit, validate: unchecked !== true }
-  modelOf(options.model) // wrong words are told before a long file is read
+  modelOf(options.model) // Invalid options are reported before a long file is read.
   historyOptions(options)
   const done = showProgress(`checking ${file}`)
   const { exitCode, output } = checkText(file, textOf(file), options)

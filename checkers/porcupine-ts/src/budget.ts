@@ -1,6 +1,4 @@
-/**
- * A budget as it is typed: `--steps 5000000`, `--memory 2GB`, `--time-limit 30s`.
- */
+/** The budget options as the user typed them, such as `--steps 5000000`, `--memory 2GB` or `--time-limit 30s`. */
 import type { CheckOptions } from './result.ts'
 
 export type BudgetWords = {
@@ -15,7 +13,7 @@ const UNITS = {
   timeLimit: { ms: 1, s: 1e3, m: 60e3, min: 60e3, h: 3600e3 },
 } as const satisfies { readonly [option in keyof BudgetWords]-?: { readonly [unit: string]: number } }
 
-/** What is wrong with a word, in place of a budget. */
+/** Describes an invalid budget option. It is returned instead of a budget. */
 export type WrongBudget = {
   readonly option: 'steps' | 'memory' | 'time-limit'
   readonly got: string
@@ -38,7 +36,7 @@ export function budgetOf(words: BudgetWords): Pick<CheckOptions, 'steps' | 'byte
 
 const WRONG = -1
 
-/** A number above 0 with its unit; WRONG for anything else. */
+/** Parses a positive number with its unit. Returns WRONG for any other text. */
 function amount(word: string | undefined, units: { readonly [unit: string]: number }): number | undefined {
   if (word === undefined) return undefined
   const [, number, unit = ''] = /^(\d+(?:\.\d+)?)\s*([a-z]*)$/i.exec(word.trim()) ?? []

@@ -1,17 +1,21 @@
-/** The same check over calls and returns as they were recorded. */
+/** Checks linearizability of a history that is given as a list of call and return events. */
 import { checkOperations } from './check-operations.ts'
 import type { Model } from './model.ts'
 import type { Operation } from './operation.ts'
 import type { CheckOptions, CheckOutcome } from './result.ts'
 
-/** `id` is unique among the operations of the history. An operation without return crashed, or is still pending. */
+/**
+ * A call or a return. `id` identifies the operation within the history. An operation without a return crashed or is
+ * still pending.
+ */
 export type HistoryEvent<Input, Output> =
   | { readonly type: 'call'; readonly id: string | number; readonly input: Input }
   | { readonly type: 'return'; readonly id: string | number; readonly output: Output }
 
 /**
- * Operations from `events` in the order in which they happened; their indices, to which the outcome refers, are in order of
- * call. Throws RangeError for an id that is called twice, or that returns without being called or twice.
+ * Pairs `events`, which must be in time order, into operations. The operations are in order of call, and a check's
+ * outcome refers to their indices. Throws RangeError for an id that is called twice, returns twice, or returns without
+ * a call.
  */
 export function operationsOf<Input, Output>(
   events: readonly HistoryEvent<Input, Output>[],
@@ -35,7 +39,7 @@ export function operationsOf<Input, Output>(
   return operations
 }
 
-/** See checkOperations. */
+/** Pairs the events into operations and checks them with `checkOperations`. */
 export function checkEvents<State, Input, Output>(
   model: Model<State, Input, Output>,
   events: readonly HistoryEvent<Input, Output>[],

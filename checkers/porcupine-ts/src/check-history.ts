@@ -1,6 +1,6 @@
 /**
- * From the text of a recorded history to a verdict: read, split by key, checked, and the answer put in terms of the file's
- * lines. What the command does, without the file and the printing.
+ * Turns the text of a recorded history into a verdict. It parses the text, splits it by key, checks it, and expresses
+ * the answer in line numbers of the file. The command adds only file reading and printing.
  */
 import { checkOperations } from './check-operations.ts'
 import { impossibleAnswer, impossibleText } from './contents.ts'
@@ -18,60 +18,74 @@ import type { Asked, ShippedModel } from './shipped/shipped-model.ts'
 import type { Value } from './value.ts'
 
 export type HistoryOptions = CheckOptions & {
-  /** Absent: found out. */
+  /** The format of the text. By default it is detected. */
   readonly format?: Format
-  /** False leaves out the replay of a legal order; it is linear. */
+  /** If false, a linearization that was found is not verified by replay. The replay takes linear time. */
   readonly validate?: boolean
-  /** The first state, as `ordeal list models NAME` has it; absent: a fresh object. */
+  /** The initial state, in the form that `ordeal list models NAME` describes. The default is a fresh object. */
   readonly initial?: Value
 }
 
-/** An operation, in words, with the lines of its events; `completed` is absent if its outcome is unknown. */
+/**
+ * A description of an operation, with the line numbers of its events. `completed` is absent if the outcome is unknown.
+ */
 export type ToldOperation = {
   readonly text: string
-  /** 0 for an operation that is not in the file, but made the first state that was given. */
+  /** The line of the invocation. It is 0 for a synthetic operation that sets up the given initial state. */
   readonly invoked: number
   readonly completed?: number
-  /** Where in those lines the events begin; only where several stand on one line. */
+  /** The columns at which the two events begin. They are given only if several events share a line. */
   readonly columns?: readonly [invoked: number, completed?: number]
 }
 
 export type CheckedHistory = {
   readonly model: string
   readonly format: Format
-  /** Operations that were judged, those of unknown outcome among them, and keys; 0 if the history is about one object. */
+  /**
+   * The numbers of checked operations, of those with unknown outcome, and of keys. `keys` is 0 if the history is about
+   * a single object.
+   */
   readonly operations: number
   readonly crashed: number
   readonly keys: number
   readonly steps: number
-  /** The lines are not in the order of their times, so the times were used. */
+  /** This is set if the lines were not in time order, so that the events were ordered by their timestamps. */
   readonly orderedByTime?: true
-  /** The last line was cut short and left out. */
+  /** The number of the last line, if it was truncated and therefore ignored. */
   readonly tornLine?: number
-} /** `validated`: the order was done once more by a replayer that knows nothing of the search and the deciders. */ & (
+} /** `validated` means that the order was replayed by code that is independent of the search and the deciders. */ & (
   | { readonly verdict: 'linearizable'; readonly order: readonly ToldOperation[]; readonly validated: boolean }
   | {
       readonly verdict: 'violation'
       readonly key?: string | number
-      /** Its completion ends the shortest prefix that nothing explains. */
+      /** The operation whose completion ends the shortest prefix that is not linearizable. */
       readonly failed: ToldOperation
-      /** The longest legal order found of what came before, and the state that it leads to. */
+      /** The longest legal order that was found for the earlier operations, and the state that it leads to. */
       readonly deepest: readonly ToldOperation[]
       readonly deepestState: string
-      /** Where it is known without a search: the operations that contradict each other, and why in a sentence. */
+      /**
+       * The operations that contradict each other, with the reason as a sentence. It is present if the violation was
+       * found without a search.
+       */
       readonly proof?: { readonly sentence: string; readonly operations: readonly ToldOperation[] }
     }
   | {
       readonly verdict: 'undecided'
-      /** What ran out: steps, bytes, deadline or aborted; `none` if nothing could be judged, whatever the budget. */
+      /**
+       * The limit that was reached: steps, bytes, deadline or aborted. It is `none` if no budget would have given a
+       * verdict.
+       */
       readonly budget: string
       readonly key?: string | number
-      /** Why nothing could be judged. */
+      /** The reason why the history gives no verdict with any budget. */
       readonly reason?: string
     }
 )
 
-/** Throws MalformedHistory, with the line, for whatever is no history or none of this model. */
+/**
+ * Checks the text of a history. Throws MalformedHistory, with the line number, if the text is not a history or does not
+ * fit the model.
+ */
 export function checkHistory(text: string, shipped: ShippedModel, options: HistoryOptions = {}): CheckedHistory {
   refuseWrongOptions(options, [...CHECK_OPTIONS, 'format', 'validate', 'initial'])
   const { format: _, validate, initial: __, ...budget } = options
@@ -82,12 +96,15 @@ export function checkHistory(text: string, shipped: ShippedModel, options: Histo
   return toldHistory(history, shipped, outcome, again, { validate: validate ?? true })
 }
 
-/** A violation may rest on what is not certain in the file. Then these operations are checked, too. */
+/**
+ * A violation may depend on an uncertain reading of the file. In that case this returns the operations under the
+ * cautious reading, which must be checked too.
+ */
 export function certainlyIn({ certain }: ReadHistory, outcome: CheckOutcome): ReadHistory['operations'] | undefined {
   return outcome.type === 'violation' ? certain?.operations : undefined
 }
 
-/** A history as it was read, with the format that it was in. */
+/** A parsed history, with the format that it was read from. */
 export type FormattedHistory = ReadHistory & { readonly format: Format; readonly tornLine?: number }
 
 export function historyIn(
@@ -99,7 +116,10 @@ export function historyIn(
   return { ...readOperations(events, shipped, options.initial), ...source }
 }
 
-/** The outcome in terms of lines; `certain` is that of `certainlyIn`, if there was a need for it. Throws an Error for a legal order that cannot be replayed: a mistake of this package. */
+/**
+ * Expresses an outcome in line numbers of the file. `certain` is the outcome for the operations from `certainlyIn`, if
+ * they were checked. Throws an Error if a linearization cannot be replayed, which would be a bug in this package.
+ */
 export function toldHistory(
   history: FormattedHistory,
   shipped: ShippedModel,
@@ -139,7 +159,10 @@ function toldUndecided({ type, budget, part }: Undecided) {
   return { verdict: type, budget, ...(part === undefined ? {} : { key: part }) }
 }
 
-/** A history in which nothing was seen or acknowledged fits every model. Undefined if it says something. */
+/**
+ * Returns a reason if no operation was answered, because such a history fits every model. Otherwise it returns
+ * undefined.
+ */
 function nothingJudged({ operations, earlier, notDone }: ReadHistory): string | undefined {
   if (operations.some((operation, at) => at >= earlier && operation.return !== undefined)) return undefined
   const open = operations.length - earlier
@@ -169,7 +192,10 @@ function whereTold(invocation: RecordedEvent | undefined): string {
   return column === undefined ? `line ${line}` : `line ${line} column ${column}`
 }
 
-/** Why what an operation saw cannot have been there, if that can be said of it alone: what would have put it there failed, say. */
+/**
+ * Explains a violation from the failed operation alone, if possible. For example, it saw a value whose only write had
+ * failed.
+ */
 function plainProof(
   { model, operations, earlier, failed: notDone }: ReadHistory,
   failed: number,

@@ -1,6 +1,6 @@
 /**
- * The entry: is there an order of these operations, within their intervals, that the model allows? Splits by the model's
- * parts, searches them in turns, and puts the parts' orders together again.
+ * The main entry point. It decides whether the model allows some order of the operations that respects their intervals.
+ * It splits the history into the model's independent parts, searches them in turns, and merges their orders again.
  */
 import { decidePart } from './decide-part.ts'
 import { disprove } from './disprove.ts'
@@ -13,16 +13,20 @@ import { type Budget, type CheckOptions, type CheckOutcome, DEFAULT_BYTES, DEFAU
 import { PartSearch } from './search/part-search.ts'
 import { type Part, splitOperations } from './split.ts'
 
-/** How far one part is searched before the next one's turn, so that a quick answer never waits behind a hard part. */
+/**
+ * The number of steps that one part is searched before the next part's turn, so that a quick answer never waits behind
+ * a hard part.
+ */
 const TURN_STEPS = 200
 
-/** An estimate of what a decider holds for one operation; it counts as one step. */
+/** The estimated memory that a decider needs for one operation. Each operation also counts as one step. */
 const DECIDER_BYTES = 120
 
 /**
- * `operations` in any order. Throws RangeError for an interval that is none, TypeError for a split that names no part or
- * a false claim of the model, and whatever the model throws. Smallest part first, then all in turns. A violation in any
- * part is the answer, even if another part is undecided.
+ * Checks whether the operations, given in any order, are linearizable. The smallest part is searched first, then all
+ * parts in turns. A violation in any part is the answer, even if another part is undecided.
+ * Throws RangeError for an invalid interval, TypeError if the model's split names no part or a claim of the model is
+ * false, and whatever the model throws.
  */
 export function checkOperations<State, Input, Output>(
   model: Model<State, Input, Output>,
@@ -34,7 +38,7 @@ export function checkOperations<State, Input, Output>(
   return new Turns(model, operations, options).run()
 }
 
-/** A part whose search has begun; the steps that are counted by now, and the bytes that it holds. */
+/** A part whose search has begun, with the steps counted so far and the bytes that it holds. */
 type Begun = { readonly part: Part; readonly search: PartSearch; steps: number; bytes: number }
 
 class Turns<State, Input, Output> {
@@ -71,7 +75,7 @@ class Turns<State, Input, Output> {
     }
   }
 
-  /** Leaves in `open` what was not searched to its end. */
+  /** Runs the check. Unfinished searches stay in `open`, so that the caller can release them. */
   #run(open: Set<Begun>): CheckOutcome {
     for (const part of splitOperations(this.#model, this.#operations)) {
       const spent = this.#spent()
@@ -96,7 +100,7 @@ class Turns<State, Input, Output> {
     return { type: 'linearizable', order: mergeOrders(this.#operations, this.#orders), steps: this.#steps }
   }
 
-  /** By one look at every answer, before a search that may be long. */
+  /** Looks for a violation in one pass over the answers, before a search that may take long. */
   #disprove({ key, members }: Part): CheckOutcome | undefined {
     const size = members?.length ?? this.#operations.length
     if (this.#options.decide === false || this.#steps + size > this.#stepsMax) return undefined
@@ -105,7 +109,10 @@ class Turns<State, Input, Output> {
     return { ...violation, ...partOf({ key, members }), steps: this.#steps + size }
   }
 
-  /** By the model's decider, if it has one and it can tell: 'done' for a legal part, an outcome only for a violation. */
+  /**
+   * Tries the model's decider. Returns 'done' for a linearizable part, an outcome for a violation, and undefined if the
+   * part must be searched.
+   */
   #decide(part: Part): 'done' | CheckOutcome | undefined {
     const size = part.members?.length ?? this.#operations.length
     if (this.#options.decide === false || this.#steps + size > this.#stepsMax) return undefined
@@ -127,7 +134,10 @@ class Turns<State, Input, Output> {
     return { type: 'undecided', budget, ...partOf(part), steps: this.#steps }
   }
 
-  /** Searches one part a little further, and takes it out of `open` if it is at its end. An outcome only for a violation. */
+  /**
+   * Searches one part a little further, and removes it from `open` when it is finished. Returns an outcome only for a
+   * violation.
+   */
   #turn(begun: Begun, open: Set<Begun>): CheckOutcome | undefined {
     const { part, search } = begun
     this.#bytes -= begun.bytes

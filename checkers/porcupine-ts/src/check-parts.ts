@@ -1,6 +1,6 @@
 /**
- * Every part decided by itself, each with the whole budget: what the one part is answered does not depend on the others, so
- * parts may be decided in any order, or at the same time, and the answers are the same (see ../workers).
+ * Decides each part of a history separately, each with the whole budget. The answer for one part does not depend on the
+ * others, so parts may be decided in any order or in parallel with the same results (see ../workers).
  */
 import { checkOperations } from './check-operations.ts'
 import { mergeOrders } from './merge-orders.ts'
@@ -11,10 +11,13 @@ import { proofWith } from './proof.ts'
 import type { CheckOptions, CheckOutcome } from './result.ts'
 import { type Part, splitOperations } from './split.ts'
 
-/** Of one part, in terms of the indices of all operations. */
+/** The outcome for one part. Its indices refer to the operations of the whole history. */
 export type PartOutcome = CheckOutcome & { readonly part?: string | number }
 
-/** In order of size, smallest first; of equal size in order of appearance. Throws what checkOperations throws. */
+/**
+ * Returns an outcome for each part, smallest part first, with ties in order of appearance. Throws the same errors as
+ * `checkOperations`.
+ */
 export function checkParts<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
@@ -27,7 +30,10 @@ export function checkParts<State, Input, Output>(
   )
 }
 
-/** All parts as one: the first violation in their order, or the first that is undecided, or an order of all operations. */
+/**
+ * Merges the outcomes of all parts. The result is the first violation, or else the first undecided part, or else an
+ * order of all operations.
+ */
 export function mergedOutcome(
   operations: readonly { readonly call: number }[],
   parts: readonly PartOutcome[],
@@ -51,7 +57,10 @@ function operationsOfPart<Input, Output>(
   return members?.map((index) => operations[index] as Operation<Input, Output>) ?? operations
 }
 
-/** `outcome` is in terms of the part's own operations. */
+/**
+ * Converts an outcome whose indices refer to the part's own operations into one whose indices refer to the whole
+ * history.
+ */
 export function partOutcome({ key, members }: Part, outcome: CheckOutcome): PartOutcome {
   const named = key === undefined ? {} : { part: key }
   const source = (index: number) => members?.[index] ?? index

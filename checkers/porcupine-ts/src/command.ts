@@ -1,5 +1,6 @@
 /**
- * The command `check FILE --model M` without its file and its terminal: `porcupine-ts` and `ordeal` both do this.
+ * Implements the command `check FILE --model M` without file access and printing. Both `porcupine-ts` and `ordeal` use
+ * it.
  */
 import { type BudgetWords, budgetOf } from './budget.ts'
 import { type CheckedHistory, checkHistory, type HistoryOptions } from './check-history.ts'
@@ -15,12 +16,12 @@ import { isRecord, type Value } from './value.ts'
 
 export type CommandOptions = BudgetWords & {
   readonly model?: string | undefined
-  /** Absent or `auto`: found out. */
+  /** The format of the file. It is detected if this is absent or `auto`. */
   readonly format?: string | undefined
   readonly json?: boolean | undefined
-  /** False: a legal order is not replayed before it is told. */
+  /** If false, a linearization that was found is reported without being verified by replay. */
   readonly validate?: boolean | undefined
-  /** The first state, as JSON or EDN; absent: a fresh object. */
+  /** The initial state, as JSON or EDN. The default is a fresh object. */
   readonly initial?: string | undefined
 }
 
@@ -35,10 +36,16 @@ export const COMMAND_OPTIONS = [
   'json',
 ] as const satisfies readonly (keyof CommandOptions)[]
 
-/** `exitCode`: 0 linearizable, 1 violation, 5 undecided. `output` ends with a newline. */
+/**
+ * The result of the command. `exitCode` is 0 for linearizable, 1 for a violation and 5 for undecided. `output` ends
+ * with a newline.
+ */
 export type CommandAnswer = { readonly exitCode: 0 | 1 | 5; readonly output: string }
 
-/** The words of the command are wrong. `option` is the one that is, `got` what was given, `legal` what may be. */
+/**
+ * This error is thrown for a missing or unknown model or format. `option` names the option, `got` is the given value,
+ * and `legal` lists the valid ones.
+ */
 export class WrongOption extends Error {
   readonly option: 'model' | 'format'
   readonly got: string | undefined
@@ -53,7 +60,7 @@ export class WrongOption extends Error {
   }
 }
 
-/** An option has a value that is no amount, no time or no state. */
+/** This error is thrown if an option's value cannot be parsed as an amount, a duration or a state. */
 export class WrongValue extends Error {
   readonly examples: readonly string[]
 
@@ -66,14 +73,17 @@ export class WrongValue extends Error {
 
 const EXIT_CODES = { linearizable: 0, violation: 1, undecided: 5 } as const
 
-/** Throws WrongOption before it reads anything, MalformedHistory for what is no history or none of the model. */
+/**
+ * Runs the command on a text. Throws WrongOption before parsing anything, and MalformedHistory if the text is not a
+ * history or does not fit the model.
+ */
 export function checkText(file: string, text: string, options: CommandOptions): CommandAnswer {
   refuseUnknownOptions(options, COMMAND_OPTIONS)
   const shipped = modelOf(options.model)
   return answered(file, checkHistory(text, shipped, historyOptions(options)), options)
 }
 
-/** The words of the command as options of a check. Throws WrongOption or WrongValue. */
+/** Converts the command's options into the options of a check. Throws WrongOption or WrongValue. */
 export function historyOptions(options: CommandOptions): Omit<HistoryOptions, 'signal' | 'clock' | 'decide'> {
   const format = formatOf(options.format)
   const budget = budgetOf(options)
@@ -86,9 +96,12 @@ export function historyOptions(options: CommandOptions): Omit<HistoryOptions, 's
   }
 }
 
-/** JSON, or EDN, which a bare word is as well. Names may have the colon of JavaScript or YAML: `{x: 0}`. */
+/**
+ * Parses an initial state as JSON or as EDN, which also accepts a bare word. Keys may end in a colon as in JavaScript
+ * or YAML: `{x: 0}`.
+ */
 function initialOf(text: string): Value {
-  const bare = text.replace(/^'(.*)'$/s, '$1') // some shells pass quotes on
+  const bare = text.replace(/^'(.*)'$/s, '$1') // Some shells pass the quotes on.
   for (const read of [jsonIn, ednIn]) {
     const values = read(bare)
     if (values?.length === 1) return withoutColons(values[0] as Value)
@@ -122,13 +135,13 @@ function withoutColons(value: Value): Value {
   return Object.fromEntries(Object.entries(value).map(([name, held]) => [name.replace(/:$/, ''), held]))
 }
 
-/** A checked history as the command tells it. */
+/** Returns the command's output and exit code for a checked history. */
 export function answered(file: string, checked: CheckedHistory, options: CommandOptions): CommandAnswer {
   const output = options.json === true ? `${JSON.stringify({ file, ...checked })}\n` : historyText(file, checked)
   return { exitCode: EXIT_CODES[checked.verdict], output }
 }
 
-/** Throws WrongOption. */
+/** Looks up a shipped model by name. Throws WrongOption. */
 export function modelOf(name: string | undefined): ShippedModel {
   const found = name === undefined ? undefined : shippedModel(name)
   if (found !== undefined) return found
@@ -139,7 +152,7 @@ export function modelOf(name: string | undefined): ShippedModel {
   )
 }
 
-/** Undefined: to be found out. Throws WrongOption. */
+/** Looks up a format by name. Returns undefined if the format is to be detected. Throws WrongOption. */
 export function formatOf(name: string | undefined): Format | undefined {
   if (name === undefined || name === 'auto') return undefined
   const found = FORMATS.find((format) => format === name)

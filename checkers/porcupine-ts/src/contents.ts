@@ -1,6 +1,6 @@
 /**
- * A violation that one pass shows, whatever else the history holds: a value was seen that no operation had put in by then, or
- * it was taken more often than it was put in. Asked before any long search, which might not end.
+ * Finds violations that one pass can show, whatever else the history holds: a value was seen before any operation had
+ * put it in, or it was taken more often than it was put in. This runs before any long search, which might not finish.
  */
 import { plainDigits } from './formats/exact-number.ts'
 import type { Model } from './model.ts'
@@ -9,22 +9,33 @@ import type { Operation } from './operation.ts'
 export type Item = string | number | boolean
 type Items = Item | readonly Item[] | null
 
-/** What the operations of a model put into the object and saw there. */
+/** Describes which items a model's operations put into the object, and which items they see there. */
 export type Contents<State, Input, Output> = {
-  /** The model of which this is true; one that was made of it with another `step` or `init` is searched. */
+  /**
+   * Returns the model that this description is valid for. It is ignored for a derived model with another `step` or
+   * `init`.
+   */
   model(): Pick<Model<State, Input, Output>, 'step' | 'init'>
-  /** Items are gone once they were seen: `take`. One text is seen, made of those that were put in: `join`. */
+  /**
+   * With `take`, seeing an item removes it. With `join`, an operation sees one string that is a concatenation of the
+   * items put in.
+   */
   readonly kind?: 'take' | 'join'
-  /** By an operation that happened, or may have. */
+  /** Returns the items put in by an operation that happened or may have happened. */
   put(input: Input, output: Output | undefined): Items
-  /** By an operation that returned. */
+  /** Returns the items seen by an operation that returned. */
   seen(input: Input, output: Output): Items
 }
 
-/** An operation that cannot have been answered so: `item` is what it saw, `put` are the operations that put it in by then. */
+/**
+ * An operation with an impossible answer. `item` is what it saw, and `put` lists the operations that put that item in.
+ */
 export type Impossible = { readonly index: number; readonly item: Item; readonly put: readonly number[] }
 
-/** The one that returned first. `members`: which operations to look at; undefined: all. O(n). */
+/**
+ * Returns the earliest-returning operation with an impossible answer, in O(n). `members` selects the operations to
+ * examine, and undefined means all.
+ */
 export function impossibleAnswer<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
@@ -69,10 +80,10 @@ export function impossibleText({ item, put }: Impossible): string {
 
 class Putters {
   readonly #kind: 'take' | 'join' | undefined
-  /** Only where items are taken. */
+  /** The operations that put in each item. This is filled only for models whose items are taken out. */
   readonly #operations = new Map<Item, number[]>()
   readonly #firstCall = new Map<Item, number>()
-  /** Only where items are joined. */
+  /** The lengths of the items. This is filled only for models whose items are joined into a string. */
   readonly #lengths = new Set<number>()
 
   constructor(kind: 'take' | 'join' | undefined) {
@@ -90,7 +101,10 @@ class Putters {
     return this.#operations.get(item) ?? NOTHING
   }
 
-  /** Whether the item, or the first and the last piece of it, may have been put in by then. */
+  /**
+   * Returns true if the item may have been put in by the time `end`. For a joined string, only its first and last piece
+   * are checked.
+   */
   hadPut(item: Item, end: number): boolean {
     const had = (piece: Item) => (this.#firstCall.get(piece) ?? Number.POSITIVE_INFINITY) <= end
     if (this.#kind !== 'join' || typeof item !== 'string') return had(item)

@@ -1,7 +1,8 @@
 /**
- * The model's decider in place of the search, for one part: its verdict, and of a violation the shortest prefix, which is
- * found by deciding prefixes, since every prefix of a linearizable history is linearizable. A prefix that the decider declines is
- * searched for some steps; if these do not suffice, the answer is the shortest prefix that was *found* to be illegal.
+ * Decides one part with the model's decider, a specialized algorithm that replaces the search. For a violation it also
+ * finds the shortest illegal prefix by bisection, which works because every prefix of a linearizable history is
+ * linearizable. A prefix that the decider declines is searched for a limited number of steps. If those do not suffice,
+ * the answer is the shortest prefix that was *found* to be illegal.
  */
 import type { Decision } from './decision.ts'
 import { describeState, ILLEGAL, type Model } from './model.ts'
@@ -10,7 +11,7 @@ import { proofWith } from './proof.ts'
 import type { Violation } from './result.ts'
 import { PartSearch } from './search/part-search.ts'
 
-/** For a prefix that the decider declines. */
+/** The budget for searching a prefix that the decider declines. */
 const PREFIX_STEPS = 20_000
 const PREFIX_BYTES = 1 << 26
 
@@ -18,7 +19,10 @@ export type PartDecision =
   | { readonly type: 'linearizable'; readonly order: readonly number[] }
   | { readonly type: 'violation'; readonly violation: Omit<Violation, 'steps'> }
 
-/** `members`: which operations are of the part; undefined: all. Undefined where the decider declines. */
+/**
+ * Returns the decider's verdict, or undefined if it declines. `members` selects the part's operations, and undefined
+ * means all.
+ */
 export function decidePart<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
@@ -59,12 +63,13 @@ function shortestPrefix<State, Input, Output>(
 ): { readonly failed: number; readonly deepest: readonly number[] } {
   const endOf = (index: number) => part[index]?.return ?? Number.POSITIVE_INFINITY
   const returns = part.flatMap(({ return: end }, index) => (end === undefined ? [] : [index]))
-  // Of equal returns the one called first comes first, as in the search.
+  // If two operations return at the same time, the one called first comes first, as in the search.
   const callOf = (index: number) => (part[index] as Operation<Input, Output>).call
   returns.sort((a, b) => endOf(a) - endOf(b) || callOf(a) - callOf(b))
   let legal = 0
   let illegal = returns.length
-  // Most contradict themselves once the last of them returned; others rest on what was left for them by what came later.
+  // Usually the prefix is illegal once the last operation of the proof has returned, so that is tried first. Some
+  // proofs also depend on later operations.
   const last = Math.max(...decision.operations.map(endOf))
   const named = returns.findLastIndex((index) => endOf(index) <= last) + 1
   const soon = named === 0 ? undefined : decide(prefixThrough(part, returns.slice(0, named), endOf).operations)
@@ -84,7 +89,7 @@ function shortestPrefix<State, Input, Output>(
   return { failed: returns[illegal - 1] as number, deepest }
 }
 
-/** What a short search says. */
+/** Decides a prefix by a short search, which may end undecided. */
 function searched<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
@@ -99,7 +104,10 @@ function searched<State, Input, Output>(
   }
 }
 
-/** What was called by the last of these returns; whatever is not among them is open, with its answer known. */
+/**
+ * Returns the operations that were called by the time of the last of these returns. Those not in `returned` are left
+ * open, but keep their answers.
+ */
 function prefixThrough<Input, Output>(
   part: readonly Operation<Input, Output>[],
   returned: readonly number[],

@@ -1,16 +1,16 @@
 /**
- * What a decider answers: a near-linear algorithm for one kind of object that is exact where its preconditions hold, and
- * declines where they do not. Operations are told by their indices in what it was given.
+ * The result of a decider, a near-linear algorithm for one kind of object. A decider is exact where its preconditions
+ * hold, and declines where they do not. Operations are identified by their indices in its input.
  */
 export type Decision =
   | {
       readonly type: 'linearizable'
-      /** A legal order: every operation that returned, and those crashed ones that were needed. */
+      /** A legal order of all operations that returned, plus the crashed ones that were needed. */
       readonly order: readonly number[]
     }
   | {
       readonly type: 'violation'
-      /** The few operations that already contradict each other, and the sentence that says why. */
+      /** A few operations that already contradict each other, and a sentence that says why. */
       readonly operations: readonly number[]
       readonly proof: string
     }

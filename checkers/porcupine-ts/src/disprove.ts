@@ -1,5 +1,5 @@
 /**
- * A violation by one look at what an operation saw (contents.ts), with what is known of the time before it.
+ * Finds a violation from what a single operation saw (contents.ts), and then checks the history before that operation.
  */
 import { impossibleAnswer, impossibleText } from './contents.ts'
 import { describeState, ILLEGAL, type Model } from './model.ts'
@@ -7,7 +7,10 @@ import type { Operation } from './operation.ts'
 import { proofWith } from './proof.ts'
 import type { CheckOptions, CheckOutcome, Violation } from './result.ts'
 
-/** For what came before. It may contain an earlier violation, and is told with the outcome; neither changes the verdict. */
+/**
+ * The budget for checking the history before the impossible answer. That check may find an earlier violation or an
+ * order to report, but cannot change the verdict.
+ */
 const BEFORE: CheckOptions = { steps: 20_000, bytes: 1 << 26 }
 
 type Check<State, Input, Output> = (
@@ -16,7 +19,10 @@ type Check<State, Input, Output> = (
   options: CheckOptions,
 ) => CheckOutcome
 
-/** `members`: which operations are of the part; undefined: all. `check` is checkOperations. */
+/**
+ * Returns a violation, or undefined if one pass shows none. `members` selects the part's operations, and undefined
+ * means all. `check` is `checkOperations`.
+ */
 export function disprove<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
@@ -50,7 +56,9 @@ export function disprove<State, Input, Output>(
   }
 }
 
-/** As it was known just before `end`. */
+/**
+ * Returns the operation as it was known just before the time `end`: without its return if that came at `end` or later.
+ */
 function openAt<Input, Output>(operation: Operation<Input, Output>, end: number): Operation<Input, Output> {
   if (operation.return === undefined || operation.return < end) return operation
   const { return: _, ...open } = operation

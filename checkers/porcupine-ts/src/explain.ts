@@ -1,16 +1,18 @@
 /**
- * A core of a violation: the few operations whose order and answers already contradict each other. Operations are never
- * deleted at will, since a part of a legal history need not be legal (without its write an innocent read looks guilty);
- * they are *weakened*, by steps after which a legal history is still legal:
+ * Finds the core of a violation: a few operations whose order and answers already contradict each other. Operations are
+ * never simply deleted, since a part of a legal history need not be legal (without its write, a correct read looks
+ * wrong). Instead they are *weakened*, by steps that keep a legal history legal:
  *
- * - cut: linearizability is closed under prefixes, so all after the failing return goes; what is running then is opened;
- * - open: an operation's return is moved to infinity: it may have happened at any later time, with its answer, or never;
- * - forget: an open operation's answer becomes unknown, by the law of Model.step. An open read-only operation is as good
- *   as none.
+ * - cut: linearizability is closed under prefixes, so everything after the failing return is dropped. Operations that
+ *   are still running then are opened.
+ * - open: an operation's return moves to infinity. It may have happened at any later time with its answer, or never.
+ * - forget: an open operation's answer becomes unknown, which the law of Model.step allows. An open read-only operation
+ *   is as good as none.
  *
- * So if what is left is illegal, the whole is. Weakens in ever smaller chunks (Zeller & Hildebrandt, "Simplifying and
- * isolating failure-inducing input", TSE 2002), in the end one by one. One pass is enough for a core that is minimal under any
- * single step: a step that would make the history legal would do so after further weakening, too.
+ * So if what is left is illegal, the whole history is. Operations are weakened in ever smaller chunks (Zeller &
+ * Hildebrandt, "Simplifying and isolating failure-inducing input", TSE 2002), and finally one by one. One pass gives a
+ * core that is minimal under any single step, because a step that makes the history legal would also do so after
+ * further weakening.
  */
 import { checkOperations } from './check-operations.ts'
 import type { Model } from './model.ts'
@@ -18,26 +20,41 @@ import type { Operation } from './operation.ts'
 import { type CheckOptions, DEFAULT_BYTES, DEFAULT_STEPS, type Violation } from './result.ts'
 
 export type Explanation = {
-  /** Of which order and answer are needed, in order of call; the failing one is among them. Indices into the operations. */
+  /**
+   * The indices of the operations whose timing and answer are both needed, in order of call. The failing operation is
+   * among them.
+   */
   readonly core: readonly number[]
-  /** Opened, but for their answers: they may have happened, at any time after their call and with this answer alone. */
+  /**
+   * The operations whose answer is needed but whose return time is not. Each may have happened at any time after its
+   * call, but only with this answer.
+   */
   readonly answers: readonly number[]
-  /** All of the prefix that is left, the core as it is, others opened or forgotten, read-only ones not at all. Illegal. */
+  /**
+   * The weakened prefix, which is still illegal. The core is unchanged, other operations are opened or forgotten, and
+   * other read-only ones are dropped.
+   */
   readonly weakened: readonly Operation<unknown, unknown>[]
-  /** Whether any further step makes it legal; false if steps ran out before that was known. */
+  /**
+   * This is true if any further weakening makes the history legal. It is false if the steps ran out before that was
+   * known.
+   */
   readonly isMinimal: boolean
   readonly steps: number
 }
 
-/** How far an operation is weakened. */
+/** The levels to which an operation can be weakened. */
 const KEPT = 0
 const OPEN = 1
 const FORGOTTEN = 2
 
-/** For one question; a harder one counts as "no". */
+/** The step limit for checking one weakened history. If that check is undecided, the weakening is rejected. */
 const QUESTION_STEPS = 100_000
 
-/** `violation` is what checkOperations answered for these operations. Costs O(operations) checks. Throws what it throws. */
+/**
+ * Shrinks `violation`, the result of `checkOperations` for these operations, to its core. It costs O(operations)
+ * checks, and throws what `checkOperations` throws.
+ */
 export function explainViolation<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
@@ -52,7 +69,7 @@ class Weakening<State, Input, Output> {
   readonly #operations: readonly Operation<Input, Output>[]
   readonly #violation: Pick<Violation, 'failed' | 'proof'>
   readonly #bytes: number
-  /** Indices of the prefix, in order of call, and how far each is weakened. */
+  /** The indices of the operations in the illegal prefix, in order of call. `#levels` says how far each is weakened. */
   readonly #members: readonly number[]
   #levels: Uint8Array
   #left: number
@@ -113,7 +130,7 @@ class Weakening<State, Input, Output> {
     }
   }
 
-  /** One step further for each of these, if what is left is illegal all the same. */
+  /** Weakens each of these operations by one more level, if the history stays illegal. Returns true if it did. */
   #weaken(places: readonly number[]): boolean {
     if (places.length === 0) return false
     const levels = this.#levels.slice()

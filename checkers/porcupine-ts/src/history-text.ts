@@ -1,9 +1,7 @@
-/**
- * A checked history in words, for a terminal.
- */
+/** Formats the result of a check as text for a terminal. */
 import type { CheckedHistory, ToldOperation } from './check-history.ts'
 
-/** So many operations of a legal prefix are shown, the last ones. */
+/** Only the last this many operations of a legal prefix are shown. */
 const SHOWN = 8
 
 const SYMBOLS = { linearizable: '✓', violation: '✗', undecided: '?' } as const
@@ -15,7 +13,7 @@ const RAN_OUT: { readonly [budget: string]: string } = {
   aborted: 'it was aborted',
 }
 
-/** Ends with a newline. `file` is how the reader called it. */
+/** Returns the report, which ends with a newline. `file` is the file name as the user gave it. */
 export function historyText(file: string, checked: CheckedHistory): string {
   const { verdict, operations, crashed, keys, model, steps, orderedByTime, tornLine } = checked
   const parts = keys === 0 ? '' : `, ${keys} ${keys === 1 ? 'key' : 'keys'}`
@@ -58,7 +56,9 @@ function line(operation: ToldOperation): string {
   return `${text}  (${columns === undefined ? `lines ${invoked} to ${completed}` : `${from} to ${to}`})`
 }
 
-/** Of its events. Where several stand on a line, the column tells them apart. */
+/**
+ * Returns the positions of an operation's events in the file. The column is included if several events share a line.
+ */
 function placeOf({ invoked, completed, columns }: ToldOperation): readonly string[] {
   const place = (at: number, column: number | undefined) =>
     `line ${at}${column === undefined ? '' : ` column ${column}`}`

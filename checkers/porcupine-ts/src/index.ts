@@ -1,5 +1,5 @@
 /**
- * porcupine-ts: exact linearizability checking of histories with crashed operations, within a stated budget.
+ * porcupine-ts checks the linearizability of histories with crashed operations exactly, within a stated budget.
  *
  *     const outcome = checkOperations(casRegister, [
  *       { input: { f: 'write', value: 1 }, output: 1, call: 0, return: 1 },

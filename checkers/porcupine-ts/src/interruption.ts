@@ -1,15 +1,21 @@
 /**
- * What ends a check from outside, on top of its budgets: a signal, or a deadline. The one place that looks at a clock, and
- * only where a deadline was given: then alone may the answer differ from machine to machine.
+ * Ends a check from outside, by an abort signal or a deadline. This is the only code that reads a clock, and it does so
+ * only if a deadline was given. Only then can the answer differ from machine to machine.
  */
 import type { Budget, CheckOptions } from './result.ts'
 
-/** Of every runtime of JavaScript; declared here, since the package names no runtime's types. */
+/**
+ * Every JavaScript runtime has `performance`. It is declared here because the package depends on no runtime's type
+ * definitions.
+ */
 declare const performance: { now(): number }
 
 const monotonicMs = () => performance.now()
 
-/** Asked again and again; answers what ends the check, or undefined. Throws RangeError for a deadline that is none. */
+/**
+ * Returns a function that the check polls, and that gives the reason to stop or undefined. Throws RangeError for an
+ * invalid deadline.
+ */
 export function interruptionOf({
   signal,
   deadline,

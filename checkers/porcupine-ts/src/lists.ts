@@ -1,4 +1,7 @@
-/** Lists of operations by a small integer, in the order in which they were added; without allocation per list. */
+/**
+ * Many lists of operations, each identified by a small integer and kept in order of insertion. No list needs its own
+ * allocation.
+ */
 import type { Memory } from './search/memory.ts'
 
 export class Lists {
@@ -6,7 +9,7 @@ export class Lists {
   readonly #last: Int32Array
   readonly #next: Int32Array
 
-  /** Each of the operations in one list at most. */
+  /** Reserves room for the given numbers of lists and operations. Each operation may be in at most one list. */
   constructor(lists: number, operations: number, memory?: Memory) {
     const ints = (length: number) => (memory?.ints(length) ?? new Int32Array(length)).fill(-1)
     this.#first = ints(lists)
@@ -21,12 +24,12 @@ export class Lists {
     this.#last[list] = operation
   }
 
-  /** -1 if empty. */
+  /** Returns the first operation of a list, or -1 if the list is empty. */
   first(list: number): number {
     return this.#first[list] as number
   }
 
-  /** -1 behind the last one. */
+  /** Returns the next operation in the same list, or -1 after the last one. */
   after(operation: number): number {
     return this.#next[operation] as number
   }

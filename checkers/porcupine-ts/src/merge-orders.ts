@@ -1,15 +1,16 @@
 /**
- * One legal order out of the parts' orders. Each operation gets the earliest moment that its part's order allows: the
- * latest call among itself and those before it. No return lies before that moment, or the part's order would not keep
- * real time; so going by it keeps real time across parts as well.
+ * Merges the legal orders of the parts into one. Each operation gets the earliest moment that its part's order allows,
+ * which is the latest call among itself and its predecessors. The operation cannot have returned before that moment, or
+ * the part's order would break real time. So sorting by these moments respects real time across parts as well.
  */
 import { Lists } from './lists.ts'
 import { Memory } from './search/memory.ts'
 import { inOrderOfCall } from './search/order-of-call.ts'
 
 /**
- * `orders` in terms of indices of operations. Every moment is the call of an operation: what is to come then is listed with
- * it, and the lists are read in order of call. O(operations), if they are in that order, or else O(n log n).
+ * `orders` holds indices of operations. Every moment is the call of some operation, so the operations of that moment
+ * are listed under it, and the lists are read in order of call. The cost is O(n) if the operations are in order of
+ * call, and otherwise O(n log n).
  */
 export function mergeOrders(
   operations: readonly { readonly call: number }[],

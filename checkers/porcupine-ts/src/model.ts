@@ -1,7 +1,6 @@
 /**
- * What a sequential object is, as a record: its first state, and what one operation does to it. Everything the search
- * knows of registers, queues or locks it knows from here.
- * States are immutable values; `step` is pure and never changes the state it is given.
+ * A model describes a sequential object by its initial state and the effect of one operation. The search knows nothing
+ * else about registers, queues or locks. States are immutable values, and `step` must be pure.
  */
 import type { Contents } from './contents.ts'
 import type { Decision } from './decision.ts'
@@ -14,72 +13,79 @@ export type Model<State, Input, Output> = {
   readonly name: string
   readonly init: State
   /**
-   * The state after the operation, or ILLEGAL. `output` is undefined when the outcome is unknown, that is for a crashed
-   * operation, which the search may take or leave: here it *did* happen. A model law: what is legal with some output is
-   * legal with none, and leaves a state from which at least as much is legal.
+   * Returns the state after the operation, or ILLEGAL. `output` is undefined for a crashed operation. The search may
+   * include or omit such an operation, and `step` must assume that it *did* happen. Every model must obey this law: an
+   * operation that is legal with some output is also legal with none, and then leaves a state that allows at least as
+   * much.
    */
   step(state: State, input: Input, output: Output | undefined): State | typeof ILLEGAL
-  /** Default: Object.is. Needed when states are objects. */
+  /** Compares two states. The default is Object.is, so this is needed if states are objects. */
   equals?(a: State, b: State): boolean
-  /** Equal states must have equal hashes. Without it states that are objects are compared one by one. */
+  /**
+   * Hashes a state. Equal states must have equal hashes. Without this, states that are objects are compared one by one.
+   */
   hash?(state: State): number | string
   /**
-   * True if taking the operation out of any legal sequence leaves the sequence legal: it changes nothing that a later
-   * operation could need. So for reads, refused compare-and-sets, failed inserts; never for a write, not even of the
-   * value already there, since it would not be read-only in *every* state.
-   * Verified whenever the search takes such a step: the state after it must equal the state before it, or refine it;
-   * otherwise the check throws a TypeError.
-   * Used twice: a crashed operation of this kind is dropped, and one that is legal now and leaves the state as it is
-   * is linearized at once, without trying the other orders.
+   * Returns true if removing the operation from any legal sequence leaves the sequence legal. That holds for reads,
+   * refused compare-and-sets and failed inserts. It never holds for a write, not even of the current value, since the
+   * operation must be read-only in *every* state.
+   * The search verifies the claim at each such step, and throws a TypeError unless the new state equals or refines the
+   * old one. It drops crashed read-only operations. It also linearizes a read-only operation at once, without trying
+   * other orders, if it is legal now and leaves the state unchanged.
    */
   isReadOnly?(input: Input, output: Output | undefined): boolean
   /**
-   * True if whatever is legal from `state` is legal from `other` too, and stays so: `state` says more about the same
-   * object. Only for models whose states leave something open, that a read then narrows.
+   * Returns true if `state` is a more precise version of `other`, so that every sequence that is legal from `state` is
+   * also legal from `other`. It is needed only by models whose states leave something open that a read then narrows.
    */
   refines?(state: State, other: State): boolean
   /**
-   * A name for what the operation does: operations with the same kind must behave the same in every state. Default: the
-   * operation's input and output compared by structure, as JSON would; give it where that is slow or too fine. Undefined
-   * for an operation that is to be compared by structure after all.
+   * Names what the operation does. Operations of the same kind must behave the same in every state. By default, inputs
+   * and outputs are compared structurally, as JSON would be, so define this if that is slow or too fine. Return
+   * undefined to use the default for one operation.
    */
   kind?(input: Input, output: Output | undefined): KindName | undefined
   /**
-   * Look-ahead: false if from `state`, by any of `others` in any order (each at most once, or not at all), no state can
-   * be reached in which `goal`, a read-only operation that returned, is legal. True when in doubt. No read-only operation
-   * is among `others`. Saves the search what a state rich model (strings, lists) would otherwise find out much later.
+   * A look-ahead for pruning. It returns false if no sequence of `others`, each used at most once, leads from `state`
+   * to a state in which `goal` is legal. It must return true when in doubt. `goal` is a completed read-only operation,
+   * and none of `others` is read-only. For models with many states (strings, lists), this reveals dead ends much
+   * earlier.
    */
   viable?(state: State, goal: Deed<Input, Output>, others: readonly Deed<Input, Output>[]): boolean
   /**
-   * False if `goal`, a completed operation that is illegal in some state, is illegal in the state after `deed` as well,
-   * whatever the state: a write enables a read of its value, a dequeue that of the next value. True when in doubt. Saves the
-   * search all orders of operations of which none could help the one that returns next.
+   * Returns false if `deed` can never make `goal` legal: in every state where the completed operation `goal` is
+   * illegal, it is still illegal after `deed`. It must return true when in doubt. For example, a write enables a read
+   * of its value, and a dequeue enables the dequeue of the next value. The search uses this to skip operations that
+   * cannot help the one that returns next.
    */
   enables?(deed: Deed<Input, Output>, goal: Deed<Input, Output>): boolean
   /**
-   * The part of the object that the operation acts on, if the object falls into parts that never influence one another
-   * (Horn & Kroening, "Faster linearizability checking via P-compositionality", FORTE 2015). Each part starts in `init`.
-   * Must give a string or a number, for every operation: one that acts on several parts forbids splitting.
+   * Returns the part of the object that the operation acts on, if the object consists of parts that never influence one
+   * another (Horn & Kroening, "Faster linearizability checking via P-compositionality", FORTE 2015). Each part starts
+   * in `init`. The result must be a string or a number for every operation, so a model with operations on several parts
+   * cannot be split.
    */
   split?(input: Input): string | number
   /**
-   * An exact, near-linear decision for histories that meet its preconditions, of one part, in place of the search; see
-   * decision.ts and deciders/. Declines whatever it cannot decide exactly.
+   * Decides one part of a history exactly and in near-linear time, in place of the search (see decision.ts and
+   * deciders/). It must decline every history that it cannot decide exactly.
    */
   decide?(operations: readonly Operation<Input, Output>[]): Decision
-  /** What operations put in and saw, where an object can only show what was put in; see contents.ts. */
+  /**
+   * Describes what operations put in and saw, for an object that can only show what was put into it. See contents.ts.
+   */
   readonly contents?: Contents<State, Input, Output>
   describe(input: Input, output: Output | undefined): string
   describeState?(state: State): string
 }
 
-/** One name, or two that only together say it, such as what was done and with which value. */
+/** The name of a kind of operation. It is a single name, or a pair such as the function and its value. */
 export type KindName = string | number | readonly [string, string | number]
 
-/** What was asked and what was answered; `output` is absent if unknown. */
+/** An operation's input and output, without its times. `output` is absent if the outcome is unknown. */
 export type Deed<Input, Output> = { readonly input: Input; readonly output?: Output | undefined }
 
-/** In words. */
+/** Describes a state with the model's `describeState`, or else with String. */
 export function describeState<State>(model: Pick<Model<State, never, never>, 'describeState'>, state: State): string {
   return model.describeState?.(state) ?? String(state)
 }

@@ -1,11 +1,11 @@
-/** Sorting of what is nearly in order already, as the calls and returns of a history are. */
+/** Sorts data that is already nearly in order, as the calls and returns of a history are. */
 
-/** Decides between two indices of equal keys: negative if the first one comes first. */
+/** A tie-breaker for two indices with equal keys. It returns a negative number if the first index comes first. */
 type Tie = (a: number, b: number) => number
 
 /**
- * Indices of `keys`, none of which is NaN, in order of these; `tie` decides between equal ones, then the index. Linear if they
- * are nearly in order, but for infinite keys, which may be anywhere; else O(n log n).
+ * Returns the indices of `keys`, sorted by key, then by `tie`, then by index. No key may be NaN. The cost is linear if
+ * the finite keys are nearly in order, and otherwise O(n log n).
  */
 export function sortedBy(keys: Float64Array, tie?: Tie): Uint32Array<ArrayBuffer> {
   const order = indicesOf(keys)
@@ -18,7 +18,7 @@ export function sortedBy(keys: Float64Array, tie?: Tie): Uint32Array<ArrayBuffer
   return Uint32Array.from([...order].sort(compare))
 }
 
-/** All indices, those of infinite keys last, where they do not stand in the way of insertion. */
+/** Returns all indices, with those of infinite keys last so that they do not slow down the insertion sort. */
 function indicesOf(keys: Float64Array): Uint32Array<ArrayBuffer> {
   const order = new Uint32Array(keys.length)
   let count = 0
@@ -28,10 +28,13 @@ function indicesOf(keys: Float64Array): Uint32Array<ArrayBuffer> {
   return order
 }
 
-/** Shifts per item up to which insertion is quicker than a general sort. */
+/** Insertion sort beats a general sort up to this average number of shifts per item. */
 const SHIFTS = 32
 
-/** Sorts `order` in place, if it is near enough to it; else leaves the same items in any order, and says false. */
+/**
+ * Sorts `order` in place by insertion. If that takes too many shifts, it returns false and leaves the items in an
+ * arbitrary order.
+ */
 export function isInsertionSorted(order: Int32Array | Uint32Array, keys: Float64Array, tie?: Tie): boolean {
   let shifts = SHIFTS * order.length
   for (let i = 1; i < order.length; i++) {

@@ -1,23 +1,22 @@
-/**
- * Operations: intervals on one line of event positions, with what was asked and what was answered.
- */
+/** An operation is an interval between two event positions, with an input and an output. */
 
 export type Operation<Input, Output> = {
   readonly input: Input
-  /** What was answered; absent if unknown. */
+  /** The operation's answer. It is absent if the outcome is unknown. */
   readonly output?: Output
-  /** Position of the call. Positions are any numbers that grow in the order of events. */
+  /** The position of the call. Positions may be any numbers that increase in the order of events. */
   readonly call: number
   /**
-   * Position of the return, above `call`. Absent: the operation crashed, or is still pending. It may have happened at
-   * any time after its call, or never; if it has an `output` all the same, it did not happen with any other.
+   * The position of the return, which must be above `call`. It is absent if the operation crashed or is still pending.
+   * Such an operation may have happened at any time after its call, or never. If it still has an `output`, it cannot
+   * have happened with any other output.
    */
   readonly return?: number
 }
 
 /**
- * Intervals are closed: at equal positions calls come before returns, so that two operations that touch are concurrent,
- * and otherwise the order is that of the array.
+ * Validates an operation's interval. Intervals are closed: at equal positions calls come before returns, so two
+ * operations that touch are concurrent. Other ties follow the order of the array.
  *
  *     |--a--|          a returns where b is called: no order is known, both are tried
  *           |--b--|

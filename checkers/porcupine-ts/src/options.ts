@@ -1,4 +1,7 @@
-/** Options that people give: one that is misspelt, or that belongs to another function, would be ignored, so it is refused. */
+/**
+ * Validates options. An option that is misspelt or belongs to another function would be silently ignored, so it is
+ * rejected.
+ */
 import type { CheckOptions } from './result.ts'
 
 const BUDGETS = ['steps', 'bytes', 'deadline'] as const satisfies readonly (keyof CheckOptions)[]
@@ -9,20 +12,20 @@ export const CHECK_OPTIONS = [
   'decide',
 ] as const satisfies readonly (keyof CheckOptions)[]
 
-/** Of a function that checks. Throws TypeError, also for a budget that is no number. */
+/** Validates the options of a check. Throws TypeError for an unknown option, or a budget that is not a number. */
 export function refuseWrongOptions(options: CheckOptions, valid: readonly string[] = CHECK_OPTIONS): void {
   refuseUnknownOptions(options, valid)
   for (const name of BUDGETS) {
     const value: unknown = options[name]
     if (value === undefined || (typeof value === 'number' && !Number.isNaN(value))) continue
-    if (name === 'deadline' && typeof value === 'number') continue // a RangeError, where the clock is asked
+    if (name === 'deadline' && typeof value === 'number') continue // `interruptionOf` throws a RangeError for NaN.
     throw new TypeError(
       `option '${name}' must be a number; it is ${typeof value === 'number' ? value : JSON.stringify(value)}`,
     )
   }
 }
 
-/** Throws TypeError with the nearest valid name. */
+/** Throws a TypeError for an unknown option, and suggests the nearest valid name. */
 export function refuseUnknownOptions(options: object, valid: readonly string[]): void {
   for (const name in options) if (!valid.includes(name)) throw unknownOption(name, valid)
 }
@@ -36,7 +39,7 @@ function unknownOption(name: string, options: readonly string[]): TypeError {
   return new TypeError(`unknown option '${name}'.${guess} Valid: ${options.join(', ')}`)
 }
 
-/** Letters to insert, remove or replace (Levenshtein). */
+/** Returns the Levenshtein distance, the number of letters to insert, remove or replace. */
 function editsBetween(a: string, b: string): number {
   let row = Array.from({ length: b.length + 1 }, (_, j) => j)
   for (let i = 1; i <= a.length; i++) {

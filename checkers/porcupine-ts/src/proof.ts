@@ -1,9 +1,9 @@
-/** The proof of a violation names operations by their indices, in its sentence as `(operation 5)`. */
+/** The proof of a violation names operations by their indices, which appear in its sentence as `(operation 5)`. */
 import type { Violation } from './result.ts'
 
 type Proof = NonNullable<Violation['proof']>
 
-/** The same proof where the operations have other indices. */
+/** Returns the proof with each operation index mapped through `source`, in the sentence too. */
 export function proofWith({ operations, sentence }: Proof, source: (index: number) => number): Proof {
   return { operations: operations.map(source), sentence: renamed(sentence, (index) => `operation ${source(index)}`) }
 }

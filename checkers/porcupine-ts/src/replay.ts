@@ -1,10 +1,11 @@
 /**
- * Checks a claimed order by doing it: knows nothing of the search, so a 'linearizable' that it confirms is certain.
+ * Verifies a claimed order by executing it. This code is independent of the search, so a 'linearizable' verdict that it
+ * confirms is certain.
  */
 import { ILLEGAL, type Model } from './model.ts'
 import type { Operation } from './operation.ts'
 
-/** What is wrong with `order` (indices into `operations`) as a linearization; undefined if nothing. */
+/** Returns the reason why `order` (indices into `operations`) is not a linearization, or undefined if it is one. */
 export function replayProblem<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],

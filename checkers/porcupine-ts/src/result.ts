@@ -1,37 +1,41 @@
-/**
- * What a check answers. Three outcomes that are never merged: a budget that ran out is neither good nor bad.
- */
+/** A check has three outcomes that are never merged: linearizable, violation, and undecided if a budget ran out. */
 
 /**
- * How much a check may spend. `steps` and `bytes` are counted, not measured, so the verdict is the same on every machine.
- * `steps`: transitions looked at. `bytes`: what the search holds at once; the arrays exactly, a state of the model at
- * BYTES_PER_STATE.
+ * The limits of a check. `steps` and `bytes` are counted, not measured, so the verdict is the same on every machine.
+ * `steps` counts the transitions examined. `bytes` counts what the search holds at once: its arrays exactly, and each
+ * state of the model as BYTES_PER_STATE.
  */
 export type CheckOptions = {
   readonly steps?: number
   readonly bytes?: number
   /**
-   * On top: asked every few hundred steps whether to give up. An AbortSignal can only tell before the check begins, since a
-   * check holds up all events.
+   * An abort signal that is polled every few hundred steps. A real AbortSignal works only if it fires before the check
+   * begins, because a check blocks the event loop.
    */
   readonly signal?: { readonly aborted: boolean }
-  /** On top: ms from the beginning, asked as often. A decider that has begun ends first. */
+  /**
+   * A time limit in milliseconds from the start of the check, polled as often as the signal. A decider that has begun
+   * always finishes first.
+   */
   readonly deadline?: number
-  /** What the deadline goes by, in ms, never back; by default the monotonic clock. */
+  /** The clock for the deadline, in milliseconds. It must never go backwards, and defaults to the monotonic clock. */
   readonly clock?: () => number
-  /** False: always search, though the model has a decider for such histories. */
+  /** If false, the general search is always used, even if the model has a faster decider for the history. */
   readonly decide?: boolean
 }
 
 export const DEFAULT_STEPS = 50_000_000
 export const DEFAULT_BYTES = 1 << 30
 
-/** An estimate: a small object, its place in an array and its entry in a Map. */
+/** The estimated memory of one state: a small object, and its entries in an array and a Map. */
 export const BYTES_PER_STATE = 200
 
 export type Linearizable = {
   readonly type: 'linearizable'
-  /** A legal order, as indices into the operations: every completed operation, and those crashed ones that were needed. */
+  /**
+   * A legal order, as indices into the operations. It holds every completed operation, plus the crashed ones that were
+   * needed.
+   */
   readonly order: readonly number[]
   readonly steps: number
 }
@@ -39,25 +43,28 @@ export type Linearizable = {
 export type Violation = {
   readonly type: 'violation'
   /**
-   * The operation whose return ends the shortest prefix of the history that is not linearizable, when what later
-   * operations in it were answered counts as known (they may or may not have happened yet).
+   * The operation whose return ends the shortest prefix that is not linearizable. Operations still open at that point
+   * keep their answers, but may or may not have happened yet.
    */
   readonly failed: number
   /**
-   * The longest legal order found of what came before that return; indices into the operations. Empty where one look at the
-   * failed operation is enough (contents.ts) and what came before it is too hard.
+   * The longest legal order found for the operations before the failing return, as indices. It is empty if the failed
+   * operation is wrong by itself (contents.ts) and the history before it is too hard to search.
    */
   readonly deepest: readonly number[]
-  /** What `describeState` says of the state after `deepest`. */
+  /** A description of the state that the order `deepest` leads to. */
   readonly deepestState: string
-  /** With `model.split`: the part that failed. */
+  /** The part that has the violation. It is present if the model has `split`. */
   readonly part?: string | number
-  /** If it was found without a search: the operations that contradict each other, and why. */
+  /**
+   * The operations that contradict each other, and the reason. It is present if the violation was found without a
+   * search.
+   */
   readonly proof?: { readonly operations: readonly number[]; readonly sentence: string }
   readonly steps: number
 }
 
-/** What ran out. */
+/** The limit that ended an undecided check. */
 export type Budget = 'steps' | 'bytes' | 'aborted' | 'deadline'
 
 export type Undecided = {

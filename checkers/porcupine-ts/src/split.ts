@@ -1,17 +1,23 @@
 /**
- * Parts that never influence one another are checked apart: a history is linearizable iff each part is (locality:
- * Herlihy & Wing, TOPLAS 1990, theorem 1; for parts of one object Horn & Kroening, FORTE 2015).
+ * Splits a history into parts that never influence one another. A history is linearizable iff each part is (locality:
+ * Herlihy & Wing, TOPLAS 1990, theorem 1; for parts of one object, Horn & Kroening, FORTE 2015).
  */
 import type { Model } from './model.ts'
 import type { Operation } from './operation.ts'
 
-/** Both undefined if the model has no `split`: all is one part. `members` are indices of operations, growing. */
+/**
+ * One part of a history. `members` holds the indices of its operations in ascending order. If the model has no `split`,
+ * there is one part, and both fields are undefined.
+ */
 export type Part = {
   readonly key: string | number | undefined
   readonly members: readonly number[] | undefined
 }
 
-/** Smallest part first; of equal size the one that appears first. Throws TypeError for what `split` cannot place. */
+/**
+ * Returns the parts, smallest first, with ties in order of appearance. Throws TypeError if `split` returns neither a
+ * string nor a number.
+ */
 export function splitOperations<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
@@ -29,7 +35,10 @@ export function splitOperations<State, Input, Output>(
   return parts.sort((a, b) => a.members.length - b.members.length)
 }
 
-/** What `model.split` says of one operation. Throws TypeError for what it cannot place. */
+/**
+ * Returns the part that `model.split` assigns an operation to. Throws TypeError if that is neither a string nor a
+ * number.
+ */
 export function partKey<State, Input, Output>(
   model: Model<State, Input, Output>,
   input: Input,

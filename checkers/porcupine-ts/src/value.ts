@@ -1,6 +1,6 @@
 /**
- * Plain values, as histories carry them: what JSON can say. EDN's keywords and symbols are strings here, its sets and
- * lists arrays.
+ * The values that histories carry are those of JSON. EDN's keywords and symbols become strings, and its sets and lists
+ * become arrays.
  */
 import type { Scalar } from './models/register.ts'
 
@@ -10,7 +10,7 @@ export function isScalar(value: Value | undefined): value is Scalar {
   return typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean'
 }
 
-/** An object with names, not an array. */
+/** Returns true for an object with named fields, and false for an array. */
 export function isRecord(value: Value | undefined): value is { readonly [name: string]: Value } {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
@@ -19,7 +19,7 @@ export function isEqual(a: Value, b: Value): boolean {
   return a === b || (typeof a === 'object' && typeof b === 'object' && JSON.stringify(a) === JSON.stringify(b))
 }
 
-/** As JSON, cut to a length that fits in a message. */
+/** Formats a value as JSON, cut to a length that fits in a message. */
 export function excerpt(value: Value | undefined): string {
   const text = value === undefined ? 'nothing' : JSON.stringify(value)
   return text.length > 60 ? `${text.slice(0, 60)}...` : text

@@ -1,5 +1,6 @@
 /**
- * Parts decided in threads, which are begun here, heard, and ended whatever happens.
+ * Decides the parts of a history in worker threads. It starts the threads, collects their results, and always
+ * terminates them.
  */
 import { Worker } from 'node:worker_threads'
 import { mergedOutcome, type PartOutcome, partOutcome } from '../src/check-parts.ts'
@@ -11,7 +12,7 @@ import { columnsOf, stop } from './columns.ts'
 import { type ModelSource, modelFrom } from './model-source.ts'
 import type { PartMessage, WorkerTask } from './part-worker.ts'
 
-/** What is needed of an AbortSignal. */
+/** The members of an AbortSignal that this code uses. */
 type Abortable = {
   readonly aborted: boolean
   addEventListener(type: 'abort', listener: () => void): void
@@ -19,15 +20,16 @@ type Abortable = {
 }
 
 export type WorkerOptions = Pick<CheckOptions, 'steps' | 'bytes' | 'decide'> & {
-  /** An integer above 0. More than there are parts are not started. */
+  /** The number of threads, a positive integer. No more threads are started than there are parts. */
   readonly workers: number
-  /** Parts not decided when it is aborted are undecided; AbortSignal.timeout makes a deadline. */
+  /** When this signal fires, all unfinished parts become undecided. Use AbortSignal.timeout to set a deadline. */
   readonly signal?: Abortable
 }
 
 /**
- * As checkParts: each part with the whole budget, smallest first. Inputs and outputs must be such as can be copied to a thread.
- * Rejects with what checkOperations throws, in any part; whatever becomes of it, no thread is left when it settles.
+ * Does what `checkParts` does, in threads: each part gets the whole budget, smallest first. Inputs and outputs must be
+ * copyable to a thread. The promise rejects with whatever `checkOperations` throws in any part, and no thread is left
+ * running once it settles.
  */
 export async function checkPartsInWorkers(
   source: ModelSource,
@@ -61,7 +63,9 @@ export async function checkPartsInWorkers(
   return outcomes
 }
 
-/** All parts as one answer: see mergedOutcome. Rejects as checkPartsInWorkers does. */
+/**
+ * Checks the parts in threads and merges their outcomes with `mergedOutcome`. It rejects as `checkPartsInWorkers` does.
+ */
 export async function checkOperationsInWorkers(
   source: ModelSource,
   operations: readonly Operation<unknown, unknown>[],
@@ -70,7 +74,7 @@ export async function checkOperationsInWorkers(
   return mergedOutcome(operations, await checkPartsInWorkers(source, operations, options))
 }
 
-/** The sources where this file is one of them, else what was built. */
+/** Returns the worker's TypeScript source if this file runs from source, and otherwise its compiled file. */
 function workerUrl(): URL {
   return new URL(import.meta.url.endsWith('.ts') ? './part-worker.ts' : './part-worker.js', import.meta.url)
 }

@@ -1,4 +1,6 @@
-/** The command `check` with its parts decided in workers: read, told and put in words as checkText does. */
+/**
+ * Runs the command `check` with the parts decided in worker threads. Parsing and output are the same as in `checkText`.
+ */
 import { certainlyIn, historyIn, toldHistory } from '../src/check-history.ts'
 import {
   answered,
@@ -12,7 +14,7 @@ import { refuseUnknownOptions } from '../src/options.ts'
 import type { CheckOutcome } from '../src/result.ts'
 import { checkOperationsInWorkers } from './check-in-workers.ts'
 
-/** Rejects with what checkText throws. */
+/** The promise rejects with the same errors that `checkText` throws. */
 export async function checkTextInWorkers(
   file: string,
   text: string,

@@ -1,6 +1,7 @@
 /**
- * A history as columns in memory that all threads share; only the distinct inputs and outputs, which are few, are copied to
- * each. Every thread takes the next part that nobody has, and makes operations of its columns.
+ * Stores a history as typed arrays in memory that all threads share. Only the distinct inputs and outputs, which are
+ * few, are copied to each thread. Every thread claims the next free part, and rebuilds that part's operations from the
+ * arrays.
  */
 import type { Model } from '../src/model.ts'
 import type { Operation } from '../src/operation.ts'
@@ -8,16 +9,19 @@ import { Kinds } from '../src/search/kinds.ts'
 import type { Part } from '../src/split.ts'
 
 export type Columns = {
-  /** By operation; a return of NaN: none. */
+  /**
+   * The kind, call position and return position of each operation. A return of NaN means that the operation never
+   * returned.
+   */
   readonly kind: Int32Array
   readonly call: Float64Array
   readonly return: Float64Array
   /** The operations of part p are `members[ends[p - 1]]` up to `members[ends[p] - 1]`. */
   readonly members: Int32Array
   readonly ends: Int32Array
-  /** Written by all threads: the next part to take, and whether to give up. */
+  /** Two counters that all threads share: the next part to claim, and a flag that makes them stop. */
   readonly control: Int32Array
-  /** By kind; an output of undefined: unknown. */
+  /** The input and output of each kind of operation. An undefined output means that the outcome is unknown. */
   readonly inputs: readonly unknown[]
   readonly outputs: readonly unknown[]
 }
@@ -31,7 +35,8 @@ export function columnsOf(
   parts: readonly Part[],
 ): Columns {
   const size = operations.length
-  // By structure alone: an answer may quote what was asked.
+  // The model's own `kind` is left out, so that operations are compared structurally, because a result may quote their
+  // exact values.
   const kinds = new Kinds({ name: model.name, init: model.init, step: model.step, describe: model.describe })
   const columns = {
     kind: shared(Int32Array, size),
@@ -56,7 +61,7 @@ export function columnsOf(
   return { ...columns, inputs: kinds.deeds.map(({ input }) => input), outputs: kinds.deeds.map(({ output }) => output) }
 }
 
-/** The next part that no thread has taken; undefined if there is none. */
+/** Claims the next part that no thread has taken. Returns undefined if none is left. */
 export function takePart({ control, ends }: Columns): number | undefined {
   const part = Atomics.add(control, NEXT, 1)
   return part < ends.length ? part : undefined

@@ -1,6 +1,6 @@
 /**
- * porcupine-ts/workers: parts decided at the same time, in threads of Node. The answers are those of checkParts, in the same
- * order, whatever the number of workers; how long it takes is all that differs.
+ * porcupine-ts/workers decides the parts of a history in parallel, in Node's worker threads. The results and their
+ * order are those of `checkParts`, whatever the number of workers. Only the running time differs.
  */
 export type { PartOutcome } from '../src/check-parts.ts'
 export { checkOperationsInWorkers, checkPartsInWorkers, type WorkerOptions } from './check-in-workers.ts'

@@ -1,12 +1,10 @@
-/**
- * Where a thread finds the model: functions cannot be sent to it, so it imports them.
- */
+/** Describes where a thread finds the model. Functions cannot be sent to a thread, so it imports them itself. */
 import type { Model } from '../src/model.ts'
 import { shippedModel } from '../src/shipped/index.ts'
 
 /**
- * A shipped model, by its name on the command line, split by the `key` of its inputs where `keyed`; or what a module exports
- * under a name. `module` is a URL, as import.meta.url gives it.
+ * Either the name of a shipped model, which is split by the `key` of its inputs if `keyed` is true, or a named export
+ * of a module. `module` is a URL, such as import.meta.url.
  */
 export type ModelSource =
   | { readonly shipped: string; readonly keyed?: boolean }
@@ -14,7 +12,10 @@ export type ModelSource =
 
 type AnyModel = Model<unknown, unknown, unknown>
 
-/** Rejects with a TypeError where there is no model, and as the import does. */
+/**
+ * Loads the model. The promise rejects with a TypeError if there is no such model, or with the error of a failed
+ * import.
+ */
 export async function modelFrom(source: ModelSource): Promise<AnyModel> {
   if ('shipped' in source) {
     const found = shippedModel(source.shipped)?.model

@@ -1,4 +1,7 @@
-/** A thread: takes parts until none is left, and posts what each came to. What it throws ends it, and reaches who began it. */
+/**
+ * A worker thread that claims parts until none is left, and posts the outcome of each. An exception ends the thread and
+ * reaches its parent.
+ */
 import { parentPort, workerData } from 'node:worker_threads'
 import { checkOperations } from '../src/check-operations.ts'
 import { withoutSplit } from '../src/check-parts.ts'
@@ -12,7 +15,7 @@ export type WorkerTask = {
   readonly options: Pick<CheckOptions, 'steps' | 'bytes' | 'decide'>
 }
 
-/** `outcome` is in terms of the part's own operations. */
+/** The result for one part. The indices in `outcome` refer to that part's own operations. */
 export type PartMessage = { readonly part: number; readonly outcome: CheckOutcome }
 
 const { source, columns, options } = workerData as WorkerTask

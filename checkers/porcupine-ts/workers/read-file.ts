@@ -1,13 +1,15 @@
-/** The text of a history file: unpacked if it is gzip, in any encoding that decodeHistory reads. */
+/** Reads the text of a history file, which may be gzipped and in any encoding that `decodeHistory` accepts. */
 import { readFileSync, statSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { decodeHistory } from '../src/formats/decode.ts'
 import { MalformedHistory } from '../src/history/recorded-event.ts'
 
-/** A string of JavaScript holds little more. */
+/** Larger files are rejected, because a JavaScript string cannot hold much more than this. */
 const BYTES_MAX = 500 * 2 ** 20
 
-/** Throws MalformedHistory for what is no text or larger than 500 MB, and whatever the file system throws. */
+/**
+ * Throws MalformedHistory if the file is not text or is larger than 500 MB, and passes on errors of the file system.
+ */
 export function readHistoryText(path: string): string {
   const { size } = statSync(path)
   if (size > BYTES_MAX) throw tooLarge(size)

@@ -1,17 +1,17 @@
-/** Facts about what clients saw. */
+/** Facts of directed scenarios that are established from what the clients saw. */
 import type { History } from '../../../harness/core/history/history.ts'
 import { type ClientOp, isClientOp } from '../../../harness/core/history/op.ts'
 import type { ScriptNotes } from '../../../harness/core/script-notes.ts'
 import { all, type Finding, proved, refuted, unknown } from './sentences.ts'
 
-type Told = { readonly invocation: ClientOp; readonly completion: ClientOp | undefined }
+type NotedOperation = { readonly invocation: ClientOp; readonly completion: ClientOp | undefined }
 
-/** Errors that come from the client's side: it stopped waiting, whatever the system would have said. */
+/** These error codes mean that the client stopped waiting, whatever the system would have answered. */
 const CLIENT_GAVE_UP: readonly string[] = ['deadline', 'NO_ANSWER', 'DEADLINE_EXCEEDED', 'CANCELLED']
 
-/** The operation that the story calls so; undefined if it tells of none. */
-export function operationOf(story: ScriptNotes, history: History, name: string): Told | undefined {
-  const index = story.operations[name]
+/** Returns the operation that the scenario's notes record under this name, or undefined if they have none. */
+export function operationOf(notes: ScriptNotes, history: History, name: string): NotedOperation | undefined {
+  const index = notes.operations[name]
   if (index === undefined || index >= history.length) return undefined
   const invocation = history.op(index)
   if (!isClientOp(invocation) || invocation.type !== 'invoke') return undefined
@@ -20,53 +20,61 @@ export function operationOf(story: ScriptNotes, history: History, name: string):
   return { invocation, completion: completion !== undefined && isClientOp(completion) ? completion : undefined }
 }
 
-/** [revision, value] of a read: the value. An ordinary client answers with the value alone. */
+/**
+ * Returns the value that an ok read saw. A versioned client answers [revision, value], and an ordinary client answers
+ * the value alone.
+ */
 function seenBy(completion: ClientOp | undefined): unknown {
   if (completion?.type !== 'ok') return undefined
   return Array.isArray(completion.value) ? completion.value[1] : completion.value
 }
 
-/** The value that the story's write carries. */
-export function writtenValue(story: ScriptNotes, history: History, name = 'write'): unknown {
-  return operationOf(story, history, name)?.invocation.value
+/** Returns the value of the write that the scenario's notes record under this name. */
+export function writtenValue(notes: ScriptNotes, history: History, name = 'write'): unknown {
+  return operationOf(notes, history, name)?.invocation.value
 }
 
-/** `what` names the operation in the sentence. */
-export function acknowledged(story: ScriptNotes, history: History, name: string, what = name): Finding {
-  const completion = operationOf(story, history, name)?.completion
+/**
+ * Checks that the named operation was acknowledged. `what` is the operation's description in the resulting sentence.
+ */
+export function acknowledged(notes: ScriptNotes, history: History, name: string, what = name): Finding {
+  const completion = operationOf(notes, history, name)?.completion
   return completion?.type === 'ok'
     ? proved(`the ${what} was acknowledged`, [{ op: completion.index, shows: `${completion.f} is ok` }])
     : unknown(`the ${what} was not acknowledged`)
 }
 
-/** The write was answered ok before this moment. */
-export function acknowledgedBefore(story: ScriptNotes, history: History, moment: string): Finding {
-  const told = operationOf(story, history, 'write')
-  const at = story.moments.find(({ name }) => name === moment)
-  if (told?.completion === undefined || at === undefined) return unknown('the write or the kill is not recorded')
-  const { index, type, time } = told.completion
+/** Checks that the scenario's write was answered ok before the named moment. */
+export function acknowledgedBefore(notes: ScriptNotes, history: History, moment: string): Finding {
+  const operation = operationOf(notes, history, 'write')
+  const at = notes.moments.find(({ name }) => name === moment)
+  if (operation?.completion === undefined || at === undefined) return unknown('the write or the kill is not recorded')
+  const { index, type, time } = operation.completion
   const proofs = [{ op: index, shows: `the write ends ${type}` }]
   if (type !== 'ok') return refuted(`the write was not acknowledged: it ended ${type}`, proofs)
   if (time > at.timeNs) return refuted('the write was acknowledged after the kill', proofs)
   return proved('the write was acknowledged before its leader was killed', proofs)
 }
 
-/** ' of the entry (2, 7)', the one that the story is about; empty where it is about none. */
+/**
+ * Returns a phrase such as ' of the entry (2, 7)' for the log entry that the scenario is about, or '' if it is about
+ * none.
+ */
 function ofEntry({ numbers: { T, i } }: ScriptNotes): string {
   return T === undefined || i === undefined ? '' : ` of the entry (${T}, ${i})`
 }
 
 /**
- * The write was not acknowledged, and its client recorded that as unknown. Raft has no definite failure
- * here: the entry may yet be committed by a later leader, so a client that records `fail` is wrong, and nothing can be
- * concluded from its history.
+ * Checks that the write was not acknowledged, and that its client recorded the outcome as unknown. Raft cannot give a
+ * definite failure here, since a later leader may still commit the entry. So a client that records `fail` is wrong, and
+ * nothing can be concluded from its history.
  */
-export function unacknowledged(story: ScriptNotes, history: History): Finding {
-  const told = operationOf(story, history, 'write')
-  if (told === undefined) return unknown('the write is not recorded')
-  const { completion } = told
+export function unacknowledged(notes: ScriptNotes, history: History): Finding {
+  const operation = operationOf(notes, history, 'write')
+  if (operation === undefined) return unknown('the write is not recorded')
+  const { completion } = operation
   const proofs = [
-    { op: completion?.index ?? told.invocation.index, shows: `the write ends ${completion?.type ?? 'open'}` },
+    { op: completion?.index ?? operation.invocation.index, shows: `the write ends ${completion?.type ?? 'open'}` },
   ]
   if (completion === undefined || completion.type === 'info')
     return proved(`the client got no acknowledgement and recorded the outcome as unknown`, proofs)
@@ -75,12 +83,12 @@ export function unacknowledged(story: ScriptNotes, history: History): Finding {
       'the client recorded a definite failure, which Raft cannot give for a write that was proposed',
       proofs,
     )
-  return refuted(`the write${ofEntry(story)} was acknowledged, though it was not committed`, proofs)
+  return refuted(`the write${ofEntry(notes)} was acknowledged, though it was not committed`, proofs)
 }
 
-/** Who ended the write: the system with an error of its own, or the client by its deadline. */
-export function endedBy(story: ScriptNotes, history: History, who: 'system' | 'client'): Finding {
-  const completion = operationOf(story, history, 'write')?.completion
+/** Checks who ended the write: the system with its own error, or the client by its deadline. */
+export function endedBy(notes: ScriptNotes, history: History, who: 'system' | 'client'): Finding {
+  const completion = operationOf(notes, history, 'write')?.completion
   if (completion === undefined) return unknown('the end of the write is not recorded')
   const code = completion.error?.code ?? 'none'
   const proofs = [{ op: completion.index, shows: `${code}: ${completion.error?.message ?? ''}` }]
@@ -95,9 +103,9 @@ export function endedBy(story: ScriptNotes, history: History, who: 'system' | 'c
   )
 }
 
-/** Each of these reads saw this value. */
+/** Checks that each of the named reads saw this value. */
 export function readsSaw(
-  story: ScriptNotes,
+  notes: ScriptNotes,
   history: History,
   names: readonly string[],
   value: unknown,
@@ -107,9 +115,9 @@ export function readsSaw(
   return all(
     `${what}: ${names.join(', ')}`,
     names.map((name) => {
-      const told = operationOf(story, history, name)
-      if (told === undefined) return unknown(`the read '${name}' is not recorded`)
-      const { invocation, completion } = told
+      const operation = operationOf(notes, history, name)
+      if (operation === undefined) return unknown(`the read '${name}' is not recorded`)
+      const { invocation, completion } = operation
       const proofs = [
         {
           op: completion?.index ?? invocation.index,
@@ -121,24 +129,24 @@ export function readsSaw(
       return seen === value
         ? proved('', proofs)
         : refuted(
-            `the read '${name}' at ${invocation.node ?? '?'} saw ${JSON.stringify(seen)} and not the value ${JSON.stringify(value)}${ofEntry(story)}`,
+            `the read '${name}' at ${invocation.node ?? '?'} saw ${JSON.stringify(seen)} and not the value ${JSON.stringify(value)}${ofEntry(notes)}`,
             proofs,
           )
     }),
   )
 }
 
-/** No read of any kind, of any node, ever saw the value of this write. */
-export function neverSeen(story: ScriptNotes, history: History): Finding {
-  const told = operationOf(story, history, 'write')
-  if (told === undefined) return unknown('the write is not recorded')
-  const { key, value } = told.invocation
+/** Checks that no read of any kind, on any node, ever saw the value of the scenario's write. */
+export function neverSeen(notes: ScriptNotes, history: History): Finding {
+  const operation = operationOf(notes, history, 'write')
+  if (operation === undefined) return unknown('the write is not recorded')
+  const { key, value } = operation.invocation
   let reads = 0
   for (const op of history.ops()) {
     if (!isClientOp(op) || op.type !== 'ok' || op.key !== key || !isRead(op.f)) continue
     reads++
     if (seenBy(op) === value)
-      return refuted(`${op.f} at ${op.node ?? '?'} saw the value ${JSON.stringify(value)}${ofEntry(story)}`, [
+      return refuted(`${op.f} at ${op.node ?? '?'} saw the value ${JSON.stringify(value)}${ofEntry(notes)}`, [
         { op: op.index, shows: JSON.stringify(op.value) },
       ])
   }
@@ -151,7 +159,10 @@ function isRead(f: string): boolean {
   return f === 'read' || f === 'read-local'
 }
 
-/** Names of the story's operations that begin so, in the order in which they were told. */
+/**
+ * Returns the names of the noted operations that start with one of these prefixes, in the order in which they were
+ * noted.
+ */
 export function named({ operations }: ScriptNotes, ...beginnings: readonly string[]): readonly string[] {
   return Object.keys(operations).filter((name) => beginnings.some((beginning) => name.startsWith(beginning)))
 }

@@ -1,13 +1,13 @@
-/** Facts about who took an entry for committed, when and how. */
+/** Facts about which members considered an entry committed, when, and how. */
 import type { MemberLog, RaftEvidence } from '../../../harness/core/raft/evidence.ts'
 import type { EntryId } from '../../../harness/core/raft/message.ts'
 import { committedHere, firstStateAfterTerm, hardStatesOf } from '../log-view.ts'
 import { all, type Finding, fromLogs, idText, inLog, proved, refuted, unknown } from './sentences.ts'
 
 /**
- * While in the entry's term, none of these members knew it to be committed. The first hard state of a later term counts
- * too: one save may carry a new term and a new commit index together (etcd-io/raft, Ready), and a commit index alone is
- * not synced, so what comes later on a member that lived on was known by then.
+ * Checks that none of these members knew the entry to be committed during the entry's term. The first hard state of a
+ * later term counts too. One save may carry a new term and a new commit index together (etcd-io/raft, Ready), and a
+ * commit index alone is not synced. So a member that kept running may save only then what it knew earlier.
  */
 export function commitUnknownTo(evidence: RaftEvidence, nodes: readonly string[], id: EntryId): Finding {
   return fromLogs(evidence, nodes, (logs) =>
@@ -30,7 +30,7 @@ export function commitUnknownTo(evidence: RaftEvidence, nodes: readonly string[]
   )
 }
 
-/** No member ever knew it to be committed while the entry was its own. */
+/** Checks that no member ever considered this entry committed while its log held the entry. */
 export function neverCommitted(evidence: RaftEvidence, nodes: readonly string[], id: EntryId): Finding {
   return fromLogs(evidence, nodes, (logs) => {
     for (const log of logs) {
@@ -45,8 +45,9 @@ export function neverCommitted(evidence: RaftEvidence, nodes: readonly string[],
 }
 
 /**
- * Every member first knew the index to be committed in a later term than the entry's; and the new leader only together
- * with an entry of its own term after it (5.4.2). Another member may lag behind by that entry.
+ * Checks that every member first knew the entry to be committed in a later term than the entry's own, and the new
+ * leader only together with a subsequent entry of its own term (Raft paper, 5.4.2). Other members may lag behind by
+ * that entry.
  */
 export function committedIndirectly(
   evidence: RaftEvidence,
@@ -71,7 +72,7 @@ export function committedIndirectly(
   )
 }
 
-/** Whether, when this was written, the log had an entry of this term at an index in this range. */
+/** Returns true if, before the event `at`, the log had written an entry of this term at an index in the given range. */
 function hasEntryOfTerm(
   log: MemberLog,
   term: number,

@@ -1,4 +1,6 @@
-/** Whether packets from some nodes to another were dropped for a whole while, by what was measured of each cut. */
+/**
+ * Determines from the verified partitions whether a node dropped the packets of some other nodes throughout a period.
+ */
 import type { Grudge } from '../../../harness/core/faults/fault.ts'
 import type { History } from '../../../harness/core/history/history.ts'
 import { isFaultOp } from '../../../harness/core/history/op.ts'
@@ -6,8 +8,8 @@ import { isFaultOp } from '../../../harness/core/history/op.ts'
 type Cut = { readonly grudge: Grudge; verifiedNs?: number; healedNs: number }
 
 /**
- * True if cuts that were measured to be in force followed one another without a gap from `fromNs` to `untilNs`, and each
- * had `node` drop what comes from all of `others`. A script's cuts replace one another at once on each node.
+ * Returns true if verified partitions followed one another without a gap from `fromNs` to `untilNs`, and in each of
+ * them `node` dropped the packets of all `others`. A script's partitions replace one another atomically on each node.
  */
 export function wasCutOff(
   history: History,
@@ -28,7 +30,7 @@ export function wasCutOff(
   return false
 }
 
-/** In the order in which they were applied. One that was never healed lasts forever. */
+/** Returns the partitions in the order in which they were applied. One that was never healed lasts forever. */
 function cutsIn(history: History): readonly Cut[] {
   const cuts = new Map<number, Cut>()
   for (const op of history.ops()) {

@@ -1,4 +1,4 @@
-/** Facts about what became of an entry in the end. */
+/** Facts about the final fate of a log entry. */
 import type { Proof } from '../../../harness/core/fact.ts'
 import type { RaftEvidence } from '../../../harness/core/raft/evidence.ts'
 import type { LoggedWrite } from '../../../harness/core/raft/log.ts'
@@ -7,7 +7,7 @@ import { finalLog, truncationsOf } from '../log-view.ts'
 import { isWrite } from './is-write.ts'
 import { all, type Finding, fromLogs, idText, inLog, proved, refuted } from './sentences.ts'
 
-/** The entry is in the final logs of a majority, and at its index no final log has another. */
+/** Checks that the entry is in the final logs of a majority, and that no final log has another entry at its index. */
 export function survives(evidence: RaftEvidence, nodes: readonly string[], id: EntryId): Finding {
   return fromLogs(evidence, nodes, (logs) => {
     const proofs: Proof[] = []
@@ -24,7 +24,7 @@ export function survives(evidence: RaftEvidence, nodes: readonly string[], id: E
   })
 }
 
-/** Each of these members had the entry, and it was overwritten by one of a later term than this. */
+/** Checks that each of these members had the entry, and overwrote it with an entry whose term `newTerm` accepts. */
 export function overwrittenOn(
   evidence: RaftEvidence,
   nodes: readonly string[],
@@ -52,7 +52,7 @@ export function overwrittenOn(
   )
 }
 
-/** From this index on, all final logs have the same entries as far as both go. */
+/** Checks that from this index on, the final logs have the same entry at every index that they share. */
 export function finalLogsAgree(evidence: RaftEvidence, nodes: readonly string[], from: number): Finding {
   return fromLogs(evidence, nodes, (logs) => {
     const finals = logs.map((log) => ({ log, replay: finalLog(log) }))
@@ -69,7 +69,7 @@ export function finalLogsAgree(evidence: RaftEvidence, nodes: readonly string[],
   })
 }
 
-/** The client's write is in each final log exactly once. */
+/** Checks that the client's write is in each final log exactly once. */
 export function exactlyOnce(evidence: RaftEvidence, nodes: readonly string[], write: LoggedWrite | undefined): Finding {
   return fromLogs(evidence, nodes, (logs) =>
     all(

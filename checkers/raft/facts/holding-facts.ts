@@ -1,4 +1,4 @@
-/** Facts about who had an entry, when, and whose write it is. */
+/** Facts about which members held an entry, when they held it, and whose write it is. */
 import type { RaftEvidence } from '../../../harness/core/raft/evidence.ts'
 import type { LoggedWrite } from '../../../harness/core/raft/log.ts'
 import type { EntryId } from '../../../harness/core/raft/message.ts'
@@ -8,8 +8,8 @@ import { isWrite } from './is-write.ts'
 import { all, type Finding, fromLogs, idText, inLog, proved, refuted, unknown } from './sentences.ts'
 
 /**
- * Each of these members held the entry in the entry's own term, and it is the client's write: something of the system's own
- * may have taken the index.
+ * Checks that each of these members held the entry during the entry's own term, and that it is the client's write. An
+ * internal entry of the system may have taken that index instead.
  */
 export function heldBy(
   evidence: RaftEvidence,
@@ -36,7 +36,7 @@ export function heldBy(
   )
 }
 
-/** Each of these members wrote the entry at some time, whatever term it was in by then. */
+/** Checks that each of these members wrote the entry at some time, in whatever term it was by then. */
 export function receivedBy(evidence: RaftEvidence, nodes: readonly string[], id: EntryId): Finding {
   return fromLogs(evidence, nodes, (logs) =>
     all(
@@ -52,8 +52,9 @@ export function receivedBy(evidence: RaftEvidence, nodes: readonly string[], id:
 }
 
 /**
- * None of these members had the entry while in its own term; each came to a later one. `cutOff`: packets of those who had it
- * were dropped by this member all that time, which settles what its log leaves open.
+ * Checks that each of these members reached a later term without having held the entry in the entry's own term.
+ * `cutOff` says whether a member dropped all packets from the entry's holders throughout, which settles cases that its
+ * log leaves open.
  */
 export function lackedBy(
   evidence: RaftEvidence,
@@ -81,7 +82,7 @@ export function lackedBy(
   )
 }
 
-/** None of these members ever wrote the entry. */
+/** Checks that none of these members ever wrote the entry. */
 export function neverHeldBy(evidence: RaftEvidence, nodes: readonly string[], id: EntryId): Finding {
   return fromLogs(evidence, nodes, (logs) => {
     for (const log of logs) {

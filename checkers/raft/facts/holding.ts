@@ -1,14 +1,15 @@
 /**
- * Whether a member held an entry while it was in the entry's own term, or got it only from a later leader.
+ * Determines whether a member held an entry during the entry's own term, or got it only from a later leader.
  *
- * Its log alone may not tell: one save writes entries before the hard state (etcd: server/storage/wal, Save), so an entry
- * right before the first hard state of a later term may have come with that term. What tells then:
- *   - what the member itself said in that term: it sent the entry, or acknowledged it, which it does after saving it;
- *   - that it led the term, and so made the entry: it voted for itself, and no other member did (5.2);
- *   - a hard state of the old term after the entry; or that the entry was overwritten within the same stretch, which no
- *     single save does;
- *   - a vote given in the later term: that term came to it by a candidate, before any leader of that term;
- *   - that nobody who stood for a later term ever had the entry: then no later leader can have sent it.
+ * Its log alone may not show that. One save writes entries before the hard state (etcd: server/storage/wal, Save), so
+ * an entry just before the first hard state of a later term may have arrived with that term. Any of these shows that
+ * the member held it earlier:
+ * - It sent the entry in the old term, or acknowledged it then, which it does only after saving it.
+ * - It led the old term, and so created the entry: it voted for itself, and no other member did (Raft paper, 5.2).
+ * - A hard state of the old term follows the entry, or the entry was overwritten before the later term's hard state. No
+ *   single save does that.
+ * - It voted in the later term, so it learned of that term from a candidate, before any leader of that term.
+ * - No candidate of a later term ever had the entry, so no later leader can have sent it.
  */
 import type { MemberLog, RaftEvidence } from '../../../harness/core/raft/evidence.ts'
 import type { LogEntry, RaftLogEvent } from '../../../harness/core/raft/log.ts'
@@ -25,7 +26,7 @@ export function holdingInTerm(evidence: RaftEvidence, log: MemberLog, id: EntryI
   if (entry?.type !== 'entry') return { held: 'no' }
   const later = events.findIndex((event) => event.type === 'hard-state' && event.term > id.term)
   if (later >= 0 && at > later) return { held: 'no', entry }
-  if (saidSo(evidence, node, id) || ledTerm(evidence, log, id.term)) return { held: 'yes', entry }
+  if (sentOrAcknowledged(evidence, node, id) || ledTerm(evidence, log, id.term)) return { held: 'yes', entry }
   if (later < 0 || !someCandidateHadIt(evidence, id)) return { held: 'yes', entry }
   const between = events.slice(at + 1, later)
   if (between.some((event) => event.type === 'hard-state' || isOverwriting(event, id))) return { held: 'yes', entry }
@@ -38,8 +39,11 @@ export function holdingInTerm(evidence: RaftEvidence, log: MemberLog, id: EntryI
   return { held: state?.type === 'hard-state' && state.vote !== undefined ? 'yes' : 'unclear', entry }
 }
 
-/** It sent the entry, or told that its log goes so far, in the entry's own term; whether or not that arrived. */
-function saidSo({ trace }: RaftEvidence, node: string, id: EntryId): boolean {
+/**
+ * Returns true if, in the entry's own term, the node sent the entry or acknowledged a log that reaches it. The message
+ * need not have arrived.
+ */
+function sentOrAcknowledged({ trace }: RaftEvidence, node: string, id: EntryId): boolean {
   return (
     trace?.records.some(({ message }) => {
       if (message.from !== node || message.term !== id.term) return false
@@ -49,7 +53,7 @@ function saidSo({ trace }: RaftEvidence, node: string, id: EntryId): boolean {
   )
 }
 
-/** Nothing that arrived in the entry's term had it, but something of a later term did. Only a whole trace can say so. */
+/** Returns true if the entry reached the node only in messages of later terms. Only a complete trace can show that. */
 function cameFromLaterLeader({ trace }: RaftEvidence, node: string, id: EntryId): boolean {
   if (trace === undefined || trace.notKept > 0 || trace.unknownFrames > 0) return false
   const carriers = trace.records.filter(
@@ -62,7 +66,10 @@ function carries({ message, delivered }: TraceRecord, id: EntryId): boolean {
   return message.type === 'append' && (delivered ?? message.entries).some((entry) => isSame(entry, id))
 }
 
-/** Every leader voted for itself, and saved that before it asked for votes (5.2). */
+/**
+ * Returns true if this member alone voted for itself in the term. Every leader saved its own vote before it asked for
+ * votes (Raft paper, 5.2).
+ */
 function ledTerm({ members }: RaftEvidence, { node }: MemberLog, term: number): boolean {
   const ownVotes = members.filter(({ events }) => {
     const self = events.find(({ type }) => type === 'identity')
@@ -77,7 +84,7 @@ function ledTerm({ members }: RaftEvidence, { node }: MemberLog, term: number): 
 function someCandidateHadIt({ members }: RaftEvidence, id: EntryId): boolean {
   return members.some(({ events }) => {
     const self = events.find((event) => event.type === 'identity')?.member
-    // Whoever does not say who it is may have voted for itself.
+    // A member whose log does not record its identity may have voted for itself.
     const stood = events.some(
       (event) =>
         event.type === 'hard-state' &&

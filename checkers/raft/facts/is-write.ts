@@ -1,4 +1,4 @@
-/** Whether an entry of a log is this client's write. Pure. */
+/** Returns true if the log entry contains this client write. */
 import type { LogEntry, LoggedWrite } from '../../../harness/core/raft/log.ts'
 
 export function isWrite({ request }: LogEntry, write: LoggedWrite | undefined): boolean {

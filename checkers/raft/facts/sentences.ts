@@ -1,4 +1,4 @@
-/** How facts are made. */
+/** The building blocks of facts. A finding is proved, refuted or unknown, and has a sentence and its proofs. */
 import type { Fact, FactKind, FactStatus, Proof } from '../../../harness/core/fact.ts'
 import type { MemberLog, RaftEvidence } from '../../../harness/core/raft/evidence.ts'
 import type { LogPlace } from '../../../harness/core/raft/log.ts'
@@ -35,7 +35,10 @@ export function inTrace({ n }: TraceRecord, shows: string): Proof {
   return { trace: n, shows }
 }
 
-/** Unknown unless all was at rest and the log of each of these nodes is whole; else what `judge` finds in them. */
+/**
+ * Calls `judge` with the logs of these nodes. The finding is unknown instead if the cluster was not at rest or one of
+ * the logs is incomplete.
+ */
 export function fromLogs(
   evidence: RaftEvidence,
   nodes: readonly string[],
@@ -54,7 +57,10 @@ export function fromLogs(
   return judge(logs)
 }
 
-/** The first finding that is not proved; else all proofs under one sentence. */
+/**
+ * Combines findings. It returns the first refuted one, or else the first unknown one, or else all proofs under one
+ * sentence.
+ */
 export function all(sentence: string, findings: readonly Finding[]): Finding {
   const against =
     findings.find(({ status }) => status === 'refuted') ?? findings.find(({ status }) => status === 'unknown')

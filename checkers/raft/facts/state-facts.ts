@@ -1,10 +1,10 @@
-/** Facts about the members' own states. */
+/** Facts about the state machines of the members. */
 import type { RaftEvidence } from '../../../harness/core/raft/evidence.ts'
 import { type Finding, proved, refuted, unknown } from './sentences.ts'
 
 /**
- * Members at rest that have applied the same log are at the same revision, and their digests are equal. Digests are compared
- * only at equal revision and equal finished compaction (etcd: server/storage/mvcc/hash.go).
+ * Checks that members at rest are at the same revision and have equal state digests. Digests are compared only at the
+ * same revision and the same finished compaction (etcd: server/storage/mvcc/hash.go).
  */
 export function statesAgree({ stateHashes = [] }: RaftEvidence): Finding {
   const [first, ...others] = stateHashes

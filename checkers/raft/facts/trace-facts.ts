@@ -1,6 +1,6 @@
 /**
- * Facts about what members said to one another. That something was said is shown by one record; that it
- * was not, only by a trace that kept everything and understood everything.
+ * Facts about the messages between members. One record shows that a message was sent. That a message was not sent can
+ * be shown only by a trace that kept and decoded everything.
  */
 import type { RaftEvidence } from '../../../harness/core/raft/evidence.ts'
 import {
@@ -12,7 +12,10 @@ import {
 } from '../../../harness/core/raft/message.ts'
 import { type Finding, inTrace, proved, refuted, unknown } from './sentences.ts'
 
-/** No message that arrived from this node told of this commit index. `until`: only records before this one count. */
+/**
+ * Checks that no message from this node arrived with this commit index or a higher one. Only the trace records before
+ * `until` count.
+ */
 export function commitNeverLeft(
   { trace }: RaftEvidence,
   from: string,
@@ -21,7 +24,7 @@ export function commitNeverLeft(
   until: number = Number.POSITIVE_INFINITY,
 ): Finding {
   if (trace === undefined) return unknown('there is no trace of the messages')
-  const said = trace.records.find(
+  const announcement = trace.records.find(
     (record) =>
       record.n < until &&
       record.message.from === from &&
@@ -30,16 +33,16 @@ export function commitNeverLeft(
       record.message.commit >= commit &&
       arrived(record),
   )
-  if (said !== undefined)
-    return refuted(`${from} told ${said.message.to} of commit ${said.message.commit}`, [
-      inTrace(said, `commit ${said.message.commit}`),
+  if (announcement !== undefined)
+    return refuted(`${from} told ${announcement.message.to} of commit ${announcement.message.commit}`, [
+      inTrace(announcement, `commit ${announcement.message.commit}`),
     ])
   if (isIncomplete(trace))
     return unknown(`the trace is not whole: ${trace.notKept} records and ${trace.unknownFrames} frames are missing`)
   return proved(`no message of ${from} with commit ${commit} arrived`)
 }
 
-/** This node stood for election in a term after this one. */
+/** Checks that this node stood for election in a term after `afterTerm`. */
 export function stoodForElection({ trace }: RaftEvidence, candidate: string, afterTerm: number): Finding {
   if (trace === undefined) return unknown('there is no trace of the messages')
   const asked = requestOf(trace, candidate, afterTerm)
@@ -48,7 +51,10 @@ export function stoodForElection({ trace }: RaftEvidence, candidate: string, aft
     : proved(`${candidate} stood for election in term ${asked.message.term}`, [inTrace(asked, asked.message.type)])
 }
 
-/** Each of these voters refused this candidate when it stood for a term after this one, and none voted for it. */
+/**
+ * Checks that each of these voters refused the candidate when it stood for a term after `afterTerm`, and that none
+ * voted for it.
+ */
 export function refusedBy(
   { trace }: RaftEvidence,
   candidate: string,
@@ -74,7 +80,7 @@ export function refusedBy(
   return proved(`${candidate} stood for election and was refused by ${voters.join(' and ')}`, proofs)
 }
 
-/** The first time that this node asks for votes in a term after this one. */
+/** Returns the node's first request for votes or pre-votes in a term after `afterTerm`. */
 function requestOf(trace: Trace, candidate: string, afterTerm: number): TraceRecord | undefined {
   return trace.records.find(
     ({ message: { from, type, term } }) =>
@@ -82,13 +88,19 @@ function requestOf(trace: Trace, candidate: string, afterTerm: number): TraceRec
   )
 }
 
-/** A refusal carries the term of the voter, which need not be the candidate's (etcd-io/raft, Step). */
+/**
+ * The term is not compared, because a refusal carries the voter's term, which need not be the candidate's
+ * (etcd-io/raft, Step).
+ */
 function isAnswer(record: TraceRecord, voter: string, candidate: string): boolean {
   const { type, from, to } = record.message
   return (type === 'pre-vote-reply' || type === 'vote-reply') && from === voter && to === candidate && arrived(record)
 }
 
-/** Each of these followers told this leader, in this term or later, that it has everything up to this index. */
+/**
+ * Checks that each of these followers acknowledged all entries up to `index` to the leader, in this term or a later
+ * one.
+ */
 export function acknowledgedTo(
   evidence: RaftEvidence,
   leader: string,
@@ -107,7 +119,7 @@ export function acknowledgedTo(
     : proved(`${leader} knew in term ${term} that ${followers.join(' and ')} have index ${index}`, proofs)
 }
 
-/** The first acknowledgement by each follower. */
+/** Returns the first matching acknowledgement of each follower, or undefined for a follower that sent none. */
 function acknowledgements(trace: Trace, leader: string, followers: readonly string[], term: number, index: number) {
   return followers.map((follower) => {
     const pattern: MessagePattern = {
@@ -123,8 +135,8 @@ function acknowledgements(trace: Trace, leader: string, followers: readonly stri
 }
 
 /**
- * The leader told of this commit index only after enough followers had acknowledged `index`, an entry of its own term.
- * `enough`: with the leader itself a majority.
+ * Checks that the leader announced this commit index only after enough followers had acknowledged `entry`, an entry of
+ * its own term. `enough` followers make a majority together with the leader.
  */
 export function committedAfterAcknowledgement(
   { trace }: RaftEvidence,
@@ -155,7 +167,7 @@ export function committedAfterAcknowledgement(
   )
 }
 
-/** The first sign of a later term came after this moment. */
+/** Checks that the first message of a later term came after the given moment. Pre-votes do not count. */
 export function laterTermBegan(
   { trace }: RaftEvidence,
   term: number,

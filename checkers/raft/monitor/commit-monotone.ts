@@ -1,22 +1,22 @@
 /**
- * Commit and applied index only rise in one life of a node (Raft paper, Figure 2, "Volatile state"), applied <= commit <=
- * last index, and what a node knows to be committed stays in its log.
- * Over a restart both may begin anew.
+ * Checks that the commit index and the applied index of a running node only rise (Raft paper, Figure 2, "Volatile
+ * state"), that applied <= commit <= last index, and that what a node knows to be committed stays in its log. Both
+ * indexes may start again after a restart.
  */
 import type { EntryId } from '../../../harness/core/raft/message.ts'
 import type { LogView, RaftView } from '../../../harness/core/raft/view.ts'
-import { type CommandWords, entryText, Findings, timeText } from './findings.ts'
+import { type DescribeCommand, entryText, Findings, timeText } from './findings.ts'
 import { holds } from './log-change.ts'
 import type { FindingPlace, Property } from './monitor.ts'
 import type { NodeSeen } from './node-seen.ts'
 
 export class CommitMonotone implements Property {
   readonly findings: Findings = new Findings('commit-monotone')
-  readonly #words: CommandWords
+  readonly #describe: DescribeCommand
   #advances = 0
 
-  constructor(words: CommandWords) {
-    this.#words = words
+  constructor(describe: DescribeCommand) {
+    this.#describe = describe
   }
 
   stepped(before: NodeSeen, view: RaftView, timeUs: number): void {
@@ -55,7 +55,9 @@ export class CommitMonotone implements Property {
     })
   }
 
-  /** Noted when it begins, not at every step that it lasts. */
+  /**
+   * Checks applied <= commit <= last index. A violation is recorded when it begins, not at every step while it lasts.
+   */
   #isInOrder(before: NodeSeen, { commitIndex, appliedIndex, log }: RaftView, place: FindingPlace): void {
     const { node, timeUs } = place
     const { isFresh } = before
@@ -72,6 +74,6 @@ export class CommitMonotone implements Property {
 
   #entry(log: LogView, { term, index }: EntryId): string {
     const isThere = index > log.snapshot.index && index <= log.lastIndex
-    return entryText({ term, index }, isThere ? this.#words(log.commandAt(index)) : '')
+    return entryText({ term, index }, isThere ? this.#describe(log.commandAt(index)) : '')
   }
 }

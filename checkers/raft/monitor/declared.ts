@@ -1,4 +1,7 @@
-/** The anomalies that only the simulator's monitors report. Monitors watch the steps of nodes, so they have no sample histories. */
+/**
+ * The meanings of the anomalies that only the simulator's monitors report. Monitors watch the steps of nodes, so these
+ * have no sample histories.
+ */
 export const MONITOR_MEANINGS: ReadonlyMap<string, string> = new Map([
   ['acknowledged-entry-lost', 'a node acknowledged an entry, and its log lost it although no later leader replaced it'],
   ['leader-lacks-committed-entry', 'the log of a leader lacks an entry that was committed in an earlier term'],

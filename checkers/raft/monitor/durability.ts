@@ -1,14 +1,15 @@
 /**
- * What a node must never forget (Raft paper, Figure 2: "persistent state, updated on stable storage before responding to
- * RPCs"): its term, whom it voted for in it, and the entries that it acknowledged.
+ * Checks that a node never forgets its term, its vote in that term, or the entries that it acknowledged (Raft paper,
+ * Figure 2: "persistent state, updated on stable storage before responding to RPCs").
  *
- * A promise is made by saying it, not by having it in memory: a node that loses power may forget what it told nobody. Who
- * asks for votes has voted for itself; who grants one has voted; who accepts an AppendEntries holds the log up to there,
- * until the leader of a higher term puts another entry in its place (section 5.3).
+ * A node is bound only by the messages that it sends, since one that loses power may forget what it never sent. A node
+ * that asks for votes has voted for itself, and one that grants a vote has voted. A node that accepts an AppendEntries
+ * must hold the log up to there, until the leader of a higher term replaces an entry (section 5.3). Pre-votes bind
+ * nobody (dissertation, section 9.6).
  *
- * Acknowledgements of one node are kept by rising term and falling index: a later one that reaches as far says all that an
- * earlier one does, and one that reaches less far leaves it standing. Nearly always it is one.
- * Pre-votes bind nobody (dissertation, section 9.6). O(1) a message and a step.
+ * A node's acknowledgements are kept in order of rising term and falling index. A later one that reaches as far
+ * replaces an earlier one, and a shorter one leaves it standing, so nearly always there is only one. The cost is O(1)
+ * for each message and step.
  */
 import type { EntryId, RaftMessage } from '../../../harness/core/raft/message.ts'
 import type { LogView, RaftView } from '../../../harness/core/raft/view.ts'
@@ -17,13 +18,13 @@ import { commonIndex, holds } from './log-change.ts'
 import type { Ending, FindingPlace, Property } from './monitor.ts'
 import type { NodeSeen } from './node-seen.ts'
 
-/** The log holds the entry and all before it; told to the leader of `inTerm`. */
+/** A node's acknowledgement to the leader of `inTerm` that its log holds this entry and all before it. */
 type Acknowledged = { readonly entry: EntryId; readonly inTerm: number; readonly timeUs: number }
 
-type Said = {
+type Promised = {
   term: number
   termUs: number
-  /** The last vote. */
+  /** The latest vote that the node has sent. */
   vote: { readonly term: number; readonly candidate: string; readonly timeUs: number } | undefined
   acknowledged: readonly Acknowledged[]
   ended: { readonly how: Ending; readonly timeUs: number } | undefined
@@ -33,34 +34,35 @@ const HOW: Readonly<Record<Ending, string>> = { kill: 'been killed', power: 'los
 
 export class Durability implements Property {
   readonly findings: Findings = new Findings('durability')
-  readonly #said = new Map<string, Said>()
+  readonly #promised = new Map<string, Promised>()
   #promises = 0
   #restarts = 0
 
   stepped(before: NodeSeen, view: RaftView, timeUs: number): void {
-    const said = this.#of(before.node)
+    const promised = this.#of(before.node)
     const place = { node: before.node, timeUs, term: view.term }
     if (before.isFresh) {
-      if (said.ended !== undefined) this.#restarts++
-      this.#remembers(said, view, place)
+      if (promised.ended !== undefined) this.#restarts++
+      this.#remembers(promised, view, place)
     } else this.#goesOn(before, view, place)
-    if (said.acknowledged.length > 0 && (before.isFresh || view.log !== before.log))
-      this.#keeps(said, before, view, place)
+    if (promised.acknowledged.length > 0 && (before.isFresh || view.log !== before.log))
+      this.#keeps(promised, before, view, place)
   }
 
   sent({ type, from, to, term, index, reject }: RaftMessage, sender: NodeSeen, timeUs: number): void {
     if (type !== 'vote' && type !== 'vote-reply' && type !== 'append-reply') return
-    const said = this.#of(from)
+    const promised = this.#of(from)
     this.#promises++
-    if (term > said.term) {
-      said.term = term
-      said.termUs = timeUs
+    if (term > promised.term) {
+      promised.term = term
+      promised.termUs = timeUs
     }
-    if (type === 'vote') this.#votes(said, { term, candidate: from, timeUs }, from)
+    if (type === 'vote') this.#votes(promised, { term, candidate: from, timeUs }, from)
     else if (reject) return
-    else if (type === 'vote-reply') this.#votes(said, { term, candidate: to, timeUs }, from)
-    // A reply of an earlier term waited for the disk until the node had moved on: what is in the log now may be another's.
-    else if (term === sender.term) this.#acknowledges(said, sender, index, timeUs)
+    else if (type === 'vote-reply') this.#votes(promised, { term, candidate: to, timeUs }, from)
+    // A reply of an earlier term is ignored. It waited for the disk until the node had moved on, so the log may now
+    // hold another leader's entries.
+    else if (term === sender.term) this.#acknowledges(promised, sender, index, timeUs)
   }
 
   stopped({ node }: NodeSeen, how: Ending, timeUs: number): void {
@@ -93,27 +95,27 @@ export class Durability implements Property {
       })
   }
 
-  /** The first step after a restart. */
-  #remembers(said: Said, { term, vote }: RaftView, place: FindingPlace): void {
+  /** Checks at the first step after a restart that the node still has its term and its vote. */
+  #remembers(promised: Promised, { term, vote }: RaftView, place: FindingPlace): void {
     const { node } = place
-    if (term < said.term)
-      this.findings.note('term-went-back', [{ node, timeUs: said.termUs, term: said.term }, place], () => {
-        return `${node} spoke in term ${said.term} at ${timeText(said.termUs)} and came back in term ${term}${after(said, place)}`
+    if (term < promised.term)
+      this.findings.note('term-went-back', [{ node, timeUs: promised.termUs, term: promised.term }, place], () => {
+        return `${node} spoke in term ${promised.term} at ${timeText(promised.termUs)} and came back in term ${term}${after(promised, place)}`
       })
-    const given = said.vote
+    const given = promised.vote
     if (given !== undefined && given.term === term && given.candidate !== vote)
       this.findings.note('vote-forgotten', [{ node, timeUs: given.timeUs, term }, place], () => {
         const now = vote === undefined ? 'without that vote' : `with one for ${vote}`
-        return `${node} voted for ${given.candidate} in term ${term} at ${timeText(given.timeUs)} and came back ${now}${after(said, place)}`
+        return `${node} voted for ${given.candidate} in term ${term} at ${timeText(given.timeUs)} and came back ${now}${after(promised, place)}`
       })
   }
 
   #votes(
-    said: Said,
+    promised: Promised,
     vote: { readonly term: number; readonly candidate: string; readonly timeUs: number },
     node: string,
   ): void {
-    const before = said.vote
+    const before = promised.vote
     if (before !== undefined && before.term === vote.term && before.candidate !== vote.candidate)
       this.findings.note(
         'voted-twice',
@@ -121,10 +123,10 @@ export class Durability implements Property {
         () =>
           `${node} voted in term ${vote.term} for ${before.candidate} at ${timeText(before.timeUs)} and for ${vote.candidate} at ${timeText(vote.timeUs)}`,
       )
-    if (before === undefined || vote.term > before.term) said.vote = vote
+    if (before === undefined || vote.term > before.term) promised.vote = vote
   }
 
-  #acknowledges(said: Said, { node, term: inTerm, log }: NodeSeen, index: number, timeUs: number): void {
+  #acknowledges(promised: Promised, { node, term: inTerm, log }: NodeSeen, index: number, timeUs: number): void {
     if (index <= log.snapshot.index) return
     const term = log.termAt(index)
     if (term === undefined) {
@@ -133,25 +135,27 @@ export class Durability implements Property {
       })
       return
     }
-    const rest = said.acknowledged.filter(({ entry }) => entry.index > index)
-    said.acknowledged = [...rest, { entry: { term, index }, inTerm, timeUs }]
+    const rest = promised.acknowledged.filter(({ entry }) => entry.index > index)
+    promised.acknowledged = [...rest, { entry: { term, index }, inTerm, timeUs }]
   }
 
-  /** Another entry may take the place of an acknowledged one only by the word of a higher term's leader. */
-  #keeps(said: Said, before: NodeSeen, { log, term }: RaftView, place: FindingPlace): void {
-    const [furthest] = said.acknowledged
+  /** Checks that acknowledged entries are still in the log. Only the leader of a higher term may replace one. */
+  #keeps(promised: Promised, before: NodeSeen, { log, term }: RaftView, place: FindingPlace): void {
+    const [furthest] = promised.acknowledged
     if (furthest === undefined || holds(log, furthest.entry)) return
-    const lost = said.acknowledged.filter(({ entry }) => !holds(log, entry))
-    const kept = said.acknowledged.slice(lost.length)
+    const lost = promised.acknowledged.filter(({ entry }) => !holds(log, entry))
+    const kept = promised.acknowledged.slice(lost.length)
     const common = before.isFresh ? undefined : overwrittenAfter(before.log, log)
     const broken = lost.findLast(({ inTerm }) => common === undefined || term <= inTerm)
-    if (broken !== undefined) this.#lost(said, broken, log, place)
+    if (broken !== undefined) this.#lost(promised, broken, log, place)
     const last = lost.at(-1)
     const isLeft = last !== undefined && common !== undefined && (kept[0]?.entry.index ?? 0) < common
-    said.acknowledged = isLeft ? [{ ...last, entry: { term: log.termAt(common) ?? 0, index: common } }, ...kept] : kept
+    promised.acknowledged = isLeft
+      ? [{ ...last, entry: { term: log.termAt(common) ?? 0, index: common } }, ...kept]
+      : kept
   }
 
-  #lost(said: Said, { entry, inTerm, timeUs }: Acknowledged, log: LogView, place: FindingPlace): void {
+  #lost(promised: Promised, { entry, inTerm, timeUs }: Acknowledged, log: LogView, place: FindingPlace): void {
     const { node } = place
     const { index } = entry
     this.findings.note(
@@ -163,28 +167,34 @@ export class Durability implements Property {
       () => {
         const term = log.termAt(index)
         const instead = term === undefined ? `ends at ${log.lastIndex}` : `has ${entryText({ term, index })}`
-        return `${node} acknowledged the entry ${entryText(entry)} in term ${inTerm} at ${timeText(timeUs)}; in term ${place.term} its log ${instead}${after(said, place)}`
+        return (
+          `${node} acknowledged the entry ${entryText(entry)} in term ${inTerm} at ${timeText(timeUs)}; ` +
+          `in term ${place.term} its log ${instead}${after(promised, place)}`
+        )
       },
     )
   }
 
-  #of(node: string): Said {
-    let said = this.#said.get(node)
-    if (said === undefined) {
-      said = { term: 0, termUs: 0, vote: undefined, acknowledged: [], ended: undefined }
-      this.#said.set(node, said)
+  #of(node: string): Promised {
+    let promised = this.#promised.get(node)
+    if (promised === undefined) {
+      promised = { term: 0, termUs: 0, vote: undefined, acknowledged: [], ended: undefined }
+      this.#promised.set(node, promised)
     }
-    return said
+    return promised
   }
 }
 
-/** Where other entries begin in the place of old ones: after this index. Undefined if old ones went and none came. */
+/**
+ * Returns the index after which old entries were replaced by new ones, or undefined if old entries vanished without
+ * replacement.
+ */
 function overwrittenAfter(before: LogView, after: LogView): number | undefined {
   const common = commonIndex(before, after)
   return after.lastIndex > common || after.termAt(common) !== before.termAt(common) ? common : undefined
 }
 
-function after({ ended }: Said, { timeUs }: FindingPlace): string {
+function after({ ended }: Promised, { timeUs }: FindingPlace): string {
   const when = ` at ${timeText(timeUs)}`
   return ended === undefined ? when : `${when}, having ${HOW[ended.how]} at ${timeText(ended.timeUs)}`
 }

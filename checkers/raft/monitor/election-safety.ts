@@ -1,6 +1,6 @@
 /**
- * Election Safety: at most one leader can be elected in a given term (Raft paper, Figure 3; section 5.2). A node claims a
- * term by its role, and by what only a leader sends: entries, heartbeats, snapshots.
+ * Checks Election Safety: at most one leader can be elected in a given term (Raft paper, Figure 3; section 5.2). A node
+ * claims a term by taking the leader's role, or by sending what only a leader sends: entries, heartbeats and snapshots.
  */
 import type { RaftMessage } from '../../../harness/core/raft/message.ts'
 import type { RaftView } from '../../../harness/core/raft/view.ts'
@@ -12,7 +12,7 @@ type Claim = { readonly node: string; readonly timeUs: number }
 
 export class ElectionSafety implements Property {
   readonly findings: Findings = new Findings('election-safety')
-  /** By term: who claimed it first. */
+  /** For each term, the node that first claimed to lead it. */
   readonly #leaders = new Map<number, Claim>()
 
   stepped(before: NodeSeen, view: RaftView, timeUs: number): void {

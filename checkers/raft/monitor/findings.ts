@@ -1,6 +1,6 @@
 /**
- * What one property found: the first few are kept with all they say, the rest is counted, since one defect is found again at
- * every later entry.
+ * Collects the violations of one Raft property. The first few are kept in full and the rest are only counted, since one
+ * defect shows up again at every later entry.
  */
 
 import type { EntryId } from '../../../harness/core/raft/message.ts'
@@ -27,7 +27,10 @@ export class Findings {
     return this.#count
   }
 
-  /** The sentence is asked for only if it is kept. The last place is where it showed. */
+  /**
+   * Records a violation. `sentence` is called only if the finding is kept. The last of `places` is where the violation
+   * became visible.
+   */
   note(anomaly: AnomalyName, places: readonly FindingPlace[], sentence: () => string): void {
     this.#count++
     if (this.#kept.length >= KEPT_MAX) return
@@ -36,21 +39,21 @@ export class Findings {
   }
 }
 
-/** A command of a log in a few words, such as 'r3=17'. */
-export type CommandWords = (command: unknown) => string
+/** A function that describes a command of the log briefly, such as 'r3=17'. */
+export type DescribeCommand = (command: unknown) => string
 
-/** What a command looks like, where its system has no words for it. */
+/** The default description of a command, for systems that supply none: its JSON text, truncated. */
 export function commandText(command: unknown): string {
   const text = JSON.stringify(command) ?? ''
   return text.length > TEXT_MAX ? `${text.slice(0, TEXT_MAX)}...` : text
 }
 
-/** '(2, 14)', or with words '(2, 14) r3=17'. */
-export function entryText({ term, index }: EntryId, words = ''): string {
-  return words === '' ? `(${term}, ${index})` : `(${term}, ${index}) ${words}`
+/** Formats a log entry as '(2, 14)', or with a description of its command as '(2, 14) r3=17'. */
+export function entryText({ term, index }: EntryId, description = ''): string {
+  return description === '' ? `(${term}, ${index})` : `(${term}, ${index}) ${description}`
 }
 
-/** '12.345678 s'. */
+/** Formats a time in microseconds as seconds, such as '12.345678 s'. */
 export function timeText(timeUs: number): string {
   return `${(Math.abs(timeUs) / 1e6).toFixed(6)} s${timeUs < 0 ? ' before the run began' : ''}`
 }

@@ -1,11 +1,13 @@
 /**
- * A table by index of the log that forgets its low end: O(1) a look-up, memory for the indexes between the lowest that is
- * still in some log and the highest.
+ * A table by log index that can forget its low end. A look-up is O(1), and memory is needed only from the lowest index
+ * that is still in some log to the highest.
  */
 const WASTE_MIN = 1024
 
 export class IndexTable<Value> {
-  /** Of the first place in `#values`; those below `#floor` are forgotten, though some may still be there. */
+  /**
+   * The log index of `#values[0]`. Indexes below `#floor` count as forgotten, even if their values are still stored.
+   */
   #first = 0
   #floor = 0
   #values: (Value | undefined)[] = []
@@ -14,7 +16,7 @@ export class IndexTable<Value> {
     return index < this.#floor ? undefined : this.#values[index - this.#first]
   }
 
-  /** Does nothing below what is forgotten. */
+  /** Stores a value. It does nothing for an index that has been forgotten. */
   set(index: number, value: Value): void {
     if (index < this.#floor) return
     while (this.#values.length < index - this.#first) this.#values.push(undefined)
@@ -30,7 +32,7 @@ export class IndexTable<Value> {
     this.#first = index
   }
 
-  /** How many places it takes up. */
+  /** The number of array slots that the table occupies. */
   get size(): number {
     return this.#values.length
   }

@@ -1,42 +1,45 @@
 /**
- * Leader Completeness: an entry committed in a term is in the logs of the leaders of all higher terms (Raft paper, Figure 3;
- * section 5.4.3).
+ * Checks Leader Completeness: an entry committed in a term is in the logs of the leaders of all higher terms (Raft
+ * paper, Figure 3; section 5.4.3).
  *
- * That an entry is committed shows first at the leader that commits it, in its own term. Of each term the highest such entry
- * is enough: who has it has all before it (Log Matching), and what is compacted away was committed. Terms and indexes of
- * what is kept both rise, so a new leader is held against one entry, the last of a lower term; and a commit against those
- * leaders alone that were elected to a higher term before it was made.
+ * A commit first shows at the leader that makes it, in its own term. Only the highest committed entry of each term is
+ * kept, since a log that has it has all before it (Log Matching), and compacted entries were committed. The kept
+ * entries rise in both term and index. So a new leader is checked against one entry, the last of a lower term, and a
+ * commit is checked only against the leaders that were already elected to a higher term.
  */
 import type { EntryId } from '../../../harness/core/raft/message.ts'
 import type { LogView, RaftView } from '../../../harness/core/raft/view.ts'
-import { type CommandWords, entryText, Findings, timeText } from './findings.ts'
+import { type DescribeCommand, entryText, Findings, timeText } from './findings.ts'
 import { holds } from './log-change.ts'
 import type { Property } from './monitor.ts'
 import { becameLeader, type NodeSeen } from './node-seen.ts'
 
-/** `inTerm`: the term of the node where it showed. */
+/** A committed entry. `inTerm` is the term of the node at which the commit was seen. */
 type Committed = EntryId & {
   readonly inTerm: number
   readonly node: string
   readonly timeUs: number
-  readonly words: () => string
+  readonly describe: () => string
 }
 type Elected = { readonly term: number; readonly node: string; readonly log: LogView; readonly timeUs: number }
 
-/** A commit in a lower term than a leader's comes soon after its election, if at all. */
+/**
+ * Only this many recent leaders are kept, because a commit in a lower term than a leader's comes soon after its
+ * election, if at all.
+ */
 const LEADERS_KEPT = 16
 
 export class LeaderCompleteness implements Property {
   readonly findings: Findings = new Findings('leader-completeness')
-  readonly #words: CommandWords
-  /** By rising term and index. */
+  readonly #describeCommand: DescribeCommand
+  /** The highest committed entry of each term, in order of rising term and index. */
   readonly #committed: Committed[] = []
-  /** By rising term, with the log at the election. */
+  /** The recent leaders in order of term, each with its log at the time of its election. */
   readonly #elected: Elected[] = []
   #elections = 0
 
-  constructor(words: CommandWords) {
-    this.#words = words
+  constructor(describe: DescribeCommand) {
+    this.#describeCommand = describe
   }
 
   stepped(before: NodeSeen, view: RaftView, timeUs: number): void {
@@ -67,9 +70,10 @@ export class LeaderCompleteness implements Property {
     const known = this.#committed[at]
     const term = log.termAt(index)
     if (term === undefined || index === 0 || (known !== undefined && known.index >= index)) return
-    const words = () => (index > log.snapshot.index ? this.#words(log.commandAt(index)) : '')
-    const committed: Committed = { term, index, inTerm, node, timeUs, words }
-    // Replaces what it covers: the same term's last, and those of higher terms that do not reach as far.
+    const describe = () => (index > log.snapshot.index ? this.#describeCommand(log.commandAt(index)) : '')
+    const committed: Committed = { term, index, inTerm, node, timeUs, describe }
+    // The new commit replaces those that it covers: the previous one of its term, and those of higher terms that do not
+    // reach further.
     const from = known?.inTerm === inTerm ? at : at + 1
     const next = this.#committed.findIndex((other, i) => i >= from && other.index > index)
     this.#committed.splice(from, (next === -1 ? this.#committed.length : next) - from, committed)
@@ -89,7 +93,10 @@ export class LeaderCompleteness implements Property {
     this.findings.note('leader-lacks-committed-entry', showedUs === timeUs ? places : places.reverse(), () => {
       const instead = log.termAt(index)
       const has = instead === undefined ? `ends at index ${log.lastIndex}` : `has one of term ${instead} there`
-      return `${node} led term ${term} (since ${timeText(timeUs)}) without the entry ${entryText(committed, committed.words())}, which ${committed.node} had committed in term ${committed.inTerm} (at ${timeText(committed.timeUs)}): its log ${has}`
+      return (
+        `${node} led term ${term} (since ${timeText(timeUs)}) without the entry ${entryText(committed, committed.describe())}, ` +
+        `which ${committed.node} had committed in term ${committed.inTerm} (at ${timeText(committed.timeUs)}): its log ${has}`
+      )
     })
   }
 }

@@ -1,36 +1,42 @@
 /**
- * Liveness: after a core with a quorum was healed and nothing disturbs it, there is a leader, every client gets a write and
- * a linearizable read done, and the logs become equal, all within bounds (liveness-bounds.ts).
- * Judges a record of what was seen; whoever made it has healed the core. A row of its own, beside the
- * monitors': that something never came says nothing about what did.
+ * Checks liveness. Once a core of nodes with a quorum has been healed and is left alone, it must elect a leader, serve
+ * every client a write and a linearizable read, and reach equal logs, all within bounds (liveness-bounds.ts). The
+ * caller heals the core and records what it observes. The result is separate from those of the safety monitors, because
+ * a missing event says nothing about the events that did happen.
  */
 import type { AnomalyName, KnownAnomaly } from '../../../harness/core/results/anomaly-kinds.ts'
 import type { CheckResult } from '../../../harness/core/verdict.ts'
 import { timeText } from './findings.ts'
 import type { LivenessBounds } from './liveness-bounds.ts'
 
-/** Simulated microseconds. What is absent did not come until `endedAtUs`. */
+/**
+ * The observations after the healing, in simulated microseconds. An absent time means that the event did not happen by
+ * `endedAtUs`.
+ */
 export type LivenessRecord = {
   readonly healedAtUs: number
-  /** Until when it was looked. */
+  /** The time at which the observation ended. */
   readonly endedAtUs: number
   readonly core: readonly string[]
-  /** When one of the core led that continued leading; the healing if one did then. */
+  /**
+   * The time at which a healed node became leader and then stayed leader. It equals the time of the healing if one
+   * already led.
+   */
   readonly leaderAtUs?: number
-  /** Those that were begun after the healing. */
+  /** The clients that were started after the healing. */
   readonly clients: readonly {
-    /** Its name in sentences. */
+    /** The name by which anomaly sentences refer to the client. */
     readonly client: string
     readonly writeOkAtUs?: number
     readonly readOkAtUs?: number
   }[]
-  /** When all of the core had the same log. */
+  /** The time at which all healed nodes had the same log. */
   readonly logsEqualAtUs?: number
 }
 
 /**
- * Invalid if a condition did not come true within its bound, each named by itself. Unknown if one did not and was not waited
- * for that long.
+ * The verdict is invalid if a condition was not met within its bound, with one anomaly for each such condition. It is
+ * unknown if a condition was not met but the observation ended before its bound.
  */
 export function judgeLiveness(record: LivenessRecord, bounds: LivenessBounds): CheckResult {
   const { healedAtUs, endedAtUs, core, clients } = record

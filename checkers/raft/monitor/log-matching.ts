@@ -1,17 +1,20 @@
 /**
- * Log Matching: if two logs contain an entry with the same index and term, they are identical up to it (Raft paper, Figure 3;
- * section 5.3). By induction it is enough that each entry, named by term and index, has the same command and the same term
- * before it wherever it is; so each entry is looked at once in each log, when it comes in.
- * After a restart the whole log is looked at, since a disk may have lost what lay in the middle.
+ * Checks Log Matching: if two logs contain an entry with the same index and term, they are identical up to it (Raft
+ * paper, Figure 3; section 5.3). By induction it suffices that each (term, index) has the same command and the same
+ * preceding term in every log. So each entry is checked once in each log, when it is appended. After a restart the
+ * whole log is checked, since a disk may have lost entries in the middle.
  */
 import type { LogView, RaftView } from '../../../harness/core/raft/view.ts'
-import { type CommandWords, entryText, Findings, timeText } from './findings.ts'
+import { type DescribeCommand, entryText, Findings, timeText } from './findings.ts'
 import { IndexTable } from './index-table.ts'
 import { commonIndex } from './log-change.ts'
 import type { Property } from './monitor.ts'
 import type { NodeSeen } from './node-seen.ts'
 
-/** An entry as it was first seen, and where. Others at the same index have other terms. */
+/**
+ * An entry as it was first seen, with the node that had it. `other` links to the entries of other terms at the same
+ * index.
+ */
 type Entry = {
   readonly term: number
   readonly termBefore: number
@@ -23,13 +26,13 @@ type Entry = {
 
 export class LogMatching implements Property {
   readonly findings: Findings = new Findings('log-matching')
-  readonly #words: CommandWords
+  readonly #describe: DescribeCommand
   readonly #entries = new IndexTable<Entry>()
   #seen = 0
   #cut = 0
 
-  constructor(words: CommandWords) {
-    this.#words = words
+  constructor(describe: DescribeCommand) {
+    this.#describe = describe
   }
 
   stepped(before: NodeSeen, { log }: RaftView, timeUs: number): void {
@@ -82,7 +85,7 @@ export class LogMatching implements Property {
       () => {
         const what =
           known.command !== found.command
-            ? `is ${this.#words(known.command)} on ${known.node} and ${this.#words(found.command)} on ${node}`
+            ? `is ${this.#describe(known.command)} on ${known.node} and ${this.#describe(found.command)} on ${node}`
             : `follows an entry of term ${known.termBefore} on ${known.node} and one of term ${found.termBefore} on ${node}`
         return `the entry ${entryText({ term, index })} ${what} (since ${timeText(known.timeUs)} and ${timeText(timeUs)})`
       },

@@ -1,8 +1,8 @@
 /**
- * The contract of Raft monitors: they look after every step of every node of a simulated cluster and say at once which of
- * Raft's properties (extended paper, Figure 3; Figure 2 for what must be durable) does not hold.
- * White-box. Pure: fed with views and messages, they know no simulator; hearing them changes nothing.
- * Times are simulated microseconds.
+ * The contract of the Raft monitors. They inspect every step of every node in a simulated cluster, and report at once
+ * which of Raft's properties is violated (extended paper, Figure 3, and Figure 2 for what must be durable). They are
+ * fed with views and messages, know nothing of the simulator, and do not affect the run. Times are simulated
+ * microseconds.
  */
 
 import type { RaftMessage } from '../../../harness/core/raft/message.ts'
@@ -20,10 +20,10 @@ export type MonitorName =
   | 'durability'
   | 'commit-monotone'
 
-/** How a node's process ended: by SIGKILL, by loss of power, by itself. */
+/** The way in which a node's process ended: by SIGKILL, by loss of power, or by exiting. */
 export type Ending = 'kill' | 'power' | 'exit'
 
-/** A node at a moment; `index` where an entry is what it is about. */
+/** A node at a moment in time. `index` is set if the finding is about a log entry. */
 export type FindingPlace = {
   readonly node: string
   readonly timeUs: number
@@ -33,47 +33,51 @@ export type FindingPlace = {
 
 export type Finding = {
   readonly checker: MonitorName
-  /** As in docs/guide/reading-a-report.md. */
+  /** The name of the anomaly, as listed in docs/guide/reading-a-report.md. */
   readonly anomaly: AnomalyName
-  /** For a person: nodes, term, index, entry, simulated time. */
+  /** A readable description that names the nodes, term, index, entry and simulated time. */
   readonly sentence: string
-  /** When it showed. */
+  /** The simulated time at which the violation became visible. */
   readonly timeUs: number
-  /** What contradicts one another; where it showed is last. */
+  /** The observations that contradict each other. The one at which the violation became visible is last. */
   readonly places: readonly FindingPlace[]
 }
 
 /**
- * All nodes of one cluster, over all their lives. O(1) a call, amortised O(new entries) where a log grew; O(log) at a
- * restart. Told in the order in which things happened, a step before the messages that it sends.
+ * Monitors all nodes of one cluster, across their restarts. Each call is O(1), amortised O(new entries) if a log grew,
+ * and O(log length) at a restart. The caller must report events in the order in which they happened, and a step before
+ * the messages that it sends.
  */
 export interface RaftMonitor {
-  /** The view need not stay valid, but its `log` must. Logs of one life change only by cutting their end and appending. */
+  /**
+   * Reports a step. The view may change afterwards, but its `log` must not. Between restarts, a log changes only by
+   * truncating its end and appending.
+   */
   stepped(node: string, view: RaftView, timeUs: number): void
-  /** A message leaves its sender, whatever becomes of it. Heartbeats and pre-votes need not be told. */
+  /** Reports that a message was sent, whether or not it arrives. Heartbeats and pre-votes may be omitted. */
   sent(message: RaftMessage, timeUs: number): void
   stopped(node: string, how: Ending, timeUs: number): void
-  /** Before the node's first step after a start. */
+  /** Reports that a node has started. Call it before the node's first step. */
   started(node: string, timeUs: number): void
-  /** The first few of each property, in order of time. */
+  /** The first few violations of each property, in order of time. */
   readonly findings: readonly Finding[]
-  /** All of them, those not kept too. */
+  /** The number of all violations, including those that were not kept. */
   readonly foundCount: number
-  /** One for each property. */
+  /** Returns one check result for each Raft property. */
   rows(): readonly CheckResult[]
 }
 
-/** One property. Absent: it does not look at such events. */
+/** The monitor of one Raft property. It omits the optional methods for events that it does not need. */
 export interface Property {
   readonly findings: Findings
-  /** Only where the view differs from what was seen before, and for the first step of a life (`before.isFresh`). */
+  /** This is called only if the view has changed, and for a node's first step after a start (`before.isFresh`). */
   stepped(before: NodeSeen, view: RaftView, timeUs: number): void
   sent?(message: RaftMessage, sender: NodeSeen, timeUs: number): void
   stopped?(node: NodeSeen, how: Ending, timeUs: number): void
-  /** No log will show the entries below this index again. */
+  /** Announces that no log will show the entries below this index again, so they may be forgotten. */
   forgetBelow?(index: number): void
-  /** What was looked at. */
+  /** Returns counts of what the monitor has examined. */
   stats(): { readonly [name: string]: number }
-  /** Why there was nothing to judge; undefined if there was. */
+  /** Returns the reason why the monitor had nothing to check, or undefined if it checked something. */
   whyNothing(): string | undefined
 }

@@ -1,6 +1,6 @@
 /**
- * What was seen of a node at its last step: what every property compares a new view with.
- * Mutable, and changed by raft-monitor.ts alone, after all properties have looked.
+ * The state of a node at its previous step, which every property compares a new view with. Only raft-monitor.ts updates
+ * it, after all properties have seen the new view.
  */
 import type { LogView, RaftView } from '../../../harness/core/raft/view.ts'
 
@@ -13,7 +13,10 @@ export const EMPTY_LOG: LogView = {
 
 export class NodeSeen {
   readonly node: string
-  /** It has taken no step in this life: the rest is from the life before, or from none. */
+  /**
+   * This is true until the node's first step after a start. The other fields are then from before the restart, or are
+   * defaults.
+   */
   isFresh = true
   role: RaftView['role'] = 'follower'
   term = 0
@@ -27,7 +30,7 @@ export class NodeSeen {
     this.node = node
   }
 
-  /** Whether the view says nothing new. */
+  /** Returns true if the view is the same as at the node's previous step. */
   equals(view: RaftView): boolean {
     return (
       !this.isFresh &&
@@ -53,7 +56,7 @@ export class NodeSeen {
   }
 }
 
-/** Whether this step made it leader of its term, or found it so. */
+/** Returns true if the node is now leader of its term, and was not known to be before this step. */
 export function becameLeader(before: NodeSeen, view: RaftView): boolean {
   return view.role === 'leader' && (before.isFresh || before.role !== 'leader' || before.term !== view.term)
 }

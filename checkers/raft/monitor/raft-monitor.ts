@@ -1,6 +1,6 @@
 /**
- * All of Raft's properties, looked after together.
- * A step that changes nothing that is looked at costs one comparison of values.
+ * Combines the monitors of all Raft properties. A step that changes nothing relevant costs only one comparison of the
+ * view.
  */
 
 import type { RaftMessage } from '../../../harness/core/raft/message.ts'
@@ -10,7 +10,7 @@ import type { CheckResult } from '../../../harness/core/verdict.ts'
 import { CommitMonotone } from './commit-monotone.ts'
 import { Durability } from './durability.ts'
 import { ElectionSafety } from './election-safety.ts'
-import { type CommandWords, commandText } from './findings.ts'
+import { commandText, type DescribeCommand } from './findings.ts'
 import { LeaderCompleteness } from './leader-completeness.ts'
 import { LogMatching } from './log-matching.ts'
 import type { Ending, Finding, Property, RaftMonitor } from './monitor.ts'
@@ -18,18 +18,18 @@ import { NodeSeen } from './node-seen.ts'
 import { StateMachineSafety } from './state-machine-safety.ts'
 
 export type MonitorOptions = {
-  /** Commands of the log in the system's own words. Default: as JSON, cut short. */
-  readonly words?: CommandWords
+  /** Describes a command of the log in the system's own terms. The default is truncated JSON. */
+  readonly describeCommand?: DescribeCommand
 }
 
-export function createRaftMonitor({ words = commandText }: MonitorOptions = {}): RaftMonitor {
+export function createRaftMonitor({ describeCommand = commandText }: MonitorOptions = {}): RaftMonitor {
   return new Composition([
     new ElectionSafety(),
-    new LogMatching(words),
-    new LeaderCompleteness(words),
-    new StateMachineSafety(words),
+    new LogMatching(describeCommand),
+    new LeaderCompleteness(describeCommand),
+    new StateMachineSafety(describeCommand),
     new Durability(),
-    new CommitMonotone(words),
+    new CommitMonotone(describeCommand),
   ])
 }
 
@@ -76,7 +76,10 @@ class Composition implements RaftMonitor {
     return this.#properties.map(rowOf)
   }
 
-  /** Nodes that never compacted, those that are down too, keep all entries remembered. */
+  /**
+   * Forgets the entries that every node has compacted. One node that never compacted, even a stopped one, prevents any
+   * forgetting.
+   */
   #forget(): void {
     let lowest = Number.POSITIVE_INFINITY
     for (const { log } of this.#nodes.values()) lowest = Math.min(lowest, log.snapshot.index)
@@ -93,7 +96,10 @@ class Composition implements RaftMonitor {
   }
 }
 
-/** A row of the verdict: invalid with what was found, not applicable where there was nothing to judge. */
+/**
+ * Builds the check result of one property. It is invalid if violations were found, and not applicable if there was
+ * nothing to check.
+ */
 function rowOf(property: Property): CheckResult {
   const { findings } = property
   const { checker, count } = findings
@@ -105,7 +111,7 @@ function rowOf(property: Property): CheckResult {
   return { checker, verdict: 'valid', anomalies, stats }
 }
 
-/** It stands on evidence from inside alone, so it names no operation. */
+/** The anomaly rests only on the nodes' internal state, so it names no client operation. */
 function anomalyOf({ anomaly: name, sentence }: Finding): KnownAnomaly {
   return { name, sentence, ops: [], whiteBox: true }
 }

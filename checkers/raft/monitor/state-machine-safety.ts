@@ -1,11 +1,11 @@
 /**
- * State Machine Safety: no two nodes apply different entries at the same index (Raft paper, Figure 3; section 5.4.3); and
- * what follows for deterministic machines: who has applied as much is in the same state.
- * A node that applied several entries in one step is held to each of them. Entries that came in a
- * snapshot are not seen one by one: the state is, by its digest.
+ * Checks State Machine Safety: no two nodes apply different entries at the same index (Raft paper, Figure 3; section
+ * 5.4.3). It also checks the consequence for deterministic machines, that nodes with the same applied index are in the
+ * same state. If a node applies several entries in one step, each is checked. Entries that came in a snapshot are
+ * covered only by the digest of the state.
  */
 import type { RaftView } from '../../../harness/core/raft/view.ts'
-import { type CommandWords, entryText, Findings, timeText } from './findings.ts'
+import { type DescribeCommand, entryText, Findings, timeText } from './findings.ts'
 import { IndexTable } from './index-table.ts'
 import type { Property } from './monitor.ts'
 import type { NodeSeen } from './node-seen.ts'
@@ -15,15 +15,15 @@ type State = { readonly digest: number; readonly node: string; readonly timeUs: 
 
 export class StateMachineSafety implements Property {
   readonly findings: Findings = new Findings('state-machine-safety')
-  readonly #words: CommandWords
-  /** Each as it was first seen. */
+  readonly #describe: DescribeCommand
+  /** For each index, the first entry that any node applied there, and the first state that any node had there. */
   readonly #applied = new IndexTable<Applied>()
   readonly #states = new IndexTable<State>()
   #entries = 0
   #compared = 0
 
-  constructor(words: CommandWords) {
-    this.#words = words
+  constructor(describe: DescribeCommand) {
+    this.#describe = describe
   }
 
   stepped(before: NodeSeen, view: RaftView, timeUs: number): void {
@@ -63,8 +63,8 @@ export class StateMachineSafety implements Property {
           { node, timeUs, term, index },
         ],
         () => {
-          const one = `${first.node} applied ${entryText({ term: first.term, index }, this.#words(first.command))}`
-          const other = `${node} ${entryText({ term, index }, this.#words(command))}`
+          const one = `${first.node} applied ${entryText({ term: first.term, index }, this.#describe(first.command))}`
+          const other = `${node} ${entryText({ term, index }, this.#describe(command))}`
           return `at index ${index} ${one} (at ${timeText(first.timeUs)}), ${other} (at ${timeText(timeUs)})`
         },
       )
@@ -82,7 +82,8 @@ export class StateMachineSafety implements Property {
       'states-differ',
       [first, state].map(({ node, timeUs, term }) => ({ node, timeUs, term, index })),
       () =>
-        `having applied up to index ${index}, ${first.node} (at ${timeText(first.timeUs)}) and ${state.node} (at ${timeText(state.timeUs)}) are in different states`,
+        `having applied up to index ${index}, ${first.node} (at ${timeText(first.timeUs)}) ` +
+        `and ${state.node} (at ${timeText(state.timeUs)}) are in different states`,
     )
   }
 }

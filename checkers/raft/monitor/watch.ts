@@ -1,16 +1,16 @@
 /**
- * A monitor as an observer of a simulated cluster: it gets views of the states, and of the messages those that matter.
- * Knows the simulator by the shape of its hook alone.
+ * Adapts a monitor to observe a simulated cluster, and passes it views of the states and the relevant messages. It
+ * depends only on the shape of the simulator's hook.
  */
 import type { MessageType, RaftMessage } from '../../../harness/core/raft/message.ts'
 import type { RaftView } from '../../../harness/core/raft/view.ts'
 import type { Ending, RaftMonitor } from './monitor.ts'
 
-/** What a system that speaks Raft lets others understand, as far as monitors need it. */
+/** The functions through which a Raft system exposes its states and messages to the monitors. */
 export type RaftWindow = {
   view(state: unknown): RaftView
   describe(from: string, to: string, message: unknown): RaftMessage
-  /** The type alone, at O(1). */
+  /** Returns only the type of a message, in O(1). */
   typeOf(message: unknown): MessageType
 }
 
@@ -22,12 +22,12 @@ export type ClusterObserver = {
 }
 
 /**
- * Of these a monitor learns something that no view tells: promises. That only leaders send entries, their views tell; a
- * description of an AppendEntries lists its entries, and so costs most.
+ * Only these message types are passed to the monitor, since they carry promises that no view shows. The views already
+ * show who leads, and an AppendEntries is the most expensive to describe because it lists its entries.
  */
 const PROMISES: ReadonlySet<MessageType> = new Set(['vote', 'vote-reply', 'append-reply'])
 
-/** `originUs` is what the monitor is to call 0: the run's start rather than the cluster's. */
+/** `originUs` is the time that the monitor treats as 0, which is the start of the run rather than of the cluster. */
 export function watchCluster(raft: RaftWindow, monitor: RaftMonitor, originUs = 0): ClusterObserver {
   return {
     step: (node, state, timeUs) => monitor.stepped(node, raft.view(state), timeUs - originUs),

@@ -1,8 +1,8 @@
 /**
- * The log of the cluster as far as its members' logs prove it committed, and where two proofs contradict each other.
- * A hard state with commit c proves what its own member's log held up to c when it was written (Figure 2,
- * commitIndex). It may be written late, never early, so what is not proved may still be committed.
- * Cost: O(events) time, O(entries) memory.
+ * Reconstructs the cluster's log as far as the members' logs prove it committed, and finds contradicting proofs. A hard
+ * state with commit c proves the entries up to c that its member's log held when it was written (Raft paper, Figure 2,
+ * commitIndex). It may be written late but never early, so an unproved entry may still be committed. The cost is
+ * O(events) time and O(entries) memory.
  */
 import type { MemberLog } from '../../../harness/core/raft/evidence.ts'
 import type { LogEntry, LogPlace } from '../../../harness/core/raft/log.ts'
@@ -11,7 +11,7 @@ import { LogReplay } from '../log-view.ts'
 export type CommittedEntry = {
   readonly entry: LogEntry
   readonly node: string
-  /** The hard state that proves it. */
+  /** The place in the log of the hard state that proves the entry committed. */
   readonly proof: LogPlace
 }
 
@@ -35,7 +35,10 @@ export function committedLog(members: readonly MemberLog[]): CommittedLog {
   return { entries, conflicts }
 }
 
-/** What one member proves, each entry once; again if it was overwritten after it was proved. */
+/**
+ * Yields each entry that one member's log proves committed. An index is yielded again if it was overwritten after being
+ * proved.
+ */
 function* provedBy({ node, events }: MemberLog): Generator<CommittedEntry> {
   const replay = new LogReplay()
   let proved = 0

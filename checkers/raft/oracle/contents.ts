@@ -1,4 +1,4 @@
-/** Where a client's write is in the logs: by its content, which the workloads make unique. */
+/** Finds a client's write in the logs by its key and value, which the workloads make unique. */
 import type { MemberLog } from '../../../harness/core/raft/evidence.ts'
 import type { LogEntry, LoggedWrite } from '../../../harness/core/raft/log.ts'
 
@@ -6,7 +6,10 @@ export function contentOf({ key, value }: LoggedWrite): string {
   return `${key}\n${value ?? ''}`
 }
 
-/** Entries with this content on any member, overwritten ones too; each (term, index) once. */
+/**
+ * Maps the key and value of a write to its entries on any member, including overwritten ones. Each (term, index)
+ * appears once.
+ */
 export type Contents = ReadonlyMap<string, readonly LogEntry[]>
 
 export function contentsOf(members: readonly MemberLog[]): Contents {

@@ -1,8 +1,7 @@
 /**
- * What the logs say of the clients' writes: an acknowledged one is on a majority, a failed one is not committed, none is
- * committed twice.
- * White-box. An acknowledged entry need not be proved committed by any log, since a commit index alone
- * is not synced; but a majority has it.
+ * Checks the clients' writes against the Raft logs. An acknowledged write must be on a majority, a failed one must not
+ * be committed, and none may be committed twice. No log needs to prove an acknowledged entry committed, since a commit
+ * index alone is not synced.
  */
 
 import type { History } from '../../../harness/core/history/history.ts'
@@ -16,10 +15,13 @@ import { contentOf, contentsOf } from './contents.ts'
 import { whiteBox } from './member-promises.ts'
 import { type Logged, requestOf } from './settle.ts'
 
-/** Of each kind at most so many are told. */
-const TOLD_MAX = 5
+/** At most this many anomalies of each kind are reported. */
+const REPORTED_MAX = 5
 
-/** All logs must be whole, and the cluster at rest when they were copied. Content must be unique to be judged. */
+/**
+ * All logs must be complete and must have been copied with the cluster at rest. Writes whose key and value are not
+ * unique are skipped.
+ */
 export function brokenDurability(history: History, evidence: RaftEvidence, logged: Logged): readonly KnownAnomaly[] {
   const contents = contentsOf(evidence.members)
   const committed = committedLog(evidence.members)
@@ -76,13 +78,16 @@ function isOnMajority(
   return finals.filter((log) => isCovered(log, term, index)).length > finals.length / 2
 }
 
-/** Its log has it, or continues after a snapshot that covers it. */
+/** Returns true if the log has the entry, or continues after a snapshot that covers its index. */
 function isCovered(log: LogReplay, term: number, index: number): boolean {
   const entry = log.entryAt(index)
   return entry === undefined ? index <= log.snapshotIndex : entry.term === term
 }
 
-/** State Machine Safety (Raft paper, 5.4.3): no two members take different entries for committed at one index. */
+/**
+ * State Machine Safety (Raft paper, 5.4.3) requires that no two members consider different entries committed at one
+ * index.
+ */
 function conflictsOf({ conflicts }: CommittedLog): readonly KnownAnomaly[] {
   return conflicts.map(({ index, one, other }) =>
     whiteBox(
@@ -92,7 +97,7 @@ function conflictsOf({ conflicts }: CommittedLog): readonly KnownAnomaly[] {
   )
 }
 
-/** Leader Completeness (5.4): what was committed is in the logs of a majority ever after. */
+/** Leader Completeness (Raft paper, 5.4) requires that a committed entry stays in the logs of a majority. */
 function committedAndGone({ entries }: CommittedLog, finals: readonly LogReplay[]): readonly KnownAnomaly[] {
   return [...entries.values()].flatMap(({ entry, node, proof }) =>
     isOnMajority(entry, finals)
@@ -100,7 +105,8 @@ function committedAndGone({ entries }: CommittedLog, finals: readonly LogReplay[
       : [
           whiteBox(
             'committed-entry-lost',
-            `the entry (${entry.term}, ${entry.index}), committed by the word of ${node} (${proof.file}:${proof.offset}), is not in the logs of a majority at the end`,
+            `the entry (${entry.term}, ${entry.index}), committed by the word of ${node} (${proof.file}:${proof.offset}), ` +
+              'is not in the logs of a majority at the end',
           ),
         ],
   )
@@ -123,16 +129,16 @@ function writersOf(history: History, logged: Logged): ReadonlyMap<string, readon
   return writers
 }
 
-/** A compare-and-set that was refused wrote nothing, though the log has it. */
+/** A refused compare-and-set wrote nothing, even though the log has an entry for it. */
 function wasApplied(value: unknown): boolean {
   return !(typeof value === 'object' && value !== null && 'applied' in value && value.applied === false)
 }
 
 function limited(anomalies: readonly KnownAnomaly[]): readonly KnownAnomaly[] {
-  const told = new Map<string, number>()
+  const counts = new Map<string, number>()
   return anomalies.filter(({ name }) => {
-    const count = (told.get(name) ?? 0) + 1
-    told.set(name, count)
-    return count <= TOLD_MAX
+    const count = (counts.get(name) ?? 0) + 1
+    counts.set(name, count)
+    return count <= REPORTED_MAX
   })
 }

@@ -1,4 +1,4 @@
-/** How many writes of unknown outcome had which fate, for a row of the report. */
+/** Counts the writes of unknown outcome by the fate that the Raft logs show for them, for the report. */
 import type { Fate } from './settle.ts'
 
 export type FateCounts = {

@@ -1,7 +1,7 @@
 /**
- * Log Matching: if two logs have an entry with the same index and term, the logs are the same up to it (Raft paper, 5.3).
- * Checked entry by entry: the same request, and the same term before it.
- * White-box. Cost: O(entries of all logs).
+ * Checks Log Matching on the members' stored logs: if two logs have an entry with the same index and term, they are
+ * identical up to it (Raft paper, 5.3). Each such entry must have the same request and the same preceding term
+ * everywhere. The cost is O(entries of all logs).
  */
 
 import type { MemberLog } from '../../../harness/core/raft/evidence.ts'
@@ -12,7 +12,7 @@ import { whiteBox } from './member-promises.ts'
 
 type Seen = { readonly node: string; readonly what: string; readonly termBefore: number | undefined }
 
-/** The first mismatch of each kind. */
+/** Returns the first mismatch that is found, or an empty list. */
 export function logMismatches(members: readonly MemberLog[]): readonly KnownAnomaly[] {
   const seen = new Map<string, Seen>()
   for (const { node, events } of members) {

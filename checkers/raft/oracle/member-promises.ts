@@ -1,15 +1,14 @@
 /**
- * What each member must keep by itself, over all its restarts: its term never goes back, it votes once in a term, its
- * commit index never goes back, and what it knew to be committed is never overwritten (Raft paper, Figure 2, "Persistent
- * state", and section 5.4).
- * White-box.
+ * Checks the rules that each member's own log must obey across all restarts. Its term and commit index never go back,
+ * it votes once in a term, and an entry that it knew to be committed is never overwritten (Raft paper, Figure 2,
+ * "Persistent state", and section 5.4).
  */
 
 import type { MemberLog } from '../../../harness/core/raft/evidence.ts'
 import type { LogPlace } from '../../../harness/core/raft/log.ts'
 import type { AnomalyName, KnownAnomaly } from '../../../harness/core/results/anomaly-kinds.ts'
 
-/** The first breach of each kind; one is enough to act on. */
+/** Returns only the first violation of each kind, since one is enough to act on. */
 export function brokenPromises({ node, events }: MemberLog): readonly KnownAnomaly[] {
   const found = new Map<string, KnownAnomaly>()
   const note = (name: AnomalyName, sentence: string, place: LogPlace) => {

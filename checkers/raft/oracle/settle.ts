@@ -1,17 +1,16 @@
 /**
- * Settles what clients could not know: the fate of each write of unknown outcome, by the members' logs. Pure; sound facts
- * only.
+ * Uses the members' logs to settle what clients could not know: the fate of each write of unknown outcome. It draws
+ * only sound conclusions.
  *
+ * | fate         | condition                                                                                     |
+ * |--------------|-----------------------------------------------------------------------------------------------|
+ * | committed    | Its entry is proved committed. A conditional write may still have had no effect.              |
+ * | superseded   | It is in some log, but at each of its indexes another entry is proved committed.              |
+ * | never-logged | No log has it, every log is complete, and the logs were copied with nothing in flight.        |
+ * | cannot-tell  | Any other case, such as an entry at the end of a minority's logs, or a value that repeats.    |
  *
- * | fate         | proved by                                                                                       |
- * |--------------|-------------------------------------------------------------------------------------------------|
- * | committed    | its entry is proved committed. Whether it took effect is another matter for a conditional one    |
- * | superseded   | its entry is in some log, and wherever it is another entry is proved committed at that index     |
- * | never-logged | no log has it, every log is whole, and when they were copied nothing could come any more         |
- * | cannot-tell  | everything else, as an entry on a minority's tail, or content that is not unique                 |
- *
- * In the settled history superseded and never-logged writes are failures: they definitely did not happen. Committed ones stay
- * open, since no client saw when; that nothing committed is lost is the checker `raft-log`'s business.
+ * In the settled history, superseded and never-logged writes become definite failures. Committed writes stay open,
+ * since no client saw when they took effect. The checker `raft-log` checks that they are not lost.
  */
 
 import type { ClientRequest } from '../../../harness/contracts/client.ts'
@@ -37,10 +36,10 @@ export type Fate =
   | { readonly fate: 'never-logged' }
   | { readonly fate: 'cannot-tell'; readonly why: string }
 
-/** How the system logs a request; undefined for what it does not log. */
+/** Returns the key and value under which the system logs a request, or undefined if it does not log that request. */
 export type Logged = (request: ClientRequest) => LoggedWrite | undefined
 
-/** Fates by the index of the invocation. */
+/** The settled history, and the fate of each write of unknown outcome, keyed by the index of its invocation. */
 export type Settled = { readonly history: History; readonly fates: ReadonlyMap<number, Fate> }
 
 export function settle(history: History, evidence: RaftEvidence, logged: Logged): Settled {
@@ -92,13 +91,13 @@ function fateOf(
       fate: 'cannot-tell',
       why: `an entry at index ${open.index} of which no log proves whether it is committed`,
     }
-  // Elsewhere it could be only in a log that was not read.
+  // If a log is missing or incomplete, the write may be in that log at another index.
   return whyIncomplete === undefined
     ? { fate: 'superseded', index: first.index }
     : { fate: 'cannot-tell', why: whyIncomplete }
 }
 
-/** Why the logs may not show everything that was ever proposed; undefined if they do. */
+/** Returns the reason why the logs may not show everything that was ever proposed, or undefined if they do. */
 function incompleteness({ members, atRest }: RaftEvidence): string | undefined {
   if (!atRest) return 'the logs were copied while something may still have been under way'
   for (const member of members) {
@@ -119,7 +118,10 @@ function countWriters(history: History, logged: Logged): ReadonlyMap<string, num
   return writers
 }
 
-/** The same ops under the same indices, but for the outcomes; operations never completed are ended after all others. */
+/**
+ * Returns the history with these writes changed to failures. All ops keep their indexes, and a write that never
+ * completed gets its failure at the end.
+ */
 function withoutWhatFailed(history: History, fates: ReadonlyMap<number, Fate>): History {
   const failed = new Set(
     [...fates].flatMap(([op, { fate }]) => (fate === 'superseded' || fate === 'never-logged' ? [op] : [])),

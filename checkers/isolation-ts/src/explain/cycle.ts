@@ -3,7 +3,7 @@ import type { Meter } from '../budget.ts'
 import type { Level } from '../levels.ts'
 import type { Dependency } from './dependencies.ts'
 
-/** Adya's classes, and Elle's G-nonadjacent. */
+/** The names of cycles: Adya's anomaly classes, and Elle's G-nonadjacent. */
 export type CycleName = 'G0' | 'G1c' | 'G-single' | 'G-nonadjacent' | 'G2-item'
 
 export type Pattern =
@@ -22,8 +22,8 @@ const makesVisible = ({ kind }: Dependency) => kind === 'wr' || kind === 'sessio
 const always = () => true
 
 /**
- * Which edge may follow which in a forbidden cycle. Above read committed its first edge is rw. For snapshot isolation see
- * Cerone and Gotsman, "Analysing Snapshot Isolation", PODC 2016.
+ * For each level, the rule for which edge may follow which in a forbidden cycle. Above read committed, the cycle's
+ * first edge is rw. For snapshot isolation see Cerone and Gotsman, "Analysing Snapshot Isolation", PODC 2016.
  */
 const FORBIDDEN: { readonly [level in Level]: MayFollow } = {
   'read-uncommitted': always,
@@ -38,7 +38,7 @@ const FORBIDDEN: { readonly [level in Level]: MayFollow } = {
   serializable: always,
 }
 
-/** Empty if there is none. */
+/** Returns the simplest cycle that the level forbids, or an empty list if there is none. */
 export function forbiddenCycle(edges: readonly Dependency[], level: Level, meter: Meter): Cycle {
   const outgoing = Map.groupBy(edges, ({ from }) => from)
   const missed = edges.filter(({ kind }) => kind === 'rw')
@@ -60,7 +60,7 @@ export function forbiddenCycle(edges: readonly Dependency[], level: Level, meter
   return cycles.sort((a, b) => assumptions(a) - assumptions(b) || a.length - b.length || keys(a) - keys(b))[0] ?? []
 }
 
-/** Edges that need no assumption first, and of those the ones about the key of `first`. */
+/** Sorts the edges: those that need no assumption come first, and among them those on the same key as `first`. */
 function preferring(first: Dependency, edges: readonly Dependency[]): readonly Dependency[] {
   const cost = ({ isAssumed, key }: Dependency) => (isAssumed === true ? 2 : 0) + (key === first.key ? 0 : 1)
   return edges.toSorted((a, b) => cost(a) - cost(b))

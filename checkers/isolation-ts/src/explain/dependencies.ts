@@ -1,4 +1,7 @@
-/** Adya's dependencies between a few transactions. Unlike his graph, this one links a version to all later ones. */
+/**
+ * Builds Adya's dependencies between a few transactions. Unlike his graph, this one links a version to all later
+ * versions.
+ */
 import type { Meter } from '../budget.ts'
 import { isRefutation, type Witness } from '../decision.ts'
 import { isCommitted, type KeyName, type Scalar, type Transaction } from '../history.ts'
@@ -9,22 +12,34 @@ import { INITIAL, type Read } from '../reads/read.ts'
 import { sourcesIn } from '../weak/choose-sources.ts'
 import { writerPairs } from '../weak/read-uncommitted.ts'
 
-/** `from` must come before `to`. */
+/** An edge that says that the transaction `from` must come before the transaction `to`. */
 export type Dependency = {
   readonly from: number
   readonly to: number
-  /** ww: `to` wrote after `from`; wr: `to` saw a write of `from`; rw: `from` missed a write of `to`. */
+  /**
+   * ww means that `to` wrote after `from`, wr that `to` saw a write of `from`, and rw that `from` missed a write of
+   * `to`.
+   */
   readonly kind: 'ww' | 'wr' | 'rw' | 'session' | 'real-time'
   readonly key?: KeyName
-  /** Of wr and rw: the index of the read in its transaction. */
+  /** For wr and rw edges, the index of the read in its transaction. */
   readonly op?: number
-  /** Of ww at read uncommitted, where the appends of two transactions may alternate: the two that show the edge. */
+  /**
+   * The two appended elements that show a ww edge. It is set at read uncommitted, where the appends of two transactions
+   * may alternate.
+   */
   readonly elements?: readonly [Scalar, Scalar]
-  /** The history leaves the order of two writes, or the source of the read, open. Every other choice fails too. */
+  /**
+   * This is true if the edge rests on a choice that the history leaves open (the order of two writes, or the source of
+   * a read). Every other choice also violates the guarantee.
+   */
   readonly isAssumed?: boolean
 }
 
-/** `witness`: of the next weaker level; it makes the choices that the history leaves open. */
+/**
+ * Returns the dependencies in a part of a history. `witness` satisfies the next weaker level, and settles the choices
+ * that the history leaves open.
+ */
 export function dependenciesOf(
   part: IndexedHistory,
   guarantee: Guarantee,

@@ -1,4 +1,7 @@
-/** Turns a refutation into an anomaly: few transactions, the weakest guarantee that they break, and why. */
+/**
+ * Turns a refutation into an anomaly, which names a few transactions, the weakest guarantee that they break, and the
+ * reason.
+ */
 import type { Meter } from '../budget.ts'
 import { decide } from '../decide.ts'
 import { type BadRead, isRefutation, type Refutation } from '../decision.ts'
@@ -15,29 +18,36 @@ import { nearestFirst, partOf } from './shrink.ts'
 export type Edge = Dependency & { readonly sentence: string }
 
 export type Anomaly = {
-  /** `no-order`: every choice of sources fails, and no single cycle shows it. */
+  /** The name `no-order` means that every choice of writers for the reads fails, but no single cycle shows that. */
   readonly name: CycleName | BadRead['name'] | 'no-order'
   /** The common name of the cycle, if it has one. */
   readonly pattern?: Pattern
   /** The weakest guarantee that these transactions break. */
   readonly breaks: Guarantee
   /**
-   * Indexes in the history. If `isMinimal`, they break the guarantee alone and none can be left out. Of a wrong total: the
-   * reader, and the transfer that it saw in part, if one was found.
+   * The indexes of the transactions in the history. If `isMinimal` is true, they break the guarantee by themselves and
+   * none can be left out. For a wrong total they are the reader and, if one was found, the transfer that it saw in
+   * part.
    */
   readonly transactions: readonly number[]
-  /** False if the search for them reached a limit: they then only say where to look. */
+  /**
+   * This is false if the search for a minimal set ran out of budget. The transactions are then only a hint where to
+   * look.
+   */
   readonly isMinimal: boolean
-  /** Those of the cycle, or of the wrong read. */
+  /** The keys that the cycle or the wrong read involves. */
   readonly keys: readonly KeyName[]
-  /** Empty for a read that is wrong in every order. */
+  /** The edges of the cycle. The list is empty for a read that is wrong in every order of the transactions. */
   readonly cycle: readonly Edge[]
   readonly sentence: string
 }
 
-/** The verdict stands already, so the explanation gets only a share of what is left. */
+/** The verdict is already known, so the explanation gets only this share of the remaining budget. */
 const SHARE = 0.1
-/** Nobody reads a cycle among more transactions, and their dependencies are quadratic in number. */
+/**
+ * No cycle is sought among more transactions than this. Nobody would read it, and the number of dependencies is
+ * quadratic.
+ */
 const CYCLE_AMONG_MAX = 200
 
 type Core = { readonly txns: readonly number[]; readonly guarantee: Guarantee }
@@ -50,7 +60,8 @@ export function explain(whole: IndexedHistory, guarantee: Guarantee, refutation:
     transactions: ascending(suspects),
     isMinimal: false,
   }
-  // The invariant proves it. A part of the history would have to hold every transfer.
+  // A wrong total is proved by the invariant and is not shrunk, because a smaller history would still need every
+  // transfer.
   if (badRead?.name === 'wrong-total') {
     const part = meter.attempt(SHARE, () => partialTransfer(whole.history, whole.initial, badRead.txn, meter))
     return {
@@ -110,7 +121,10 @@ function anomalyOf(whole: IndexedHistory, { txns, guarantee }: Core, meter: Mete
   }
 }
 
-/** The part keeps the next weaker level. With the choices of that witness, no cycle is worse than it has to be. */
+/**
+ * Finds the forbidden cycle in a part that satisfies the next weaker level. Using the choices of that level's witness
+ * keeps the cycle from being a worse anomaly than necessary.
+ */
 function cycleIn(part: IndexedHistory, guarantee: Guarantee, meter: Meter): readonly Dependency[] {
   const level = DISTINCT_LEVELS[DISTINCT_LEVELS.indexOf(guarantee.level) - 1]
   const witness = level === undefined ? undefined : decide(part, { ...guarantee, level }, meter)

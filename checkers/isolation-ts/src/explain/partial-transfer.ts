@@ -1,4 +1,4 @@
-/** Explains a wrong total: the balances that were read, and the transfer that the reader saw in part. */
+/** Explains a wrong total by naming the balances that were read and the transfer that the reader saw only in part. */
 import type { Meter } from '../budget.ts'
 import {
   endsBefore,
@@ -13,12 +13,15 @@ import {
 } from '../history.ts'
 import { firstFew } from './first-few.ts'
 
-/** All subsets of so many increments of one counter are tried. */
+/** All subsets of a counter's increments are tried only if there are at most this many increments. */
 const MOST_INCREMENTS = 12
 
 type Increment = { readonly txn: number; readonly key: KeyName; readonly amount: number }
 
-/** A transaction's last read of a counter. `own`: what it had added itself. `increments`: those of all other transactions. */
+/**
+ * A transaction's last read of a counter. `own` is what it had added itself, and `increments` are those of all other
+ * transactions.
+ */
 type Balance = {
   readonly key: KeyName
   readonly read: number
@@ -60,10 +63,13 @@ export function totalSentence(history: History, initial: Initial, txn: number): 
   const total = (part: 'read' | 'first' | 'own') => balances.reduce((sum, each) => sum + BigInt(each[part]), 0n)
   const reads = firstFew(balances, ({ key, read, isNull }) => `${isNull ? null : read} from key ${key}`)
   const own = total('own') === 0n ? '' : ` Before these reads ${reader} had added ${total('own')} itself.`
-  return `${reader} read ${reads}: a total of ${total('read')} instead of ${total('first') + total('own')}. These keys start with a total of ${total('first')}, and no whole transfer changes it.${own}`
+  return (
+    `${reader} read ${reads}: a total of ${total('read')} instead of ${total('first') + total('own')}. ` +
+    `These keys start with a total of ${total('first')}, and no whole transfer changes it.${own}`
+  )
 }
 
-/** Which transfer the reader saw in part, as far as the values and times prove it. Throws BudgetSpent. */
+/** Finds the transfer that the reader saw only in part, as far as the values and times prove it. Throws BudgetSpent. */
 export function partialTransfer(
   history: History,
   initial: Initial,
@@ -74,7 +80,8 @@ export function partialTransfer(
   const name = nameOf(history, reader)
   const at = (txn: number) => history[txn] as Transaction
   const known: Visibility = (txn) => (endsBefore(history, reader, txn) ? 'missed' : 'open')
-  // Many transfers give the same sums in many ways. This assumption leaves only the concurrent ones open.
+  // With many transfers, many subsets give the same sums. Assuming that the reader saw all earlier commits leaves only
+  // the concurrent transfers open.
   const assumed: Visibility = (txn) => {
     if (at(txn).status === 'aborted') return 'missed'
     return isCommitted(at(txn)) && endsBefore(history, txn, reader) ? 'seen' : known(txn)
@@ -101,13 +108,18 @@ export function partialTransfer(
       : name
   return {
     transfer: seen.txn,
-    sentence: `${subject} saw only a part of ${nameOf(history, seen.txn)}${aborted}: it saw the increment of key ${seen.key} by ${seen.amount} and missed that of key ${missed.key} by ${missed.amount}.${rest}`,
+    sentence:
+      `${subject} saw only a part of ${nameOf(history, seen.txn)}${aborted}: ` +
+      `it saw the increment of key ${seen.key} by ${seen.amount} and missed that of key ${missed.key} by ${missed.amount}.${rest}`,
   }
 }
 
 type Visibility = (txn: number) => 'seen' | 'missed' | 'open'
 
-/** Two increments of one transaction: every subset that gives the balances holds the first, and none holds the second. */
+/**
+ * Finds two increments of one transaction such that every subset that explains the balances holds the first, and none
+ * holds the second.
+ */
 function seenInPart(
   balances: readonly Balance[],
   visibility: Visibility,
@@ -120,7 +132,7 @@ function seenInPart(
     if (open.length > MOST_INCREMENTS) continue
     meter.spend(open.length * 2 ** open.length)
     const wanted = given.reduce((rest, { amount }) => rest - amount, read - first - own)
-    // The bits of an index say which increments its sum holds.
+    // Each index of `sums` is a bit mask of the increments that are included in that sum.
     const sums = [0]
     for (const { amount } of open) sums.push(...sums.map((sum) => sum + amount))
     const subsets = [...sums.keys()].filter((subset) => sums[subset] === wanted)

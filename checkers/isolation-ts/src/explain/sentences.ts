@@ -1,4 +1,4 @@
-/** Dependencies and bad reads in words. */
+/** Describes dependencies and bad reads in English sentences. */
 import type { BadRead } from '../decision.ts'
 import { type History, type KeyName, nameOf, shown } from '../history.ts'
 import type { IndexedHistory } from '../indexed/indexed-history.ts'
@@ -22,15 +22,15 @@ const RULES: { readonly [level in Level]?: string } = {
 
 export function dependencySentence(history: History, dependency: Dependency): string {
   const { from, to, kind, key = '', op = 0, elements, isAssumed = false } = dependency
-  const write = (txn: number) => writeWords(history, txn, key, elements?.[txn === from ? 0 : 1])
+  const write = (txn: number) => writeText(history, txn, key, elements?.[txn === from ? 0 : 1])
   const and = isAssumed ? '; assume that it' : ' and'
   switch (kind) {
     case 'ww':
       return `${isAssumed ? 'Assume that ' : ''}${write(from)} came before ${write(to)} on key ${key}.`
     case 'wr':
-      return `${readWords(history, to, op)}${and} saw ${write(from)}.`
+      return `${readText(history, to, op)}${and} saw ${write(from)}.`
     case 'rw':
-      return `${readWords(history, from, op)}${and} missed ${write(to)}.`
+      return `${readText(history, from, op)}${and} missed ${write(to)}.`
     default:
       return `${nameOf(history, from)} committed before ${nameOf(history, to)} began${kind === 'session' ? ' in the same session' : ''}.`
   }
@@ -44,7 +44,10 @@ export function cycleSentence(history: History, cycle: readonly Dependency[], le
   return [...rulesOf(cycle, level), noOrder, ...(assumes ? [otherChoices(history, cycle)] : [])].join(' ')
 }
 
-/** If both writers of a lost update read the same value first, the other order has the same cycle with their parts swapped. */
+/**
+ * Says why the other choices fail too. If both writers of a lost update first read the same value, the opposite order
+ * of the writes has the same cycle with their roles swapped.
+ */
 function otherChoices(history: History, cycle: readonly Dependency[]): string {
   const { from, to, key, op = 0, isAssumed } = cycle[0] as Dependency
   const [f, , value] = history[to]?.ops.find((each) => each[1] === key) ?? []
@@ -67,7 +70,7 @@ function rulesOf(cycle: readonly Dependency[], level: Level): readonly string[] 
 export function badReadSentence(indexed: IndexedHistory, badRead: BadRead): string {
   const { history, initial } = indexed
   const { name, txn, op, value, other = txn, otherOp = 0 } = badRead
-  const read = readWords(history, txn, op)
+  const read = readText(history, txn, op)
   const [, key = '', whole] = history[txn]?.ops[op] ?? []
   switch (name) {
     case 'garbage-read':
@@ -80,21 +83,25 @@ export function badReadSentence(indexed: IndexedHistory, badRead: BadRead): stri
     case 'G1b':
       if (!Array.isArray(whole))
         return `${read}. ${nameOf(history, other)} wrote that value, but overwrote it in the same transaction.`
-      return `${read}. It saw ${writeWords(history, other, key)} only in part, or out of order.`
+      return `${read}. It saw ${writeText(history, other, key)} only in part, or out of order.`
     case 'internal':
       if (valuesWritten(history, txn, key, op).length === 0) return `${read}, and saw its own later write.`
-      return `${read}. Before that it had written ${valueWords(valuesWritten(history, txn, key, op))} to that key itself.`
+      return `${read}. Before that it had written ${valuesText(valuesWritten(history, txn, key, op))} to that key itself.`
     case 'incompatible-order':
-      return `${read}, and ${readWords(history, other, otherOp)}. A list only grows at its end, so one read must begin with the other. But ${difference([whole].flat(), [history[other]?.ops[otherOp]?.[2]].flat())}.`
+      return (
+        `${read}, and ${readText(history, other, otherOp)}. ` +
+        'A list only grows at its end, so one read must begin with the other. ' +
+        `But ${difference([whole].flat(), [history[other]?.ops[otherOp]?.[2]].flat())}.`
+      )
     case 'wrong-total':
       return totalSentence(history, initial, txn)
   }
 }
 
-/** `reads`: transactions and operations. */
+/** Says that no order explains the reads. Each item of `reads` is a transaction index and an operation index. */
 export function noOrderSentence(indexed: IndexedHistory, reads: readonly (readonly [number, number])[]): string {
   const { history } = indexed
-  const which = reads.length === 0 ? '' : `: ${firstFew(reads, ([txn, op]) => readWords(history, txn, op), '; ')}`
+  const which = reads.length === 0 ? '' : `: ${firstFew(reads, ([txn, op]) => readText(history, txn, op), '; ')}`
   const keys = new Set(reads.slice(0, MOST_NAMED).map(([txn, op]) => history[txn]?.ops[op]?.[1] ?? ''))
   return [
     `No order of the transactions gives the values that were read${which}.`,
@@ -102,7 +109,7 @@ export function noOrderSentence(indexed: IndexedHistory, reads: readonly (readon
   ].join(' ')
 }
 
-/** The initial value of a key, and its writers if they are few. */
+/** Describes the initial value of a key, and its writers if there are only a few. */
 function keySentence(indexed: IndexedHistory, name: KeyName): string {
   const { history } = indexed
   const key = indexed.keyNamed(name)
@@ -112,19 +119,19 @@ function keySentence(indexed: IndexedHistory, name: KeyName): string {
   if (writers.length === 0 || writers.length > MOST_NAMED)
     return `${starts}, and ${writers.length || 'no'} transactions write it.`
   const write = (txn: number) =>
-    `${writeWords(history, txn, name)}${history[txn]?.status === 'aborted' ? ' (aborted)' : ''}`
+    `${writeText(history, txn, name)}${history[txn]?.status === 'aborted' ? ' (aborted)' : ''}`
   return `${starts} and gets only ${writers.map(write).join(', ')}.`
 }
 
-function readWords(history: History, txn: number, op: number): string {
+function readText(history: History, txn: number, op: number): string {
   const [, key, value] = history[txn]?.ops[op] ?? []
   return `${nameOf(history, txn)} read ${shown(value)} from key ${key}`
 }
 
-function writeWords(history: History, txn: number, key: KeyName, only?: unknown): string {
+function writeText(history: History, txn: number, key: KeyName, only?: unknown): string {
   const [f = 'w'] = history[txn]?.ops.find((op) => op[0] !== 'r' && op[1] === key) ?? []
   const values = only === undefined ? valuesWritten(history, txn, key) : [only]
-  return `${nameOf(history, txn)}'s ${NOUNS[f]} ${valueWords(values)}`
+  return `${nameOf(history, txn)}'s ${NOUNS[f]} ${valuesText(values)}`
 }
 
 function difference(first: readonly unknown[], second: readonly unknown[]): string {
@@ -132,7 +139,7 @@ function difference(first: readonly unknown[], second: readonly unknown[]): stri
   return `position ${at + 1} holds ${shown(first[at])} in one and ${shown(second[at])} in the other`
 }
 
-function valueWords(values: readonly unknown[]): string {
+function valuesText(values: readonly unknown[]): string {
   return firstFew(values, shown, values.length > MOST_NAMED ? ', ' : ' and ')
 }
 

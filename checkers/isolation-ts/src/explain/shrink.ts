@@ -1,6 +1,7 @@
 /**
- * Parts of a history, for the search for a minimal violation. A valid history stays valid when a transaction is removed
- * together with what others may have read from it. So a part that violates the guarantee proves that the whole does.
+ * Cuts parts out of a history, for the search for a minimal violation. A valid history stays valid when a transaction
+ * is removed together with what others may have read from it. So a part that violates the guarantee proves that the
+ * whole history does.
  */
 import type { Meter } from '../budget.ts'
 import { Graph, group } from '../graph.ts'
@@ -8,7 +9,7 @@ import type { Operation, Scalar, Transaction } from '../history.ts'
 import { IndexedHistory, type Key } from '../indexed/indexed-history.ts'
 import { NO_WRITE } from '../indexed/writes.ts'
 
-/** The history of `txns` alone, which are in ascending order. Operations keep their indexes. */
+/** Returns the history reduced to `txns`, which must be in ascending order. Operations keep their indexes. */
 export function partOf(whole: IndexedHistory, txns: readonly number[]): IndexedHistory {
   const kept = new Set(txns)
   const keepsWriters = (key: Key, value: Scalar) => {
@@ -36,7 +37,7 @@ export function partOf(whole: IndexedHistory, txns: readonly number[]): IndexedH
   return new IndexedHistory(history, whole.initial)
 }
 
-/** All transactions, by their distance from the suspects along reads and sessions. */
+/** Returns all transactions, sorted by their distance from the suspects along read and session edges. */
 export function nearestFirst(whole: IndexedHistory, suspects: readonly number[], meter: Meter): number[] {
   const graph = new Graph(whole.history.length, meter)
   const latest = new Map<Transaction['session'], number>()

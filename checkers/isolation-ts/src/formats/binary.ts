@@ -1,17 +1,17 @@
-/** The binary formats of dbcop and Cobra. Both hold registers, and integers of 64 bits. */
+/** Reads the binary history formats of dbcop and Cobra. Both describe registers and use 64-bit integers. */
 import { type History, MalformedHistory, type Operation, type Transaction } from '../history.ts'
 import { exactInteger, type RegisterFile, startingAt } from './registers.ts'
 
-/** The id of the history, and its numbers of nodes, keys, transactions and events. */
+/** The size of dbcop's header: the id of the history, and its numbers of nodes, keys, transactions and events. */
 const DBCOP_PARAMETER_BYTES = 40
-/** A description, and the times of start and end. */
+/** Three strings follow dbcop's header: a description, the start time and the end time. */
 const DBCOP_TEXTS = 3
 /** The ids that Cobra gives to the initial write and to a missing row. */
 const COBRA_INITIAL = 0xbebeebee
 const COBRA_MISSING = 0xdeadbeef
 const COBRA_END = 0xff
 
-/** dbcop's `history.bincode`: lists of sessions, transactions and events, each with its length in front. */
+/** Reads dbcop's `history.bincode`, which holds length-prefixed lists of sessions, transactions and events. */
 export function readDbcop(bytes: Uint8Array): RegisterFile {
   const input = new Input(bytes, true, "dbcop's history")
   input.skip(DBCOP_PARAMETER_BYTES)
@@ -34,7 +34,7 @@ export function readDbcop(bytes: Uint8Array): RegisterFile {
   return startingAt(0, history)
 }
 
-/** Cobra's logs by their file names, one for each session. A value is the id of its write. */
+/** Reads Cobra's logs, one for each session, keyed by file name. The id of a write serves as its value. */
 export function readCobra(logs: { readonly [name: string]: Uint8Array }): RegisterFile {
   const history = Object.entries(logs).flatMap(([name, bytes]) => readCobraLog(name, bytes))
   return { history, initial: COBRA_INITIAL }
@@ -58,11 +58,11 @@ function readCobraLog(session: string, bytes: Uint8Array): History {
     } else if (ops === undefined) throw input.malformed('expected the record S, which starts a transaction')
     else if (tag === 'C' || tag === 'A') end(tag === 'C' ? 'committed' : 'aborted')
     else if (tag === 'R' || tag === 'W') {
-      if (tag === 'R') input.integer() // the transaction that wrote it
+      if (tag === 'R') input.integer() // Skips the id of the writing transaction.
       const write = input.integer()
       ops.push([tag === 'R' ? 'r' : 'w', input.integer(), write === COBRA_MISSING ? COBRA_INITIAL : write])
     } else throw input.malformed('expected one of the records S, R, W, C and A')
-    input.integer() // the id of the transaction, or the hash of the value
+    input.integer() // Skips the transaction's id or the value's hash.
   }
   end('unknown')
   return history
@@ -84,7 +84,7 @@ class Input {
     return this.#at === this.#view.byteLength
   }
 
-  /** Returns where the skipped bytes begin. */
+  /** Skips bytes and returns the offset at which they begin. */
   skip(bytes: number): number {
     if (this.#at + bytes > this.#view.byteLength) throw this.malformed('the file ends too early')
     this.#at += bytes

@@ -1,16 +1,19 @@
-/** What the formats of register histories have in common. */
+/** Helpers that the readers of register history formats share. */
 import type { History, Initial } from '../history.ts'
 
-/** Pass `initial` to the check. */
+/** A parsed register history. The caller should pass `initial` to the check as an option. */
 export type RegisterFile = { readonly history: History; readonly initial: Initial }
 
-/** A number, or its digits where a number would round it. */
+/** Returns the integer as a number, or as a string of digits if a number would round it. */
 export function exactInteger(digits: string | bigint): number | string {
   const number = Number(digits)
   return Number.isSafeInteger(number) ? number : String(BigInt(digits))
 }
 
-/** For formats whose values are unique: a key starts at `value`, unless a transaction writes that value to it. */
+/**
+ * Sets the initial values for formats with unique values. A key starts at `value`, unless a transaction writes that
+ * value to it.
+ */
 export function startingAt(value: number, history: History): RegisterFile {
   const ops = history.flatMap((transaction) => (transaction.status === 'aborted' ? [] : transaction.ops))
   const written = new Set(ops.filter((op) => op[0] === 'w' && op[2] === value).map((op) => op[1]))

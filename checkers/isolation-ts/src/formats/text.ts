@@ -1,4 +1,4 @@
-/** The text formats of Plume and AWDIT. Both hold registers whose values are integers. */
+/** Reads the text history formats of Plume and AWDIT. Both describe registers with integer values. */
 import { MalformedHistory, type Operation, shown } from '../history.ts'
 import { exactInteger, type RegisterFile, startingAt } from './registers.ts'
 
@@ -7,14 +7,17 @@ const AWDIT = /^([rw])\s+(-?\d+)\s+(-?\d+)$/i
 
 type Growing = { ops: Operation[]; session: string | number; name: string; status?: 'aborted' }
 
-/** Undefined if the first line is in neither format. */
+/** Detects the format from the first line. Returns undefined if that line is in neither format. */
 export function textFormatOf(text: string): 'plume' | 'awdit' | undefined {
   const [first] = linesOf(text)
   if (/^[rw]\s*\(/i.test(first?.line ?? '')) return 'plume'
   return /^([rw]\s+-?\d|-+$|=+$)/i.test(first?.line ?? '') ? 'awdit' : undefined
 }
 
-/** `w(KEY,VALUE,SESSION,TRANSACTION)` and `r(...)`, one a line. Transaction -1 holds the aborted writes. */
+/**
+ * Reads Plume's format, which has one `w(KEY,VALUE,SESSION,TRANSACTION)` or `r(...)` per line. Transaction -1 holds the
+ * aborted writes.
+ */
 export function readPlume(text: string): RegisterFile {
   const transactions = new Map<string, Growing>()
   for (const { line, number } of linesOf(text)) {
@@ -36,7 +39,10 @@ export function readPlume(text: string): RegisterFile {
   return { history: history.slice(startsWithInitial ? 1 : 0), initial: 0 }
 }
 
-/** `w KEY VALUE` and `r KEY VALUE`, one a line. A line of `-` ends a transaction, a line of `=` a session. */
+/**
+ * Reads AWDIT's format, which has one `w KEY VALUE` or `r KEY VALUE` per line. A line of `-` ends a transaction, and a
+ * line of `=` ends a session.
+ */
 export function readAwdit(text: string): RegisterFile {
   const transactions: Growing[] = []
   let session = 0
@@ -53,7 +59,7 @@ export function readAwdit(text: string): RegisterFile {
   return startingAt(0, transactions)
 }
 
-/** Without comments and empty lines. */
+/** Yields the lines with their numbers, leaving out comments and empty lines. */
 function* linesOf(text: string): Generator<{ readonly line: string; readonly number: number }> {
   let number = 0
   for (const [, whole = ''] of text.matchAll(/([^\r\n]*)(?:\r\n?|\n|$)/g)) {

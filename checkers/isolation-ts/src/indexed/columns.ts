@@ -1,6 +1,6 @@
 /**
- * Checks the form of a history, and copies it into typed arrays with one row for each operation. The loops of the deciders read
- * these arrays directly: in a new process, V8 needs longer to compile many small accessors than to run a whole check.
+ * Validates a history, and copies it into typed arrays with one row for each operation. The hot loops read these arrays
+ * directly, because in a new process V8 needs longer to compile many small accessors than to run a whole check.
  */
 import { Arena } from '../arena.ts'
 import {
@@ -17,8 +17,8 @@ import {
 import { KeyIds } from '../key-ids.ts'
 
 /**
- * The kinds of operations. A write has the kind of the object that it writes, and a key without writes has the kind READ.
- * Their order matters: the kinds up to REGISTER hold one value, and the writes of the kinds from SET on commute.
+ * The kinds of operations. A write has the kind of the object that it writes, and a key without writes has the kind
+ * READ. The order matters: the kinds up to REGISTER hold one value, and the writes of the kinds from SET on commute.
  */
 export const READ = 0
 export const REGISTER = 1
@@ -31,37 +31,42 @@ export const COMMITTED = 0
 export const ABORTED = 1
 export const UNKNOWN = 2
 
-/** The code of a value that stands nowhere in the history. */
+/** The code of a value that occurs nowhere in the history. */
 const ABSENT = -1
-/** The code of a read that returned a list, or nothing. */
+/** The code of a read that returned a list or was not answered. */
 const NO_CODE = -2
 
 export class Columns {
-  /** By row. Row 0 is not used. */
+  /** The kind, transaction and key of each operation, indexed by row. Row 0 is not used. */
   readonly kinds: Uint8Array
   readonly txns: Int32Array
   readonly keys: Int32Array
-  /** Equal values have equal codes. A natural number below 2^31 is its own code; the other codes are negative. */
+  /**
+   * The value of each row as an integer code. Equal values have equal codes. A natural number below 2^31 is its own
+   * code, and the other codes are negative.
+   */
   readonly codes: Int32Array
-  /** By transaction: its first row. One more entry ends the last transaction. */
+  /** The first row of each transaction. An extra entry marks the end of the last transaction. */
   readonly starts: Int32Array
   readonly statuses: Uint8Array
-  /** By transaction: the last committed one before it in its session, or -1. */
+  /** For each transaction, the last committed transaction before it in its session, or -1. */
   readonly previousInSession: Int32Array
-  /** Transactions by their status, in ascending order. */
+  /** The committed transactions and those of unknown outcome, each in ascending order. */
   readonly committed: number[] = []
   readonly unknown: number[] = []
-  /** Of the committed transactions. One without a session counts as a session. */
+  /**
+   * The number of sessions among the committed transactions. A transaction without a session counts as its own session.
+   */
   sessionCount = 0
   readonly keyIds: KeyIds
-  /** By key. */
+  /** The number of writes to each key. */
   readonly writeCounts: Int32Array
   readonly arena: Arena
   readonly #history: History
   readonly #otherCodes = new Map<ReadValue, number>()
   readonly #latestInSession = new Map<Transaction['session'], number>()
 
-  /** Throws MalformedHistory. */
+  /** Throws MalformedHistory if the history is not well formed. */
   constructor(history: History) {
     if (!Array.isArray(history)) throw new MalformedHistory('a history must be a list of transactions')
     const rows = opCountOf(history) + 1
@@ -77,7 +82,7 @@ export class Columns {
     this.previousInSession = arena.ints(history.length)
     this.keyIds = new KeyIds(arena.ints(rows))
     this.writeCounts = arena.ints(rows)
-    // `history.forEach` would skip a hole in the list.
+    // This iterates over `statuses`, because `history.forEach` would skip a hole in the list.
     this.statuses.forEach(this.#addTransaction, this)
     history.forEach(this.#addOperations, this)
   }

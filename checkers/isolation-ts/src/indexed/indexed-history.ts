@@ -1,4 +1,4 @@
-/** A history, with the kind of each key and the writer of each value. */
+/** A history with an index that gives the kind of each key and the writer of each value. */
 import { type Groups, group, inverted } from '../graph.ts'
 import {
   type History,
@@ -13,7 +13,7 @@ import {
 import { COUNTER, Columns, LIST, READ, REGISTER, SET, UNANSWERED } from './columns.ts'
 import { NO_WRITE, Writes } from './writes.ts'
 
-/** By the numbers of the kinds. */
+/** The names of the key kinds, indexed by their numeric codes. */
 const KIND_NAMES = ['unwritten', 'register', 'list', 'set', 'counter'] as const
 
 export type Key = {
@@ -21,9 +21,9 @@ export type Key = {
   readonly name: KeyName
   readonly initial: Scalar
   readonly kind: (typeof KIND_NAMES)[number]
-  /** Of a counter: the sum that each writer adds. */
+  /** For a counter, the total amount that each writing transaction adds. */
   amounts: Map<number, number> | undefined
-  /** Of a counter: the sums of all negative and of all positive increments. */
+  /** For a counter, the sum of all negative increments and the sum of all positive ones. */
   least: number
   most: number
 }
@@ -36,13 +36,16 @@ export class IndexedHistory {
   readonly opCount: number
   readonly readCount: number
   readonly keyCount: number
-  /** By key: the code of its initial value. */
+  /** The code of each key's initial value. */
   readonly initialCodes: Int32Array
-  /** The weak levels need neither of these for registers with unique values, so they are made on demand. */
+  /**
+   * The key objects and their writers are built on demand, because the weak levels need neither for registers with
+   * unique values.
+   */
   readonly #keys: (Key | undefined)[]
   #writers: Groups | undefined
 
-  /** Throws MalformedHistory. */
+  /** Throws MalformedHistory if the history is not well formed. */
   constructor(history: History, initial: Initial) {
     const columns = new Columns(history)
     const { names } = columns.keyIds
@@ -66,17 +69,17 @@ export class IndexedHistory {
     return this.#keys[id]
   }
 
-  /** The history must have that key. */
+  /** Looks up a key by name. The key must occur in the history. */
   keyNamed(name: KeyName): Key {
     return this.key(this.columns.keyIds.of(name))
   }
 
-  /** By id. */
+  /** Returns all keys, indexed by id. */
   keys(): readonly Key[] {
     return this.columns.keyIds.names.map((_, id) => this.key(id))
   }
 
-  /** In ascending order, whatever their outcome. */
+  /** Returns the transactions that write the key, in ascending order, whether they committed or not. */
   writersOf(key: Key): Int32Array {
     this.#writers ??= inverted(this.writes.written, this.keyCount)
     return group(this.#writers, key.id)

@@ -1,4 +1,4 @@
-/** All writes of a history, found by key and value. A write is its row. */
+/** An index of all writes of a history by key and value. A write is identified by its row number. */
 import { type Groups, runningSums } from '../graph.ts'
 import type { History, Scalar, Transaction } from '../history.ts'
 import { type Columns, READ, SET, UNANSWERED } from './columns.ts'
@@ -6,23 +6,26 @@ import { type Columns, READ, SET, UNANSWERED } from './columns.ts'
 export const NO_WRITE = 0
 
 export class Writes {
-  /** By row, also of a read: the last write of the same transaction to the same key before it. */
+  /** For each row, read or write, the previous write of the same transaction to the same key. */
   readonly previous: Int32Array
-  /** By row: 1 if its transaction writes the key again. */
+  /** For each write, 1 if its transaction writes the same key again later. */
   readonly isReplaced: Uint8Array
-  /** By row: the write of the same value to the same key before this one. */
+  /** For each write, the previous write of the same value to the same key. */
   readonly repeats: Int32Array
-  /** By transaction: the ids of the keys that it writes. */
+  /** For each transaction, the ids of the keys that it writes. */
   readonly written: Groups
   readonly count: number
-  /** By key: the number of writes to it and to the keys with lower ids. */
+  /** For each key, the number of writes to it and to all keys with lower ids. */
   readonly countsUpTo: Int32Array
-  /** By key: the kind of its first write; READ if it has none. */
+  /** For each key, the kind of its first write, or READ if it is never written. */
   readonly kinds: Uint8Array
   readonly #columns: Columns
-  /** By key. */
+  /** The latest write to each key so far. */
   readonly #latest: Int32Array
-  /** A hash table for each key, one after the other, each less than half full. A slot is a write and its code. */
+  /**
+   * One hash table for each key, stored back to back, each less than half full. A slot holds a write and the code of
+   * its value.
+   */
   readonly #slots: Int32Array
 
   constructor(history: History, columns: Columns) {
@@ -43,7 +46,7 @@ export class Writes {
     history.forEach(this.#addTransaction, this)
   }
 
-  /** The latest write of a value to a key. */
+  /** Returns the latest write of a value to a key, or NO_WRITE. */
   find(key: number, value: Scalar): number {
     return this.findCode(key, this.#columns.codeOf(value))
   }
@@ -56,12 +59,15 @@ export class Writes {
     return this.#columns.txns[write] as number
   }
 
-  /** Whether its transaction writes the key no more. */
+  /** Returns true if this is its transaction's last write to the key. */
   isLast(write: number): boolean {
     return this.isReplaced[write] === 0
   }
 
-  /** Whether the order of the writes of a key makes no difference. A read of it sees a set of writers, not a version. */
+  /**
+   * Returns true if the order of the key's writes makes no difference. A read of such a key sees a set of writers, not
+   * a version.
+   */
   commute(key: number): boolean {
     return (this.kinds[key] as number) >= SET
   }
@@ -94,7 +100,7 @@ export class Writes {
     const size = 2 * (this.#columns.writeCounts[key] as number) + 1
     const last = 2 * (this.countsUpTo[key] as number) + key
     const hash = Math.imul(code, 0x61c88647)
-    // The sign bits of both halves cancel, so `at` is not negative.
+    // The XOR cancels the sign bit, so `at` is never negative.
     for (let at = hash ^ (hash >> 15); ; at++) {
       at %= size
       const slot = 2 * (last - at)

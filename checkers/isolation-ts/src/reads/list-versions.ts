@@ -1,6 +1,6 @@
 /**
- * The versions of one list. Every read must be a prefix of the longest read, which therefore gives the order of the writers
- * (Kingsbury and Alvaro, "Elle", VLDB 2020).
+ * Derives the version order of one list. Every read must be a prefix of the longest read, which therefore gives the
+ * order of the writers (Kingsbury and Alvaro, "Elle", VLDB 2020).
  */
 import type { Scalar } from '../history.ts'
 import { NO_WRITE, type Writes } from '../indexed/writes.ts'
@@ -9,13 +9,16 @@ import { type Problem, type Read, type ReadPlace, readOf } from './read.ts'
 type Accept = (write: number, value: Scalar) => Problem | undefined
 
 export class ListVersions {
-  /** The writers that some read shows, in their order. */
+  /** The transactions whose appends some read shows, in the order of the list. */
   readonly writers: number[] = []
   #longest: readonly Scalar[] = []
   #longestAt: ReadPlace | undefined
-  /** For each element of the longest read: the number of writers up to it; negative if its writer appends more. */
+  /**
+   * For each element of the longest read, the number of writers up to that element. It is negated if the element's
+   * writer appends more.
+   */
   readonly #counts: number[] = []
-  /** The last write of the longest read, if its writer appends more. */
+  /** The last write in the longest read if its transaction appends more, and otherwise NO_WRITE. */
   #unfinished = NO_WRITE
   readonly #writes: Writes
   readonly #accept: Accept
@@ -26,7 +29,9 @@ export class ListVersions {
     this.#accept = accept
   }
 
-  /** `own`: what the reader has appended so far. */
+  /**
+   * Records a read of the list and returns its sources or its problem. `own` holds what the reader has appended so far.
+   */
   read(place: ReadPlace, list: readonly Scalar[], own: readonly Scalar[]): Read | Problem {
     const length = list.length - own.length
     if (own.some((value, at) => list[length + at] !== value)) return { name: 'internal' }

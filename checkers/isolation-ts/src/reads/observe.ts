@@ -1,6 +1,6 @@
 /**
- * Finds the sources of every read, and with them the transactions of unknown outcome that must have committed. Reads that
- * read committed forbids in every order end the pass.
+ * Finds the sources of every read, and thereby the transactions of unknown outcome that must have committed. The pass
+ * stops at a read that read committed forbids in every order.
  */
 import { type Refutation, refutedBy } from '../decision.ts'
 import type { ReadValue, Scalar } from '../history.ts'
@@ -23,13 +23,13 @@ import {
 } from './read.ts'
 import { Reads } from './reads.ts'
 
-/** The writers of a key that take part. */
+/** The writers of a key, limited to the transactions that committed or may have committed. */
 export type Writers = {
-  /** In ascending order. */
+  /** All these writers, in ascending order of their index. */
   readonly all: readonly number[]
-  /** The first writers, in the order that reads of a list show. */
+  /** The writers that reads of a list show, in the order of the list. */
   readonly ordered: readonly number[]
-  /** The others, which follow them. */
+  /** The writers that no read of a list shows. They come after the ordered ones. */
   readonly unordered: readonly number[]
 }
 
@@ -38,22 +38,22 @@ export type Observation = {
   readonly writersOf: (key: Key) => Writers
   readonly reads: Reads
   readonly ambiguous: readonly AmbiguousRead[]
-  /** The transactions that committed, and the optional ones; in ascending order. */
+  /** The committed and the optional transactions, in ascending order. */
   readonly participants: readonly number[]
   /**
-   * Transactions of unknown outcome that an ambiguous read may have seen. Their own reads are left out. Nothing has to follow
-   * them, so a commit after all others stands for an abort.
+   * The transactions of unknown outcome that an ambiguous read may have seen. Their own reads are left out. Nothing has
+   * to follow them, so placing such a commit after all others is equivalent to an abort.
    */
   readonly optional: readonly number[]
 }
 
-/** For some transactions of unknown outcome: whether they committed. */
+/** The assumed outcomes of some transactions of unknown outcome: true for committed, false for aborted. */
 export type Assumptions = ReadonlyMap<number, boolean>
 
-/** A status besides those of the history. */
+/** An extra status code, for a transaction of unknown outcome that an ambiguous read may have seen. */
 const OPTIONAL = 3
 
-/** Undefined if nothing is left to record. */
+/** The result of examining one read. It is undefined if the read is fine and there is nothing to record. */
 type Found = Read | AmbiguousRead | Problem | undefined
 
 export function observe(indexed: IndexedHistory, assumed: Assumptions = new Map()): Observation | Refutation {
@@ -63,15 +63,15 @@ export function observe(indexed: IndexedHistory, assumed: Assumptions = new Map(
 class Observer {
   readonly #indexed: IndexedHistory
   readonly #status: Uint8Array
-  /** The transactions of unknown outcome that committed. It grows while it is read. */
+  /** The transactions of unknown outcome that are proven to have committed. The list grows while it is iterated. */
   readonly #proven: number[] = []
   #refutation: Refutation | undefined
   readonly #reads: Reads
   readonly #ambiguous: AmbiguousRead[] = []
   readonly #lists: (ListVersions | undefined)[]
-  /** By write: whether a list has shown it. */
+  /** For each write, 1 if a read of its list has shown it. */
   readonly #isListed: Uint8Array
-  /** Shared by the reads of a counter, and by the reads of one repeated value. */
+  /** A cache of possible sources. All reads of a counter share one set, as do all reads of one repeated value. */
   readonly #candidates = new Map<Key | number, ReadonlySet<number>>()
 
   constructor(indexed: IndexedHistory, assumed: Assumptions) {
@@ -92,7 +92,10 @@ class Observer {
     return this.#refutation ?? this.#observation()
   }
 
-  /** False at a wrong read. It settles the usual read itself: that of a register, whose value has one possible source. */
+  /**
+   * Examines the reads of a transaction, and returns false at a wrong read. The common case is handled inline: a read
+   * of a register whose value has one possible source.
+   */
   #execute(txn: number): boolean {
     const { columns, writes, initialCodes } = this.#indexed
     const { kinds, keys, codes, txns, starts } = columns
@@ -127,7 +130,7 @@ class Observer {
     return this.#refutation === undefined
   }
 
-  /** What the reader has written to the key so far. Of a register, only the last value. */
+  /** Returns what the reader has written to the key so far. For a register, that is only the last value. */
   #ownWrites(read: number, key: Key): readonly Scalar[] {
     const { columns, writes } = this.#indexed
     if (writes.previous[read] === NO_WRITE) return NONE
@@ -257,7 +260,7 @@ class Observer {
     return candidates
   }
 
-  /** A committed transaction saw a write of `writer`, so that one must have committed too. */
+  /** Records that a committed transaction saw a write of `writer`, which must therefore have committed too. */
   #see(writer: number, value: Scalar): Problem | undefined {
     if (this.#status[writer] === ABORTED) return { name: 'G1a', other: writer, value }
     if (this.#status[writer] !== COMMITTED) this.#commit(writer)

@@ -1,21 +1,27 @@
-/** A read of what other transactions wrote. */
+/** Types and helpers for reads of what other transactions wrote. */
 import type { BadRead } from '../decision.ts'
 import type { ReadValue, Scalar } from '../history.ts'
 import type { Key } from '../indexed/indexed-history.ts'
 
-/** In place of a writer: the initial value. */
+/** This pseudo-transaction stands for the writer of the initial value. */
 export const INITIAL = -1
 export const NONE: readonly never[] = []
 
 export type ReadPlace = { readonly txn: number; readonly op: number; readonly key: Key }
 
-/** It saw the writes of the first `count` of `sources`; the reads of a list share that array. `from` is the last of them. */
+/**
+ * A read that saw the writes of the first `count` transactions in `sources`, the last of which is `from`. All reads of
+ * a list share one `sources` array.
+ */
 export type Read = ReadPlace & { readonly sources: readonly number[]; readonly count: number; readonly from: number }
 
-/** What the search for an order keeps of a read of a register or list. */
+/** The fields of a register or list read that the search for an order needs. */
 export type OpenRead = Pick<Read, 'txn' | 'key' | 'from'>
 
-/** Its value does not name its sources: one of the `candidates` wrote the register, or some of them add up to `sum`. */
+/**
+ * A read whose value does not identify its sources. One of the `candidates` wrote the register, or the increments of
+ * some of them add up to `sum`.
+ */
 export type AmbiguousRead = ReadPlace & { readonly candidates: ReadonlySet<number>; readonly sum: number }
 
 export type Problem = Omit<BadRead, 'txn' | 'op'>
@@ -24,22 +30,28 @@ export function readOf({ txn, op, key }: ReadPlace, sources: readonly number[], 
   return { txn, op, key, sources, count, from: count === 0 ? INITIAL : (sources[count - 1] as number) }
 }
 
-/** Of a list or set; clients return null for one that does not exist yet. Undefined for any other value. */
+/**
+ * Returns the elements of a list or set, or undefined for any other value. Clients return null for a list or set that
+ * does not exist yet.
+ */
 export function elementsOf(value: ReadValue): readonly Scalar[] | undefined {
   return typeof value === 'object' ? (value ?? NONE) : undefined
 }
 
-/** Nothing says what kind of object an unwritten key is, so the empty value of each kind is right. */
+/** The kind of a key that is never written is unknown, so a read of it may return the empty value of any kind. */
 export function fitsUnwritten({ initial }: Key, value: ReadValue): boolean {
   return Array.isArray(value) ? value.length === 0 : (value ?? 0) === (initial ?? 0)
 }
 
-/** Of a list or set that nobody wrote, it names one element. */
+/** Reports a garbage read of a key that nobody wrote. For a list or set, it names the first element. */
 export function garbageOf(value: ReadValue): Problem {
   return Array.isArray(value) ? { name: 'garbage-read', value: value[0] } : { name: 'garbage-read' }
 }
 
-/** What increments must have added to a counter. Undefined if the value is out of their range. */
+/**
+ * Returns the amount that increments must have added to a counter to give this value, or undefined if they cannot reach
+ * it.
+ */
 export function addedTo(key: Key, value: ReadValue): number | undefined {
   if (!Number.isSafeInteger(value ?? 0)) return undefined
   const added = Number(value) - Number(key.initial)

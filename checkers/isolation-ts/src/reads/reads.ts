@@ -1,21 +1,21 @@
-/** The sources of the reads whose sources are known. A read is its row. */
+/** Stores the sources of all reads whose sources are known. A read is identified by its row number. */
 import type { IndexedHistory } from '../indexed/indexed-history.ts'
 import { INITIAL, NONE, type Read } from './read.ts'
 
-/** In place of a source: the row is a write, or a read whose sources are not known or do not matter. */
+/** This marks a row without a source: a write, or a read whose sources are unknown or do not matter. */
 export const NO_READ = -2
 
 export class Reads {
-  /** By row: the last source, INITIAL or NO_READ. For a read of a register it suffices to set this. */
+  /** For each row, the last source of the read, or INITIAL, or NO_READ. A read of a register needs no other field. */
   readonly from: Int32Array
-  /** By row: how many sources it has before the last one. */
+  /** For each row, the number of sources that the read has before its last one. */
   readonly earlierCounts: Int32Array
-  /** By row: where its sources stand in `#lists`. */
+  /** For each row, the index of its list of sources in `#lists`. */
   readonly #listOf: Int32Array
   readonly #lists: (readonly number[])[]
   readonly #indexed: IndexedHistory
 
-  /** It starts with a copy of the `known` reads. */
+  /** If `known` is given, the new table starts as a copy of it. */
   constructor(indexed: IndexedHistory, known?: Reads) {
     const { arena } = indexed.columns
     const rows = indexed.columns.kinds.length
@@ -38,7 +38,7 @@ export class Reads {
     return this.#lists.length > 0
   }
 
-  /** One of the sources before the last one. */
+  /** Returns one of the read's sources before its last one. */
   earlierSource(row: number, at: number): number {
     return this.#sourceList(row)[at] as number
   }

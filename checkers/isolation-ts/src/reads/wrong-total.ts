@@ -1,6 +1,7 @@
 /**
- * The invariant of Jepsen's bank test. If no transaction changes the total of some counters, a reader of all of them that sees
- * whole transactions gets the initial total. A search over orders would need exponential time to prove that.
+ * Checks the invariant of Jepsen's bank test. If no transaction changes the total of some counters, then a reader of
+ * all of them that sees only whole transactions gets the initial total. A search over orders would need exponential
+ * time to prove that.
  */
 import type { Meter } from '../budget.ts'
 import { type Refutation, refutedBy } from '../decision.ts'

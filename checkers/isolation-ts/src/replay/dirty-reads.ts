@@ -1,4 +1,7 @@
-/** Read uncommitted: a read returns what anybody wrote, and a list shows committed writers in the order of their commits. */
+/**
+ * Replays read uncommitted. A read may return what any transaction wrote, but a list must show committed writers in
+ * commit order.
+ */
 import {
   type History,
   type Initial,
@@ -11,10 +14,13 @@ import {
 import { KeyIds } from '../key-ids.ts'
 import { isEmptyValue } from './stored-object.ts'
 
-/** `places`: of a list or set, for each element the place of its writer. `least` and `most`: of a counter. */
+/**
+ * The writes to a list, set or counter. `places` maps each element to the commit position of its writer. `least` and
+ * `most` bound the sum of a counter's increments.
+ */
 type Written = { readonly f: Operation[0]; places: Map<Scalar, number> | undefined; least: number; most: number }
 
-/** A register with more values than this gets a Set. */
+/** A register with more values than this is searched through a Set instead of a linear scan. */
 const SCANNED_MAX = 256
 
 export class DirtyReads {
@@ -22,27 +28,30 @@ export class DirtyReads {
   readonly #places: Int32Array
   readonly #initial: Initial
   readonly #keyIds: KeyIds
-  /** By key: the values of a register, from its initial one on; empty for the other objects. */
+  /**
+   * For each key, all values of the register, starting with the initial one. The list is empty for other kinds of
+   * object.
+   */
   readonly #values: ReadValue[][] = []
   readonly #valueSets = new Map<number, ReadonlySet<ReadValue>>()
-  /** By key: the other objects. */
+  /** The writes to each key that is a list, set or counter. */
   readonly #written = new Map<number, Written>()
 
-  /** `places`: by transaction; -1 if it did not commit. */
+  /** `places` gives each transaction's position in the commit order, or -1 if it did not commit. */
   constructor(history: History, places: Int32Array, initial: Initial) {
     this.#history = history
     this.#places = places
     this.#initial = initial
     this.#keyIds = new KeyIds(new Int32Array(history.length))
-    history.forEach(this.#writeRunReports, this)
+    history.forEach(this.#writeAll, this)
   }
 
-  /** The place of a transaction with a wrong read, or -1. */
+  /** Returns the commit position of a transaction with a wrong read, or -1. */
   wrongReader(): number {
     return this.#places[this.#history.findIndex(this.#hasWrongRead, this)] ?? -1
   }
 
-  #writeRunReports({ ops }: Transaction, txn: number): void {
+  #writeAll({ ops }: Transaction, txn: number): void {
     for (let at = 0; at < ops.length; at++) {
       const op = ops[at] as Operation
       if (op[0] === 'r') continue

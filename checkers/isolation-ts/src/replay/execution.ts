@@ -1,26 +1,32 @@
-/** What the replay records about the transactions. A transaction is its place in the order. */
+/**
+ * The data that the replay records about transactions. Here a transaction is identified by its place, its position in
+ * the commit order.
+ */
 import type { Arena } from '../arena.ts'
 import type { Meter } from '../budget.ts'
 import { doubled } from '../graph.ts'
 import type { Schedule } from './schedule.ts'
 import type { Store } from './store.ts'
 
-/** The replay takes only unused memory from the arena. It counts steps only where they can outgrow the history. */
+/**
+ * The replay takes only unused memory from the arena. It counts steps only where the work can outgrow the size of the
+ * history.
+ */
 export type Resources = { readonly arena: Arena; readonly meter: Meter }
 
-/** A read that missed a write which committed before its reader. */
+/** A read that missed a write that was committed before the reading transaction. */
 export type StaleRead = {
   readonly reader: number
   readonly key: number
-  /** The first writer that it missed. Of a register or list, it missed all later ones too. */
+  /** The first writer that the read missed. A read of a register or list also missed all later writers. */
   readonly firstMissed: number
-  /** Of a set or counter: all writers that it missed. */
+  /** For a set or counter, this returns all writers that the read missed. */
   readonly missed: (() => readonly number[]) | undefined
-  /** The earlier reads of the reader have their sources below this index of `Execution.sources`. */
+  /** The sources of the transaction's earlier reads end at this index of `Execution.sources`. */
   readonly sourcesEnd: number
 }
 
-/** A list that grows. */
+/** A growable list of the commit positions of the writers that reads saw. */
 export class Sources {
   count = 0
   places: Int32Array
@@ -39,10 +45,16 @@ export type Execution = {
   readonly schedule: Schedule
   readonly store: Store
   readonly meter: Meter
-  /** By place: its first write in the store. One more entry ends the last transaction. */
+  /**
+   * For each transaction in commit order, its first write in the store. An extra entry marks the end of the last
+   * transaction.
+   */
   readonly firstWrites: Int32Array
-  /** The writers that reads saw; -1 for an initial value. Below causal, only stale readers keep theirs. */
+  /**
+   * The writers that reads saw, with -1 for an initial value. Below causal, only transactions with stale reads keep
+   * their entries.
+   */
   readonly sources: Sources
-  /** By place: where its sources begin. */
+  /** For each transaction in commit order, the index at which its entries in `sources` begin. */
   readonly firstSources: Int32Array
 }

@@ -1,4 +1,4 @@
-/** Executes the transactions of a witness, from read committed on. */
+/** Executes the transactions of a witness, for read committed and all stronger levels. */
 import { type History, isCommitted, type Operation, type ReadValue, type Transaction } from '../history.ts'
 import { isAtLeast, type Level } from '../levels.ts'
 import { type Execution, type Resources, Sources } from './execution.ts'
@@ -7,14 +7,14 @@ import { forbiddenRead } from './stale-reads.ts'
 import type { Store } from './store.ts'
 import { WeakReads } from './weak-reads.ts'
 
-/** A read before the first write of its key, when the kind of the key is not yet known. */
+/** A read that comes before the first write of its key, when the kind of the key is not yet known. */
 type EarlyRead = { readonly place: number; readonly key: number; readonly value: ReadValue }
 
 export class Executor {
   readonly #history: History
   readonly #level: Level
   readonly #execution: Execution
-  /** Below prefix. */
+  /** The checker of reads for the levels below prefix. It is undefined at the stronger levels. */
   readonly #weak: WeakReads | undefined
   readonly #namesSources: boolean
   readonly #early: EarlyRead[] = []
@@ -35,7 +35,7 @@ export class Executor {
     this.#namesSources = readsFrom.length > 0
   }
 
-  /** The place of a transaction with a wrong read, or -1. */
+  /** Returns the commit position of a transaction with a wrong read, or -1. */
   wrongReader(): number {
     const wrong = this.#execution.schedule.witness.order.findIndex(this.#execute, this)
     if (wrong !== -1) return wrong
@@ -43,7 +43,7 @@ export class Executor {
     return stale?.reader ?? this.#wrongEarlyReader()
   }
 
-  /** Returns true at a wrong read. */
+  /** Executes one transaction, and returns true if it has a wrong read. */
   #execute(txn: number, place: number): boolean {
     const { schedule, store, sources, firstWrites, firstSources } = this.#execution
     const { keyIds, latest, writers, values } = store
@@ -56,13 +56,14 @@ export class Executor {
       const write = latest[key] as number
       if (op[0] !== 'r') store.write(place, key, op[0], op[2])
       else if (value === undefined) continue
-      // The usual read returns the last write of a register.
+      // This is the fast path for the common read, which returns the last write of a register.
       else if (values[write] === value && (writers[write] as number) < snapshot && !this.#namesSources)
         sources.push(writers[write] as number)
       else if (write === 0) this.#early.push({ place, key, value })
       else if (!this.#canRead(place, at, key, value)) return true
     }
-    // Below causal, sources matter only to the stale reads of their reader. Those of all lists would fill the memory.
+    // Below causal, sources matter only for the stale reads of the same transaction. Keeping those of all list reads
+    // would fill the memory.
     if (this.#level !== 'causal' && this.#weak?.lastStaleReader !== place) sources.count = firstSources[place] as number
     firstSources[place + 1] = sources.count
     firstWrites[place + 1] = store.count + 1
@@ -78,7 +79,7 @@ export class Executor {
     const object = store.object(key)
     const own = object.writesOf(place)
     const version = object.versionAt(schedule.snapshots[place] as number)
-    // A list with the reader's own appends is the beginning of the version that it commits.
+    // A list that is read with the reader's own appends must be a prefix of the version that the reader commits.
     if (object.f === 'append' && own.length > 0 && version !== object.versionAt(place)) return false
     return object.returns(version, own, value)
   }

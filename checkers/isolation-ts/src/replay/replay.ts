@@ -1,6 +1,6 @@
 /**
- * Checks a witness against the definition of its level. It executes the history as it was given and uses nothing that the
- * deciders derived, so a bug in a decider cannot make a history pass.
+ * Checks a witness against the definition of its level. It executes the history as it was given and uses nothing that
+ * the decision algorithms derived, so a bug in one of them cannot make a history pass.
  */
 import { TRY_SHARE } from '../budget.ts'
 import type { Witness } from '../decision.ts'
@@ -12,7 +12,10 @@ import { Executor } from './executor.ts'
 import { scheduleOf } from './schedule.ts'
 import { Store } from './store.ts'
 
-/** Why the witness does not explain the history, which must be well formed. Throws BudgetSpent. */
+/**
+ * Returns the reason why the witness does not explain the history, or undefined if it does. The history must be well
+ * formed. Throws BudgetSpent.
+ */
 export function replay(
   history: History,
   guarantee: Guarantee,
@@ -21,7 +24,8 @@ export function replay(
   resources: Resources,
 ): string | undefined {
   const { level, sessionOrder } = guarantee
-  // Session order only adds demands, and with it the readers of a session share one search for their ancestors.
+  // Session order is tried first. It only adds constraints, and it lets the readers of a session share one search for
+  // their ancestors.
   const holdsWithSessions = () =>
     replay(history, { ...guarantee, sessionOrder: true }, witness, initial, resources) === undefined
   if (level === 'causal' && !sessionOrder && resources.meter.attempt(TRY_SHARE, holdsWithSessions)) return undefined
@@ -38,7 +42,7 @@ export function replay(
   return second === -1 ? wrongRead(wrong) : `${name(second)} overlaps another writer of its key`
 }
 
-/** The place of a writer whose snapshot lacks the version that it replaces, or -1. */
+/** Returns the commit position of a writer whose snapshot lacks the version that it replaces, or -1. */
 function overlappingWriter({ count, writers, earlier }: Store, snapshots: Int32Array): number {
   for (let write = 1; write <= count; write++) {
     const writer = writers[write] as number

@@ -1,25 +1,32 @@
-/** Checks the order of a witness, without the operations. A transaction's place is its index in that order. */
+/**
+ * Checks the commit order of a witness without looking at operations. A transaction's place is its index in that order.
+ */
 import type { Arena } from '../arena.ts'
 import type { Witness } from '../decision.ts'
 import { type History, isCommitted, nameOf, type Transaction } from '../history.ts'
 import type { Guarantee } from '../levels.ts'
 
-/** Without session order, each transaction is a session of its own. */
+/**
+ * The commit order with its sessions and snapshots. Without session order, each transaction counts as its own session.
+ */
 export type Schedule = {
   readonly witness: Witness
-  /** By transaction; -1 if it did not commit. */
+  /** The position of each transaction in the commit order, or -1 if it did not commit. */
   readonly places: Int32Array
-  /** By place: how many commits it can see. */
+  /** For each position in the commit order, the number of commits that the transaction can see. */
   readonly snapshots: Int32Array
-  /** By place: the last committed transaction before it in its session, or -1. */
+  /** For each position in the commit order, the previous committed transaction of the same session, or -1. */
   readonly previous: Int32Array
-  /** By place: the first committed transaction of its session. One of unknown outcome is a session of its own. */
+  /**
+   * For each position in the commit order, the first committed transaction of the same session. A transaction of
+   * unknown outcome counts as its own session.
+   */
   readonly sessions: Int32Array
-  /** By place: 1 if a committed transaction follows it in its session. */
+  /** For each position in the commit order, 1 if a committed transaction follows in the same session. */
   readonly isContinued: Uint8Array
 }
 
-/** The schedule, or what is wrong with the order. */
+/** Returns the schedule of a witness, or a sentence that says what is wrong with its order. */
 export function scheduleOf(history: History, guarantee: Guarantee, witness: Witness, arena: Arena): Schedule | string {
   const { level, sessionOrder, realTime } = guarantee
   const schedule = {
@@ -40,7 +47,10 @@ export function scheduleOf(history: History, guarantee: Guarantee, witness: Witn
   )
 }
 
-/** Returns a problem, if it meets one. */
+/**
+ * Fills in the positions and snapshots. Returns a problem if a transaction cannot commit there or a snapshot is
+ * malformed.
+ */
 function setPlaces(
   history: History,
   { witness, places, snapshots }: Schedule,

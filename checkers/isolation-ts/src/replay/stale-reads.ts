@@ -1,14 +1,15 @@
 /**
- * Monotonic read committed up to causal: a read may miss a committed write only if its writer is not visible. A session that
- * only reads may stand far behind the others in the order, so the missed writes of a register or list are never listed.
+ * Checks stale reads for the levels from monotonic read committed to causal. A read may miss a committed write only if
+ * the writer is not visible to it. A read-only session may lag far behind the others in the order, so the missed writes
+ * of a register or list are never listed.
  */
 import type { Level } from '../levels.ts'
 import type { Execution, StaleRead } from './execution.ts'
 
-/** A look into a Set costs about as much as looking at this many writes. */
+/** One lookup in a Set costs about as much as scanning this many writes. */
 const LOOKUP_COST = 32
 
-/** A read that missed a visible writer. `reads` are in the order of the execution. */
+/** Returns a read that missed a visible writer, if there is one. `reads` must be in execution order. */
 export function forbiddenRead(reads: readonly StaleRead[], level: Level, execution: Execution): StaleRead | undefined {
   if (reads.length === 0) return undefined
   const view = new View(execution, level)
@@ -19,7 +20,10 @@ export function forbiddenRead(reads: readonly StaleRead[], level: Level, executi
   return wrong
 }
 
-/** Sorted by position in the session: a transaction of unknown outcome may commit after later ones. */
+/**
+ * Groups the reads by session. Each group is sorted by position in the session, because a transaction of unknown
+ * outcome may commit after later ones.
+ */
 function bySession(
   reads: readonly StaleRead[],
   { schedule: { previous, sessions } }: Execution,
@@ -32,7 +36,10 @@ function bySession(
   return [...groups.values()].map((some) => some.sort((a, b) => before(a) - before(b)))
 }
 
-/** Each transaction of a chain is an ancestor of the next. A session continues the chain whose end its first transaction saw. */
+/**
+ * Groups the reads into chains, in which each transaction is an ancestor of the next. A session continues a chain if
+ * its first transaction saw the end of that chain.
+ */
 function byChain(reads: readonly StaleRead[], { schedule, sources, firstSources }: Execution): Iterable<StaleRead[]> {
   const { previous, sessions } = schedule
   const isContinued = schedule.isContinued.slice()
@@ -48,18 +55,21 @@ function byChain(reads: readonly StaleRead[], { schedule, sources, firstSources 
   return Map.groupBy(reads, ({ reader }) => chainOf(reader)).values()
 }
 
-/** The visible transactions. It leaves out those that committed before all missed writers. A new round empties it. */
+/**
+ * The set of transactions that are visible to a reader. It leaves out those that committed before all missed writers.
+ * Starting a new round empties the set.
+ */
 class View {
   readonly #execution: Execution
   readonly #level: Level
   #round = 0
   #reads: readonly StaleRead[] = []
-  /** By place: the last round in which it was visible. */
+  /** For each position in the commit order, the last round in which that transaction was visible. */
   readonly #roundOf: Int32Array
-  /** By key: the last round in which it had a visible writer, and the latest of these writers. */
+  /** For each key, the last round in which it had a visible writer, and the latest of those writers. */
   readonly #roundOfKey: Int32Array
   readonly #latestWriter: Int32Array
-  /** By the place of a transaction with many writes: their keys. */
+  /** A cache of the keys written by each transaction with many writes. */
   readonly #keysOf = new Map<number, ReadonlySet<number>>()
 
   constructor(execution: Execution, level: Level) {
@@ -70,7 +80,10 @@ class View {
     this.#latestWriter = new Int32Array(this.#roundOfKey.length)
   }
 
-  /** `reads`: of one transaction. */
+  /**
+   * Returns a read that missed a writer which other reads of its transaction saw. All `reads` belong to one
+   * transaction.
+   */
   againstSources(reads: readonly StaleRead[]): StaleRead | undefined {
     const { sources, firstSources } = this.#execution
     const { reader } = reads[0] as StaleRead
@@ -84,7 +97,10 @@ class View {
     })
   }
 
-  /** `reads`: of one session or chain, whose view only grows. At read atomic, the ancestors are those in the session. */
+  /**
+   * Returns a read that missed an ancestor of its transaction. All `reads` belong to one session or chain, whose view
+   * only grows. At read atomic, only the earlier transactions of the session count as ancestors.
+   */
   againstAncestors(reads: readonly StaleRead[]): StaleRead | undefined {
     const oldest = reads.map(({ firstMissed }) => firstMissed)
     for (let at = reads.length - 1; at > 0; at--)
@@ -116,7 +132,7 @@ class View {
     this.#execution.meter.spend(steps)
   }
 
-  /** False if it was visible already. */
+  /** Makes a transaction visible. Returns false if it was visible already. */
   #add(place: number): boolean {
     if (this.#roundOf[place] === this.#round) return false
     this.#roundOf[place] = this.#round
@@ -129,7 +145,10 @@ class View {
     return true
   }
 
-  /** One transaction that fills the whole database must not cost its size for each reader. */
+  /**
+   * Handles a very large writer by key lookups, so that a transaction that fills the whole database is not scanned once
+   * for each reader.
+   */
   #addLarge(place: number, written: Int32Array): void {
     const keys = this.#keysOf.get(place) ?? new Set(written)
     this.#keysOf.set(place, keys)

@@ -1,6 +1,6 @@
 /**
- * A log of writes in typed arrays. A write is its number, from 1; 0 stands for the initial value. The end of the log answers most
- * reads of a register, so a register becomes a StoredObject only when a read needs its older versions.
+ * A log of writes in typed arrays. Writes are numbered from 1, and 0 stands for the initial value. The end of the log
+ * answers most reads of a register, so a register becomes a StoredObject only when a read needs its older versions.
  */
 import type { Arena } from '../arena.ts'
 import {
@@ -16,23 +16,23 @@ import {
 import { KeyIds } from '../key-ids.ts'
 import { StoredObject } from './stored-object.ts'
 
-/** A search for a value looks at this many writes of the key. */
+/** The search for a value looks only at this many of the key's most recent writes. */
 const RECENT_WRITES = 32
 
 export class Store {
   count = 0
   readonly keyIds: KeyIds
-  /** By key: its last write. */
+  /** The last write of each key. */
   readonly latest: Int32Array
-  /** By write: the write of the same key before it, its key, and the place of its writer. */
+  /** For each write, the previous write of the same key, the key itself, and the commit position of the writer. */
   readonly earlier: Int32Array
   readonly keys: Int32Array
   readonly writers: Int32Array
-  /** By write: the value of a register; undefined for the other objects. */
+  /** For each write, the value written to a register. It is undefined for other kinds of object. */
   readonly values: (Scalar | undefined)[]
   readonly #initial: Initial
   readonly #objects = new Map<number, StoredObject>()
-  /** By key: the last write that its object has. */
+  /** For each key, the last write that has been applied to its StoredObject. */
   readonly #applied: Int32Array
 
   constructor(history: History, initial: Initial, arena: Arena) {
@@ -64,7 +64,7 @@ export class Store {
     return this.latest[key] !== 0 && this.values[this.latest[key] as number] !== undefined
   }
 
-  /** The recent write that replaced this committed value of a register, or 0. */
+  /** Returns the recent write that replaced this committed value of a register, or 0 if there is none. */
   writeAfter(key: number, value: ReadValue): number {
     const { earlier, writers, values } = this
     for (let write = this.latest[key] as number, left = RECENT_WRITES; write !== 0 && left > 0; left--) {

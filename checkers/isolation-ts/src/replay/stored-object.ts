@@ -1,4 +1,4 @@
-/** Every version of one key. A transaction is known by its place in the order of commits. */
+/** Holds every version of one key. A transaction is identified by its position in the commit order. */
 import { firstIndex } from '../first-index.ts'
 import type { Operation, ReadValue, Scalar } from '../history.ts'
 
@@ -6,17 +6,17 @@ const NO_WRITES: readonly Scalar[] = []
 
 /** Version `n` is the state after the first `n` writers. */
 export class StoredObject {
-  /** The function that writes it; `r` until somebody does. */
+  /** The function that writes this key. It is `r` until the first write. */
   f: Operation[0] = 'r'
   #lastVersion = 0
   #lastWriter = -1
-  /** Two entries for each version: its writer and its state. One array costs half the memory accesses of two. */
+  /** Each version has two entries, its writer and its state. One array needs half the memory accesses of two. */
   readonly #versions: Scalar[]
-  /** Of a list or set. */
+  /** The elements of a list or set, in the order in which they were added. */
   #elements: Scalar[] | undefined
-  /** Of a set. */
+  /** For a set, the version that added each element. */
   #versionOfElement: Map<Scalar, number> | undefined
-  /** The last version with each state, among the versions below `#mapped`. */
+  /** Maps each state to the last version that had it. Only the versions below `#mapped` are entered. */
   #versionOfState: Map<ReadValue, number> | undefined
   #mapped = 0
 
@@ -24,7 +24,7 @@ export class StoredObject {
     this.#versions = [-1, initial]
   }
 
-  /** A list or set starts empty, whatever the initial value is. */
+  /** Sets the kind of the object. A list or set starts empty, whatever the initial value is. */
   setKind(f: Operation[0]): void {
     this.f = f
     if (f === 'append' || f === 'add') this.#versions[1] = 0
@@ -42,14 +42,17 @@ export class StoredObject {
     if (f === 'add') this.#versionOfElement = (this.#versionOfElement ?? new Map()).set(value, this.#lastVersion)
   }
 
-  /** Of a counter, list or set. */
+  /** Returns the state of a counter, list or set after one more write. */
   #stateAfter(value: Scalar): number {
     if (this.f === 'inc') return Number(this.#state(this.#lastVersion)) + Number(value)
     this.#elements ??= []
     return this.#elements.push(value)
   }
 
-  /** The sum or the elements that the running transaction has added so far. Not for a register that it has written. */
+  /**
+   * Returns the sum or the elements that the running transaction has added so far. Do not call it for a register that
+   * the transaction has written.
+   */
   writesOf(place: number): readonly Scalar[] {
     return this.#lastWriter === place ? this.#addedBy(this.#lastVersion) : NO_WRITES
   }
@@ -58,12 +61,12 @@ export class StoredObject {
     return this.#versions[2 * version] as number
   }
 
-  /** The value of a register or counter, or the number of elements. */
+  /** Returns the value of a register or counter in a version, or the number of elements of a list or set. */
   #state(version: number): Scalar {
     return this.#versions[2 * version + 1] as Scalar
   }
 
-  /** The version after this many commits. */
+  /** Returns the version that is current after the given number of commits. */
   versionAt(commits: number): number {
     return this.#lastWriter < commits ? this.#lastVersion : this.#olderVersionAt(commits)
   }
@@ -72,7 +75,7 @@ export class StoredObject {
     return firstIndex(0, this.#lastVersion, (version) => this.writer(version + 1) >= commits)
   }
 
-  /** The last version with this state, or -1. The running transaction must not have written the key. */
+  /** Returns the last version with this state, or -1. The running transaction must not have written the key. */
   versionWith(state: ReadValue): number {
     if (this.#state(this.#lastVersion) === state) return this.#lastVersion
     this.#versionOfState ??= new Map()
@@ -81,19 +84,19 @@ export class StoredObject {
     return this.#versionOfState.get(state) ?? -1
   }
 
-  /** The writers of the other versions up to `latest`. */
+  /** Returns the writers of all versions up to `latest` that are not in `versions`. */
   writersExcept(versions: ReadonlySet<number>, latest: number): readonly number[] {
     const writers: number[] = []
     for (let version = 1; version <= latest; version++) if (!versions.has(version)) writers.push(this.writer(version))
     return writers
   }
 
-  /** The version that added an element, or 0. */
+  /** Returns the version that added an element to the set, or 0 if none did. */
   versionThatAdded(element: Scalar): number {
     return this.#versionOfElement?.get(element) ?? 0
   }
 
-  /** Whether a transaction that added `own` to a version reads `value`. */
+  /** Returns true if a read gives `value` when it sees this version plus the reader's own additions `own`. */
   returns(version: number, own: readonly Scalar[], value: ReadValue): boolean {
     const state = this.#state(version)
     if (this.f === 'w') return value === state
@@ -112,13 +115,13 @@ export class StoredObject {
     return true
   }
 
-  /** As `returns`, for a set or counter that has the changes of these versions alone. */
+  /** Does what `returns` does, for a set or counter that holds only the changes of the given versions. */
   returnsOnly(versions: readonly number[], own: readonly Scalar[], value: ReadValue): boolean {
     const added = [...versions.flatMap((version) => this.#addedBy(version)), ...own]
     return this.f === 'add' ? isSameSet(value, added) : (value ?? 0) === Number(this.#state(0)) + sumOf(added)
   }
 
-  /** The elements that a version adds to a list or set, or the amount that it adds to a counter. */
+  /** Returns the elements that a version adds to a list or set, or the amount that it adds to a counter. */
   #addedBy(version: number): readonly Scalar[] {
     const before = Number(this.#state(version - 1))
     const after = Number(this.#state(version))
@@ -126,7 +129,7 @@ export class StoredObject {
   }
 }
 
-/** Whether a key that nobody writes can return this value. */
+/** Returns true if a read of a key that nobody writes can return this value. */
 export function isEmptyValue(value: ReadValue, initial: Scalar): boolean {
   return Array.isArray(value) ? value.length === 0 : (value ?? 0) === (initial ?? 0)
 }

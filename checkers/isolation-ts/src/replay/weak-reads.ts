@@ -1,16 +1,19 @@
-/** Read committed up to causal: a read returns committed writes. It records which writers each read saw and missed. */
+/**
+ * Checks reads for the levels from read committed to causal, where a read must return committed writes. It records
+ * which writers each read saw and missed.
+ */
 import type { ReadFrom } from '../decision.ts'
 import type { ReadValue } from '../history.ts'
 import type { Level } from '../levels.ts'
 import type { Execution, StaleRead } from './execution.ts'
 
 export class WeakReads {
-  /** None at read committed, which allows them all. */
+  /** The stale reads. None are recorded at read committed, which allows all of them. */
   readonly stale: StaleRead[] = []
   lastStaleReader = -1
   readonly #level: Level
   readonly #execution: Execution
-  /** By place: the sources that the witness names. */
+  /** The sources that the witness names, grouped by the reader's position in the commit order. */
   readonly #named: ReadonlyMap<number | undefined, readonly ReadFrom[]>
 
   constructor(execution: Execution, level: Level) {
@@ -20,7 +23,7 @@ export class WeakReads {
     this.#named = Map.groupBy(witness.readsFrom ?? [], ({ txn }) => places[txn])
   }
 
-  /** Not for a register that the reader has written. */
+  /** Returns true if the read can return `value`. Do not call it for a register that the reader has written. */
   canRead(place: number, op: number, key: number, value: ReadValue): boolean {
     const { store, sources } = this.#execution
     const missed = !store.isRegister(key) || this.#named.size > 0 ? 0 : store.writeAfter(key, value)
@@ -49,7 +52,7 @@ export class WeakReads {
     return true
   }
 
-  /** A read of a set or counter may see any of the earlier writers. */
+  /** A read of a set or counter may see any subset of the earlier writers. */
   #readUnordered(place: number, key: number, value: ReadValue, named: readonly number[] | undefined): boolean {
     const { store, sources } = this.#execution
     const object = store.object(key)

@@ -1,7 +1,7 @@
 /**
- * A topological order that stays one while the search adds and removes edges. For an edge that points backwards, either the
- * descendants of its end move behind its start, or the ancestors of its start move before its end. Both sets are searched in
- * turns, and the smaller one moves.
+ * Maintains a topological order while the search adds and removes edges. For an edge that points backwards, either the
+ * descendants of its end move behind its start, or the ancestors of its start move before its end. The two sets are
+ * searched alternately, and the smaller one moves.
  */
 import type { Meter } from '../budget.ts'
 import { type Graph, type Groups, placesIn } from '../graph.ts'
@@ -14,7 +14,7 @@ type Link = { readonly to: number; readonly label: number; readonly next: Link |
 export class EventOrder {
   readonly events: Int32Array
   readonly places: Int32Array
-  /** Called before the events from this place on are reordered. */
+  /** This callback runs before the events from the given position on are reordered. */
   beforeMove: (place: number) => void = () => {}
   readonly #forward: Walk
   readonly #backward: Walk
@@ -28,7 +28,9 @@ export class EventOrder {
     this.#meter = meter
   }
 
-  /** Adds an edge, unless it would close a cycle. Then it returns the labels of the added edges on that cycle. */
+  /**
+   * Adds an edge, unless it would close a cycle. In that case it returns the labels of the added edges on that cycle.
+   */
   add(from: number, to: number, label: number): number[] | undefined {
     const low = this.places[to] as number
     const high = this.places[from] as number
@@ -69,12 +71,15 @@ export class EventOrder {
   }
 }
 
-/** A search in one direction, between two places. It follows fixed edges first, so that a path has few added ones. */
+/**
+ * A graph search in one direction, limited to a range of positions. It follows fixed edges first, so that a path has
+ * few added edges.
+ */
 class Walk {
   readonly #fixed: Groups
   readonly #added: (Link | undefined)[]
   readonly #places: Int32Array
-  /** By event: the last round that reached it, from which event, and by which edge. */
+  /** For each event, the last round that reached it, the event that it was reached from, and the label of that edge. */
   readonly #roundOf: Int32Array
   readonly #parent: Int32Array
   readonly #label: Int32Array

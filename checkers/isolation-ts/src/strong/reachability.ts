@@ -1,17 +1,17 @@
 /**
- * Which event must precede which, in constant time. Each event has a vector clock with one entry for each path of the graph.
- * Only the longest paths get an entry, so "yes" is always right and "no" may mean "not known".
+ * Answers in constant time whether one event must precede another. Each event has a vector clock with one entry for
+ * each path of the graph. Only the longest paths get an entry, so "yes" is always right and "no" may mean "not known".
  */
 import type { Meter } from '../budget.ts'
 import type { Graph, Groups } from '../graph.ts'
 
 const PATHS_MAX = 128
-/** So many entries of a clock are merged in the time of one step. */
+/** Merging this many clock entries counts as one step of the budget. */
 const ENTRIES_PER_STEP = 16
 
 export class Reachability {
   readonly #width: number
-  /** By event: its path, or -1, and its place on the path, from 1. */
+  /** For each event, its path (or -1) and its position on that path, counted from 1. */
   readonly #path: Int32Array
   readonly #place: Int32Array
   readonly #clocks: Int32Array
@@ -36,7 +36,7 @@ export class Reachability {
     })
   }
 
-  /** Takes in the edges that the graph has now. `order` is topological. */
+  /** Recomputes the clocks from the graph's current edges. `order` must be topological. */
   update({ starts, items }: Groups, order: Int32Array): void {
     const clocks = this.#clocks.fill(0)
     const width = this.#width
@@ -55,7 +55,7 @@ export class Reachability {
     }
   }
 
-  /** Whether `reaches` is exact for paths from this event. */
+  /** Returns true if `reaches` is exact for paths that start at this event. */
   knows(from: number): boolean {
     return this.#path[from] !== -1
   }

@@ -1,7 +1,7 @@
 /**
- * Adds edges that every valid order has. If R read the version of A, another writer B of the key comes before A or after R:
- * where the graph rules out one, the other becomes an edge. This only saves the search work, so it need not find every such
- * edge, and looks at the writers near A and R alone.
+ * Adds edges that every valid order has. If R read the version of A, another writer B of the key comes before A or
+ * after R. Where the graph rules out one of the two, the other becomes an edge. This only saves work for the search, so
+ * it need not find every such edge, and it looks only at the writers near A and R.
  */
 import type { Meter } from '../budget.ts'
 import { isRefutation, type Refutation } from '../decision.ts'
@@ -13,10 +13,13 @@ import { INITIAL, type OpenRead } from '../reads/read.ts'
 import { Reachability } from './reachability.ts'
 
 const PASSES_MAX = 40
-/** A scan of writers ends after so many, or after so many in a row whose place is already known. */
+/**
+ * A scan of writers ends after SCAN_MAX writers, or after KNOWN_IN_A_ROW consecutive writers whose order is already
+ * known.
+ */
 const SCAN_MAX = 64
 const KNOWN_IN_A_ROW = 4
-/** A pass that adds fewer edges than this for each event is the last one. */
+/** Saturation stops after a pass that adds no more than this many edges per event. */
 const PROGRESS_MIN = 0.001
 
 export type Saturated = { readonly order: Int32Array; readonly reachability: Reachability }
@@ -72,7 +75,10 @@ class Rules {
     this.#places = places
   }
 
-  /** `writers`: of one key, by their commits. Keeps only the reads that may give more edges in a later pass. */
+  /**
+   * Applies the rules to one key, whose `writers` are in commit order. It keeps in `reads` only those that may give
+   * more edges in a later pass.
+   */
   apply(writers: readonly number[], reads: OpenRead[]): void {
     if (this.#events.excludesWriters) for (let at = 1; at < writers.length; at++) this.#separate(writers, at)
     let kept = 0
@@ -95,7 +101,10 @@ class Rules {
     )
   }
 
-  /** A writer that precedes the reader precedes the source. Returns whether some writer is still undecided. */
+  /**
+   * Applies the rule that a writer that precedes the reader must precede the read's source. Returns true if some writer
+   * is still undecided.
+   */
   #earlierWriters({ txn, from }: OpenRead, writers: readonly number[], end: number): boolean {
     const events = this.#events
     const graph = this.#reachability
@@ -115,12 +124,15 @@ class Rules {
     return isOpen
   }
 
-  /** A writer that follows the source follows the reader. Returns whether some writer is still undecided. */
+  /**
+   * Applies the rule that a writer that follows the read's source must follow the reader. Returns true if some writer
+   * is still undecided.
+   */
   #laterWriters({ txn, from }: OpenRead, writers: readonly number[], start: number): boolean {
     const events = this.#events
     const graph = this.#reachability
     const reader = events.begin(txn)
-    // Otherwise every pass would add the same edges again.
+    // Without exact reachability from the reader, every pass would add the same edges again.
     if (!graph.knows(reader)) return false
     let added = reader
     let isOpen = false
@@ -136,7 +148,10 @@ class Rules {
     return isOpen
   }
 
-  /** Snapshot isolation: a writer that begins before another one commits also commits before that one begins. */
+  /**
+   * Under snapshot isolation, writers of a key cannot overlap: if A begins before B commits, then A also commits before
+   * B begins.
+   */
   #separate(writers: readonly number[], later: number): void {
     const events = this.#events
     const graph = this.#reachability

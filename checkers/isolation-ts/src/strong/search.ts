@@ -1,37 +1,40 @@
 /**
- * Conflict-driven search for an order. A literal says that one event precedes another; its negation says the reverse. A true
- * literal is an edge, and a cycle is a conflict. Nothing is encoded beforehand: a clause is made only when the current order
- * breaks it. Learning and watched literals follow Eén and Sörensson, "An Extensible SAT-solver", SAT 2003.
+ * A conflict-driven search for an order of events. A literal says that one event precedes another, and its negation
+ * says the reverse. A true literal is an edge, and a cycle is a conflict. Nothing is encoded beforehand: a clause is
+ * made only when the current order breaks it. Learning and watched literals follow Eén and Sörensson, "An Extensible
+ * SAT-solver", SAT 2003.
  */
 import type { Meter } from '../budget.ts'
 import type { EventOrder } from './event-order.ts'
 
 export type Precedence = readonly [first: number, second: number]
 
-/** Literals, of which one must hold. Variable `v` has the literals `2v` and `2v + 1`. */
+/** A list of literals, at least one of which must hold. Variable `v` has the literals `2v` and `2v + 1`. */
 type Clause = number[]
 
 const VARIABLE_BYTES = 200
 const LITERAL_BYTES = 16
-/** Finding the variable of a precedence takes the time of so many steps. */
+/** Looking up the variable for a pair of events counts as this many steps. */
 const LOOKUP_STEPS = 20
 
 export class Search {
   readonly #order: EventOrder
   readonly #meter: Meter
-  /** By pair of events: the literal that puts the smaller one first. */
+  /** Maps each pair of events to the literal that puts the lower-numbered event first. */
   readonly #literals = new Map<number, number>()
-  /** By literal. */
+  /**
+   * These three arrays are indexed by literal: the event that it puts first, its truth, and the clauses that watch it.
+   */
   readonly #first: number[] = []
   readonly #isTrue: boolean[] = []
   readonly #watchers: Clause[][] = []
-  /** By variable. */
+  /** These two arrays are indexed by variable: its decision level, and the clause that forced its value. */
   readonly #level: number[] = []
   readonly #reason: Clause[] = []
-  /** The true literals, in the order of their assignment. The first `#propagated` of them are edges. */
+  /** The true literals, in the order of their assignment. The first `#propagated` of them have been added as edges. */
   readonly #trail: number[] = []
   #propagated = 0
-  /** The places of the decisions in the trail. */
+  /** The positions in the trail at which decisions were made. */
   readonly #decisions: number[] = []
   #bytes = 0
 
@@ -40,7 +43,7 @@ export class Search {
     this.#meter = meter
   }
 
-  /** Changes the order until it needs no repair. False if there is no such order. */
+  /** Changes the order until it needs no repair. Returns false if no such order exists. */
   solve(nextRepairs: () => readonly Precedence[] | undefined): boolean {
     for (;;) {
       this.#meter.hold(this.#bytes)
@@ -71,7 +74,10 @@ export class Search {
     return literal
   }
 
-  /** Makes the first free literal true. Returns the clause if it has none. */
+  /**
+   * Makes the first unassigned literal of the clause true. If all its literals are false, it returns the clause as a
+   * conflict.
+   */
   #satisfy(clause: Clause): Clause | undefined {
     const [literal, other] = clause.filter((each) => !this.#isTrue[each ^ 1])
     if (literal === undefined) return clause
@@ -87,7 +93,7 @@ export class Search {
     this.#trail.push(literal)
   }
 
-  /** Returns a clause whose literals are all false, if it meets one. */
+  /** Runs unit propagation. On a conflict it returns a clause whose literals are all false. */
   #propagate(): Clause | undefined {
     while (this.#propagated < this.#trail.length) {
       const literal = this.#trail[this.#propagated] as number
@@ -100,7 +106,7 @@ export class Search {
     return undefined
   }
 
-  /** A learned clause watches its first two literals. */
+  /** Updates the clauses that watch a literal which became false. A learned clause watches its first two literals. */
   #visitWatchers(falsified: number): Clause | undefined {
     let conflict: Clause | undefined
     this.#watchers[falsified] = (this.#watchers[falsified] as Clause[]).filter((clause) => {
@@ -123,7 +129,10 @@ export class Search {
     return conflict
   }
 
-  /** Learns the clause of the first unique implication point, and goes back. False if no decision caused the conflict. */
+  /**
+   * Learns the clause of the first unique implication point, and backjumps. Returns false if no decision caused the
+   * conflict.
+   */
   #learn(conflict: Clause): boolean {
     const levelOf = (literal: number) => this.#level[literal >> 1] as number
     const top = conflict.reduce((most, literal) => Math.max(most, levelOf(literal)), 0)

@@ -1,7 +1,8 @@
 /**
- * Prefix, snapshot isolation and serializable: is there an order of events in which each read returns what was committed before
- * its transaction began? That is NP-complete (Papadimitriou 1979; Biswas and Enea 2019). Three steps, each dearer than the last:
- * edges that the reads show, edges that follow from those (saturate.ts), and a search for the rest (search.ts).
+ * Decides prefix, snapshot isolation and serializable, by looking for an order of events in which each read returns
+ * what was committed before its transaction began. That is NP-complete (Papadimitriou 1979; Biswas and Enea 2019).
+ * There are three stages, each more expensive than the last: edges that the reads show, edges that follow from those
+ * (saturate.ts), and a search for the rest (search.ts).
  */
 import type { Meter } from '../budget.ts'
 import { type Decision, isRefutation } from '../decision.ts'
@@ -15,9 +16,12 @@ import { saturate } from './saturate.ts'
 import { Search } from './search.ts'
 import { Sweep } from './sweep.ts'
 
-/** A read that precedes more writers than this gets no edge to each: their number could be quadratic. */
+/**
+ * A read that precedes more writers than this gets no direct edges to them, because the number of edges could become
+ * quadratic.
+ */
 const DIRECT_EDGES_MAX = 16
-/** With fewer open reads than this for each transaction, the search alone is faster. */
+/** With fewer unexplained reads per transaction than this, the search is faster without saturation. */
 const SATURATION_SHARE = 0.02
 
 export function decideStrong(
@@ -48,7 +52,10 @@ export function decideStrong(
   return events.refutation(sweep.lastBroken)
 }
 
-/** Adds the edges that a read shows. Returns whether every order with these edges explains it; if not, the read stays open. */
+/**
+ * Adds the edges that a read shows. Returns true if every order with these edges explains the read. Otherwise the read
+ * is left to the search.
+ */
 function addEdges(
   events: Events,
   { txn, key, sources, count, from }: Read,

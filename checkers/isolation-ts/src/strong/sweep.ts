@@ -1,6 +1,6 @@
 /**
- * Executes the current order up to the first event that breaks the level, and says what could repair it. When events move,
- * the sweep goes back only to the first one that moved.
+ * Executes the current order up to the first event that breaks the level, and proposes reorderings that could repair
+ * it. When events move, the sweep rewinds only to the first one that moved.
  */
 import type { Meter } from '../budget.ts'
 import type { Events } from '../events.ts'
@@ -17,12 +17,12 @@ type KeyState = {
   /** The writer that committed last. */
   last: number
   sum: number
-  /** At snapshot isolation: the writer that has begun and not committed. */
+  /** Under snapshot isolation, the writer of the key that has begun but not yet committed. */
   writing: number | undefined
 }
 
 export class Sweep {
-  /** The events that the last repairs were about. */
+  /** The events involved in the most recent violation that the sweep found. */
   lastBroken: readonly number[] = []
   readonly #events: Events
   readonly #order: EventOrder
@@ -30,12 +30,15 @@ export class Sweep {
   readonly #meter: Meter
   readonly #states: readonly KeyState[]
   readonly #reads: readonly (OpenRead | AmbiguousRead)[]
-  /** By transaction: indexes of `#reads`, and ids of keys. Keys that no order can break are left out. */
+  /**
+   * For each transaction, the indexes of its reads in `#reads` and the ids of the keys that it writes. Keys that no
+   * order can break are left out.
+   */
   readonly #readsOf: Groups
   readonly #writesOf: Groups
-  /** For each item of `#writesOf`: the writer whose version it replaced. */
+  /** For each item of `#writesOf`, the writer whose version that write replaced. */
   readonly #replaced: Int32Array
-  /** The events before this place are executed. */
+  /** The events before this position in the order have been executed. */
   #place = 0
 
   constructor(
@@ -72,7 +75,10 @@ export class Sweep {
     }
   }
 
-  /** Precedences that the order lacks, of which every valid order has one; the nearest first. Undefined if the order is valid. */
+  /**
+   * Returns precedences that the current order lacks, nearest first. Every valid order has at least one of them.
+   * Returns undefined if the current order is valid.
+   */
   nextRepairs(): readonly Precedence[] | undefined {
     const { events } = this.#order
     for (; this.#place < events.length; this.#place++) {
@@ -88,7 +94,7 @@ export class Sweep {
     return undefined
   }
 
-  /** With direction -1 it undoes the event. */
+  /** Executes an event, or undoes it if `direction` is -1. */
   #execute(event: number, direction: 1 | -1): void {
     const txn = this.#events.txnOf(event)
     if (txn === undefined) return
@@ -130,7 +136,10 @@ export class Sweep {
     return undefined
   }
 
-  /** The reader must precede the wrong writer, or a right writer must come between the two. */
+  /**
+   * Lists the repairs for a read of the wrong version. The reader must precede the wrong writer, or a right writer must
+   * come between the two.
+   */
   #repairsOfVersion(txn: number, wrong: number, right: Iterable<number>): readonly Precedence[] {
     const events = this.#events
     const repairs: Precedence[] = wrong === INITIAL ? [] : [[events.begin(txn), events.commit(wrong)]]
@@ -142,7 +151,10 @@ export class Sweep {
     return this.#nearestFirst(repairs)
   }
 
-  /** Some increment must pass the reader, in the direction that makes the difference smaller. */
+  /**
+   * Lists the repairs for a wrong counter value. Some increment must move to the other side of the reader, so that the
+   * difference shrinks.
+   */
   #repairsOfSum(
     { txn, candidates }: AmbiguousRead,
     missing: number,

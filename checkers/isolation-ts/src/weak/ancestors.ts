@@ -1,6 +1,7 @@
 /**
- * Causal consistency: all ancestors of the reader are visible. Paths cover the graph, and a vector clock says how much of each
- * path a transaction follows. Without sessions there can be thousands of paths, so one pass takes only some of them.
+ * Under causal consistency, all ancestors of the reader are visible. The graph is covered with paths, and a vector
+ * clock says how much of each path precedes a transaction. Without sessions there can be thousands of paths, so one
+ * pass handles only some of them.
  */
 import type { Meter } from '../budget.ts'
 import { firstIndex } from '../first-index.ts'
@@ -12,7 +13,7 @@ import type { Demands } from './demands.ts'
 
 const PATHS_PER_PASS = 32
 
-/** `order` is a topological order of the graph. */
+/** Makes the ancestors of each reader visible to its reads. `order` is a topological order of the graph. */
 export function showAncestors(
   observation: Observation,
   graph: Graph,
@@ -21,7 +22,7 @@ export function showAncestors(
   meter: Meter,
 ): void {
   const { starts } = observation.indexed.writes.written
-  // The edges that the demands add order the commits, but make nothing visible.
+  // The edges are copied now, because those that `demands` adds later order the commits but make nothing visible.
   const causes = graph.links()
   const cost = graph.nodes + graph.edges + observation.indexed.readCount
   const ancestors = marked(causes.from.subarray(0, graph.edges), graph.nodes)
@@ -37,25 +38,31 @@ export function showAncestors(
   }
 }
 
-/** It numbers the writers path by path, from 1. That number is the rank of a writer. */
+/** One pass over some paths. It numbers their writers path by path, from 1, and that number is a writer's rank. */
 class Pass {
   readonly #observation: Observation
   readonly #causes: Links
   readonly #demands: Demands
   readonly #meter: Meter
   readonly #width: number
-  /** By rank. */
+  /** These two arrays are indexed by rank: the writer's transaction, and its path. */
   readonly #writers = [INITIAL]
   readonly #pathOf: Uint8Array
-  /** By transaction; 0 if it is on none of the paths. */
+  /** The rank of each transaction, or 0 if it is on none of this pass's paths. */
   readonly #rankOf: Int32Array
-  /** By transaction plus 1, and by path: the highest rank among its ancestors. The first clock is that of INITIAL. */
+  /**
+   * The vector clocks: for each transaction and path, the highest rank among the transaction's ancestors. They are
+   * indexed by transaction plus 1, so that INITIAL has the first clock.
+   */
   readonly #clocks: Int32Array
-  /** The ranks of the writers of each key, descending. Those of a key stand from `#firsts[key]` on and below `#ends[key]`. */
+  /**
+   * The ranks of the writers of each key, in descending order. Those of a key run from `#firsts[key]` up to, but not
+   * including, `#ends[key]`.
+   */
   readonly #ranks: Int32Array
   readonly #firsts: Int32Array
   readonly #ends: Int32Array
-  /** For each item of `#ranks`: the next one of another path or key. */
+  /** For each item of `#ranks`, the index of the next item that belongs to another path or key. */
   readonly #pathEnds: Int32Array
 
   constructor(observation: Observation, causes: Links, paths: Paths, demands: Demands, meter: Meter) {
@@ -97,7 +104,7 @@ class Pass {
     }
   }
 
-  /** The clocks of its causes must be set. */
+  /** Computes the vector clock of a transaction. The clocks of its direct predecessors must already be set. */
   #setClock(txn: number): void {
     const { latest, earlier, from } = this.#causes
     const clocks = this.#clocks
@@ -110,7 +117,8 @@ class Pass {
       if (rank !== 0 && rank <= (clocks[entry] as number)) continue
       if (rank !== 0) clocks[entry] = rank
       for (let at = own, other = (cause + 1) * width; at < own + width; at++, other++) {
-        // The larger of both. Math.max takes a branch, which the processor cannot predict here.
+        // This takes the maximum without a branch. Math.max branches, and the processor cannot predict that branch
+        // here.
         const lead = (clocks[at] as number) - (clocks[other] as number)
         clocks[at] = (clocks[at] as number) - (lead & (lead >> 31))
       }
@@ -139,16 +147,20 @@ class Pass {
         const highest = ranks[first] as number
         const lowest = ranks[(pathEnds[first] as number) - 1] as number
         const visible = clocks[reader + (pathOf[highest] as number)] as number
-        // An ancestor of the source precedes it anyway.
+        // An ancestor of the read's source already precedes that source, so it needs no new edge.
         const replaced = clocks[source + (pathOf[highest] as number)] as number
-        // Nearly always the writers are all replaced or all invisible. One test of two signs finds both cases.
+        // Nearly always the path's writers are all replaced or all invisible. One test of two sign bits skips both
+        // cases.
         if (((highest - replaced - 1) | (visible - lowest)) >= 0 && highest !== sourceRank)
           this.#showOfPath(read, first, replaced, visible)
       }
     }
   }
 
-  /** Among the ranks above `replaced` and up to `visible`, it shows the highest; all of them if their writes commute. */
+  /**
+   * Makes the highest rank above `replaced` and up to `visible` visible to the read, or all those ranks if the key's
+   * writes commute.
+   */
   #showOfPath(read: number, first: number, replaced: number, visible: number): void {
     const { columns, writes } = this.#observation.indexed
     const ranks = this.#ranks

@@ -1,6 +1,7 @@
 /**
- * Weak levels with ambiguous reads: a backtracking search over their sources. More reads only add constraints, so a binary
- * search finds the first choice that fails, and the earlier choices that the failure depends on. The search jumps back to those.
+ * Decides the weak levels with ambiguous reads, by a backtracking search over the reads' sources. More reads only add
+ * constraints, so a binary search finds the first choice that fails, and the earlier choices that the failure depends
+ * on. The search jumps back to those.
  */
 import type { Meter } from '../budget.ts'
 import { type Decision, isRefutation, type Witness } from '../decision.ts'
@@ -15,15 +16,18 @@ import { decideWeak } from './weak.ts'
 
 type Places = ReadonlyMap<number, number>
 
-/** `causes`: the earlier choices that made its options fail so far. */
+/** The choice of sources for one read. `causes` holds the earlier choices that have made its options fail so far. */
 type Choice = { readonly options: Iterator<readonly number[]>; read: Read; readonly causes: Set<number> }
 
-/** What one read costs in a pass over the history, in steps of the search for an order. */
+/** The cost of one read in a pass over the history, counted in steps of the budget. */
 const READ_STEPS = 20
-/** A source in a list and in a set. */
+/** The memory that one source takes, stored once in a list and once in a set. */
 const SOURCE_BYTES = 40
 
-/** `guess`: an order that explains the other reads. */
+/**
+ * Searches for sources of the ambiguous reads that satisfy the guarantee. `guess` is an order that explains all other
+ * reads.
+ */
 export function chooseSources(observation: Observation, guarantee: Guarantee, guess: Witness, meter: Meter): Decision {
   const places = placesOf(guess)
   const ambiguous = observation.ambiguous.toSorted((a, b) => Number(places.get(a.txn)) - Number(places.get(b.txn)))
@@ -66,7 +70,7 @@ export function chooseSources(observation: Observation, guarantee: Guarantee, gu
   }
 }
 
-/** Decides with these sources for ambiguous reads, and without the other ambiguous reads. */
+/** Decides the guarantee with the chosen sources for some ambiguous reads, ignoring the other ambiguous reads. */
 export function decideWith(
   observation: Observation,
   chosen: readonly Read[],
@@ -82,7 +86,7 @@ export function decideWith(
   return { ...decision, readsFrom: chosen.map(({ txn, op, sources }) => ({ txn, op, sources })) }
 }
 
-/** The ambiguous reads, with the sources that they have in a witness. */
+/** Returns the ambiguous reads, each with the sources that it has in the witness. */
 export function sourcesIn(witness: Witness, { ambiguous }: Observation, meter: Meter): Read[] {
   holdSources(ambiguous, meter)
   const places = placesOf(witness)
@@ -107,14 +111,14 @@ function holdSources(reads: readonly AmbiguousRead[], meter: Meter): void {
   meter.hold(reads.reduce((bytes, { candidates }) => bytes + SOURCE_BYTES * candidates.size, 0))
 }
 
-/** Every list of sources that gives the value of the read, the likely ones first. */
+/** Yields every list of sources that gives the value of the read, the likely ones first. */
 function* sourcesOf(read: AmbiguousRead, history: History, places: Places, meter: Meter): Generator<readonly number[]> {
   meter.spend(READ_STEPS * read.candidates.size)
   const placeOf = (txn: number) => places.get(txn) ?? -1
   const writers = [...read.candidates].filter((txn) => txn !== read.txn).sort((a, b) => placeOf(a) - placeOf(b))
   const earlier = firstIndex(0, writers.length, (at) => placeOf(writers[at] as number) > placeOf(read.txn))
   if (read.key.kind === 'counter') {
-    // The search varies the last writers first, so those that overlap the reader, or are near it, stand last.
+    // The search varies the last writers first, so the writers that overlap the reader or are near it are sorted last.
     const distance = (txn: number) => Math.abs(placeOf(txn) - placeOf(read.txn))
     const overlaps = (txn: number) => Number(!endsBefore(history, txn, read.txn) && !endsBefore(history, read.txn, txn))
     writers.sort((a, b) => overlaps(a) - overlaps(b) || distance(b) - distance(a))
@@ -132,7 +136,7 @@ function* subsetsWithSum(
   meter: Meter,
 ): Generator<readonly number[]> {
   const amounts = writers.map((txn) => key.amounts?.get(txn) ?? 0)
-  /** What the writers from an index on can add. */
+  /** The smallest and the largest sum that the writers from each index on can add. */
   const least = new Float64Array(writers.length + 1)
   const most = new Float64Array(writers.length + 1)
   for (let at = writers.length - 1; at >= 0; at--) {

@@ -1,15 +1,15 @@
-/** What follows when a writer is visible to a read of its key. */
+/** Adds the constraints that follow when a writer is visible to a read of its key. */
 import type { Refutation } from '../decision.ts'
 import type { Graph } from '../graph.ts'
 import type { Observation } from '../reads/observe.ts'
 import { INITIAL } from '../reads/read.ts'
 
 export class Demands {
-  /** A read that missed a visible writer in every order. */
+  /** This is set when a read is found that missed a visible writer in every order. */
   refutation: Refutation | undefined
   readonly #observation: Observation
   readonly #graph: Graph
-  /** By read of a set or counter. */
+  /** A cache of the sources of each read of a set or counter. */
   readonly #sources = new Map<number, ReadonlySet<number>>()
 
   constructor(observation: Observation, graph: Graph) {

@@ -1,6 +1,6 @@
 /**
- * Adya's PL-1: the writes of committed transactions form no cycle (G0). Only lists show an order of writes. A read may return
- * what any transaction wrote, so it does not prove that one of unknown outcome committed.
+ * Decides Adya's PL-1: the writes of committed transactions form no cycle (G0). Only lists show an order of writes. A
+ * read may return what any transaction wrote, so it does not prove that a transaction of unknown outcome committed.
  */
 import type { Meter } from '../budget.ts'
 import { type Decision, isRefutation, refutedBy } from '../decision.ts'
@@ -16,7 +16,10 @@ export function decideReadUncommitted(indexed: IndexedHistory, guarantee: Guaran
   const { columns, writes, initialCodes } = indexed
   const { kinds, keys, codes, txns, statuses } = columns
   const events = new Events(indexed, columns.committed, guarantee, meter)
-  /** The next read that needs a closer look than the usual read of a register, or -1. */
+  /**
+   * Returns the next read that needs a closer look, or -1. It skips reads of registers that return an initial or
+   * written value.
+   */
   const nextAfter = (last: number): number => {
     for (let row = last + 1; row < kinds.length; row++) {
       if (kinds[row] !== READ || statuses[txns[row] as number] !== COMMITTED) continue
@@ -41,7 +44,7 @@ export function decideReadUncommitted(indexed: IndexedHistory, guarantee: Guaran
 
 type WriterPair = { readonly from: number; readonly to: number; readonly elements: readonly [Scalar, Scalar] }
 
-/** The committed writers that follow each other in a list that was read. */
+/** Returns the pairs of committed writers that follow each other in a list that was read. */
 export function writerPairs({ history, writes }: IndexedHistory, key: Key, value: ReadValue): readonly WriterPair[] {
   const pairs: WriterPair[] = []
   if (key.kind !== 'list') return pairs

@@ -1,4 +1,4 @@
-/** Read atomic: the committed transactions before the reader in its session are visible. */
+/** Under read atomic, the earlier committed transactions of the reader's session are visible to it. */
 import type { Meter } from '../budget.ts'
 import { COMMITTED } from '../indexed/columns.ts'
 import type { Observation } from '../reads/observe.ts'
@@ -9,7 +9,7 @@ export class VisibleSessions {
   readonly #observation: Observation
   readonly #demands: Demands
   readonly #meter: Meter
-  /** Writes are numbered session by session. The writes of each key are a linked list, the latest first. */
+  /** Writes are numbered session by session. The writes of each key form a linked list, latest first. */
   readonly #latestWrite: Int32Array
   readonly #earlierWrite: Int32Array
   readonly #writerOf: Int32Array
@@ -47,7 +47,7 @@ export class VisibleSessions {
         write = this.#earlierWrite[write] as number
       ) {
         this.#demands.mustSee(read, this.#writerOf[write] as number)
-        // The earlier writers of a register or list precede this one anyway.
+        // The earlier writers of a register or list already precede this writer, so they need no edges.
         if (!indexed.writes.commute(key)) break
         this.#meter.spend(1)
       }

@@ -1,4 +1,7 @@
-/** Monotonic read committed and read atomic: a transaction that one read saw is visible to other reads of the same reader. */
+/**
+ * Under monotonic read committed and read atomic, a transaction that one read saw is visible to other reads of the same
+ * reader.
+ */
 import type { Meter } from '../budget.ts'
 import { firstIndex } from '../first-index.ts'
 import type { Observation } from '../reads/observe.ts'
@@ -13,9 +16,9 @@ export class VisibleSources {
   readonly #toAllReads: boolean
   readonly #demands: Demands
   readonly #meter: Meter
-  /** By writer: the last transaction that saw it. */
+  /** For each writer, the last transaction that saw it. */
   readonly #seenBy: Int32Array
-  /** The reads of each key are a linked list, the latest first. */
+  /** The reads of each key form a linked list, latest first. */
   readonly #latestRead: Int32Array
   readonly #earlierRead: Int32Array
 
@@ -53,12 +56,15 @@ export class VisibleSources {
     }
   }
 
-  /** Shows the writer to the reads from `first` on and below `end`. It may skip the read that saw it. Returns the cost. */
+  /**
+   * Makes the writer visible to the reads in the rows [first, end). It may skip the read that saw the writer. Returns
+   * the cost in steps.
+   */
   #show(writer: number, first: number, end: number, seenAt: number): number {
     const { starts, items } = this.#observation.indexed.writes.written
     const itemsEnd = starts[writer + 1] as number
     const size = itemsEnd - (starts[writer] as number)
-    // One transaction that fills the whole database must not cost its size for each reader.
+    // A transaction that fills the whole database must not be scanned once for each reader.
     if (size > SEARCH_COST * (end - first)) return this.#showBySearch(writer, first, end)
     let cost = size
     for (let item = itemsEnd - size; item < itemsEnd; item++) {

@@ -1,7 +1,8 @@
 /**
- * Read committed up to causal, for reads whose sources are known. Each level says which writers are visible to a read. A visible
- * writer must commit before the writer of the version that was read. Visibility does not depend on the commit order, so one
- * search for a cycle decides (Biswas and Enea, "On the Complexity of Checking Transactional Consistency", OOPSLA 2019).
+ * Decides the levels from read committed to causal, for reads whose sources are known. Each level says which writers
+ * are visible to a read. A visible writer must commit before the writer of the version that was read. Visibility does
+ * not depend on the commit order, so one search for a cycle decides (Biswas and Enea, "On the Complexity of Checking
+ * Transactional Consistency", OOPSLA 2019).
  */
 import type { Meter } from '../budget.ts'
 import { type Decision, isRefutation } from '../decision.ts'
@@ -42,7 +43,8 @@ export function decideWeak(observation: Observation, guarantee: Guarantee, meter
 function addEarlierSources(graph: Graph, { indexed, reads }: Observation, isCausal: boolean): void {
   const { txns, keys } = indexed.columns
   reads.earlierCounts.forEach((count, read) => {
-    // The earlier writers of a list precede its last one anyway. Only causality needs their own edges.
+    // The earlier writers of a list already precede its last writer. Only causal consistency needs edges from each of
+    // them.
     if (!isCausal && indexed.writes.kinds[keys[read] as number] === LIST) return
     for (let at = 0; at < count; at++) graph.add(reads.earlierSource(read, at), txns[read] as number)
   })

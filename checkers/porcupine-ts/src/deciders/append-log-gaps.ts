@@ -1,23 +1,34 @@
 /**
- * Which crashed appends fill the offsets that must have been filled though no append returned with them. One that was called
- * at c can fill an offset iff c is not after the first return of those that must come after it, its due; its own return
- * binds nobody. Dues grow with offsets, so whoever can fill one can fill all later ones of the same value, and the matching
- * is greedy (dues in order, as with unit jobs of J. Jackson, "Scheduling a production line to minimize maximum tardiness",
- * 1955). An offset that the append names takes that append. One whose value is known takes of those of its value the one
- * called last, which leaves the earliest ones; what is left goes to offsets whose value nobody saw, in order of call. O(n log n).
+ * Assigns crashed appends to the log's gaps, the offsets that must have been filled although no append returned them.
+ * An append can fill a gap iff it was called no later than the gap's deadline, the first return among the operations
+ * that must follow it. Its own return constrains nothing.
+ * Deadlines grow with offsets, so an append that can fill one gap can fill all later gaps of the same value, and a
+ * greedy matching works (earliest deadline first, as with the unit jobs of J. Jackson, "Scheduling a production line to
+ * minimize maximum tardiness", 1955). An append that names its offset fills that gap. A gap whose value is known takes
+ * the last-called append of that value, which saves the earliest ones. The remaining appends fill the gaps whose value
+ * nobody saw, in order of call. The cost is O(n log n).
  */
 import type { Operation } from '../operation.ts'
 import type { Columns } from './history.ts'
 
-/** `value`: absent if nobody saw it. `due`: the operation that returned first of those that must come after it. */
+/**
+ * An offset that no append returned. `value` is absent if nobody read it. `due` is the first operation to return among
+ * those that must follow it.
+ */
 export type Gap = { readonly offset: number; readonly due: number; readonly value?: unknown }
 
 type Appends = readonly Operation<{ readonly value: unknown }, unknown>[]
 
-/** Crashed appends of one value that name no offset: those not looked at, in order of call, and those called by now. */
+/**
+ * The crashed appends of one value that name no offset. `appends` is in order of call, and `called` holds the unused
+ * ones that have been called so far.
+ */
 type Class = { readonly appends: number[]; next: number; readonly called: number[] }
 
-/** `gaps` in order of offset, `crashed` in order of call. Appends by offset, or the first gap that none is left for. */
+/**
+ * Maps each gap's offset to the append that fills it, or returns the first gap that cannot be filled. `gaps` must be in
+ * order of offset, and `crashed` in order of call.
+ */
 export function gapFillers(
   gaps: readonly Gap[],
   crashed: readonly number[],
@@ -52,7 +63,7 @@ export function gapFillers(
 
 function sortedOut(crashed: readonly number[], operations: Appends) {
   const classes = new Map<unknown, Class>()
-  /** Those that name their offset. */
+  /** The crashed appends whose offset is known, grouped by that offset. */
   const named = new Map<unknown, number[]>()
   for (const append of crashed) {
     const { input, output } = operations[append] as Appends[number]

@@ -1,4 +1,7 @@
-/** What the operations on a log tell of its offsets: the value at each, which append got it, and by when it must be filled. */
+/**
+ * Collects what the operations on a log reveal about each offset: its value, the append that got it, and the time by
+ * which it must be filled.
+ */
 import type { Gap } from './append-log-gaps.ts'
 import type { Columns } from './history.ts'
 
@@ -7,14 +10,14 @@ export const NOBODY = -1
 export class LogOffsets {
   readonly #end: Float64Array
   readonly #values: unknown[]
-  /** By offset: who told its value first, and which append got it; NOBODY. */
+  /** For each offset, the first operation that reported its value, and the append that got it. NOBODY means none. */
   readonly #teller: Int32Array
   readonly #append: Int32Array
-  /** By offset: of those that must come after whatever fills it, and no later offset, the one that returned first. */
+  /** For each offset, the first operation to return among those that saw the log end exactly there. */
   readonly #soonest: Int32Array
   #length = 0
 
-  /** `most`: no offset is as high. */
+  /** `most` is an exclusive upper bound on the offsets. */
   constructor({ end }: Columns, most: number) {
     this.#end = end
     this.#values = new Array(most)
@@ -31,7 +34,10 @@ export class LogOffsets {
     return this.#teller[offset] as number
   }
 
-  /** That this value stands there. Whoever told otherwise, or NOBODY. */
+  /**
+   * Records that the operation saw this value at the offset. Returns an operation that reported another value there, or
+   * NOBODY.
+   */
   tell(operation: number, offset: number, value: unknown): number {
     const teller = this.#teller[offset] as number
     if (teller === NOBODY) {
@@ -41,7 +47,7 @@ export class LogOffsets {
     return NOBODY
   }
 
-  /** That the log was so long, at least 1, when the operation was over. */
+  /** Records that the log had at least this length, which must be positive, when the operation returned. */
   reach(operation: number, length: number): void {
     const soonest = this.#soonest[length - 1] as number
     if (soonest === NOBODY || (this.#end[operation] as number) < (this.#end[soonest] as number))
@@ -49,14 +55,14 @@ export class LogOffsets {
     if (length > this.#length) this.#length = length
   }
 
-  /** That this append got it. Whichever other one did, or NOBODY. */
+  /** Records that the append got this offset. Returns another append that got the same offset, or NOBODY. */
   fill(append: number, offset: number): number {
     const other = this.#append[offset] as number
     if (other === NOBODY) this.#append[offset] = append
     return other
   }
 
-  /** The offsets that no append returned with, in order. */
+  /** Returns the offsets that must be filled although no append returned them, in ascending order. */
   gaps(): readonly Gap[] {
     const gaps: Gap[] = []
     let due = NOBODY

@@ -1,11 +1,12 @@
 /**
- * An append-only log: offsets are the order of the appends, and a read that ends with offset k - 1 saw the log k long. So
- * the layers are append to 0, reads of length 1, append to 1, and so on, and the theorem of layers.ts decides, once all
- * agree on the value at each offset. A read of nothing from offset k only says that the log was not longer than k: it may
- * come in any layer up to there. Values may repeat. O(n log n), where n counts the values that reads returned, too.
+ * Decides linearizability of an append-only log. Offsets give the order of the appends, and a read that ends at offset
+ * k - 1 saw a log of length k. So the layers are: the append to 0, the reads of length 1, the append to 1, and so on.
+ * Once all operations agree on the value at each offset, the theorem of layers.ts decides. An empty read from offset k
+ * says only that the log was not longer than k, so it may be in any layer up to there. Values may repeat. The cost is
+ * O(n log n), where n also counts the values that reads returned.
  *
- * Crashed reads are dropped, and crashed appends except where an offset has no append that returned: append-log-gaps.ts.
- * Declined: values that JSON does not tell apart, and reads from what is no offset.
+ * Crashed reads are dropped. So are crashed appends, unless one must fill an offset that no append returned
+ * (append-log-gaps.ts). The decider declines values that JSON cannot distinguish, and reads from an invalid offset.
  */
 import type { Decision } from '../decision.ts'
 import type { Operation } from '../operation.ts'
@@ -24,7 +25,7 @@ export function decideAppendLog(operations: LogOperations): Decision {
 class AppendLogDecider {
   readonly #operations: LogOperations
   readonly #columns: Columns
-  /** How many appends were called: no offset is as high. */
+  /** The number of appends that were called, which is an exclusive upper bound on the offsets. */
   readonly #appends: number
   readonly #offsets: LogOffsets
   readonly #layers: Layers
@@ -101,7 +102,7 @@ class AppendLogDecider {
     return other === NOBODY ? undefined : this.#violation([other, index], `differ on the value at offset ${offset}`)
   }
 
-  /** Crashed appends for the offsets that no append returned with. */
+  /** Assigns crashed appends to the offsets that no append returned. */
   #fillGaps(): Decision | undefined {
     const fillers = gapFillers(this.#offsets.gaps(), this.#crashed, this.#operations, this.#columns)
     if ('unfilled' in fillers) {
@@ -131,7 +132,7 @@ function isOffset(value: unknown): value is number {
   return Number.isSafeInteger(value) && (value as number) >= 0
 }
 
-/** What is no list holds nothing that is not plain. */
+/** Returns true unless `values` is a list that holds something other than JSON scalars. */
 function isPlainList(values: unknown): boolean {
   return !Array.isArray(values) || values.every(isJsonScalar)
 }

@@ -1,15 +1,18 @@
 /**
- * A legal order of a queue that keeps no order, whose values may be repeated: from event to event, each operation as late as it
- * can be. An enqueue waits for its return, or for a dequeue of its value that returns. Once all that is in the queue can have been
- * taken out while an empty answer is open, it is: by the dequeue of its value that returns first, or else by one of unknown
- * answer. Undefined where that leads nowhere, which says nothing. O(n * operations that are open at once).
+ * Builds a legal order for an unordered queue whose values may repeat. It goes from event to event and places each
+ * operation as late as possible. An enqueue waits for its own return, or for the return of a dequeue of its value.
+ * While a dequeue that answers "empty" is open, the queue is drained as soon as that is possible: each value is taken
+ * by the dequeue of that value that returns first, or else by a dequeue of unknown answer.
+ * The result is undefined if this greedy method fails, which proves nothing. The cost is O(n * operations open at
+ * once).
  */
 import type { HeldOperations } from './held-values.ts'
 import type { Ranks } from './ranks.ts'
 
 /**
- * What was put in and is there; how many more are put in than surely taken in all, which others may take; operations that are
- * called and not done.
+ * The state of one value. `held` counts its copies in the queue. `spare` is its total enqueues minus its definite
+ * dequeues, which is how many copies other dequeues may take. `puts` and `takes` are the operations that have been
+ * called but not yet placed.
  */
 type Value = { held: number; spare: number; puts: number[]; takes: number[] }
 
@@ -22,7 +25,7 @@ class BagOrder {
   readonly #ranks: Ranks
   readonly #put: string
   readonly #values = new Map<unknown, Value>()
-  /** Values of which some are in the queue. */
+  /** The values that have at least one copy in the queue. */
   readonly #there = new Set<Value>()
   #empties: number[] = []
   #unknown: number[] = []
@@ -64,14 +67,14 @@ class BagOrder {
     else if (this.#ranks.end[index] !== this.#ranks.events) this.#empties.push(index)
   }
 
-  /** At its return. */
+  /** Places an operation when it returns. Returns false if it cannot be placed. */
   #finish(index: number): boolean {
     const { input, output } = this.#operations[index] as HeldOperations[number]
     if (input.f === this.#put) {
       this.#enqueue(this.#valueOf(input.value), index)
       return true
     }
-    // An empty answer that is open was not yet possible.
+    // An "empty" answer that is still unplaced at its return never had a moment at which the queue could be drained.
     if (output === null) return false
     const value = this.#valueOf(output)
     if (value.held === 0) {
@@ -83,7 +86,7 @@ class BagOrder {
     return true
   }
 
-  /** Takes all out, if that can be, and gives the empty answers. */
+  /** Drains the queue if the open dequeues can do that, and then places the open "empty" answers. */
   #clear(): void {
     let missing = 0
     for (const { held, spare, takes } of this.#there) {
@@ -121,7 +124,7 @@ class BagOrder {
     this.#order.push(index)
   }
 
-  /** The one that returns first. */
+  /** Returns the operation that returns first among the given ones. */
   #first(indices: readonly number[]): number | undefined {
     const { end } = this.#ranks
     return indices.reduce<number | undefined>(

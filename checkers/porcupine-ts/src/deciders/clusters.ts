@@ -1,18 +1,25 @@
 /**
- * A writer with the reads of what it wrote, and runs of these that must follow one another: what the deciders of registers
- * have in common. Operation -1 stands for the initial value, written before all.
+ * Shared code of the register deciders. A cluster is a write together with the reads of its value, and a run is a
+ * sequence of clusters that must follow one another. Operation -1 stands for the initial value, which is written before
+ * everything else.
  */
 import type { Columns } from './history.ts'
 
 const BEFORE_ALL = Number.NEGATIVE_INFINITY
 
-/** Why a run of clusters has no order: `late` was called after `early` had returned, but must come before it. */
+/** A conflict with real time: `late` was called after `early` had returned, but must come before it. */
 export type Inversion = { readonly early: number; readonly late: number }
 
-/** Walks clusters in the order in which they must come, and gathers their first return and last call. */
+/**
+ * Visits clusters (a write and its reads) in their required order, and tracks the first return and the last call among
+ * them.
+ */
 export class Run {
   readonly #columns: Columns
-  /** First return, last call, and whose they are; -1 the initial value. */
+  /**
+   * `f` is the time of the first return and `g` that of the last call, each with its operation. Operation -1 is the
+   * initial value.
+   */
   f = Number.POSITIVE_INFINITY
   firstReturned = -1
   g = BEFORE_ALL
@@ -25,7 +32,7 @@ export class Run {
     this.#columns = columns
   }
 
-  /** Another run. */
+  /** Resets the state to start a new sequence of clusters. */
   begin(): void {
     this.f = Number.POSITIVE_INFINITY
     this.firstReturned = -1
@@ -36,7 +43,7 @@ export class Run {
     this.#writer = -1
   }
 
-  /** The next cluster. */
+  /** Starts the next cluster with its write. Returns a conflict with real time, if there is one. */
   write(writer: number): Inversion | undefined {
     this.#gBefore = this.g
     this.#lastBefore = this.lastCalled

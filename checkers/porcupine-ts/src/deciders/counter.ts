@@ -1,9 +1,11 @@
 /**
- * A counter with increments of one and reads: keep the count as low as the returns allow. At an increment's return it is
- * counted, if it was not yet; at a read's return, while the count is below what was read, the open increment that returns
- * first is counted; and the count must not have been above it when the read was called. Exact: counting early can only break a later read, and
- * which of the open ones is counted matters only through when it must be anyway. Crashed increments must never be.
- * A read is placed at the moment the count is what it saw. O(n log n). With unequal amounts it is subset sum: declined.
+ * Decides linearizability of a counter with reads and increments by one, by keeping the count as low as the returns
+ * allow. An increment is counted at its return, if it was not counted earlier. At the return of a read, while the count
+ * is below the value read, the open increment that returns first is counted. The count must not have been above that
+ * value when the read was called. A read is placed at the moment when the count equals its value.
+ * This is exact: counting early can only break a later read, and open increments differ only in the time by which they
+ * must be counted. Crashed increments have no such deadline. The cost is O(n log n). With unequal amounts the problem
+ * is subset sum, and the decider declines.
  */
 import type { Decision } from '../decision.ts'
 import { Lists } from '../lists.ts'
@@ -27,7 +29,7 @@ export function decideCounter(operations: CounterOperations): Decision {
   return new CounterDecider(operations, increments).decide()
 }
 
-/** So many increments of a proof at most. */
+/** A proof of a violation names at most this many increments. */
 const NAMED = 3
 
 class CounterDecider {
@@ -37,9 +39,9 @@ class CounterDecider {
   readonly #byCall: Uint32Array
   readonly #order: Order
   readonly #isPlaced: Uint8Array
-  /** Increments called and not counted, the one that returns first on top. */
+  /** The increments that have been called but not counted. The one that returns first is on top. */
   readonly #open: MinHeap
-  /** By count: reads that wait for it, as it is what they saw. */
+  /** For each count, the open reads that returned this value and wait for the counter to reach it. */
   readonly #waiting: Lists
   readonly #increments: number
   #count = 0
@@ -87,7 +89,7 @@ class CounterDecider {
 
   #finish(index: number): Decision | undefined {
     const { input, output } = this.#operations[index] as Operation<CounterInput, unknown>
-    // Whichever of the open increments is counted, this one returns first.
+    // This increment returns first of all the open ones, so it is the one to count.
     if (input.f === 'add') this.#countOne(index)
     else {
       if (!((output as number) > this.#count)) return this.#violation(index, 'had to be counted before it began')
@@ -100,7 +102,7 @@ class CounterDecider {
     return undefined
   }
 
-  /** Of the increments that are counted the last ones are named. */
+  /** Reports a violation by a read, and names the last few increments that were counted. */
   #violation(index: number, what: string): Decision {
     const { output } = this.#operations[index] as Operation<CounterInput, unknown>
     const counted = this.#order.list().filter((each) => this.#operations[each]?.input.f === 'add')

@@ -1,11 +1,14 @@
-/** Stretches of gaps that follow one another: of a set of stretches the fewest that cover a given one. */
+/**
+ * Finds the fewest intervals that together cover a given interval. Time is measured in gaps between events (ranks.ts).
+ */
 
-/** By item: its first and its last gap. */
+/** One interval for each item, given by its first and its last gap. */
 export type Stretches = { readonly from: Int32Array; readonly to: Int32Array }
 
 /**
- * `items` in order of `from`. Greedy: of those that begin in time the one that reaches furthest. Undefined if some gap from
- * `first` to `last` is covered by none. O(items).
+ * Returns the fewest items that cover all gaps from `first` to `last`, or undefined if some gap is not covered. `items`
+ * must be in order of `from`. The greedy method takes, among the items that begin in time, the one that reaches
+ * furthest. The cost is O(items).
  */
 export function fewestCover(
   { from, to }: Stretches,

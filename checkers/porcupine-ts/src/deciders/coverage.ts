@@ -1,18 +1,21 @@
 /**
- * How many stretches cover each cell, as stretches are taken away: a segment tree with lazy sums and least counts. A cell
- * that nothing covers any more is told once.
+ * Counts how many intervals cover each cell while intervals are removed. It is a segment tree with lazy sums and
+ * minimum counts. A cell that is no longer covered is reported once.
  */
 
-/** Above any count: a cell that was told. */
+/** This value is above any real count, and marks a cell that has already been reported as free. */
 const TOLD = 1 << 29
 
 export class Coverage {
   readonly #leaves: number
-  /** By node: the least count below it, what was added to all below it included, but not what was to its parents. */
+  /**
+   * For each tree node, the minimum count below it. That includes what was added to the node as a whole, but not what
+   * was added to its ancestors.
+   */
   readonly #least: Int32Array
   readonly #added: Int32Array
 
-  /** By cell. O(cells). */
+  /** `counts` gives the number of intervals that cover each cell. The cost is O(cells). */
   constructor(counts: Int32Array) {
     this.#leaves = 2 ** Math.ceil(Math.log2(Math.max(1, counts.length)))
     this.#least = new Int32Array(2 * this.#leaves).fill(TOLD)
@@ -22,12 +25,12 @@ export class Coverage {
       this.#least[node] = Math.min(this.#least[2 * node] as number, this.#least[2 * node + 1] as number)
   }
 
-  /** Takes one from every cell from `from` to `to`, both included. O(log cells). */
+  /** Subtracts 1 from the count of every cell from `from` to `to`, inclusive, in O(log cells). */
   remove(from: number, to: number): void {
     this.#add(1, 0, this.#leaves - 1, from, to, -1)
   }
 
-  /** Appends the cells that nothing covers and that were not told before to `cells`, growing. O(log cells) each. */
+  /** Appends the newly uncovered cells to `cells`, in ascending order. Each costs O(log cells). */
   tellFree(cells: number[]): void {
     if (this.#least[1] === 0) this.#tell(1, 0, cells)
   }
@@ -44,7 +47,7 @@ export class Coverage {
     this.#refresh(node)
   }
 
-  /** `above`: what was added to all nodes above this one. */
+  /** Collects the uncovered cells below a tree node. `above` is the sum of what was added to the node's ancestors. */
   #tell(node: number, above: number, cells: number[]): void {
     if ((this.#least[node] as number) + above !== 0) return
     if (node >= this.#leaves) {

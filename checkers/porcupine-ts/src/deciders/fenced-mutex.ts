@@ -1,9 +1,11 @@
 /**
- * The fences of a lock: each acquire has a greater one than any before it. So the fences are the order of the acquires,
- * a layer each, and releases, which the model does not judge, may come anywhere: the theorem of layers.ts decides, with
- * fences for versions as in versioned-register.ts, but without values. No precondition; O(n log n).
+ * Decides the fencing tokens of a lock, where each acquire must get a greater token than all before it. The tokens give
+ * the order of the acquires, with one layer each. Releases, which the model does not check, may come anywhere. The
+ * theorem of layers.ts then decides, with tokens in the role of the revisions of versioned-register.ts, but without
+ * values. There is no precondition, and the cost is O(n log n).
  *
- * An acquire of unknown outcome is dropped, even if its fence is known: without it no other fence is less right.
+ * An acquire of unknown outcome is dropped even if its token is known, because dropping it cannot make another token
+ * wrong.
  */
 import type { Decision } from '../decision.ts'
 import { sortedBy } from '../nearly-sorted.ts'
@@ -14,7 +16,7 @@ import { Layers } from './layers.ts'
 type FencedInput = { readonly f: 'acquire' | 'release' }
 type FencedOperations = readonly Operation<FencedInput, unknown>[]
 
-/** Every fence is above it. */
+/** Every valid fencing token is greater than this. */
 const NO_FENCE = -1
 
 export function decideFencedMutex(operations: FencedOperations): Decision {

@@ -1,12 +1,17 @@
 /**
- * A first-in-first-out queue in which every value is enqueued at most once, with answers "empty". After the bad patterns of
- * Henzinger, Sezgin & Vafeiadis, "Aspect-oriented linearizability proofs" (CONCUR 2013): a value dequeued that was never
- * enqueued, twice, or before its enqueue began; enq a before enq b though deq b before deq a, or a is never dequeued; an
- * empty answer while the queue cannot be empty. Pairs suffice for the order, because each of "enq before enq" and "deq
- * before deq" is an interval order and so free of 2+2: any cycle shortens to two. O(n log n).
+ * Decides linearizability of a FIFO queue in which every value is enqueued at most once, and a dequeue may answer
+ * "empty". It looks for the bad patterns of Henzinger, Sezgin & Vafeiadis, "Aspect-oriented linearizability proofs"
+ * (CONCUR 2013):
+ * - A value is dequeued twice, or before its enqueue began, or without being enqueued.
+ * - enq a precedes enq b, but deq b precedes deq a, or a is never dequeued.
+ * - A dequeue answers "empty" while the queue cannot be empty.
  *
- * Crashed enqueues are kept iff their value is dequeued. For crashed dequeues see queue-takers.ts, and queue-moments.ts where some
- * are known to have taken a certain value or nothing. Declined: a value enqueued twice, unless counting tells.
+ * Pairs suffice for the order, because "enq before enq" and "deq before deq" are both interval orders and so free of
+ * 2+2: any cycle shortens to two. The cost is O(n log n).
+ *
+ * A crashed enqueue is kept iff its value is dequeued. For crashed dequeues see queue-takers.ts, and queue-moments.ts
+ * if some are known to have taken either a certain value or nothing. A history that enqueues a value twice is declined,
+ * unless counting finds a violation.
  */
 import type { Decision } from '../decision.ts'
 import { countedValuesOf } from './held-counts.ts'
@@ -36,11 +41,14 @@ export function decideFifoQueue(operations: HeldOperations): Decision {
   return moments === undefined ? neverEmpty(values, held) : emptyProblem(operations, columns, values, empties, takers)
 }
 
-/** Whether values come out in an order in which they can have gone in. */
+/** Checks that values are dequeued in an order in which they can have been enqueued. */
 class QueueOrder {
   readonly #operations: HeldOperations
   readonly #values: QueueValues
-  /** By value: of those put in behind it the one that came out first, or -1; and when that was over. */
+  /**
+   * For each value, `#behind` is the later-enqueued value that was dequeued first, or -1. `due` is the time at which
+   * that dequeue returned.
+   */
   readonly #behind: Int32Array
   readonly due: Float64Array
 
@@ -51,7 +59,7 @@ class QueueOrder {
     this.due = Float64Array.from(this.#behind, (behind) => values.dequeueTo[behind] ?? Number.POSITIVE_INFINITY)
   }
 
-  /** Two values that surely came out in the opposite order. */
+  /** Looks for two values that were definitely dequeued in the opposite order of their enqueues. */
   opposed(): Decision | undefined {
     const { enqueue, dequeue, dequeueFrom, dequeueTo } = this.#values
     for (let value = 0; value < dequeue.length; value++) {
@@ -65,7 +73,10 @@ class QueueOrder {
     return undefined
   }
 
-  /** More values that must be out than crashed dequeues that can have taken them; the last of them is due last. */
+  /**
+   * Reports that more values had to be dequeued than crashed dequeues can have taken. The last of `those` has the
+   * latest deadline.
+   */
   late(those: readonly number[]): Decision {
     const { enqueue, dequeue } = this.#values
     const last = those.at(-1) as number
@@ -85,7 +96,7 @@ class QueueOrder {
   }
 }
 
-/** By value: of those that were enqueued after it the one whose dequeue returned first, or -1. */
+/** Returns for each value the later-enqueued value whose dequeue returned first, or -1. */
 function firstBehind({ enqueueFrom, enqueueTo, dequeueTo, byEnqueueTo }: QueueValues): Int32Array {
   const first = new Int32Array(enqueueTo.length)
   let later = enqueueTo.length - 1

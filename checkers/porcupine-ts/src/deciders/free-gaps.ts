@@ -1,15 +1,18 @@
-/** The gaps from 0 that nothing covers yet. Union-find (Tarjan 1975) with halved paths: nearly constant an operation. */
+/**
+ * Tracks which gaps, numbered from 0, are not yet covered. It uses union-find (Tarjan 1975) with path halving, so each
+ * call takes nearly constant time.
+ */
 export class FreeGaps {
-  /** By gap: itself while it is free, else a later one. The last is always free. */
+  /** A free gap points to itself, and a covered gap points to a later one. The last entry is always free. */
   readonly #later: Int32Array
 
-  /** One more than `gaps`: the gap behind all is never covered. */
+  /** One extra gap is added at the end as a sentinel that is never covered. */
   constructor(gaps: number) {
     this.#later = new Int32Array(gaps + 1)
     for (let gap = 0; gap <= gaps; gap++) this.#later[gap] = gap
   }
 
-  /** The first free one from `gap` on. */
+  /** Returns the first free gap at or after `gap`. */
   next(gap: number): number {
     const later = this.#later
     let at = gap
@@ -21,7 +24,7 @@ export class FreeGaps {
     return at
   }
 
-  /** `from` to `to`, both included; nothing if `to` is below `from`. */
+  /** Covers the gaps from `from` to `to`, inclusive. It does nothing if `to` is below `from`. */
   cover(from: number, to: number): void {
     for (let gap = this.next(from); gap <= to; gap = this.next(gap)) this.#later[gap] = gap + 1
   }

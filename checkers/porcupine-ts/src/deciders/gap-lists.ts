@@ -1,10 +1,16 @@
-/** Operations placed in gaps; of those in one gap the one placed last comes first. */
+/**
+ * Builds an order by placing operations in the gaps between events. Within one gap, the operation placed last comes
+ * first.
+ */
 import { Order } from './order.ts'
 
 const NONE = -1
 
 export class GapLists {
-  /** By gap: the first operation in it; by operation: the next in the same gap. */
+  /**
+   * Each gap has a linked list: `#first` gives the gap's first operation, and `#next` the next operation in the same
+   * gap.
+   */
   readonly #first: Int32Array
   readonly #next: Int32Array
 

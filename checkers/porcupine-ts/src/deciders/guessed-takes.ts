@@ -1,16 +1,20 @@
 /**
- * Which values takes of unknown answer took, where no quick algorithm is known that tells for certain: it is guessed. Each time
- * that values are in the way of others, one that nobody surely took is given to the take that was called last before it had to
- * be out; to an earlier one if it is in the way again. An order that is found so is legal. That none is found says nothing.
+ * Guesses which values the takes (dequeues or pops) of unknown answer removed, where no fast exact algorithm is known.
+ * Whenever some values block others, one of them that nobody definitely took is assigned to the last take called before
+ * it had to be gone. If it still blocks, it is assigned to an earlier take. An order found this way is legal, but
+ * finding none proves nothing.
  */
 import type { Decision } from '../decision.ts'
 import { type HeldValues, NOBODY } from './held-values.ts'
 import type { Ranks } from './ranks.ts'
 
-/** So many operations are looked at in all, over all guesses. */
+/** The limit on the number of operations examined, summed over all guesses. */
 const WORK_MAX = 20_000_000
 
-/** `decide`: with these takes, each named by a crashed one. The legal decision, or undefined. */
+/**
+ * Returns a linearizable decision, or undefined if no guess works. `decide` is called for each guess, with the guessed
+ * takes entered as crashed takes of those values.
+ */
 export function guessTakes(
   held: HeldValues,
   ranks: Ranks,
@@ -31,7 +35,7 @@ class Guesses {
   readonly #ranks: Ranks
   readonly #valueOf = new Map<number, number>()
   readonly #free: Set<number>
-  /** By value: only takes called before this are tried. */
+  /** For each value, only the takes called before this event are still tried. */
   readonly #before: Int32Array
 
   constructor(held: HeldValues, ranks: Ranks) {
@@ -44,7 +48,10 @@ class Guesses {
       if (held.take[value] === NOBODY) this.#valueOf.set(held.put[value] as number, value)
   }
 
-  /** One of the values that contradict each other is taken, or earlier than before. False if none can be. */
+  /**
+   * Assigns a take, or an earlier take than before, to one of the values that contradict each other. Returns false if
+   * that is impossible.
+   */
   change(operations: readonly number[]): boolean {
     const { call, end, events } = this.#ranks
     const ends = operations.map((index) => end[index] as number).filter((at) => at < events)
@@ -71,7 +78,7 @@ class Guesses {
     return true
   }
 
-  /** In order of call again. */
+  /** Makes a take available again, and keeps the set of available takes in order of call. */
   #release(take: number): void {
     const free = this.#held.unknown.filter((each) => each === take || this.#free.has(each))
     this.#free.clear()

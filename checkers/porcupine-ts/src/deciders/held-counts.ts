@@ -1,8 +1,8 @@
 /**
- * What no queue, stack or bag can do, whatever order it keeps and however often a value is put in: by counting. By the time that
- * a take of a value returns, it must have been put in as often as it was taken; and an empty answer needs a moment at which no more
- * was surely put in than can have been taken out. Takes of unknown answer can have taken any value, but no more of it than
- * there was beside what others surely took. O(n log n).
+ * Finds by counting what no queue, stack or bag can do, whatever its order and however often a value is put in. By the
+ * time that a take of a value returns, the value must have been put in as often as it was taken. An "empty" answer
+ * needs a moment at which no more was definitely put in than can have been taken out. Takes of unknown answer can have
+ * taken any value, but only the copies that other takes did not definitely remove. The cost is O(n log n).
  */
 import type { Decision } from '../decision.ts'
 import { Lists } from '../lists.ts'
@@ -18,13 +18,13 @@ import type { Columns } from './history.ts'
 import { NO_NUMBER, Numbering } from './numbering.ts'
 import { type Ranks, ranksOf } from './ranks.ts'
 
-/** A violation, or undefined where counting finds none, or values cannot be compared. */
+/** Returns a violation, or undefined if counting finds none or the values cannot be compared. */
 export function miscounted(operations: HeldOperations, columns: Columns, object: HeldObject): Decision | undefined {
   const isFit = operations.every(({ input }) => input.f !== object.put || object.isValue(input.value))
   return isFit ? new HeldCounts(operations, columns, object).problem() : undefined
 }
 
-/** As heldValuesOf; where that declines, counting may find a violation. */
+/** Does what `heldValuesOf` does. If that declines the history, this tries to find a violation by counting. */
 export function countedValuesOf(
   operations: HeldOperations,
   columns: Columns,
@@ -34,10 +34,13 @@ export function countedValuesOf(
   return 'type' in held && held.type === 'declined' ? (miscounted(operations, columns, object) ?? held) : held
 }
 
-/** `surplus` by gap; its `sum` tells how much it is in the way. */
+/**
+ * A value with the number of its copies that must be present in each gap. The larger `sum` is, the more it keeps the
+ * object from being empty.
+ */
 type Held = { readonly value: number; readonly surplus: Int32Array; readonly sum: number }
 
-/** More than all takes of unknown answer. */
+/** This count is larger than the number of takes of unknown answer, so they can never remove that many. */
 const MANY = 1 << 20
 
 const EMPTY = -2
@@ -47,11 +50,11 @@ class HeldCounts {
   readonly #operations: HeldOperations
   readonly #object: HeldObject
   readonly #ranks: Ranks
-  /** By operation: the number of the value that it puts in or takes out; or EMPTY, UNKNOWN. */
+  /** For each operation, the number of the value that it puts in or takes out, or else EMPTY or UNKNOWN. */
   readonly #valueOf: Int32Array
-  /** By value: its operations, in order of call. */
+  /** For each value, its operations in order of call. */
   readonly #byValue: Lists
-  /** By value: how many more were put in than surely taken, in all. */
+  /** For each value, the total number of its puts minus the number of its definite takes. */
   readonly #spare: Int32Array
   #stranger = -1
 
@@ -91,7 +94,9 @@ class HeldCounts {
   problem(): Decision | undefined {
     const { call, end, events } = this.#ranks
     if (this.#stranger >= 0) return violation([this.#stranger], `${this.#say(this.#stranger)}, which nobody put in`)
-    /** By event: the operation, and whether it is called. */
+    /**
+     * For each event, the index of its operation plus 1. The entry is positive for a call and negative for a return.
+     */
     const at = new Int32Array(events)
     for (let index = 0; index < call.length; index++) {
       at[call[index] as number] = index + 1
@@ -130,7 +135,7 @@ class HeldCounts {
     return undefined
   }
 
-  /** A value that came out once more than it can have been put in by now. */
+  /** Reports a value that has been taken once more than it can have been put in by this event. */
   #tooOften(take: number, event: number): Decision {
     const { call, end } = this.#ranks
     const value = this.#valueOf[take] as number
@@ -144,14 +149,17 @@ class HeldCounts {
     )
   }
 
-  /** Values of which more was surely put in than taken, as few as will do, and what else can have taken them. */
+  /**
+   * Reports an impossible "empty" answer. It names a minimal set of values that were definitely present, and the takes
+   * of unknown answer that could have removed them.
+   */
   #notEmpty(empty: number): Decision {
     const { call, end } = this.#ranks
     const [from, until] = [call[empty] as number, end[empty] as number]
     const unknown: number[] = []
     for (let index = 0; index < call.length; index++)
       if (this.#valueOf[index] === UNKNOWN && (call[index] as number) < until) unknown.push(index)
-    /** By gap: how many more must be there before it cannot be empty. */
+    /** For each gap, the number of further values that must be present to rule out that the object is empty. */
     const lacking = new Int32Array(until - from)
     for (let gap = from; gap < until; gap++)
       lacking[gap - from] = unknown.filter((index) => (call[index] as number) <= gap).length + 1
@@ -176,7 +184,10 @@ class HeldCounts {
     )
   }
 
-  /** By gap from one event to another, how many more of each value were put in than taken. What cannot all be taken counts as many. */
+  /**
+   * Returns for each value and each gap in the range how many more copies were put in than taken. A surplus that cannot
+   * all be taken counts as MANY.
+   */
   #heldValues(from: number, until: number): Held[] {
     const { call, end } = this.#ranks
     const held: Held[] = []

@@ -1,8 +1,8 @@
 /**
- * Values that are put into an object and taken out of it, each put at most once: which operations belong to which. What is
- * wrong without regard to the object's order is found here: a value taken that was never put, twice, or before its put
- * began. A crashed put is kept iff its value was surely taken; a crashed take whose answer is known took that value or did
- * not happen; one of unknown answer may have taken any.
+ * Matches puts with takes, for an object such as a queue or stack into which each value is put at most once. It finds
+ * the violations that do not depend on the object's order: a value is taken twice, or before its put began, or without
+ * being put. A crashed put is kept iff its value was definitely taken. A crashed take whose answer is known either took
+ * that value or did not happen, and one of unknown answer may have taken any value.
  */
 import type { Decision } from '../decision.ts'
 import type { Operation } from '../operation.ts'
@@ -12,28 +12,38 @@ import { NO_NUMBER, Numbering } from './numbering.ts'
 type Input = { readonly f: string; readonly value: unknown }
 export type HeldOperations = readonly Operation<Input, unknown>[]
 
-/** In place of a take: nobody took the value; its put crashed and nobody surely took it, so it is left out. */
+/**
+ * These stand in for a take. NOBODY means that nobody took the value. LEFT_OUT means that its put crashed and nobody
+ * definitely took it, so it is ignored.
+ */
 export const NOBODY = -1
 export const LEFT_OUT = -2
 
 export type HeldValues = {
-  /** By value, in order of call: the operation that put it. */
+  /** For each value, the operation that put it in. Values are numbered in the order in which their puts were called. */
   readonly put: Int32Array
-  /** By value: the operation that took it, which may be a crashed one with a known answer; or NOBODY, or LEFT_OUT. */
+  /**
+   * For each value, the operation that took it (possibly a crashed one with a known answer), or NOBODY, or LEFT_OUT.
+   */
   readonly take: Int32Array
-  /** Takes that found nothing; crashed takes of unknown answer. In order of call. */
+  /**
+   * The takes that found the object empty, and the crashed takes of unknown answer. Both lists are in order of call.
+   */
   readonly empties: readonly number[]
   readonly unknown: readonly number[]
   readonly numberOf: Numbering
 }
 
 export type HeldObject = {
-  /** How putting is called; whatever is called otherwise takes. */
+  /** The name of the function that puts a value in. Every other function takes a value out. */
   readonly put: string
   isValue(value: unknown): boolean
 }
 
-/** A decision if the history is to be declined, or is wrong whatever the object's order. O(n). */
+/**
+ * Matches puts with takes in O(n). It returns a decision instead if the history must be declined, or is wrong whatever
+ * the object's order.
+ */
 export function heldValuesOf(operations: HeldOperations, columns: Columns, object: HeldObject): HeldValues | Decision {
   const puts = putsOf(operations, columns, object)
   return 'type' in puts ? puts : withTakes(operations, columns, object, puts)
@@ -93,7 +103,7 @@ function withTakes(
   }
   for (let value = 0; value < put.length; value++)
     if (take[value] === NOBODY && end[put[value] as number] === Number.POSITIVE_INFINITY) take[value] = LEFT_OUT
-  // The one called first has the most room.
+  // If several crashed takes name one value, the first to be called gets it, because it allows the most orders.
   for (const index of crashed) {
     const value = numberOf.get((operations[index] as HeldOperations[number]).output)
     if (value !== NO_NUMBER && take[value] === NOBODY) take[value] = index
@@ -101,7 +111,7 @@ function withTakes(
   return { put, take, empties, unknown, numberOf }
 }
 
-/** `'push 3' (operation 5)`. */
+/** Describes an operation for a proof, for example as `'push 3' (operation 5)`. */
 export function sayHeld(operations: HeldOperations, index: number): string {
   const { input, output } = operations[index] as HeldOperations[number]
   const answer = output === undefined ? '?' : (output ?? 'empty')

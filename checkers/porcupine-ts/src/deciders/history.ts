@@ -1,17 +1,17 @@
-/** Columns of a history, as the deciders read it. */
+/** The call and return times of a history's operations, in the typed arrays that the deciders read. */
 
 import { sortedBy } from '../nearly-sorted.ts'
 import type { Operation } from '../operation.ts'
 
 export type Columns = {
   readonly call: Float64Array
-  /** Infinite for a crashed operation. */
+  /** The return time of each operation. It is infinite for a crashed operation. */
   readonly end: Float64Array
-  /** Indices in order of call. */
+  /** The indices of the operations, in order of call. */
   readonly byCall: Uint32Array
 }
 
-/** O(n log n); linear for histories that are nearly in order. */
+/** Builds the columns in O(n log n), or in linear time if the history is nearly in order. */
 export function columnsOf(operations: readonly Operation<unknown, unknown>[]): Columns {
   const call = new Float64Array(operations.length)
   const end = new Float64Array(operations.length)
@@ -23,7 +23,7 @@ export function columnsOf(operations: readonly Operation<unknown, unknown>[]): C
   return { call, end, byCall: sortedBy(call) }
 }
 
-/** Values that a Map tells apart just as `===` does. */
+/** Returns true for the values that a Map distinguishes exactly as `===` does. */
 export function isPlainValue(value: unknown): boolean {
   return (
     value === null ||
@@ -33,7 +33,10 @@ export function isPlainValue(value: unknown): boolean {
   )
 }
 
-/** Values that `===` tells apart just as their texts in JSON do: those of the models whose states are texts. */
+/**
+ * Returns true for the values that `===` distinguishes exactly as their JSON texts do. That matters for models whose
+ * states are JSON text.
+ */
 export function isJsonScalar(value: unknown): boolean {
   return isPlainValue(value) && (typeof value !== 'number' || Number.isFinite(value))
 }

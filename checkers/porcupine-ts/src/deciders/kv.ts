@@ -1,10 +1,12 @@
 /**
- * Strings that are put, appended to and got, where every piece is written once and tells itself apart from the others: then what a
- * get saw tells which operations made it, and in which order. So it is a register with compare-and-set (register.ts): a put writes
- * a new value; an append that some get saw makes a new value of the one that it was appended to; one that no get saw is as good as a
- * write, since whatever was there before was never seen again.
+ * Decides linearizability of a string with put, append and get, if every piece is written once and can be distinguished
+ * from the others. The result of a get then shows which operations built it, and in which order. So the history reduces
+ * to a register with compare-and-set (register.ts). A put writes a new value. An append that some get saw is a
+ * compare-and-set from the value that it was appended to. An append that no get saw is as good as a write, since the
+ * value before it was never seen again.
  *
- * Declined: a piece that is empty or written twice; a string that can be cut into pieces in several ways.
+ * The decider declines a piece that is empty or written twice, and a string that can be cut into pieces in several
+ * ways.
  */
 import type { Decision } from '../decision.ts'
 import type { KvInput, KvOutput } from '../models/kv.ts'
@@ -14,10 +16,13 @@ import { decideRegister } from './register.ts'
 
 type KvOperations = readonly Operation<KvInput, KvOutput>[]
 
-/** So many different lengths of pieces are tried at each place. */
+/** At most this many different piece lengths are tried at each position of a string. */
 const LENGTHS_MAX = 16
 
-/** In place of an operation: the empty string at first; not known. */
+/**
+ * These stand in for an operation: NOTHING is the initial empty string, and UNSEEN means that the predecessor is not
+ * known.
+ */
 const NOTHING = -1
 const UNSEEN = -2
 
@@ -41,7 +46,7 @@ export function decideKv(operations: KvOperations): Decision {
   return decideRegister(register, true, (index) => say(operations, index))
 }
 
-/** The value that an operation made is its index. */
+/** Translates an operation into one on a register. The value that an operation writes is its own index. */
 function asRegister(
   { call, return: end, input }: KvOperations[number],
   index: number,
@@ -56,7 +61,7 @@ function asRegister(
   }
   const from = before[index] as number
   if (input.f === 'put' || from === UNSEEN) return { input: { f: 'write', value: index }, output: null, ...times }
-  // The first value is null, which the type of a compare-and-set does not know.
+  // The cast is needed because the initial value is null, which the type of a compare-and-set does not allow.
   const value = [valueBy(from) as number, index] as const
   return { input: { f: 'cas', value }, output: { applied: true }, ...times }
 }
@@ -65,11 +70,11 @@ class Strings {
   readonly #operations: KvOperations
   readonly #pieces: ReadonlyMap<string, number>
   readonly #lengths: readonly number[]
-  /** By operation that appended: which one had made what was there before it, or NOTHING, or UNSEEN. */
+  /** For each append, the operation that built the string before it, or NOTHING, or UNSEEN. */
   readonly before: Int32Array
-  /** The get that showed it. */
+  /** For each append, the get that showed its predecessor. */
   readonly #witness: Int32Array
-  /** The string that was read last, and who made it: the next one often begins with it. */
+  /** The string that was read last, and the operation that completed it. The next string often begins with it. */
   #known = ''
   #madeBy = NOTHING
 
@@ -81,7 +86,10 @@ class Strings {
     this.#witness = new Int32Array(operations.length)
   }
 
-  /** The operation that made the string, or NOTHING. */
+  /**
+   * Cuts the result of a get into pieces. Returns the operation that wrote the last piece, or NOTHING for the empty
+   * string.
+   */
   read(text: string, get: number): number | Decision {
     if (this.#lengths.length > LENGTHS_MAX) return { type: 'declined', reason: 'pieces of too many lengths' }
     const isLonger = text.slice(0, this.#known.length) === this.#known
@@ -113,7 +121,10 @@ class Strings {
     }
   }
 
-  /** Notes what was there before; a put leaves nothing of it, and an append happens once. */
+  /**
+   * Records that the piece written by `by` follows that of `last`. A put can follow nothing, and an append can have
+   * only one predecessor.
+   */
   #follows(by: number, last: number, get: number): Decision | undefined {
     const isPut = this.#operations[by]?.input.f === 'put'
     const known = this.before[by] as number

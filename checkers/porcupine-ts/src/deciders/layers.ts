@@ -1,14 +1,15 @@
 /**
- * Operations in layers, as where answers tell the order of all that matters (offsets, fences, what a read saw): each stands
- * from layer `lo` to layer `hi`, and must come before every one whose `lo` is above its `hi`. Most stand in one; some are
- * bounded on one side only, or not at all. Of one layer any order will do. O(n log n).
+ * Orders operations that the answers (offsets, fences, values read) have already sorted into layers. Each operation
+ * spans the layers from `lo` to `hi`, and must come before every operation whose `lo` is above its `hi`. Most are in
+ * one layer, and some are bounded on one side or not at all. Within one layer any order will do. The cost is O(n log
+ * n).
  *
- * **An order exists iff no two operations are in opposite orders in layers and in time.** For let an operation's moment be
- * its call, or the latest call of any that must come before it by layers, if that is later. If no pair is bad this moment
- * is within its interval, so in order of moments real time is kept; and if hi(x) < lo(y), the moment of x is no later than
- * that of y, since whatever comes before x comes before y too; equal moments are put in order of `hi`. (Both are interval
- * orders, and so free of 2+2: P. Fishburn, "Intransitive indifference with unequal indifference intervals", J. Math.
- * Psychology 1970. A cycle of two such orders always shortens to two.)
+ * **An order exists iff no two operations are in opposite orders in layers and in time.** Proof: let an operation's
+ * moment be the latest among its own call and the calls of all that must precede it by layers. If no pair is bad, this
+ * moment is within its interval, so the order of moments respects real time. If hi(x) < lo(y), the moment of x is no
+ * later than that of y, since whatever precedes x also precedes y. Equal moments are put in order of `hi`. (Both orders
+ * are interval orders, and so free of 2+2: P. Fishburn, "Intransitive indifference with unequal indifference
+ * intervals", J. Math. Psychology 1970. A cycle of two such orders always shortens to two.)
  */
 import { Lists } from '../lists.ts'
 import { sortedBy } from '../nearly-sorted.ts'
@@ -25,7 +26,7 @@ export class Layers {
   readonly #hi: Int32Array
   #size = 0
 
-  /** Layers from 0 to `count`, exclusive. */
+  /** The layers are numbered from 0 up to, but not including, `count`. */
   constructor(columns: Columns, count: number) {
     this.#columns = columns
     this.#count = count
@@ -33,24 +34,33 @@ export class Layers {
     this.#hi = new Int32Array(columns.call.length)
   }
 
-  /** In one layer, or from `lo` to `hi`. Whatever is never put is left out of the order. */
+  /**
+   * Puts an operation in one layer, or lets it span the layers from `lo` to `hi`. An operation that is never put is
+   * left out of the order.
+   */
   put(operation: number, lo: number, hi = lo): void {
     this.#lo[operation] = lo
     this.#hi[operation] = hi
     this.#size++
   }
 
-  /** Not before layer `lo`; by default anywhere. */
+  /** Lets an operation be in layer `lo` or any later one. By default it may be anywhere. */
   putFrom(operation: number, lo = 0): void {
     this.put(operation, lo, this.#count)
   }
 
-  /** All that were put, in a valid order; of one layer in order of call, where nothing else speaks against it. */
+  /**
+   * Returns a valid order of the operations, or a pair that conflicts with real time. Within a layer it prefers the
+   * order of call.
+   */
   order(): readonly number[] | Inversion {
     const { call, end, byCall } = this.#columns
     const latest = this.#latestBelow()
     const moments = new Float64Array(call.length)
-    /** By layer those that stand in it alone; the others. In order of call. */
+    /**
+     * `single` lists for each layer the operations confined to it, and `wide` those that span several layers. Both are
+     * in order of call.
+     */
     const single = new Lists(this.#count + 1, call.length)
     const wide: number[] = []
     for (let i = 0; i < byCall.length; i++) {
@@ -67,7 +77,10 @@ export class Layers {
     return this.#merged(single, wide, moments)
   }
 
-  /** In order of moments. Single ones are in it by layers already, as all of a layer bound the moments in those above it. */
+  /**
+   * Merges both kinds of operation in order of their moments. The single-layer ones are already in that order, because
+   * each layer bounds the moments of those above it.
+   */
   #merged(single: Lists, wide: readonly number[], moments: Float64Array): readonly number[] {
     const { call } = this.#columns
     const byHi = (a: number, b: number) =>
@@ -95,7 +108,9 @@ export class Layers {
     return order.list()
   }
 
-  /** By layer: which of the operations that must come before it was called last; -1 if there is none. */
+  /**
+   * Returns for each layer the last-called operation among those that must precede the layer, or -1 if there is none.
+   */
   #latestBelow(): Int32Array {
     const { call } = this.#columns
     const latest = new Int32Array(this.#count + 1).fill(-1)

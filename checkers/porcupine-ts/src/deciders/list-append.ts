@@ -1,11 +1,12 @@
 /**
- * A list that transactions append to and read. Reads tell what was in the list and in which order, so most transactions have a
- * place: behind so many values. The theorem of layers.ts decides whether these places agree with time. O(n log n), where n counts
- * the values that reads returned, too.
+ * Decides linearizability of a list that transactions append to and read. Reads show the list's contents and their
+ * order, so most transactions have a known place: the length of the list before them. The theorem of layers.ts decides
+ * whether these places agree with real time. The cost is O(n log n), where n also counts the values that reads
+ * returned.
  *
- * Transactions that read nothing find their place by what they appended; where values are repeated, of those that fit the one that
- * returns first is taken, which need not be right. What no read saw comes last, if it returned, and never happened otherwise.
- * Declined: values that are repeated, where that does not lead to an order.
+ * A transaction that reads nothing is placed by the values that it appended. If values repeat, the fitting transaction
+ * that returns first is chosen, which may be wrong, so the decider declines if that choice gives no order. An append
+ * that no read saw comes last if it returned, and is otherwise taken not to have happened.
  */
 import type { Decision } from '../decision.ts'
 import type { Scalar } from '../models/register.ts'
@@ -21,7 +22,7 @@ export function decideListAppend(operations: ListOperations): Decision {
     const transaction = listTransactionOf(operations, index)
     const isOver = columns.end[index] !== Number.POSITIVE_INFINITY
     if (!('type' in transaction)) transactions.push(transaction)
-    // What contradicts itself did not happen.
+    // A crashed transaction that contradicts itself is taken not to have happened.
     else if (transaction.type === 'violation' && !isOver)
       transactions.push({ appended: [], start: undefined, seen: [] })
     else return transaction
@@ -32,10 +33,10 @@ export function decideListAppend(operations: ListOperations): Decision {
 class ListPlaces {
   readonly #columns: Columns
   readonly #transactions: readonly ListTransaction[]
-  /** The longest list that is known, and of which transaction. */
+  /** The longest known list, and the transaction that showed it. */
   #list: readonly Scalar[] = []
   #witness = -1
-  /** By transaction: behind how many values it took place. */
+  /** For each transaction, the length of the list at the moment when it took effect. */
   readonly #places = new Map<number, number>()
 
   constructor(columns: Columns, transactions: readonly ListTransaction[]) {
@@ -59,7 +60,7 @@ class ListPlaces {
     return this.#columns.end[index] !== Number.POSITIVE_INFINITY
   }
 
-  /** Places those that read and returned. All lists must begin alike. */
+  /** Places the transactions that read and returned. Every list that they show must be a prefix of the longest one. */
   #readList(): Decision | undefined {
     const lists: { readonly index: number; readonly list: readonly Scalar[] }[] = []
     for (const [index, { start, seen, appended }] of this.#transactions.entries()) {
@@ -77,7 +78,10 @@ class ListPlaces {
     return { type: 'violation', operations: [other.index, this.#witness], proof }
   }
 
-  /** Behind the values that were there before comes what reads them, then what appends to them. */
+  /**
+   * Orders the placed transactions. At each length of the list, the read-only transactions come first, and then those
+   * that append.
+   */
   #order(): readonly number[] | Inversion {
     const layers = new Layers(this.#columns, 2 * this.#list.length + 2)
     for (const [index, place] of this.#places)
@@ -85,13 +89,16 @@ class ListPlaces {
     return layers.order()
   }
 
-  /** Says whether every value was appended once, so that there was no choice; or why there is none. */
+  /**
+   * Places the remaining transactions. Returns 'once' if every value was appended once, so that there was no choice,
+   * and otherwise 'repeated'. Returns a decision if placing fails.
+   */
   #placeOthers(): 'once' | 'repeated' | Decision {
     const appenders = this.#appenders()
     const isOnce =
       new Set(this.#list).size === this.#list.length && [...appenders.values()].every(({ length }) => length < 2)
     const due = this.#dueTimes()
-    /** By place: what was appended there. */
+    /** Maps each position in the list to the transaction whose appends begin there. */
     const taken = new Map<number, number>()
     for (let place = 0; place < this.#list.length; ) {
       const same = appenders.get(this.#list[place] as Scalar) ?? []
@@ -111,7 +118,7 @@ class ListPlaces {
     return isOnce ? 'once' : 'repeated'
   }
 
-  /** By the first value that they appended: all transactions that did, in order of return. */
+  /** Groups the appending transactions by the first value that they appended, each group in order of return. */
   #appenders(): Map<Scalar, number[]> {
     const { end } = this.#columns
     const appenders = new Map<Scalar, number[]>()
@@ -126,7 +133,7 @@ class ListPlaces {
     return appenders
   }
 
-  /** By place: when the first of those known to be behind it returned. */
+  /** Returns for each position in the list the first return among the transactions known to come after it. */
   #dueTimes(): Float64Array {
     const due = new Float64Array(this.#list.length + 1).fill(Number.POSITIVE_INFINITY)
     for (const [index, place] of this.#places)
@@ -136,7 +143,10 @@ class ListPlaces {
     return due
   }
 
-  /** One that is known to have this place; or else the first that fits, was called in time and has no other place. */
+  /**
+   * Picks the transaction that appended at this position: one that is known to be there, or else the first unplaced one
+   * that fits and was called in time.
+   */
   #take(same: number[], place: number, due: number): number | undefined {
     const known = same.findIndex((index) => this.#places.get(index) === place && this.#fits(index, place))
     const other = (index: number) =>

@@ -1,6 +1,6 @@
 /**
- * What transactions on one list say of it: what was in it before each, and what each appended. A transaction happens at one moment,
- * so of what it read only its first read counts; the others follow, or contradict it.
+ * Summarizes each transaction on a list: what the list held before it, and what it appended. A transaction happens at
+ * one moment, so only its first read gives information. Its later reads either follow from that one or contradict it.
  */
 import type { Decision } from '../decision.ts'
 import type { ListAppendInput, ListStep } from '../models/list-append.ts'
@@ -11,14 +11,19 @@ import { isJsonScalar } from './history.ts'
 export type ListOperations = readonly Operation<ListAppendInput, readonly ListStep[]>[]
 
 export type ListTransaction = {
-  /** What it appended, in order. */
+  /** The values that the transaction appended, in order. */
   readonly appended: readonly Scalar[]
-  /** How many were in the list before it, and these with what it appended before its first read; undefined if it read nothing. */
+  /**
+   * `start` is the length of the list before the transaction, or undefined if it read nothing. `seen` is the list that
+   * it last read, including its own appends.
+   */
   readonly start: number | undefined
   readonly seen: readonly Scalar[]
 }
 
-/** A decision for what contradicts itself, or cannot be compared. */
+/**
+ * Summarizes a transaction. Returns a decision instead if it contradicts itself or has values that cannot be compared.
+ */
 export function listTransactionOf(operations: ListOperations, index: number): ListTransaction | Decision {
   const { input, output } = operations[index] as ListOperations[number]
   const appended: Scalar[] = []

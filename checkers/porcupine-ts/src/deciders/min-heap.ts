@@ -1,4 +1,4 @@
-/** A binary heap of small integers by a key of each; of equal keys the smaller integer comes first. */
+/** A binary min-heap of small integers, each of which has a key. If keys are equal, the smaller integer comes first. */
 export class MinHeap {
   readonly #keys: Float64Array
   readonly #items: number[] = []
@@ -7,7 +7,7 @@ export class MinHeap {
     this.#keys = keys
   }
 
-  /** The first one without taking it, or -1. */
+  /** The item with the smallest key, or -1 if the heap is empty. */
   get top(): number {
     return this.#items[0] ?? -1
   }
@@ -24,7 +24,7 @@ export class MinHeap {
     items[at] = item
   }
 
-  /** -1 if empty. */
+  /** Removes and returns the item with the smallest key. Returns -1 if the heap is empty. */
   pop(): number {
     const items = this.#items
     const top = items[0] ?? -1

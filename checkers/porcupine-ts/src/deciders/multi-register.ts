@@ -1,10 +1,11 @@
 /**
- * Registers that are read and written together. What each transaction did to one of them is a read, a write, or a compare-and-set of
- * what it read; if some register has no legal order by itself (register.ts), all of them together have none. Whether there is one for
- * all is strict serializability, which is NP-complete even where every value is written once; of some hundred transactions it can
- * mostly be told all the same (serialization.ts).
+ * Decides transactions that read and write several registers. On each register, a transaction amounts to a read, a
+ * write, or a compare-and-set from the value that it read. If one register alone has no legal order (register.ts), all
+ * of them together have none. Finding one order for all is strict serializability, which is NP-complete even if every
+ * value is written once, but it can usually be decided for a few hundred transactions (serialization.ts).
  *
- * Declined: more of them, a value that is written to a register twice, and what would take too long.
+ * The decider declines if there are too many transactions, a value is written to a register twice, or the search takes
+ * too long.
  */
 import type { Decision } from '../decision.ts'
 import type { MultiRegisterInput, RegisterStep } from '../models/multi-register.ts'
@@ -15,10 +16,10 @@ import { serialize, type Written } from './serialization.ts'
 
 type MultiOperations = readonly Operation<MultiRegisterInput, readonly RegisterStep[]>[]
 type OfOne = Operation<RegisterInput, RegisterOutput>
-/** By place: the index of the transaction, and what it did. */
+/** The operations on one register. `source` gives the index of the transaction that each operation came from. */
 type Register = { readonly source: number[]; readonly operations: OfOne[] }
 
-/** So many transactions are ordered. */
+/** The decider declines to order more transactions than this. */
 const TRANSACTIONS_MAX = 2_000
 
 export function decideMultiRegister(operations: MultiOperations): Decision {
@@ -26,7 +27,7 @@ export function decideMultiRegister(operations: MultiOperations): Decision {
   for (let index = 0; index < operations.length; index++) {
     const transaction = operations[index] as MultiOperations[number]
     if (contradictsItself(transaction)) {
-      // What crashed did not happen.
+      // A crashed transaction that contradicts itself is taken not to have happened.
       if (transaction.return === undefined) continue
       const proof = `the transaction of operation ${index} read a register twice, and not what it had read or written itself`
       return { type: 'violation', operations: [index], proof }
@@ -47,7 +48,7 @@ export function decideMultiRegister(operations: MultiOperations): Decision {
   return orderAll(operations, [...registers.values()])
 }
 
-/** Each register has a legal order. */
+/** Searches for one order of all transactions, once each register alone is known to have a legal order. */
 function orderAll(operations: MultiOperations, registers: readonly Register[]): Decision {
   const values = registers.map(valuesOf)
   if (values.includes(undefined) || operations.length > TRANSACTIONS_MAX)
@@ -75,7 +76,10 @@ function orderAll(operations: MultiOperations, registers: readonly Register[]): 
   }
 }
 
-/** By value of the register: who wrote it, who read it, and who else wrote the register. Undefined if that is not known. */
+/**
+ * Returns for each value of the register its writer, its readers, and the register's other writers. Returns undefined
+ * if a value has no unique writer.
+ */
 function valuesOf({ source, operations }: Register): Written[] | undefined {
   const writers = new Map<Scalar | null, number>([[null, -1]])
   const readers = new Map<Scalar | null, number[]>()
@@ -90,7 +94,8 @@ function valuesOf({ source, operations }: Register): Written[] | undefined {
     const seen = input.f === 'cas' ? input.value[0] : (output as Scalar | null)
     readers.set(seen, [...(readers.get(seen) ?? []), index])
   }
-  // Nobody wrote it, so whoever saw it crashed and did not happen, which is left to the search.
+  // If nobody wrote a value, its readers must be crashed transactions that did not happen. That case is left to the
+  // general search.
   for (const value of readers.keys()) if (!writers.has(value)) return undefined
   const all = [...writers.values()].filter((writer) => writer >= 0)
   return [...writers].map(([value, writer]) => {
@@ -99,7 +104,10 @@ function valuesOf({ source, operations }: Register): Written[] | undefined {
   })
 }
 
-/** Transactions that returned, and crashed ones of which one that is kept saw something. */
+/**
+ * Returns the transactions that must have happened: those that returned, and crashed ones whose write such a
+ * transaction saw.
+ */
 function keptOf(operations: MultiOperations, values: readonly Written[]): readonly number[] {
   const isKept = operations.map(({ return: end }) => end !== undefined)
   for (let isChanged = true; isChanged; ) {
@@ -123,7 +131,10 @@ function contradictsItself({ input, output }: MultiOperations[number]): boolean 
   })
 }
 
-/** By register: what it read of it before it wrote it, and what it left there. */
+/**
+ * Reduces a transaction to one operation for each register, made from the value that it read before writing and the
+ * value that it left there.
+ */
 function byRegister({ input, output, call, return: end }: MultiOperations[number]): Map<string | number, OfOne> {
   const seen = new Map<string | number, Scalar | null>()
   const left = new Map<string | number, Scalar>()
@@ -138,7 +149,7 @@ function byRegister({ input, output, call, return: end }: MultiOperations[number
   for (const [key, value] of left) {
     const from = seen.get(key)
     if (from === undefined) deeds.set(key, { input: { f: 'write', value }, output: null, ...times })
-    // The first value is null, which the type of a compare-and-set does not know.
+    // The cast is needed because the initial value is null, which the type of a compare-and-set does not allow.
     else deeds.set(key, { input: { f: 'cas', value: [from as Scalar, value] }, output: { applied: true }, ...times })
   }
   return deeds

@@ -1,11 +1,11 @@
-/** Numbers for plain values, as a Map gives them; integers, of which histories mostly consist, by a table. */
+/** Maps plain values to numbers, like a Map. Small integers, which most histories use, go through a faster array. */
 export const NO_NUMBER = -1
 
 export class Numbering {
   readonly #integers: Int32Array
   readonly #others = new Map<unknown, number>()
 
-  /** `size`: about how many values there are; integers from 0 to this go by the table. */
+  /** `size` is the approximate number of values. Integers from 0 up to it are stored in the array. */
   constructor(size: number) {
     this.#integers = new Int32Array(size).fill(NO_NUMBER)
   }
@@ -15,14 +15,14 @@ export class Numbering {
     else this.#others.set(value, number)
   }
 
-  /** NO_NUMBER if the value has none. */
+  /** Returns the number of a value, or NO_NUMBER if it has none. */
   get(value: unknown): number {
     if (this.#isInTable(value)) return this.#integers[value] as number
     return this.#others.get(value) ?? NO_NUMBER
   }
 
   #isInTable(value: unknown): value is number {
-    // Also for -0, which is 0 as an index.
+    // This also accepts -0, which acts as the index 0.
     return typeof value === 'number' && value >= 0 && value < this.#integers.length && (value | 0) === value
   }
 }

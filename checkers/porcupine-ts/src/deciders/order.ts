@@ -1,9 +1,11 @@
-/** A legal order while it is put together: a list with room for all operations from the beginning, which grows quickest. */
+/**
+ * Collects a legal order. The list is allocated at its full size at the start, which is faster than letting it grow.
+ */
 export class Order {
   readonly #operations: number[]
   #size = 0
 
-  /** `most`: no order is longer. */
+  /** `most` is the greatest length that the order can reach. */
   constructor(most: number) {
     this.#operations = new Array(most)
   }
@@ -12,7 +14,7 @@ export class Order {
     this.#operations[this.#size++] = operation
   }
 
-  /** The list itself, to which nothing is to be pushed any more. */
+  /** Returns the underlying list without copying it. Nothing may be pushed afterwards. */
   list(): readonly number[] {
     this.#operations.length = this.#size
     return this.#operations

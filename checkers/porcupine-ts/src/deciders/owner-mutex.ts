@@ -1,8 +1,9 @@
 /**
- * A mutex that only its owner releases: blocks are an acquire with its owner's next release, so the lemma of zones.ts
- * decides. O(n log n). A crashed acquire that its owner says nothing after is dropped: it may never have happened; a crashed release is kept with a
- * return at infinity, for the same reason as late as one likes. Who acquires and never releases holds it to the end.
- * Declined: an owner with two operations at once, or that goes on after one of unknown outcome.
+ * Decides linearizability of a mutex that only its owner releases. An acquire and its owner's next release form a
+ * block, so the lemma of zones.ts decides, in O(n log n). A crashed acquire that is its owner's last operation is
+ * dropped, since it may never have happened. A crashed release is kept with a return at infinity, so it may take effect
+ * arbitrarily late. An owner that never releases holds the mutex to the end.
+ * The decider declines if an owner has two operations at once, or continues after one of unknown outcome.
  */
 import type { Decision } from '../decision.ts'
 import type { Operation } from '../operation.ts'
@@ -14,7 +15,10 @@ import { orderZones } from './zones.ts'
 export type OwnedInput = { readonly f: 'acquire' | 'release'; readonly owner: string | number }
 type OwnedOperations = readonly Operation<OwnedInput, unknown>[]
 
-/** By hold, in order of the acquires' calls; a release of NEVER if there is none. */
+/**
+ * The acquire and release of each hold of the mutex, in the order in which the acquires were called. A missing release
+ * is NEVER.
+ */
 type Holds = { readonly acquire: Int32Array; readonly release: Int32Array }
 
 const NEVER = -1
@@ -27,11 +31,14 @@ export function decideOwnerMutex(operations: OwnedOperations): Decision {
   return 'type' in holds ? holds : orderHolds(operations, columns, holds)
 }
 
-/** By operation: the number of its owner. */
+/**
+ * Numbers the owners, and returns the owner of each operation. It declines the history if an owner's operations
+ * overlap.
+ */
 function ownersOf(operations: OwnedOperations, { call, end, byCall }: Columns): Int32Array | Decision {
   const numbers = new Numbering(operations.length)
   const ownerOf = new Int32Array(operations.length)
-  /** By owner: when the newest of its operations returned. */
+  /** For each owner, the time at which its latest operation returned. */
   const idleFrom: number[] = []
   for (let i = 0; i < byCall.length; i++) {
     const index = byCall[i] as number
@@ -53,7 +60,7 @@ function holdsOf(operations: OwnedOperations, { end, byCall }: Columns, ownerOf:
   const acquire = new Int32Array(operations.length)
   const release = new Int32Array(operations.length).fill(NEVER)
   let size = 0
-  /** By owner: the hold that it has not released yet; absent, too, if it never had any. */
+  /** For each owner, the hold that it has not released yet. The entry is NEVER or absent if there is none. */
   const holding: number[] = []
   for (let i = 0; i < byCall.length; i++) {
     const index = byCall[i] as number

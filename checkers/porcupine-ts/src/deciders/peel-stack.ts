@@ -1,10 +1,12 @@
 /**
- * Takes the values of a stack away from the outside in. In a cell in which nothing is surely on the stack it may be taken to
- * be empty: whatever is on it there is popped before, or pushed behind, at that moment. So the cells in which something is
- * surely on, one after another, are a stretch by themselves, with an empty stack before and behind. Within it the stack is
- * never empty, so one value lies at the bottom all the time; it can have been pushed in the cell before and popped in the
- * cell behind. **Whichever value can, may be taken for it**: stretched so far it contains all others, and what order these
- * have does not change. Without it fewer cells are covered, and so on; what is left when no value can has no legal order.
+ * Peels the values off a stack's history from the outside in. In a cell (a span of time) in which nothing is definitely
+ * on the stack, the stack may be assumed empty: whatever is on it then can be popped just before or pushed just after.
+ * So each run of consecutive cells in which something is definitely on the stack is a separate problem, with an empty
+ * stack before and after.
+ * Within a run the stack is never empty, so one value lies at the bottom throughout. It must be possible to push that
+ * value in the cell before the run and to pop it in the cell after. **Any value for which that is possible may be
+ * chosen**: stretched that far it encloses all others, and does not affect their order. Without it fewer cells are
+ * covered, and the step repeats. If values remain and none can be chosen, there is no legal order.
  */
 import { Coverage } from './coverage.ts'
 import { FreeGaps } from './free-gaps.ts'
@@ -13,20 +15,23 @@ import type { StackWindows } from './stack-windows.ts'
 import { Windows } from './windows.ts'
 
 export type Peeled = {
-  /** Places of values as they were taken away, the outer before the inner. */
+  /** The indexes of the values in the order in which they were peeled off, outer before inner. */
   readonly order: readonly number[]
-  /** Cells as they became free, and how many were so before each value of `order` was taken away. */
+  /**
+   * The cells in the order in which they became free, and for each value of `order` the number that were free before it
+   * was peeled off.
+   */
   readonly freed: readonly number[]
   readonly freedBefore: readonly number[]
 }
 
-/** Legal iff all values are in the order. O(n log n). */
+/** Peels off as many values as possible, in O(n log n). The history is legal iff all values end up in `order`. */
 export function peelStack(windows: StackWindows, cells: Cells): Peeled {
   const { values, call, on, off, end } = windows
   const size = values.length
   const coverage = new Coverage(cells.counts)
   const cell = (gap: number) => cells.of[gap] as number
-  // Pushes, then pops.
+  // The time windows of the pushes fill the first half of these arrays, and those of the pops the second half.
   const from = new Int32Array(2 * size)
   const to = new Int32Array(2 * size)
   for (let place = 0; place < size; place++) {
@@ -60,8 +65,8 @@ export function peelStack(windows: StackWindows, cells: Cells): Peeled {
 }
 
 /**
- * By place: the cells nearest to it that were free when it was taken away, before and behind. Goes back through the order,
- * covering what became free.
+ * Returns for each value the nearest cells before and after it that were free when it was peeled off. It goes backwards
+ * through the order, and covers the freed cells again.
  */
 export function nearestFree({ values, on, off }: StackWindows, cells: Cells, { order, freed, freedBefore }: Peeled) {
   const before = new Int32Array(values.length)

@@ -1,22 +1,31 @@
-/** When each value of a priority queue is surely in, and where its dequeue has its moment, in gaps (ranks.ts). */
+/**
+ * Computes when each value is definitely in a priority queue, and when its dequeue takes effect. Time is measured in
+ * gaps between events (ranks.ts).
+ */
 import { FreeGaps } from './free-gaps.ts'
 import { type HeldOperations, type HeldValues, LEFT_OUT } from './held-values.ts'
 import type { Ranks } from './ranks.ts'
 
-/** A dequeue or empty answer for which every gap from `from` to `to` is covered by one of the greatest `greater` values. */
+/**
+ * A dequeue or "empty" answer that cannot be placed: in every gap from `from` to `to`, one of the `greater` greatest
+ * values is definitely in the queue.
+ */
 export type Stuck = { readonly operation: number; readonly from: number; readonly to: number; readonly greater: number }
 
 export class PriorityPlaces {
   readonly #empties: readonly number[]
   readonly #ranks: Ranks
-  /** By value, the greatest first: the operation that enqueued it, and the one that dequeued it or NOBODY. */
+  /** For each value, greatest first, the operation that enqueued it, and the one that dequeued it or NOBODY. */
   readonly put: Int32Array
   readonly take: Int32Array
-  /** By value: the gaps in which it is surely in, and the gap in which it is dequeued, -1 for never. */
+  /**
+   * For each value, the range of gaps in which it is definitely in the queue, and the gap in which it is dequeued (-1
+   * for never).
+   */
   readonly from: Int32Array
   readonly to: Int32Array
   readonly takenAt: Int32Array
-  /** By place in `empties`. */
+  /** For each "empty" answer in `empties`, the gap in which it takes effect. */
   readonly emptyAt: Int32Array
 
   constructor(operations: HeldOperations, { put, take, empties, numberOf }: HeldValues, ranks: Ranks) {
@@ -40,7 +49,10 @@ export class PriorityPlaces {
     this.emptyAt = new Int32Array(empties.length)
   }
 
-  /** `goneAt`: from this rank on whatever nobody surely dequeued counts as gone. The first that has no moment. */
+  /**
+   * Places all dequeues and "empty" answers, and returns the first that cannot be placed. From the event `goneAt` on,
+   * values that nobody definitely dequeued count as gone.
+   */
   place(goneAt: number): Stuck | undefined {
     const { call, end, events } = this.#ranks
     const free = new FreeGaps(events)

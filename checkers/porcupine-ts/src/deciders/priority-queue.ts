@@ -1,17 +1,21 @@
 /**
- * A queue of numbers of which the greatest comes out first, every number enqueued at most once, with answers "empty". After
- * Bouajjani, Enea & Wang, "Checking linearizability of concurrent priority queues" (CONCUR 2017), and Lee & Mathur,
- * "Efficient decrease-and-conquer linearizability monitoring" (2024). A value is *surely in* from the return of its enqueue
- * to the call of its dequeue, or to the end. **The history is linearizable iff every dequeue has a moment at which no greater
- * value is surely in, and every empty answer one at which none is.** For let each dequeue take the first such moment, and
- * each enqueue be as late as it can. Where a greater value is in the queue at a dequeue of v, though not surely, its own
- * dequeue has been called; nothing still greater is surely in at v's moment, so that was a moment for it too, and it is out
- * already. The same holds for empty answers. So each value is looked at by itself, from the greatest down. O(n log n).
+ * Decides linearizability of a max-priority queue in which every number is enqueued at most once, and a dequeue may
+ * answer "empty". It follows Bouajjani, Enea & Wang, "Checking linearizability of concurrent priority queues" (CONCUR
+ * 2017), and Lee & Mathur, "Efficient decrease-and-conquer linearizability monitoring" (2024).
  *
- * A crashed dequeue of known answer is taken if it has such a moment: that only makes room for what is smaller.
- * Dequeues of unknown answer do not matter if the history is linearizable without them, nor if it is not though whatever nobody
- * dequeued were gone from the first of them on. Otherwise counting may find a violation, and guessing a legal order. Declined:
- * where neither does; a number enqueued twice, unless counting tells.
+ * A value is *definitely in* from the return of its enqueue to the call of its dequeue, or to the end. **The history is
+ * linearizable iff every dequeue has a moment at which no greater value is definitely in, and every empty answer has
+ * one at which no value is.** Proof: let each dequeue take the first such moment, and each enqueue be as late as it
+ * can. Suppose that a greater value is in the queue at the dequeue of v, though not definitely. Then its own dequeue
+ * has been called, and nothing still greater is definitely in at v's moment. So that moment suited its dequeue too, and
+ * it is out already. The same holds for empty answers. So the values are examined one by one, from the greatest down,
+ * in O(n log n).
+ *
+ * A crashed dequeue of known answer is kept if it has such a moment, since that only makes room for smaller values.
+ * Dequeues of unknown answer do not matter if the history is linearizable without them. Nor do they matter if it is
+ * illegal even when all undequeued values vanish at the first of their calls. Otherwise counting may find a violation,
+ * or guessing a legal order. The decider declines if neither does, and if a number is enqueued twice and counting finds
+ * no violation.
  */
 import type { Decision } from '../decision.ts'
 import { sortedBy } from '../nearly-sorted.ts'
@@ -61,13 +65,19 @@ class PriorityDecider {
     return { type: 'declined', reason: 'a dequeue of unknown answer, and values that it may have taken' }
   }
 
-  /** Dequeues of unknown answer take nothing, but for values that they are given. */
+  /**
+   * Decides on the assumption that dequeues of unknown answer take nothing, except the values that were assigned to
+   * them.
+   */
   decideAsKnown(): Decision {
     const stuck = this.#places.place(this.#ranks.events)
     return stuck === undefined ? { type: 'linearizable', order: this.#order() } : this.#proof(stuck)
   }
 
-  /** In one gap: dequeues, the greatest first; what is enqueued and dequeued at once; empty answers; one enqueue. */
+  /**
+   * Builds the legal order. Within one gap come first the dequeues (greatest first), then values that are enqueued and
+   * dequeued at once, then "empty" answers, then an enqueue.
+   */
   #order(): readonly number[] {
     const { put, take, from, takenAt, emptyAt } = this.#places
     const lists = new GapLists(this.#ranks.events, this.#operations.length)
@@ -103,13 +113,16 @@ class PriorityDecider {
     )
   }
 
-  /** Of the greatest `greater` values the fewest of which one is surely in at any time. */
+  /**
+   * Returns the fewest of the `greater` greatest values such that one of them is definitely in the queue throughout the
+   * given gaps.
+   */
   #cover(greater: number, from: number, to: number): readonly number[] {
     const starts = Float64Array.from(this.#places.from.subarray(0, greater))
     return fewestCover(this.#places, sortedBy(starts), from, to) ?? []
   }
 
-  /** With those that stood in the way of crashed dequeues, which would have taken some of them out. */
+  /** Adds to `values` the greater values that kept crashed dequeues from removing them. */
   #withReasons(values: readonly number[]): readonly number[] {
     const { take, takenAt } = this.#places
     const all = [...values]

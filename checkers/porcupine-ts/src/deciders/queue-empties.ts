@@ -1,11 +1,16 @@
-/** Why an empty answer of a queue has no moment of its own: values, one after another, keep the queue from being empty. */
+/**
+ * Explains why a queue's "empty" answer is impossible: a chain of overlapping values keeps the queue from being empty.
+ */
 import type { Decision } from '../decision.ts'
 import { type HeldOperations, type HeldValues, sayHeld, violation } from './held-values.ts'
 import type { Columns } from './history.ts'
 import type { QueueTakers } from './queue-takers.ts'
 import type { QueueValues } from './queue-values.ts'
 
-/** `empties` in order of call. Declines if there are no such values. Linear. */
+/**
+ * Finds such a chain of values for one "empty" answer in linear time, or declines if there is none. `empties` must be
+ * in order of call.
+ */
 export function emptyProblem(
   operations: HeldOperations,
   { call, end }: Columns,
@@ -51,7 +56,10 @@ export function emptyProblem(
   return { type: 'declined', reason: 'the answers of empty dequeues leave too many orders open' }
 }
 
-/** Of answers that together have no moments: all values that were in the queue for some time, or may have been. */
+/**
+ * Reports "empty" answers that cannot all be satisfied together. It names all values that were, or may have been, in
+ * the queue for some time.
+ */
 export function neverEmpty(
   { enqueue, dequeue, enqueueTo, dequeueFrom, dequeueTo }: QueueValues,
   { empties, unknown }: HeldValues,

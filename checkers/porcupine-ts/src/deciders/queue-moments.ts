@@ -1,28 +1,32 @@
 /**
- * When a queue was empty, where some crashed dequeues are known to have taken a certain value or nothing, and others may have
- * taken any. An empty answer needs a moment at which every value put in before is out. An earlier moment leaves fewer values to
- * be taken by then, a later one lets more crashed dequeues take their own, so neither is always better. But of two ways to reach
- * a moment the one that used fewer dequeues of unknown answer is at least as good. So for each moment, from the first to the
- * last, the fewest that can have been used by then: polynomial, and linear in the length of a history whose empty answers
- * are short.
+ * Chooses the moments at which a queue was empty, if some crashed dequeues took either a known value or nothing, and
+ * others may have taken any value. An "empty" answer needs a moment at which every value enqueued earlier is out. An
+ * earlier moment leaves fewer values to be taken by then, and a later one lets more crashed dequeues take their own, so
+ * neither is always better.
+ * But of two ways to reach a moment, the one that used fewer dequeues of unknown answer is at least as good. So dynamic
+ * programming finds for each moment the fewest that can have been used by then. That takes polynomial time, and linear
+ * time if the "empty" answers are short.
  */
 import { sortedBy } from '../nearly-sorted.ts'
 import type { Columns } from './history.ts'
 import type { QueueTakers } from './queue-takers.ts'
 import type { QueueValues } from './queue-values.ts'
 
-/** A moment at which the queue can be empty; `before`: the one chosen before it. */
+/** A moment at which the queue can be empty. `before` is the previous chosen moment. */
 type Moment = {
   readonly at: number
   readonly used: number
-  /** How many of the values that no answer names were enqueued by then. */
+  /** The number of values enqueued by then that no completed dequeue returned. */
   readonly gone: number
   readonly before: Moment | undefined
 }
 
 const START: Moment = { at: Number.NEGATIVE_INFINITY, used: 0, gone: 0, before: undefined }
 
-/** Moments, growing, of which every empty answer has one; undefined if there are none. `empties` in order of call. */
+/**
+ * Returns ascending moments such that every "empty" answer contains one, or undefined if that is impossible. `empties`
+ * must be in order of call.
+ */
 export function chosenMoments(
   takers: QueueTakers,
   values: QueueValues,
@@ -32,7 +36,10 @@ export function chosenMoments(
   const returns = empties.toSorted((a, b) => (end[a] as number) - (end[b] as number))
   const known = [START]
   let returned = 0
-  /** The last call of an empty answer that is over: it must have had its moment. */
+  /**
+   * The latest call among the "empty" answers that have returned. A moment at or after that call must already have been
+   * chosen.
+   */
   let since = Number.NEGATIVE_INFINITY
   let first = 0
   const reach = (at: number) => {
@@ -58,7 +65,10 @@ export function chosenMoments(
   return moments.reverse()
 }
 
-/** Calls of dequeues within empty answers, at which no value is surely in the queue that was surely dequeued. Growing. */
+/**
+ * Returns the candidate moments in ascending order. They are the calls of dequeues that fall within an "empty" answer,
+ * at which no definitely dequeued value is still definitely in the queue.
+ */
 function candidates(
   takers: QueueTakers,
   { enqueueTo, dequeueFrom, dequeueTo, byEnqueueTo }: QueueValues,

@@ -1,7 +1,8 @@
 /**
- * A legal order of a queue's operations, once no two values clash. Values are ordered by "a before b if enq a must precede
- * enq b or deq a must precede deq b"; of those that may come next, the one whose enqueue has to be over first. Then each is
- * enqueued as late as the order allows and dequeued as early, so that the queue is empty whenever it can be.
+ * Builds a legal order of a queue's operations, once no two values conflict. Value a goes before value b if enq a must
+ * precede enq b, or deq a must precede deq b. Among the values that may come next, the one whose enqueue returns first
+ * is chosen. Each value is then enqueued as late and dequeued as early as that order allows, so that the queue is empty
+ * whenever it can be.
  */
 
 import { sortedBy } from '../nearly-sorted.ts'
@@ -10,7 +11,10 @@ import { MinHeap } from './min-heap.ts'
 import { Order } from './order.ts'
 import type { QueueValues } from './queue-values.ts'
 
-/** Indices of operations in order; undefined if an empty answer finds no moment of emptiness in it. O(n log n). */
+/**
+ * Returns the indices of the operations in a legal order, in O(n log n). Returns undefined if the queue is never empty
+ * during some "empty" answer.
+ */
 export function linearizeQueue(
   values: QueueValues,
   columns: Columns,
@@ -19,7 +23,7 @@ export function linearizeQueue(
   const order = orderValues(values)
   const size = order.length
   const { enqueueTo, dequeueFrom } = values
-  /** By place in the order: when it is enqueued and dequeued. */
+  /** For each value in the order, the moments at which it is enqueued and dequeued. */
   const putAt = new Float64Array(size)
   const takenAt = new Float64Array(size)
   let latest = Number.NEGATIVE_INFINITY
@@ -37,13 +41,19 @@ export function linearizeQueue(
   return placed(values, order, { putAt, takenAt }, moments, empties)
 }
 
-/** Values in an order that keeps both precedences. Those that are over first come first. */
+/**
+ * Orders the values so that the real-time order of both enqueues and dequeues is respected. Among the candidates, the
+ * enqueue that returns first wins.
+ */
 function orderValues({ enqueueFrom, enqueueTo, dequeueFrom, dequeueTo, byEnqueueTo }: QueueValues): Uint32Array {
   const size = enqueueFrom.length
   const order = new Uint32Array(size)
   const isDone = new Uint8Array(size)
   const byDequeueTo = sortedBy(dequeueTo)
-  /** May come next as far as enqueues go; as far as dequeues go, too. */
+  /**
+   * `called` holds the values that the enqueue order allows next, and `ready` those that the dequeue order allows as
+   * well.
+   */
   const called = new MinHeap(dequeueFrom)
   const ready = new MinHeap(enqueueTo)
   let from = 0
@@ -63,7 +73,9 @@ function orderValues({ enqueueFrom, enqueueTo, dequeueFrom, dequeueTo, byEnqueue
   return order
 }
 
-/** For each empty answer a moment within it at which nothing is in the queue. By `putAt`, growing, and `takenAt`. */
+/**
+ * Returns for each "empty" answer a moment within its interval at which the queue is empty. `putAt` must be ascending.
+ */
 function momentsOfEmptiness(
   putAt: Float64Array,
   takenAt: Float64Array,
@@ -73,7 +85,8 @@ function momentsOfEmptiness(
   const moments = new Float64Array(empties.length)
   let place = 0
   let full = Number.NEGATIVE_INFINITY
-  // Empty answers come in order of call, and so do the stretches during which something is in the queue.
+  // One sweep suffices, because the "empty" answers and the periods in which the queue is occupied are both in time
+  // order.
   for (const [i, empty] of empties.entries()) {
     let moment = call[empty] as number
     for (; place < putAt.length && (putAt[place] as number) < Math.max(moment, full); place++)
@@ -85,7 +98,10 @@ function momentsOfEmptiness(
   return moments
 }
 
-/** At one moment: dequeues, then what is enqueued and dequeued at once, then empty answers, then enqueues. */
+/**
+ * Merges all operations by moment. At equal moments come first dequeues, then values that are enqueued and dequeued at
+ * once, then "empty" answers, then enqueues.
+ */
 function placed(
   { enqueue, dequeue }: QueueValues,
   order: Uint32Array,
@@ -100,7 +116,7 @@ function placed(
   const at = (times: Float64Array, i: number) => times[i] ?? Number.POSITIVE_INFINITY
   const total = order.length
   for (;;) {
-    // What was enqueued before is dequeued first; what is enqueued at the same moment needs its enqueue in front.
+    // A value can be dequeued only if its enqueue has been placed, even if both happen at the same moment.
     const isIn = taken < put
     const nextTaken =
       taken < total && (dequeue[order[taken] as number] as number) >= 0 ? at(takenAt, taken) : Number.POSITIVE_INFINITY

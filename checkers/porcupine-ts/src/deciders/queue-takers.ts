@@ -1,26 +1,31 @@
 /**
- * Who took the values of a queue that no dequeue surely took. A dequeue of unknown answer may have taken any one of them, at any
- * time after its call, or nothing; a crashed one of known answer its own value or nothing. A value has to be out by some time if
- * another one that was put in behind it came out by then, or if the queue was empty then. **Of values in order of the returns of
- * their enqueues these times only grow, so each in its turn gets the dequeue of unknown answer that was called first**, unless its
- * own was called in time. (An exchange: whoever can take a later value in time can take an earlier one, if it was called by then.)
+ * Assigns crashed dequeues to the values that no dequeue definitely took. A dequeue of unknown answer may have taken
+ * any one of them at any time after its call, or nothing. A crashed dequeue of known answer took its own value or
+ * nothing. A value must be out by the time that a value enqueued after it came out, or that the queue was empty.
+ * **With the values in order of the returns of their enqueues, these deadlines only grow. So each value in turn gets
+ * the first-called unused dequeue of unknown answer**, unless its own dequeue was called in time. (By an exchange
+ * argument: a dequeue that can take a later value in time can take an earlier one, if it was called by that one's
+ * deadline.)
  */
 import type { Columns } from './history.ts'
 import { dequeueBy, type QueueValues } from './queue-values.ts'
 
-/** So many values are out, and so many dequeues of unknown answer used for it. */
+/** `gone` values are out of the queue, and `used` dequeues of unknown answer were needed to remove them. */
 type Reached = { readonly gone: number; readonly used: number }
 
 export class QueueTakers {
   readonly #values: QueueValues
   readonly #columns: Columns
-  /** Dequeues of unknown answer, in order of call. */
+  /** The dequeues of unknown answer, in order of call. */
   readonly #unknown: readonly number[]
-  /** By value: when another value came out that was put in behind it. */
+  /** For each value, its deadline: the time by which a value that was enqueued after it had been dequeued. */
   readonly #due: Float64Array
-  /** Values that no dequeue surely took, in order of the returns of their enqueues. */
+  /** The values that no dequeue definitely took, in order of the returns of their enqueues. */
   readonly open: readonly number[]
-  /** Those of them that dequeues of unknown answer took, the last of them maybe none. */
+  /**
+   * The values that were assigned to dequeues of unknown answer. For the last of them there may have been no dequeue
+   * left.
+   */
   readonly #taken: number[] = []
 
   constructor(values: QueueValues, columns: Columns, unknown: readonly number[], due: Float64Array) {
@@ -36,18 +41,24 @@ export class QueueTakers {
     this.open = open
   }
 
-  /** Of the dequeues of unknown answer. */
+  /** The call times of the dequeues of unknown answer. */
   get calls(): readonly number[] {
     return this.#unknown.map((dequeue) => this.#columns.call[dequeue] as number)
   }
 
-  /** Whether it matters when the queue was empty: both own dequeues and those of unknown answer may take a value in time. */
+  /**
+   * Returns true if the choice of the queue's empty moments matters. That is so if a value may be taken either by its
+   * own crashed dequeue or by one of unknown answer.
+   */
   isChoice(empties: readonly number[]): boolean {
     if (this.#unknown.length === 0 || empties.length === 0) return false
     return this.open.some((value) => this.#values.dequeueFrom[value] !== Number.POSITIVE_INFINITY)
   }
 
-  /** From one moment of emptiness to the next; undefined if there are too few dequeues of unknown answer. */
+  /**
+   * Advances from one moment at which the queue is empty to the next. Returns undefined if there are too few dequeues
+   * of unknown answer.
+   */
   reach({ gone, used }: Reached, moment: number): Reached | undefined {
     let place = gone
     let taken = used
@@ -64,8 +75,9 @@ export class QueueTakers {
   }
 
   /**
-   * Lets them be taken, so that the queue can be empty at these moments, which grow. Answers with the values that cannot all be
-   * out in time, the last of them due last; or with undefined.
+   * Assigns dequeues to the untaken values so that the queue can be empty at the given ascending moments. Returns
+   * undefined on success. Otherwise it returns the values that cannot all be out in time, the one with the latest
+   * deadline last.
    */
   assign(moments: readonly number[]): readonly number[] | undefined {
     const { enqueueTo, dequeueFrom, dequeue } = this.#values
@@ -83,7 +95,10 @@ export class QueueTakers {
     return undefined
   }
 
-  /** After `assign`: other values that had to be taken by dequeues of unknown answer before these could be. */
+  /**
+   * Returns the other values that dequeues of unknown answer had to take before the given ones. Call it only after
+   * `assign`.
+   */
   before(values: readonly number[]): readonly number[] {
     const last = this.#taken.findLastIndex((value) => values.includes(value))
     return this.#taken.slice(0, Math.max(last, 0)).filter((value) => !values.includes(value))

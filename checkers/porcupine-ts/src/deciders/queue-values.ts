@@ -1,23 +1,32 @@
-/** The values of a queue as intervals: from when to when each can have been enqueued, and dequeued. */
+/**
+ * Represents each value of a queue by two intervals: when it can have been enqueued, and when it can have been
+ * dequeued.
+ */
 
 import { sortedBy } from '../nearly-sorted.ts'
 import { type HeldValues, LEFT_OUT, NOBODY } from './held-values.ts'
 import type { Columns } from './history.ts'
 
-/** By value, in order of the enqueues' calls: its operations, of which the dequeue may be NOBODY, and their intervals. */
+/**
+ * The operations and intervals of each value, in the order in which the enqueues were called. The dequeue may be
+ * NOBODY.
+ */
 export type QueueValues = {
   readonly enqueue: Int32Array
   readonly dequeue: Int32Array
   readonly enqueueFrom: Float64Array
   readonly enqueueTo: Float64Array
-  /** Not before its enqueue can have begun; infinite if it is never dequeued, as is `dequeueTo`. */
+  /**
+   * The earliest time of the dequeue, which is never before the call of the enqueue. This and `dequeueTo` are infinite
+   * if the value is never dequeued.
+   */
   readonly dequeueFrom: Float64Array
   readonly dequeueTo: Float64Array
-  /** Values in order of `enqueueTo`. */
+  /** The values in order of the returns of their enqueues. */
   readonly byEnqueueTo: Uint32Array
 }
 
-/** O(n log n); linear for histories that are nearly in order. */
+/** Builds the intervals in O(n log n), or in linear time if the history is nearly in order. */
 export function queueValuesOf({ put, take }: HeldValues, columns: Columns): QueueValues {
   let size = 0
   for (let value = 0; value < put.length; value++) if (take[value] !== LEFT_OUT) size++
@@ -41,7 +50,7 @@ export function queueValuesOf({ put, take }: HeldValues, columns: Columns): Queu
   return { ...values, byEnqueueTo: sortedBy(enqueueTo) }
 }
 
-/** Lets the value be dequeued by this operation. */
+/** Records that the operation `by` dequeued the value. */
 export function dequeueBy(
   { dequeue, enqueueFrom, dequeueFrom, dequeueTo }: Omit<QueueValues, 'byEnqueueTo'>,
   value: number,

@@ -1,7 +1,7 @@
 /**
- * Events as ranks: calls and returns numbered in order, calls first at equal positions, so that what touches is concurrent.
- * Gap g is the stretch between event g and the next one; an operation may take effect in the gaps from its call's rank to
- * one before its return's.
+ * Replaces times by ranks. Calls and returns are numbered in time order, with calls first at equal times, so that
+ * operations that touch are concurrent. Gap g is the time between event g and the next event. An operation may take
+ * effect in the gaps from the rank of its call to the rank of its return minus 1.
  *
  *     events     0     1     2     3
  *     gaps         0     1     2     3        a: |--|    call 0, return 2: gaps 0 and 1
@@ -11,15 +11,15 @@ import { sortedBy } from '../nearly-sorted.ts'
 import type { Columns } from './history.ts'
 
 export type Ranks = {
-  /** By operation: the rank of its call. */
+  /** The rank of each operation's call. */
   readonly call: Int32Array
-  /** By operation: the rank of its return; of a crashed one `events`. */
+  /** The rank of each operation's return. For a crashed operation it is `events`. */
   readonly end: Int32Array
-  /** How many there are, and so how many gaps. */
+  /** The number of events, which is also the number of gaps. */
   readonly events: number
 }
 
-/** O(n log n); linear for histories that are nearly in order. */
+/** Computes the ranks in O(n log n), or in linear time if the history is nearly in order. */
 export function ranksOf({ call, end, byCall }: Columns): Ranks {
   const byEnd = sortedBy(end)
   const calls = new Int32Array(call.length)

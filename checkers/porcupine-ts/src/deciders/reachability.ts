@@ -1,4 +1,7 @@
-/** What must come before what, closed under transitivity: a row of bits for each item. For some hundred items. */
+/**
+ * A transitively closed "must come before" relation, stored as one row of bits for each item. It is meant for a few
+ * hundred items.
+ */
 export class Reachability {
   readonly #size: number
   readonly #words: number
@@ -18,7 +21,10 @@ export class Reachability {
     return (((this.#rows[before * this.#words + (after >>> 5)] as number) >>> (after & 31)) & 1) === 1
   }
 
-  /** False if it is the other way round already. O(items^2 / 32). */
+  /**
+   * Adds a precedence and all that follow from it, in O(items^2 / 32). Returns false if the opposite precedence already
+   * holds.
+   */
   add(before: number, after: number): boolean {
     if (before === after || this.has(after, before)) return false
     if (this.has(before, after)) return true
@@ -27,13 +33,13 @@ export class Reachability {
     return true
   }
 
-  /** For what is known to be transitive beforehand. */
+  /** Adds a precedence without computing the closure. Use it only for a relation that is already transitive. */
   note(before: number, after: number): void {
     const at = before * this.#words + (after >>> 5)
     this.#rows[at] = (this.#rows[at] as number) | (1 << (after & 31))
   }
 
-  /** In an order that keeps to it: whatever has more behind it comes first. */
+  /** Returns a topological order, by putting the items with more successors first. */
   order(): readonly number[] {
     const behind = Array.from({ length: this.#size }, (_, item) => {
       let count = 0

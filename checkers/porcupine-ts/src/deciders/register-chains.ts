@@ -1,6 +1,7 @@
 /**
- * The chains of a register: a write, its reads, the compare-and-set that took its value, the reads of that, and so on. Each is
- * a block of the lemma of zones.ts, if it keeps real time inside.
+ * Orders the chains of a register. A chain is a write, its reads, the compare-and-set that replaced its value, the
+ * reads of the new value, and so on. Each chain that respects real time internally is a block for the lemma of
+ * zones.ts.
  */
 import type { Decision } from '../decision.ts'
 import { type Inversion, Run } from './clusters.ts'
@@ -10,7 +11,10 @@ import { orderZones } from './zones.ts'
 
 export class RegisterChains {
   readonly #history: RegisterHistory
-  /** By value: 1 if its write happened; the value that a compare-and-set made of it, or below 0. */
+  /**
+   * For each value, `#happened` is 1 if its write happened, and `#taker` is the value that a compare-and-set replaced
+   * it with, or negative.
+   */
   readonly #happened: Uint8Array
   readonly #taker: Int32Array
 
@@ -25,7 +29,7 @@ export class RegisterChains {
     const taker = this.#taker
     const { columns, from } = this.#history
     const run = new Run(columns)
-    /** By chain: its first value, first return and last call. */
+    /** For each chain, its first value, the time of its first return, and the time of its last call. */
     const starts = new Int32Array(taker.length)
     const f = new Float64Array(taker.length)
     const g = new Float64Array(taker.length)
@@ -56,7 +60,7 @@ export class RegisterChains {
     return { type: 'linearizable', order: this.#laidOut(starts, ordered.order) }
   }
 
-  /** The operations of these chains, one chain after another. */
+  /** Returns the operations of the given chains, one chain after another. */
   #laidOut(starts: Int32Array, chains: Uint32Array): readonly number[] {
     const { operations, writer, reads } = this.#history
     const order = new Order(operations.length)
@@ -77,7 +81,7 @@ export class RegisterChains {
     return inversion
   }
 
-  /** Of a chain that has none of these inversions. */
+  /** Computes the first return and last call of a chain that is known to respect real time internally. */
   #run(start: number): Run {
     const run = new Run(this.#history.columns)
     for (let value = start; value >= 0; value = this.#taker[value] as number) this.#walk(run, value)
@@ -99,7 +103,10 @@ export class RegisterChains {
     )
   }
 
-  /** Compare-and-sets that no chain reaches took from one another in a circle. */
+  /**
+   * Reports a cycle of compare-and-sets, each of which replaced another one's value. They are the ones that no chain
+   * reaches.
+   */
   #cycle(): Decision {
     const happened = this.#happened
     const taker = this.#taker

@@ -1,6 +1,7 @@
 /**
- * A register's history with its values numbered in order of the calls that wrote them; 0 is null, the initial one. Declined:
- * a value written twice, a refusal, which says only what the value was not, and values that are not plain.
+ * Numbers the values of a register's history in the order in which their writes were called. Number 0 is the initial
+ * value, null. A history is declined if it writes a value twice, has values that are not plain, or has a refused
+ * compare-and-set, which shows only what the value was not.
  */
 import type { Decision } from '../decision.ts'
 import { Lists } from '../lists.ts'
@@ -11,25 +12,31 @@ import { NO_NUMBER, Numbering } from './numbering.ts'
 
 export type RegisterOperations = readonly Operation<RegisterInput, RegisterOutput>[]
 
-/** Words for an operation, by its index. */
+/** A function that describes an operation, given its index, for use in a proof. */
 export type Say = (index: number) => string
 
 export type RegisterHistory = {
   readonly operations: RegisterOperations
   readonly say: Say
   readonly columns: Columns
-  /** By value: who wrote it, -1 for the initial one; and of a compare-and-set which value it took, else NONE. */
+  /**
+   * For each value, `writer` is the operation that wrote it (-1 for the initial value), and `from` is the value that
+   * this compare-and-set replaced, or NONE.
+   */
   readonly writer: Int32Array
   readonly from: Int32Array
-  /** By value: who read it, in order of call. Crashed reads are dropped. */
+  /** For each value, the operations that read it, in order of call. Crashed reads are dropped. */
   readonly reads: Lists
 }
 
-/** In place of a value: none, or one that nobody wrote. */
+/** These stand in for a value: NONE means no value, and NOBODY means a value that nobody wrote. */
 export const NONE = -1
 export const NOBODY = -3
 
-/** `hasCas`: false for a register that knows no compare-and-set. A violation if a read saw what nobody wrote. O(n). */
+/**
+ * Indexes the history in O(n), or returns a violation if a read saw a value that nobody wrote. `hasCas` is false for a
+ * register without compare-and-set.
+ */
 export function registerHistoryOf(
   operations: RegisterOperations,
   hasCas: boolean,
@@ -41,7 +48,7 @@ export function registerHistoryOf(
   return 'type' in writer ? writer : withReads(operations, say, columns, numbers, writer)
 }
 
-/** By value; numbers them. */
+/** Numbers the written values, and returns the writer of each. */
 function writersOf(
   operations: RegisterOperations,
   { byCall, end }: Columns,
@@ -103,7 +110,7 @@ function withReads(
   return { operations, say, columns, writer, from, reads }
 }
 
-/** `'cas 1 to 2' (operation 5)`. */
+/** Describes an operation for a proof, for example as `'cas 1 to 2' (operation 5)`. */
 export function sayRegister(operations: RegisterOperations, index: number): string {
   const { input, output } = operations[index] as RegisterOperations[number]
   const what = input.f === 'read' ? `read -> ${output}` : `${input.f} ${[input.value].flat().join(' to ')}`

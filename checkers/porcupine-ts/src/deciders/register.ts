@@ -1,11 +1,12 @@
 /**
- * A register with compare-and-set in which every value is written at most once: the order of the writes that depend on one
- * another is forced. A block is a chain: a write, its reads, the compare-and-set that took its value, the reads of that,
- * and so on; blocks are free but for real time, so the lemma of zones.ts decides. O(n log n).
+ * Decides linearizability of a register with compare-and-set in which every value is written at most once. That forces
+ * the order of writes that depend on one another. A block is a chain: a write, its reads, the compare-and-set that
+ * replaced its value, the reads of the new value, and so on. Only real time constrains the order of blocks, so the
+ * lemma of zones.ts decides, in O(n log n).
  *
- * Crashed operations: reads are dropped. A write or compare-and-set of unknown outcome is kept, with a return at infinity,
- * iff its value was read, or taken by a compare-and-set that is kept: what nobody saw can be removed from any legal order.
- * Declined: see register-history.ts.
+ * Crashed reads are dropped. A write or compare-and-set of unknown outcome is kept, with a return at infinity, iff its
+ * value was read or was replaced by a compare-and-set that is kept. A write that nobody saw can be removed from any
+ * legal order. register-history.ts lists the histories that are declined.
  */
 import type { Decision } from '../decision.ts'
 import { RegisterChains } from './register-chains.ts'
@@ -20,7 +21,7 @@ import {
   violation,
 } from './register-history.ts'
 
-/** `hasCas`: false for a register that knows no compare-and-set. `say`: for proofs. */
+/** `hasCas` is false for a register without compare-and-set. `say` describes an operation for a proof. */
 export function decideRegister(
   operations: RegisterOperations,
   hasCas: boolean,
@@ -34,7 +35,10 @@ export function decideRegister(
   return 'type' in taker ? taker : new RegisterChains(history, happened, taker).order()
 }
 
-/** By value: 1 if its write must have happened, because it returned, was read, or was taken by one that happened. */
+/**
+ * Returns for each value 1 if its write must have happened: it returned, its value was read, or a compare-and-set that
+ * happened replaced its value.
+ */
 function happenedOf(history: RegisterHistory): Uint8Array | Decision {
   const { say, columns, writer, from, reads } = history
   const happened = new Uint8Array(writer.length)
@@ -53,7 +57,10 @@ function happenedOf(history: RegisterHistory): Uint8Array | Decision {
   return happened
 }
 
-/** By value: the value that a compare-and-set made of it, or NONE. Two that took the same one are a violation. */
+/**
+ * Returns for each value the value that a compare-and-set replaced it with, or NONE. Two that replaced the same value
+ * are a violation.
+ */
 function takersOf(history: RegisterHistory, happened: Uint8Array): Int32Array | Decision {
   const { say, writer, from } = history
   const taker = new Int32Array(happened.length).fill(NONE)
@@ -73,7 +80,7 @@ function takersOf(history: RegisterHistory, happened: Uint8Array): Int32Array | 
   return taker
 }
 
-/** Of a value whose write never returned a read that saw it, if any did: without it nobody could tell that it happened. */
+/** If the write of the value crashed, this returns a read that saw the value, as evidence that the write happened. */
 function whoSaw({ columns, writer, reads }: RegisterHistory, value: number): readonly number[] {
   const read = reads.first(value)
   return read >= 0 && columns.end[writer[value] as number] === Number.POSITIVE_INFINITY ? [read] : []

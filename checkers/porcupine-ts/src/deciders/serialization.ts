@@ -1,26 +1,31 @@
 /**
- * One order for transactions on several registers, each value of which is written once. So it is known who wrote what was read, and
- * nobody else may write the register between: another writer comes before the one or behind all that read it. Whatever time and other
- * such choices leave only one way for is settled at once; then one choice is made, and taken back if it leads nowhere. (A polygraph:
- * C. Papadimitriou, "The serializability of concurrent database updates", J. ACM 1979; solved in this manner by C. Tan et al., "Cobra",
- * OSDI 2020.) Exponential at worst, so it gives up after some work.
+ * Finds one order for transactions on several registers, where each value is written once. The writer of each value
+ * read is therefore known, and no other write to the register may come in between: another writer comes either before
+ * that writer or after all its readers. Choices that real time or other choices force are settled at once. Then one
+ * open choice is made, and undone if it fails.
+ * This is a polygraph (C. Papadimitriou, "The serializability of concurrent database updates", J. ACM 1979), solved as
+ * in C. Tan et al., "Cobra", OSDI 2020. The worst case is exponential, so the search gives up after a fixed amount of
+ * work.
  */
 import { Reachability } from './reachability.ts'
 
-/** Somebody wrote a value of a register, or `writer` is -1 for the initial one; others read it, or wrote that register, too. */
+/**
+ * One value of a register, with its writer (-1 for the initial value), its readers, and the register's other writers,
+ * called rivals.
+ */
 export type Written = {
   readonly writer: number
   readonly readers: readonly number[]
   readonly rivals: readonly number[]
 }
 
-/** Choices looked at, in all. */
+/** The search gives up after examining this many choices in total. */
 const WORK_MAX = 20_000_000
 
-/** By item, of those that are to be ordered. */
+/** The call and return times of one of the items that are to be ordered. */
 export type Interval = { readonly call: number; readonly end: number }
 
-/** An order; 'none' if there is none; undefined if that took too long. */
+/** Returns an order of the items, or 'none' if no order exists, or undefined if the search gave up. */
 export function serialize(
   items: readonly Interval[],
   values: readonly Written[],
@@ -47,7 +52,7 @@ class Choices {
     return this.#work > WORK_MAX
   }
 
-  /** With all choices made; undefined if there is no way. */
+  /** Returns the precedences with all choices made, or undefined if that is impossible or the search gave up. */
   settle(known: Reachability): Reachability | undefined {
     const open = this.#propagate(known)
     if (open === 'none' || this.isTired) return undefined
@@ -61,7 +66,10 @@ class Choices {
     return undefined
   }
 
-  /** Settles what has one way only; a choice that is left, if any. */
+  /**
+   * Settles all forced choices. Returns 'none' on a contradiction, 'settled' if no choice is left, and otherwise one
+   * open choice.
+   */
   #propagate(known: Reachability): 'none' | 'settled' | readonly [Written, number] {
     for (;;) {
       let open: readonly [Written, number] | undefined

@@ -1,12 +1,12 @@
 /**
- * What a read of a set cannot have seen of one element, whatever became of the others: an element that was surely removed after each
- * time that it can have been added, or none though it was surely added after each time that it can have been gone. Finds violations
- * where set.ts declines. O(reads * changes).
+ * Finds a read of a set that is wrong about one element, whatever happened to the others. Either the read saw an
+ * element that was definitely removed after every possible add, or it missed an element that was definitely added after
+ * every possible absence. This finds violations in histories that set.ts declines. The cost is O(reads * changes).
  */
 import type { Decision } from '../decision.ts'
 import type { SetHistory } from './set-history.ts'
 
-/** Above so many pairs of a read and a change it is left out. */
+/** The check is skipped if the number of reads times the number of changes exceeds this. */
 const PAIRS_MAX = 20_000_000
 
 export function misreadElement(history: SetHistory): Decision | undefined {
@@ -20,7 +20,10 @@ export function misreadElement(history: SetHistory): Decision | undefined {
     if (element >= 0) changes[element]?.[isRemove[index] === 1 ? 'removes' : 'adds'].push(index)
   const { call, end } = columns
   const isBefore = (a: number, b: number) => (end[a] as number) < (call[b] as number)
-  /** Whether one of these can be the last change before the read: none of the others surely came between. */
+  /**
+   * Returns true if one of `those` can be the last change before the read, because none of `others` definitely came in
+   * between.
+   */
   const canBeLast = (those: readonly number[], others: readonly number[], read: number) =>
     those.some(
       (each) => !isBefore(read, each) && !others.some((other) => isBefore(each, other) && isBefore(other, read)),

@@ -1,4 +1,4 @@
-/** A set's history with its elements numbered: what the deciders' steps for sets share. */
+/** Numbers the elements of a set's history. All stages of the set decider share this index. */
 import type { Decision } from '../decision.ts'
 import type { Operation } from '../operation.ts'
 import { type Columns, columnsOf, isJsonScalar } from './history.ts'
@@ -12,23 +12,35 @@ export type SetOperations = readonly Operation<
 export type SetHistory = {
   readonly operations: SetOperations
   readonly columns: Columns
-  /** The elements by number; and by operation the number of what it adds or removes, -1 for a read. */
+  /**
+   * `elements` lists the elements by number. `elementOf` gives for each operation the number of the element that it
+   * adds or removes, or -1 for a read.
+   */
   readonly elements: readonly unknown[]
   readonly elementOf: Int32Array
-  /** By operation: 1 for a remove. */
+  /** For each operation, 1 if it is a remove. */
   readonly isRemove: Uint8Array
-  /** Reads that returned, in order of call; what each saw are the `seen` from its `start` to that of the next one. */
+  /**
+   * The reads that returned, in order of call. The elements that read i saw are in `seen`, from `starts[i]` up to
+   * `starts[i + 1]`.
+   */
   readonly reads: readonly number[]
   readonly starts: readonly number[]
   readonly seen: Int32Array
-  /** By element: the first return and the last call of reads that saw it; infinite, at the other end, if none did. */
+  /**
+   * For each element, the first return and the last call among the reads that saw it. They are +Infinity and -Infinity
+   * if no read did.
+   */
   readonly seenBy: Float64Array
   readonly seenFrom: Float64Array
 }
 
 type Numbered = Pick<SetHistory, 'elements' | 'elementOf' | 'isRemove'> & { readonly numbers: Numbering }
 
-/** A decision for what no order can explain, or what cannot be decided. Linear. */
+/**
+ * Indexes the history in linear time. It returns a decision instead if a read is wrong in every order, or the history
+ * must be declined.
+ */
 export function setHistoryOf(operations: SetOperations): SetHistory | Decision {
   const numbered = numberedOf(operations)
   if ('type' in numbered) return numbered
@@ -62,14 +74,14 @@ export function setHistoryOf(operations: SetOperations): SetHistory | Decision {
       if (end < (seenBy[number] as number)) seenBy[number] = end
     }
   }
-  // They were in order of call.
+  // The reads were visited in order of call, so `lastRead` is the last-called read that saw each element.
   const seenFrom = new Float64Array(elements.length)
   for (let element = 0; element < seenFrom.length; element++)
     seenFrom[element] = columns.call[lastRead[element] as number] ?? Number.NEGATIVE_INFINITY
   return { operations, columns, ...changes, reads, starts, seen, seenBy, seenFrom }
 }
 
-/** `numbers`: of what is added only. */
+/** Numbers the elements. The lookup table `numbers` holds only the elements that are added. */
 function numberedOf(operations: SetOperations): Numbered | Decision {
   const numbers = new Numbering(2 * operations.length)
   const elements: unknown[] = []

@@ -1,10 +1,12 @@
 /**
- * When elements of a set came and went, as far as real time tells. An element that is removed must be added once and removed
- * once, and be surely there before its remove is called: from `there`, the first return of its add or of a read that saw it,
- * to `going`, the last call of its remove or of a read that saw it. A read that did not see it came after it had gone iff it
- * was called after `there`, and before it was added iff it returned before `going`; one that does neither, because it lasted
- * from the one to the other, can have been either, and is declined. So each read has a *stage* of each element: 0 before it
- * was added, 1 while it was there, 2 after. Stages only grow, and so their sum tells the order of reads.
+ * Determines when the elements of a set came and went, as far as real time shows. An element that is removed must be
+ * added once and removed once, and be definitely present before its remove is called. It is definitely present from
+ * `there`, the first return of its add or of a read that saw it, to `going`, the last call of its remove or of a read
+ * that saw it.
+ * A read that missed the element came after its removal if it was called after `there`, and before its add if it
+ * returned before `going`. A read that spans both times can have been either, and the history is declined. So each read
+ * has a *stage* for each element: 0 before the add, 1 while it is present, and 2 after the removal. Stages only grow,
+ * so their sum gives the order of the reads.
  */
 import type { Decision } from '../decision.ts'
 import { Lists } from '../lists.ts'
@@ -12,16 +14,19 @@ import { sortedBy } from '../nearly-sorted.ts'
 import type { SetHistory } from './set-history.ts'
 
 export type Lifetimes = {
-  /** By element, in order of call: the adds; crashed ones of an element that no read saw are dropped, as never done. */
+  /**
+   * For each element, its adds in order of call. Crashed adds of an element that no read saw are dropped as if they
+   * never happened.
+   */
   readonly adds: Lists
-  /** By element: what took it away, or -1. All other removes removed nothing. */
+  /** For each element, the operation that removed it, or -1. All other removes had no effect. */
   readonly remove: Int32Array
   readonly there: Float64Array
-  /** By place in `reads`: the sum of stages. */
+  /** For each read in `reads`, the sum of its stages over all elements. */
   readonly stages: Float64Array
 }
 
-/** O(n log n). */
+/** Computes the lifetimes of the elements in O(n log n), or declines the history. */
 export function lifetimesOf(history: SetHistory): Lifetimes | Decision {
   const { columns, elements, elementOf, isRemove, seenBy, seenFrom } = history
   const { call, end, byCall } = columns
@@ -62,7 +67,7 @@ type Times = {
 
 function stagesOf(history: SetHistory, { remove, there, going }: Times): Float64Array | Decision {
   const { columns, reads, starts, seen, elements } = history
-  // Those that are never removed have an infinite `there`, and come last.
+  // Elements that are never removed have an infinite `there`, so they are sorted last.
   const byThere = sortedBy(there)
   const firstGoing = new Float64Array(byThere.length + 1).fill(Number.POSITIVE_INFINITY)
   for (let i = byThere.length - 1; i >= 0; i--) {
@@ -89,7 +94,10 @@ function stagesOf(history: SetHistory, { remove, there, going }: Times): Float64
   return stages
 }
 
-/** The first of 0 to `size` at which `isBelow`, true and then false, is not true any more. */
+/**
+ * Binary search: returns the first index from 0 to `size` at which `isBelow` is false. Once false, `isBelow` must stay
+ * false.
+ */
 export function countBelow(size: number, isBelow: (index: number) => boolean): number {
   let low = 0
   let high = size

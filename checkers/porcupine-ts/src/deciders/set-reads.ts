@@ -1,7 +1,8 @@
 /**
- * The reads of a set in layers, by the sum of their stages (set-lifetimes.ts), and when each element was seen first and last.
- * If of two reads the one of the lower sum has the higher stage of some element, it has a lower one of another, and then each
- * would have to come before the other. Linear in what the reads returned, but for the sort.
+ * Sorts the reads of a set into layers by the sum of their stages (set-lifetimes.ts), and finds when each element was
+ * first and last seen. If the read with the lower sum has a higher stage of some element, it also has a lower stage of
+ * another, and then each of the two reads would have to precede the other. Apart from the sort, the cost is linear in
+ * the elements that the reads returned.
  */
 import type { Decision } from '../decision.ts'
 import { sortedBy } from '../nearly-sorted.ts'
@@ -11,12 +12,13 @@ import type { Lifetimes } from './set-lifetimes.ts'
 export type ReadLayers = {
   readonly count: number
   readonly layerOf: ReadonlyMap<number, number>
-  /** By element: the first and the last layer that saw it, or -1. */
+  /** For each element, the first and the last layer of reads that saw it, or -1. */
   readonly firstSeen: Int32Array
   readonly lastSeen: Int32Array
   /**
-   * By layer: the last call of its first read and of those before. Of two reads that saw the same, one that was called after
-   * something unseen had come has a higher sum than one that was not, so in a layer they do not differ in that.
+   * For each layer, the latest call among its first read and the first reads of earlier layers. The first read can
+   * stand for its layer: if two reads saw the same elements, but only one was called after an unseen element had been
+   * added, their sums and layers differ.
    */
   readonly lastCall: readonly number[]
 }
@@ -26,14 +28,14 @@ export function readLayers(history: SetHistory, lifetimes: Lifetimes): ReadLayer
   const { stages, there } = lifetimes
   const firstSeen = new Int32Array(elements.length).fill(-1)
   const lastSeen = new Int32Array(elements.length).fill(-1)
-  /** By element: the place of the first read that came after it had gone. */
+  /** For each element, the index of the first read that came after its removal. */
   const goneAt = new Int32Array(elements.length).fill(-1)
   const layerOf = new Map<number, number>()
   const lastCall: number[] = []
-  /** Where in `seen` is what this read saw: from the one to the other, exclusive. */
+  /** Returns the range of `seen` that holds the elements of this read. The end is exclusive. */
   const boundsOf = (place: number) => [starts[place] as number, starts[place + 1] as number] as const
   const opposed = (low: number, high: number) => oppositeReads(history, lifetimes, low, high)
-  /** The first read of the layer, by place. */
+  /** The index of the first read of the current layer. */
   let first = -1
   for (const place of sortedBy(stages)) {
     const read = reads[place] as number
@@ -58,7 +60,7 @@ export function readLayers(history: SetHistory, lifetimes: Lifetimes): ReadLayer
     for (let i = fromBefore; i < toBefore; i++) {
       const element = seen[i] as number
       if (lastSeen[element] === layer) continue
-      // What nobody removes is there at infinity.
+      // An element that nobody removes has an infinite `there`, so a later read that misses it is always a violation.
       if ((there[element] as number) >= (columns.call[read] as number)) return opposed(first, place)
       goneAt[element] = place
     }
@@ -71,7 +73,10 @@ export function readLayers(history: SetHistory, lifetimes: Lifetimes): ReadLayer
 
 const STAGES = ['not yet', 'there', 'no longer']
 
-/** Of two places the lower in stages first, which has a higher stage of one element, and so a lower one of another. */
+/**
+ * Reports two reads that would each have to precede the other. The read `low` has the lower sum of stages, yet a higher
+ * stage of some element.
+ */
 function oppositeReads(history: SetHistory, { remove, there }: Lifetimes, low: number, high: number): Decision {
   const { columns, elements, reads, starts, seen } = history
   const stagesAt = (place: number) => {

@@ -1,14 +1,17 @@
 /**
- * A set that is read as a whole. The sum of stages (set-lifetimes.ts) orders the reads; in a set that only grows it is their
- * size. Reads of one sum must have seen the same, and an element seen must be seen by all in between. Then the layers are:
- * what was added or removed before the first reads, these, what was added or removed before the next ones, and so on; the
- * theorem of layers.ts decides. O(n log n), where n counts the elements that reads returned, too.
+ * Decides linearizability of a set that is read as a whole. The sum of stages (set-lifetimes.ts) orders the reads. In a
+ * grow-only set that sum is the size of the read. Reads with equal sums must have seen the same elements, and an
+ * element that two reads saw must be seen by all reads in between. The layers are then: the adds and removes before the
+ * first reads, those reads, the adds and removes before the next reads, and so on. The theorem of layers.ts decides.
+ * The cost is O(n log n), where n also counts the elements that reads returned.
  *
- * An element may be added again and again if nobody removes it: the add that was called first stands before the first reads
- * that saw it, as each other could only in its stead, and the others anywhere from there. Adds that no read saw come last,
- * crashed ones never. A crashed remove happened iff a read can only have come after it; one of what nobody added is idle.
- * Declined: what real time does not tell of an element that is removed (set-lifetimes.ts), unless one element by itself contradicts a
- * read (set-elements.ts); elements that are not plain.
+ * An element that nobody removes may be added many times. The add that was called first goes before the first reads
+ * that saw it, since it can take the place of any other, and the other adds go anywhere from there on. Adds that no
+ * read saw come last, or are dropped if they crashed. A crashed remove happened iff a read can only have come after it.
+ * A remove of an element that nobody added has no effect.
+ *
+ * The decider declines elements that are not plain. It also declines if real time leaves the lifetime of a removed
+ * element open (set-lifetimes.ts), unless a single element contradicts a read (set-elements.ts).
  */
 import type { Decision } from '../decision.ts'
 import { Layers } from './layers.ts'
@@ -32,7 +35,10 @@ export function decideSet(operations: SetOperations): Decision {
   return { type: 'violation', operations: [late, early], proof }
 }
 
-/** Changes before reads `i` are in layer 2i, these reads in 2i + 1, and what comes after all reads in the last. */
+/**
+ * Assigns the layers. The i-th group of reads is in layer 2i + 1, and the changes before it are in layer 2i. Changes
+ * after all reads are in the last layer.
+ */
 function layersOf(
   { columns, elements, elementOf, isRemove }: SetHistory,
   lifetimes: Lifetimes,
@@ -41,7 +47,8 @@ function layersOf(
   const { adds, remove, there } = lifetimes
   const { count, layerOf, firstSeen, lastSeen, lastCall } = reads
   const isOver = (index: number) => columns.end[index] !== Number.POSITIVE_INFINITY
-  // What nobody saw came and went before the first reads that were called when it had come.
+  // An element that no read saw is added and removed just before the first reads that were called after it had been
+  // added.
   const unseen = (element: number) =>
     countBelow(count, (layer) => !((lastCall[layer] as number) > (there[element] as number)))
   const layers = new Layers(columns, 2 * count + 1)

@@ -1,17 +1,20 @@
-/** Gaps between which nothing begins or ends to be surely on the stack, as one cell: fewer to count. */
+/**
+ * Merges consecutive gaps into one cell if the same values are definitely on the stack in all of them. That leaves
+ * fewer units to count.
+ */
 import type { StackWindows } from './stack-windows.ts'
 
 export type Cells = {
   readonly count: number
-  /** By gap. */
+  /** The cell that each gap belongs to. */
   readonly of: Int32Array
-  /** By cell: its first gap; one entry more than cells. */
+  /** The first gap of each cell. An extra entry marks the end of the last cell. */
   readonly first: Int32Array
-  /** By cell: how many values are surely on the stack in it. */
+  /** For each cell, the number of values that are definitely on the stack during it. */
   readonly counts: Int32Array
 }
 
-/** `gaps`: how many there are. O(values + gaps). */
+/** Builds the cells in O(values + gaps). `gaps` is the number of gaps. */
 export function cellsOf(windows: StackWindows, gaps: number): Cells {
   const { values, on, off } = windows
   const begins = new Uint8Array(gaps)

@@ -1,4 +1,7 @@
-/** Why a stack has no legal order: the fewest values that keep it from being empty, see stack.ts. */
+/**
+ * Explains why a stack's history has no legal order, by naming the fewest values that keep the stack from being empty
+ * (see stack.ts).
+ */
 import type { Decision } from '../decision.ts'
 import { sortedBy } from '../nearly-sorted.ts'
 import { fewestCover } from './cover.ts'
@@ -20,7 +23,7 @@ export class StackProofs {
     this.#windows = windows
   }
 
-  /** Of an answer that cannot have found it empty. */
+  /** Explains a pop that answered "empty" although the stack cannot have been empty. */
   ofEmpty(empty: number): Decision {
     const { call, end } = this.#ranks
     const places = this.#inOrder(Array.from(this.#windows.values, (_, place) => place))
@@ -31,7 +34,7 @@ export class StackProofs {
     )
   }
 
-  /** Of values that cannot be peeled off. */
+  /** Explains a violation from the values that could not be peeled off (peel-stack.ts). */
   ofUnpeeled({ order }: Peeled): Decision {
     const isPeeled = new Uint8Array(this.#windows.values.length)
     for (const place of order) isPeeled[place] = 1
@@ -54,7 +57,10 @@ export class StackProofs {
     return violation(this.#operationsOf(shortest), sentence)
   }
 
-  /** Values that keep the stack from being empty one after another. */
+  /**
+   * Splits the values into runs. The values of a run overlap in time, and so keep the stack from being empty
+   * throughout.
+   */
   #runs(places: readonly number[]): readonly (readonly number[])[] {
     const { on, off } = this.#windows
     const runs: number[][] = []

@@ -1,26 +1,33 @@
 /**
- * The values of a stack as stretches of gaps. Each is *surely on* the stack from the return of its push to the call of its
- * pop. One that is never surely on can be pushed and popped at one moment, which no other value notices, so it is left out
- * (`through`). What nobody popped is popped behind all gaps.
+ * Represents the values of a stack as ranges of gaps. A value is *definitely on* the stack from the return of its push
+ * to the call of its pop. A value that is never definitely on can be pushed and popped at one moment, which affects no
+ * other value, so it is set aside (`through`). A value that nobody popped counts as popped after the last gap.
  */
 import { type HeldValues, LEFT_OUT } from './held-values.ts'
 import type { Ranks } from './ranks.ts'
 
 export type StackWindows = {
-  /** Those that are surely on for a while, as places in `values`. */
+  /**
+   * The numbers of the values that are definitely on the stack for some time. The next four arrays use the same
+   * indexes.
+   */
   readonly values: Int32Array
-  /** By place: pushed in gaps from `call` to `on` - 1, surely on from `on` to `off` - 1, popped from `off` to `end` - 1. */
+  /**
+   * Each value is pushed in the gaps from `call` to `on` - 1, is definitely on the stack from `on` to `off` - 1, and is
+   * popped from `off` to `end` - 1.
+   */
   readonly call: Int32Array
   readonly on: Int32Array
   readonly off: Int32Array
   readonly end: Int32Array
-  /** Values that are pushed and popped in one gap, and the gaps. */
+  /** The values that are pushed and popped within one gap, and that gap for each of them. */
   readonly through: Int32Array
   readonly throughAt: Int32Array
 }
 
 /**
- * `goneAt`: from this rank on whatever nobody surely popped may be popped. The last gap is number `events`. O(values).
+ * Computes the ranges in O(values). From the event `goneAt` on, values that nobody definitely popped may be popped. The
+ * last gap has the number `events`.
  */
 export function stackWindowsOf({ put, take }: HeldValues, { call, end, events }: Ranks, goneAt: number): StackWindows {
   const size = put.length

@@ -1,16 +1,18 @@
 /**
- * A stack in which every value is pushed at most once, with answers "empty". Peels values off from the outside in, see
- * peel-stack.ts: the shape is that of Lee & Mathur, "Efficient decrease-and-conquer linearizability monitoring" (2024), and
- * of Abdulla et al., "Efficient linearizability monitoring" (PLDI 2025); the bad patterns of stacks are those of Bouajjani,
- * Emmi, Enea & Hamza, "On reducing linearizability to state reachability" (ICALP 2015). O(n log n).
+ * Decides linearizability of a stack in which every value is pushed at most once, and a pop may answer "empty". It
+ * peels values off from the outside in (peel-stack.ts), in O(n log n). The method follows Lee & Mathur, "Efficient
+ * decrease-and-conquer linearizability monitoring" (2024), and Abdulla et al., "Efficient linearizability monitoring"
+ * (PLDI 2025). The bad patterns of stacks are from Bouajjani, Emmi, Enea & Hamza, "On reducing linearizability to state
+ * reachability" (ICALP 2015).
  *
- * A violation is told by the fewest values that keep the stack from being empty for a stretch, of which none can have been
- * below the others all the time. Two of them are the pattern "popped from below another". Values taken by themselves with
- * both their operations leave a legal history legal, so they contradict each other whatever else happened.
+ * A violation is reported as the fewest values that keep the stack from being empty for a period, none of which can
+ * have been below the others throughout. With two values, that is the pattern "popped from below another". A legal
+ * history stays legal when it is restricted to some values with both their operations, so these values contradict each
+ * other whatever else happened.
  *
- * A crashed pop of known answer may be as late as one likes, or never, behind all others. Where it matters which values pops of
- * unknown answer took, counting may find a violation, and guessing a legal order. Declined: where neither does; a value pushed
- * twice, unless counting tells.
+ * A crashed pop of known answer may take effect arbitrarily late, or after all others, which means never. If it matters
+ * which values the pops of unknown answer took, counting may find a violation, or guessing a legal order. The decider
+ * declines if neither does, and if a value is pushed twice and counting finds no violation.
  */
 import type { Decision } from '../decision.ts'
 import { GapLists } from './gap-lists.ts'
@@ -42,7 +44,10 @@ export function decideStack(operations: HeldOperations): Decision {
   return found ?? { type: 'declined', reason: 'a pop of unknown answer, and values that it may have taken' }
 }
 
-/** `goneAt`: see stackWindowsOf. An order only if that is behind all. */
+/**
+ * Decides with unpopped values allowed to vanish from the event `goneAt` on. It builds an order only if `goneAt` is
+ * after all events.
+ */
 function decideWith(operations: HeldOperations, values: HeldValues, ranks: Ranks, goneAt: number): Decision {
   const windows = stackWindowsOf(values, ranks, goneAt)
   const cells = cellsOf(windows, ranks.events + 1)
@@ -58,10 +63,10 @@ function decideWith(operations: HeldOperations, values: HeldValues, ranks: Ranks
   return { type: 'linearizable', order: lists.order() }
 }
 
-/** In place of a gap: there is none. */
+/** This stands in for a gap if no suitable gap exists. */
 const NEVER = -1
 
-/** For each empty answer a gap in which nothing is surely on the stack, or NEVER. */
+/** Returns for each "empty" answer a gap in which nothing is definitely on the stack, or NEVER. */
 function momentsOfEmptiness(
   empties: readonly number[],
   { call, end }: Ranks,
@@ -77,7 +82,10 @@ function momentsOfEmptiness(
   return moments
 }
 
-/** In one gap: pops, the inner ones first; empty answers; what is pushed and popped at once; pushes, the outer ones first. */
+/**
+ * Places all operations in gaps. Within one gap come first pops (inner first), then "empty" answers, then values that
+ * are pushed and popped at once, then pushes (outer first).
+ */
 function putAll(
   lists: GapLists,
   { put, take, empties }: HeldValues,
@@ -108,7 +116,7 @@ function putAll(
   }
 }
 
-/** By cell: the first one from it on that nothing covers; behind all if there is none. */
+/** Returns for each cell the first uncovered cell at or after it, or the number of cells if there is none. */
 function nextZeros(counts: Int32Array): Int32Array {
   const next = new Int32Array(counts.length)
   let zero = counts.length

@@ -1,10 +1,11 @@
 /**
- * A queue that keeps no order, with answers "empty". Values do not influence one another, but for empty answers: each needs a
- * moment at which no value is surely in the queue, from the return of its enqueue to the call of its dequeue. Counting tells
- * where there is none; otherwise an order is made from event to event (bag-order.ts). O(n log n).
+ * Decides linearizability of an unordered queue whose dequeues may answer "empty". Values affect one another only
+ * through "empty" answers. Each of those needs a moment at which no value is definitely in the queue, as a value is
+ * from the return of its enqueue to the call of its dequeue. Counting finds the answers that have no such moment.
+ * Otherwise an order is built event by event (bag-order.ts). The cost is O(n log n).
  *
- * Declined: where neither finds anything. That takes dequeues of unknown answer beside empty answers, and beside them crashed
- * dequeues of known answer, or values that are repeated.
+ * The decider declines if neither method succeeds. That needs "empty" answers and dequeues of unknown answer, together
+ * with either repeated values or crashed dequeues of known answer.
  */
 import type { Decision } from '../decision.ts'
 import { orderBag } from './bag-order.ts'

@@ -1,4 +1,7 @@
-/** What operations on a register with revisions say of it: the revision and the value that each saw or made. */
+/**
+ * Extracts facts from the operations on a versioned register: the revision and value that each operation saw or
+ * created.
+ */
 import type { RegisterInput, Scalar } from '../models/register.ts'
 import type { VersionedOutput } from '../models/versioned-register.ts'
 import { sortedBy } from '../nearly-sorted.ts'
@@ -18,7 +21,7 @@ export function factOf(input: RegisterInput, output: VersionedOutput): Fact {
   return { revision, value: input.f === 'cas' ? input.value[1] : input.value, isChange: true }
 }
 
-/** Facts by place, in columns. */
+/** A list of facts, stored as one array for each field. */
 export class Facts {
   readonly #values: (Scalar | null)[]
   readonly #revisions: Float64Array
@@ -26,7 +29,7 @@ export class Facts {
   readonly #operations: Int32Array
   #size = 0
 
-  /** `most`: there are no more. */
+  /** `most` is the greatest number of facts that will be added. */
   constructor(most: number) {
     this.#values = new Array(most)
     this.#revisions = new Float64Array(most)
@@ -51,7 +54,10 @@ export class Facts {
     return { revision, value, isChange: this.#isChange[place] === 1 }
   }
 
-  /** Places in order of revision, of one revision changes first, and else as they were added. */
+  /**
+   * Returns the indexes of the facts in order of revision. Within one revision changes come first, and other ties keep
+   * their order of insertion.
+   */
   byRevision(): Uint32Array {
     const isChange = this.#isChange
     return sortedBy(
@@ -61,7 +67,7 @@ export class Facts {
   }
 }
 
-/** `'write 3 -> 3 at revision 5' (operation 7)`. */
+/** Describes an operation for a proof, for example as `'write 3 -> 3 at revision 5' (operation 7)`. */
 export function sayVersioned(operations: VersionedOperations, index: number): string {
   const { input, output } = operations[index] as VersionedOperations[number]
   const asked = input.f === 'read' ? 'read' : `${input.f} ${[input.value].flat().join(' to ')}`

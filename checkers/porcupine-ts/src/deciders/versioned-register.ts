@@ -1,12 +1,12 @@
 /**
- * A register whose replies carry a revision that grows with every change: the order of the changes is known. Versions are
- * clusters of one write and its reads, in order of revision; a history is legal iff no operation returned before one of an
- * earlier revision was called, and values agree. O(n log n), whatever the values are; what etcd's own checker approximates
- * by patching histories.
+ * Decides linearizability of a register whose replies carry a revision that grows with every change, so that the order
+ * of the changes is known. Each revision is a cluster of one write and its reads. A history is legal iff the values
+ * agree, and no operation returned before one of an earlier revision was called. The cost is O(n log n), whatever the
+ * values are. etcd's own checker approximates this by patching histories.
  *
- * Crashed changes: a revision that was seen but that no completed change made, was made by a crashed one of that value;
- * one that nobody saw can be removed from any legal order. Declined: where several crashed ones could have made it, and a
- * compare-and-set whose value only an unseen change can have left there.
+ * A revision that was seen, but that no completed change created, was created by a crashed change with that value. A
+ * crashed change that nobody saw can be removed from any legal order. The decider declines if several crashed changes
+ * could have created a revision, or if only an unseen change can have left the value that a compare-and-set expected.
  */
 import type { Decision } from '../decision.ts'
 import type { RegisterInput, Scalar } from '../models/register.ts'
@@ -23,7 +23,7 @@ export function decideVersionedRegister(operations: VersionedOperations): Decisi
 class VersionedDecider {
   readonly #operations: VersionedOperations
   readonly #columns: Columns
-  /** Crashed changes by the value that they write. */
+  /** The crashed changes, grouped by the value that they write. */
   readonly #crashed = new Map<Scalar, number[]>()
 
   constructor(operations: VersionedOperations) {
@@ -32,7 +32,7 @@ class VersionedDecider {
   }
 
   decide(): Decision {
-    // In order of call, so that reads of one revision stay in it.
+    // Facts are added in order of call, so that the reads of one revision stay in that order.
     const { byCall, end } = this.#columns
     const facts = new Facts(byCall.length)
     for (let i = 0; i < byCall.length; i++) {
@@ -60,7 +60,7 @@ class VersionedDecider {
     else same.push(index)
   }
 
-  /** What no order can explain in this operation alone. */
+  /** Returns a violation if this operation is wrong by itself, in every order. */
   #impossible(index: number, { revision, value, isChange }: Fact): Decision | undefined {
     const { input } = this.#operations[index] as VersionedOperations[number]
     if (isChange && revision < 1) return this.#violation([index], 'made a revision below 1')
@@ -110,7 +110,7 @@ class VersionedDecider {
     return { type: 'linearizable', order: order.list() }
   }
 
-  /** Who made a revision that a read saw and no completed change made. */
+  /** Finds the crashed change that created a revision which a read saw and no completed change created. */
   #crashedWriter(read: number, { revision, value }: Fact): number | Decision {
     const candidates = value === null ? undefined : this.#crashed.get(value)
     const possible = (candidates ?? []).filter((index) => {
@@ -128,7 +128,7 @@ class VersionedDecider {
     return only
   }
 
-  /** A compare-and-set takes the value of the revision before. */
+  /** Checks that a compare-and-set expected the value of the previous revision. */
   #mismatch(writer: number, before: Scalar | null, first: number): Decision | undefined {
     const { input } = this.#operations[writer] as VersionedOperations[number]
     if (input.f !== 'cas' || input.value[0] === before) return undefined

@@ -1,15 +1,24 @@
-/** Stretches that are asked for by a cell in them, and then gone: a tree of the furthest ends over stretches by their beginning. */
+/**
+ * A set of intervals that can be queried by a cell that they contain, and are removed when found. It is a tree of
+ * maximum ends over the intervals sorted by start.
+ */
 const GONE = -1
 
 export class Windows {
   readonly #leaves: number
-  /** By node: the furthest end below it. */
+  /** For each tree node, the furthest end of any interval below it. */
   readonly #furthest: Int32Array
-  /** By place in order of beginning: which one it is; by cell: how many begin in it or before. */
+  /**
+   * `#items` lists the intervals in order of their start. `#begun` gives for each cell the number of intervals that
+   * start in it or earlier.
+   */
   readonly #items: Int32Array
   readonly #begun: Int32Array
 
-  /** By window: its first and last cell. One that ends before it begins is never found. O(windows + cells). */
+  /**
+   * `from` and `to` give the first and last cell of each interval. An interval that ends before it starts is never
+   * found. The cost is O(windows + cells).
+   */
   constructor(from: Int32Array, to: Int32Array, cells: number) {
     this.#begun = new Int32Array(cells)
     for (let window = 0; window < from.length; window++) {
@@ -32,7 +41,7 @@ export class Windows {
     for (let node = this.#leaves - 1; node > 0; node--) this.#refresh(node)
   }
 
-  /** Appends to `windows` those that have `cell` in them, and forgets them. O(log windows) each. */
+  /** Removes the intervals that contain `cell` and appends them to `windows`. Each costs O(log windows). */
   take(cell: number, windows: number[]): void {
     this.#take(1, 0, this.#leaves, cell, this.#begun[cell] as number, windows)
   }

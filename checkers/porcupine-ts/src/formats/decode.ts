@@ -1,6 +1,6 @@
 /**
- * From the bytes of a file to text, in the encodings that editors and PowerShell write: UTF-8, UTF-16 and UTF-32 of either
- * byte order, with or without a byte order mark. What is none of them has no mark that names its code page, so it is refused.
+ * Decodes the bytes of a file in the encodings that editors and PowerShell write: UTF-8, UTF-16 and UTF-32 in either
+ * byte order, with or without a byte order mark. Any other file is rejected, because nothing in it names its code page.
  */
 import { MalformedHistory } from '../history/recorded-event.ts'
 
@@ -8,7 +8,7 @@ type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be' | 'utf-32le' | 'utf-32be'
 
 const NEWLINE = 10
 
-/** Throws MalformedHistory, with the line where it can be told. */
+/** Decodes a history file. Throws MalformedHistory, with the line number if that can be determined. */
 export function decodeHistory(bytes: Uint8Array): string {
   const encoding = encodingOf(bytes)
   if (encoding === 'utf-32le' || encoding === 'utf-32be') return utf32(bytes, encoding === 'utf-32le')
@@ -23,13 +23,16 @@ export function decodeHistory(bytes: Uint8Array): string {
   }
 }
 
-/** Line ends of any system as one newline each, without a byte order mark. */
+/** Removes a byte order mark, and converts the line endings of any system to a single newline. */
 export function plainText(text: string): string {
   const marked = text.startsWith('\u{feff}') ? text.slice(1) : text
   return marked.includes('\r') ? marked.replaceAll(/\r\n?/g, '\n') : marked
 }
 
-/** A history begins with a letter of ASCII, so without a mark the zeros beside it tell. */
+/**
+ * Detects the encoding. A history begins with an ASCII character, so without a byte order mark the zero bytes next to
+ * it show the encoding.
+ */
 function encodingOf([a, b, c, d]: Uint8Array): Encoding {
   if (a === 0xff && b === 0xfe) return c === 0 && d === 0 ? 'utf-32le' : 'utf-16le'
   if (a === 0xfe && b === 0xff) return 'utf-16be'
@@ -50,7 +53,10 @@ function utf32(bytes: Uint8Array, isLittle: boolean): string {
   return parts.join('')
 }
 
-/** By lines: no byte of a character in UTF-8 looks like a newline. */
+/**
+ * Finds the first line that is not valid UTF-8. Lines can be decoded separately, because no multi-byte character
+ * contains a newline byte.
+ */
 function lineOfFault(bytes: Uint8Array): number {
   const decoder = new TextDecoder('utf-8', { fatal: true })
   for (let line = 1, start = 0; ; line++) {

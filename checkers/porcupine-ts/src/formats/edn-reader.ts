@@ -1,7 +1,8 @@
 /**
- * The extensible data notation of Clojure (github.com/edn-format/edn), as far as histories use it. Keywords and symbols
- * become strings, without their colon, and so do characters; lists, vectors and sets arrays; maps objects whose names are the
- * keys' text. A tag is passed over, and so is what `#_` discards. Ratios are refused, with their line.
+ * Reads Clojure's extensible data notation (github.com/edn-format/edn), as far as histories use it. Keywords (without
+ * their colon), symbols and characters become strings. Lists, vectors and sets become arrays, and maps become objects
+ * keyed by the text of their keys. Tags and values discarded by `#_` are skipped. Ratios are rejected, with their line
+ * number.
  */
 import type { Value } from '../value.ts'
 import { exactNumber } from './exact-number.ts'
@@ -29,7 +30,7 @@ export class EdnReader {
     this.#cursor = new TextCursor(text, 'EDN', firstLine)
   }
 
-  /** The next value and where it begins; undefined at the end. Throws MalformedHistory. */
+  /** Returns the next value with its position, or undefined at the end of the text. Throws MalformedHistory. */
   next(): ({ readonly value: Value } & Place) | undefined {
     this.#skip()
     if (this.#cursor.ended) return undefined
@@ -37,12 +38,14 @@ export class EdnReader {
     return { value: this.#value(), line, column }
   }
 
-  /** Whether nothing but white space and comments is left. */
+  /** This is true if only white space and comments are left. */
   get ended(): boolean {
     return skipBlanks(this.#cursor.text, this.#cursor.at) === this.#cursor.text.length
   }
 
-  /** Enters the vector or list that begins here, so that `next` gives what it holds; false if none does. */
+  /**
+   * Enters the vector or list that begins here, so that `next` returns its items. Returns false if none begins here.
+   */
   enter(): boolean {
     this.#skip()
     if (this.#cursor.peek() !== '[' && this.#cursor.peek() !== '(') return false
@@ -50,7 +53,7 @@ export class EdnReader {
     return true
   }
 
-  /** Leaves it again; false if there is more in it. */
+  /** Leaves the vector or list that was entered. Returns false if it still has items. */
   leave(): boolean {
     this.#skip()
     if (this.#cursor.peek() !== ']' && this.#cursor.peek() !== ')') return false
@@ -58,7 +61,7 @@ export class EdnReader {
     return true
   }
 
-  /** White space, commas, comments, and what is discarded. */
+  /** Skips white space, commas, comments, and values discarded by `#_`. */
   #skip(): void {
     const cursor = this.#cursor
     for (;;) {
@@ -124,8 +127,8 @@ export class EdnReader {
   }
 
   /**
-   * A set; a number that is none, `##NaN`; or a value with a tag, such as #inst, a record's name, or the namespace of a map's
-   * keys, `#:jepsen{:process 0}`: the tag is passed over.
+   * Reads a form that begins with `#`: a set, a symbolic number such as `##NaN`, or a tagged value. A tag is skipped,
+   * whether it is #inst, a record's name, or a map's namespace as in `#:jepsen{:process 0}`.
    */
   #tagged(): Value {
     const cursor = this.#cursor
@@ -165,7 +168,10 @@ export class EdnReader {
   }
 }
 
-/** Objects are printed with their hash: `#object[java.time.Instant 0x6b1274d2 "..."]`. */
+/**
+ * Parses a hexadecimal integer. These occur because Clojure prints objects with their hash: `#object[java.time.Instant
+ * 0x6b1274d2 "..."]`.
+ */
 function integerOf(hexadecimal: string): number | string {
   const magnitude = BigInt(hexadecimal.replace(/^[-+]/, ''))
   return exactNumber(String(hexadecimal.startsWith('-') ? -magnitude : magnitude))

@@ -1,15 +1,18 @@
 /**
- * Numbers as they are written. A double holds every decimal of up to 15 digits; of longer ones it holds some, and rounds the
- * others to a neighbour. Two values of a history that differ must never become equal, so such a number is kept as text:
- * its digits with the mark of Clojure, N for an integer and M for a decimal, since the text of the digits alone is another value.
+ * Parses numbers without rounding. A double holds every decimal of up to 15 digits, but rounds most longer ones. Two
+ * different values in a history must never become equal, so a number that would be rounded is kept as text. The text
+ * has Clojure's suffix, N for an integer and M for a decimal, to distinguish it from a string of the same digits.
  */
 
-/** Decimals of up to so many digits survive a double. */
+/** A double holds every decimal with at most this many digits. */
 const DIGITS_SURE = 15
-/** Beyond so many digits a number is written with an exponent. */
+/** A number that would need more digits than this is written with an exponent. */
 const PLAIN_DIGITS_MAX = 64
 
-/** `literal`: an integer or a decimal, with or without a sign and an exponent. */
+/**
+ * Parses an integer or decimal literal, which may have a sign and an exponent. Returns a number if that is exact, and
+ * otherwise suffixed text.
+ */
 export function exactNumber(literal: string): number | string {
   const number = Number(literal)
   if (literal.length <= DIGITS_SURE && !/[eE]/.test(literal)) return number === 0 ? 0 : number
@@ -18,14 +21,14 @@ export function exactNumber(literal: string): number | string {
   return `${exact}${/^-?\d+$/.test(exact) ? 'N' : 'M'}`
 }
 
-/** A name or a number as people write it: without the mark that `exactNumber` puts behind a number that no double holds. */
+/** Formats a value for people, without the suffix that `exactNumber` adds to a number that a double cannot hold. */
 export function plainDigits(value: string | number | boolean): string {
   return String(value).replace(LONG_NUMBER, '$1')
 }
 
 const LONG_NUMBER = /^(-?(?=.{16})\d+(?:\.\d+)?(?:e-?\d+)?)[NM]$/
 
-/** `the number 1`, `the text 1`: for values that look alike. */
+/** Formats a value with its type, as in `the number 1` or `the text 1`, to distinguish values that look alike. */
 export function withType(value: string | number | boolean): string {
   const digits = plainDigits(value)
   const type =
@@ -33,7 +36,10 @@ export function withType(value: string | number | boolean): string {
   return `the ${type} ${digits}`
 }
 
-/** The numbers as they are, or where a double does not hold one of them all as integers of a smaller unit. They compare alike. */
+/**
+ * Returns values that compare as the given numbers do. If a double cannot hold one of them, all are scaled to bigints
+ * of a common unit.
+ */
 export function comparable(numbers: readonly (number | string)[]): readonly (number | bigint)[] {
   if (numbers.every((number) => typeof number === 'number')) return numbers
   const parts = numbers.map((number) => canonical(plainDigits(number)).split('.'))
@@ -41,7 +47,7 @@ export function comparable(numbers: readonly (number | string)[]): readonly (num
   return parts.map(([whole = '', fraction = '']) => BigInt(whole + fraction.padEnd(places, '0')))
 }
 
-/** One text for each number: without a plus, idle zeros, or an exponent where it can do without. */
+/** Returns the one canonical text of a number: no plus sign, no needless zeros, and no exponent unless it is needed. */
 function canonical(literal: string): string {
   const [, sign = '', whole = '', fraction = '', exponent = '0'] =
     /^([-+]?)(\d*)(?:\.(\d*))?(?:[eE]([-+]?\d+))?$/.exec(literal) ?? []
@@ -51,7 +57,7 @@ function canonical(literal: string): string {
   let end = written.length
   while (written[end - 1] === '0') end--
   const digits = written.slice(first, end)
-  /** The number is `digits` with the point behind this many of them. */
+  /** The decimal point comes after this many of the significant digits. */
   const point = whole.length - first + Number(exponent)
   return `${sign === '-' ? '-' : ''}${placed(digits, point)}`
 }

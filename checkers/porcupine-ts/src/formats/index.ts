@@ -1,6 +1,4 @@
-/**
- * The formats by their names, and which of them a text is in.
- */
+/** The registry of history formats by name, and the detection of a text's format. */
 import { MalformedHistory, type RecordedEvent } from '../history/recorded-event.ts'
 import { excerpt } from '../value.ts'
 import { readJepsenEdn, readPorcupineKv } from './read-jepsen-edn.ts'
@@ -20,12 +18,14 @@ export type Format = keyof typeof READERS
 
 export const FORMATS: readonly Format[] = Object.keys(READERS) as Format[]
 
-/** Events in the order of the text. Throws MalformedHistory. */
+/** Parses a text into events, in the order in which they are written. Throws MalformedHistory. */
 export function readEvents(text: string, format: Format): readonly RecordedEvent[] {
   return READERS[format](text)
 }
 
-/** From how the text begins. Throws MalformedHistory if that fits none, or if it is empty. */
+/**
+ * Detects the format from the beginning of the text. Throws MalformedHistory if the text is empty or fits no format.
+ */
 export function detectFormat(text: string): Format {
   const start = text.slice(skipBlanks(text, 0))
   if (start === '') throw new MalformedHistory(undefined, 'the file is empty')

@@ -1,11 +1,11 @@
 /**
- * JSON with the place of each thing read and with its numbers as they stand, neither of which JSON.parse gives: values one
- * behind the other, a line each or not, or all in one array.
+ * A JSON reader that, unlike JSON.parse, reports the position of each value and does not round numbers. The values may
+ * follow one another, on separate lines or not, or all be in one array.
  */
 import type { Value } from '../value.ts'
 import { type Fields, type Place, setField, TextCursor } from './text-cursor.ts'
 
-/** Of ASCII only white space and control characters are not above it. */
+/** The code of the space character. Only white space and control characters have this code or a lower one. */
 const SPACE = 0x20
 const BLANKS = /[ \t\n\r]+/y
 const WORD = /[a-z]+/y
@@ -18,7 +18,7 @@ export class JsonReader {
     this.#cursor = new TextCursor(text, 'JSON')
   }
 
-  /** What the text holds, or the array that the text is. Throws MalformedHistory. */
+  /** Yields the top-level values of the text, or the items if the text is one array. Throws MalformedHistory. */
   *items(): Generator<{ readonly value: Value } & Place> {
     const cursor = this.#cursor
     const isArray = this.#follows('[')

@@ -1,5 +1,6 @@
 /**
- * Events from maps with Jepsen's field names. The ops of the nemesis are passed over; every other process is a client.
+ * Builds events from maps with Jepsen's field names. The ops of the nemesis are skipped, and every other process is a
+ * client.
  */
 import { malformed, type RecordedEvent } from '../history/recorded-event.ts'
 import { isName, isNatural } from '../shipped/shapes.ts'
@@ -20,7 +21,10 @@ export function opsOfMaps(maps: Iterable<{ readonly value: Value } & Place>): re
   return events
 }
 
-/** Undefined for an op of the nemesis. Names may have a keyword's colon, and the names of fields a namespace. */
+/**
+ * Builds one event, or returns undefined for an op of the nemesis. Names may have a keyword's colon, and field names
+ * may have a namespace.
+ */
 function opOfMap(map: Value, place: Pick<RecordedEvent, 'line' | 'column'>): RecordedEvent | undefined {
   if (!isRecord(map)) throw malformed(place, `not an op (a map with process, type, f, value): ${excerpt(map)}`)
   const fields = 'process' in map ? map : withoutNamespaces(map)
@@ -59,7 +63,10 @@ export function isTypeBegun(letters: string): boolean {
   return TYPES.some((type) => type.startsWith(letters))
 }
 
-/** A number written as text is that number. Undefined for what names no process. */
+/**
+ * Parses a process id. A number that is written as a string counts as that number. Returns undefined if the value is
+ * not a valid id.
+ */
 export function processOf(given: Value | undefined): string | number | undefined {
   const process = withoutColon(given)
   if (typeof process === 'number') return Number.isSafeInteger(process) && process >= 0 ? process : undefined
@@ -73,7 +80,7 @@ function withoutColon(name: Value | undefined): Value | undefined {
   return trimmed.startsWith(':') ? trimmed.slice(1) : trimmed
 }
 
-/** `{:op/process 0}` as `{:process 0}`. */
+/** Strips the namespaces from a map's keys, so that `{:op/process 0}` becomes `{:process 0}`. */
 function withoutNamespaces(map: { readonly [name: string]: Value }): { readonly [name: string]: Value } {
   return Object.fromEntries(Object.entries(map).map(([name, value]) => [name.slice(name.lastIndexOf('/') + 1), value]))
 }
@@ -84,7 +91,7 @@ const NUMBER = /^[-+]?\d{1,40}(?:\.\d{1,20})?$/
 const DATE =
   /^(?:(\d{4})[-/](\d\d)[-/](\d\d)[T ])?(\d\d:\d\d:\d\d)(?:[.,](\d{1,9}))?\s*(?:Z|UTC|GMT|([-+]\d\d):?(\d\d))?$/
 
-/** A number, in whatever unit, or a date in ns; undefined for what is neither. */
+/** Parses a timestamp. A number keeps its unit, and a date becomes nanoseconds. Returns undefined for anything else. */
 function timeOf(time: Value): number | string | undefined {
   if (typeof time === 'number') return time
   if (typeof time !== 'string') return undefined

@@ -1,7 +1,8 @@
 /**
- * `jepsen-edn`: Jepsen's history.edn, ops one behind the other or all in one vector; `porcupine-kv`: the files of
- * Porcupine's kv tests, which are the same with a `:key` beside the value.
- * As everywhere in Jepsen `:fail` says that it did not happen, of a compare-and-set too, and `:info` that it is unknown.
+ * Reads two formats. `jepsen-edn` is Jepsen's history.edn, with the ops one after another or all in one vector.
+ * `porcupine-kv` is the format of Porcupine's kv tests, which is the same with an extra `:key` field.
+ * As everywhere in Jepsen, `:fail` means that the operation did not happen, even for a compare-and-set, and `:info`
+ * means that its outcome is unknown.
  */
 import { MalformedHistory, malformed, type RecordedEvent } from '../history/recorded-event.ts'
 import type { Value } from '../value.ts'

@@ -1,17 +1,20 @@
 /**
- * `jepsen-log`: ops as Jepsen prints them, `PROCESS :type :f value error`, with tabs between. So they stand in history.txt, and
- * behind the name of a logger in jepsen.log and on the console, whose layout has changed over the years:
+ * Reads `jepsen-log`: ops as Jepsen prints them, `PROCESS :type :f value error`, separated by tabs. They appear like
+ * that in history.txt. In jepsen.log and on the console they follow a logger's prefix, whose layout has changed over
+ * the years:
  *
  *     INFO  jepsen.util - 0 :invoke :write 2                                                  2014
- *     INFO [2017-03-09 17:50:31,885] jepsen worker 0 - jepsen.util 0 :invoke :write 2         the op may be on the next line
+ *     INFO [2017-03-09 17:50:31,885] jepsen worker 0 - jepsen.util 0 :invoke :write 2         op may be on next line
  *     2020-03-09 17:50:31,885{GMT} INFO [jepsen worker 0] jepsen.util: 0 :invoke :write 2     since 2019
  *     {"message":"0 :invoke :write 2","logger_name":"jepsen.util",...}                        with --logging-json
  *
- * A log may have other lines, which are passed over unless they look like an op. history.txt has none, but for the rest of an
- * error that has several lines. In the first layout, which the logs of etcd from 2014 have that Porcupine is tested with,
- * `:fail :cas [0 1]` is a refusal that was seen: the register did not hold 0. Were it taken for "did not happen", as
- * Jepsen has it since, a history that only the refusal contradicts would pass. `:fail :read :timed-out` is a read of unknown
- * outcome there, and so is a compare-and-set that failed without its [from to].
+ * A log may have other lines, which are skipped unless they look like an op. history.txt has no other lines, except for
+ * the continuation of a multi-line error.
+ *
+ * The etcd logs from 2014 that Porcupine is tested with have the first layout. There `:fail :cas [0 1]` is an observed
+ * refusal: the register did not hold 0. If it were read as "did not happen", as in later Jepsen, a history that only
+ * the refusal contradicts would pass. In that layout `:fail :read :timed-out` has an unknown outcome, and so has a
+ * compare-and-set that failed without its [from to].
  */
 import { MalformedHistory, type RecordedEvent } from '../history/recorded-event.ts'
 import { excerpt, type Value } from '../value.ts'
@@ -24,12 +27,12 @@ const LOG_START = /^\s*(?:(?:TRACE|DEBUG|INFO|WARN|ERROR|FATAL)\b|\[?\d{4}-\d\d-
 const DATE = /^(?:\w+\s+)?\[?(\d{4}-\d\d-\d\d)[T ]([\d:]{8})(?:[.,](\d{1,3}))?/
 
 const TYPED = /\s:(?:invoke|ok|fail|info)\s/
-/** Of any logger, before the process. */
+/** Matches the prefix of any logger, which comes before the process id. */
 const PREFIX = /^.*(?:\t|[:\]]\s+|\s-\s+)/
-/** Looks like an op, whatever else is wrong with it. */
+/** Matches a line that looks like an op, even a malformed one. */
 const OP_WORDS = /^\s*\S*\d\s+:?(?:invoke|ok|fail|info)\s|\t:?(?:invoke|ok|fail|info)\t|\S\t:\w+\t:\w/
 
-/** Whether a text in no other format is in this one. */
+/** Returns true if a text that fits no other format looks like a Jepsen log. */
 export function isJepsenLog(text: string): boolean {
   return LOGGER.test(text) || OP_WORDS.test(text) || TYPED.test(text)
 }
@@ -41,7 +44,7 @@ export function readJepsenLog(text: string): readonly RecordedEvent[] {
   let hadError = false
   for (const [nth, line] of text.split('\n').entries()) {
     const { message, ms } = line.startsWith('{"') ? loggedAsJson(line) : { message: line, ms: clockOf(line) }
-    if (!Number.isNaN(ms)) time = ms // an op may stand on the line below its date
+    if (!Number.isNaN(ms)) time = ms // An op may be on the line after its date.
     const words = (isLog ? withoutPrefix(message) : message).trimEnd()
     const op = opIn(words, nth + 1)
     if (op === undefined) {
@@ -57,7 +60,10 @@ export function readJepsenLog(text: string): readonly RecordedEvent[] {
   return last !== undefined && mayBeCut(text, events) ? [...events.slice(0, -1), { ...last, mayBeCut: true }] : events
 }
 
-/** Without a line end the 1 that ends the text may have been a 12, if there is one. What is closed or quoted is whole. */
+/**
+ * Returns true if the last value may be truncated. Without a final newline, a closing 1 may have been a 12, if the
+ * history has such a value. A bracketed or quoted value is complete.
+ */
 function mayBeCut(text: string, events: readonly RecordedEvent[]): boolean {
   const end = /[^\s"[\](){},:]+$/.exec(text.slice(text.lastIndexOf('\n') + 1))?.[0]
   if (end === undefined) return false
@@ -66,7 +72,7 @@ function mayBeCut(text: string, events: readonly RecordedEvent[]): boolean {
   return ['nil', 'true', 'false', ...words].some(isLonger)
 }
 
-/** The op alone, where a line of a log has one. */
+/** Strips the logger's prefix from a log line, and leaves only the op if the line has one. */
 function withoutPrefix(message: string): string {
   const logger = LOGGER.exec(message)
   if (logger !== null) return message.slice(logger.index + logger[0].length)
@@ -77,17 +83,17 @@ function withoutPrefix(message: string): string {
   return OP_WORDS.test(message) ? message : ''
 }
 
-/** The beginning of an op, up to its value: a process, perhaps a type, perhaps a function. */
+/** Matches an op that ends before its value: a process, perhaps a type, and perhaps a function. */
 const CUT = /^(?::?\S+\s*|:?[^:]+\s:(\w*)(?:\s+(?::\S*\s*)?)?)$/
 
-/** Whether the rest of an op is missing on a last line without a line end: it ends before its value, or within it. */
+/** Returns true if a last line without a newline is a truncated op, one that ends before or within its value. */
 export function isCutOp(line: string, before: string): boolean {
   const words = LOGGER.test(before) || LOG_START.test(before) ? withoutPrefix(line) : line
   if (words.trim() === '') return false
   const found = CUT.exec(words)
   if (found !== null) {
     const end = words.search(/\s:\w+\s+:\S+$/)
-    const isUsual = end !== -1 && before.includes(`${words.slice(end)}\n`) // some write no values at all
+    const isUsual = end !== -1 && before.includes(`${words.slice(end)}\n`) // Some tests log no values at all.
     return isTypeBegun(found[1] ?? '') && !isUsual
   }
   try {
@@ -99,7 +105,9 @@ export function isCutOp(line: string, before: string): boolean {
   }
 }
 
-/** Undefined for what is no op; without an event if it is one of the nemesis. */
+/**
+ * Parses one op. Returns undefined if the text is not an op, and a result without an event for an op of the nemesis.
+ */
 function opIn(words: string, line: number): { readonly event?: RecordedEvent; readonly hasError: boolean } | undefined {
   const end = words.search(/\s:/)
   const given = words.slice(0, Math.max(end, 0)).trim()
@@ -128,20 +136,20 @@ function failedIn2014(event: RecordedEvent): RecordedEvent {
   return event.f === 'cas' || event.f === 'read' ? { ...event, type: 'info' } : event
 }
 
-/** Behind the value of a completion its error may stand, which is any text. */
+/** Parses an op's value, and reports whether more text follows. In a completion, that text is the error. */
 function valueAndError(text: string, line: number): { readonly value: Value | undefined; readonly hasMore: boolean } {
   const reader = new EdnReader(text, line)
   const value = reader.next()?.value
   return { value, hasMore: !reader.ended }
 }
 
-/** In ms; NaN where the line has no date. */
+/** Returns the timestamp of a log line in milliseconds, or NaN if the line has no date. */
 function clockOf(line: string): number {
   const [, day, clock, ms = '0'] = DATE.exec(line) ?? []
   return day === undefined ? Number.NaN : Date.parse(`${day}T${clock}.${ms}Z`)
 }
 
-/** The message is '' if the line has none. */
+/** Extracts the message and timestamp from a JSON log line. The message is '' if the line has none. */
 function loggedAsJson(line: string): { readonly message: string; readonly ms: number } {
   try {
     const fields = JSON.parse(line) as { readonly [field: string]: unknown }

@@ -1,6 +1,6 @@
 /**
- * `jsonl`, one JSON object a line, ordeal's own history file (docs/guide/checking-a-history.md); `jepsen-json`, one array of ops.
- * Both have Jepsen's field names.
+ * Reads two formats with Jepsen's field names. `jsonl` has one JSON object per line, and is ordeal's own history format
+ * (docs/guide/checking-a-history.md). `jepsen-json` is one array of ops.
  */
 import type { RecordedEvent } from '../history/recorded-event.ts'
 import { JsonReader } from './json-reader.ts'

@@ -15,7 +15,10 @@ export function eventsInText(given: string, named?: Format): Source & { readonly
   return { events, format, ...(torn === undefined ? {} : { tornLine: text.slice(0, torn).split('\n').length }) }
 }
 
-/** Invocations with their completions, for checkers of other guarantees. Throws MalformedHistory. */
+/**
+ * Parses a text and pairs invocations with completions, for checkers of guarantees other than linearizability. Throws
+ * MalformedHistory.
+ */
 export function operationsInText(text: string, format?: Format): Source & PairedOperations {
   const { events, ...source } = eventsInText(text, format)
   return { ...pairEvents(events), ...source }

@@ -1,11 +1,12 @@
-/**
- * A place in a text, with its line and column: what the readers of EDN and JSON share.
- */
+/** A position in a text that knows its line and column. The EDN and JSON readers share it. */
 import { type MalformedHistory, malformed } from '../history/recorded-event.ts'
 import type { Value } from '../value.ts'
 import { exactNumber } from './exact-number.ts'
 
-/** A value nested deeper is refused: no history has one, and reading it would need more stack than there is. */
+/**
+ * A value that is nested deeper than this is rejected. No real history has one, and reading it could overflow the
+ * stack.
+ */
 export const DEPTH_MAX = 500
 const CODE_LENGTH = 4
 const HEXADECIMAL = 16
@@ -27,12 +28,12 @@ const ESCAPED: { readonly [letter: string]: string } = {
   '/': '/',
 }
 
-/** Where something begins, both counted from 1. */
+/** A position in a text. Line and column are both counted from 1. */
 export type Place = { readonly line: number; readonly column: number }
 
 export type Fields = { [name: string]: Value }
 
-/** '__proto__' is a name like any other. */
+/** Sets a field of a parsed map, and treats '__proto__' as an ordinary name. */
 export function setField(fields: Fields, name: string, value: Value): void {
   if (name !== '__proto__') fields[name] = value
   else Object.defineProperty(fields, name, { value, enumerable: true, configurable: true, writable: true })
@@ -40,7 +41,7 @@ export function setField(fields: Fields, name: string, value: Value): void {
 
 const BLANKS = /[\s,]*/y
 
-/** Behind the white space, commas and comments of EDN that begin here. */
+/** Returns the position after the EDN white space, commas and comments that begin at `from`. */
 export function skipBlanks(text: string, from: number): number {
   for (let at = from; ; ) {
     BLANKS.lastIndex = at
@@ -58,7 +59,7 @@ export class TextCursor {
   readonly #notation: string
   #depth = 0
   #line: number
-  /** Where the line that was counted last begins and ends. */
+  /** The start and end offsets of the line that was counted last. */
   #lineStart = 0
   #lineEnd: number
 
@@ -69,7 +70,9 @@ export class TextCursor {
     this.#lineEnd = this.#endFrom(0)
   }
 
-  /** Counts on from where it was asked last, so the whole text is counted once. */
+  /**
+   * The current line and column. Counting resumes where the previous call stopped, so the text is scanned only once.
+   */
   get place(): Place {
     while (this.#lineEnd < this.at) {
       this.#line++
@@ -92,7 +95,7 @@ export class TextCursor {
     return this.text.charAt(this.at + ahead)
   }
 
-  /** What a sticky pattern finds here; '' if nothing. */
+  /** Consumes and returns the text that a sticky pattern matches here, or '' if it does not match. */
   take(pattern: RegExp): string {
     const { at } = this
     pattern.lastIndex = at
@@ -101,7 +104,7 @@ export class TextCursor {
     return this.text.slice(at, this.at)
   }
 
-  /** Before whatever may hold others of its kind; `leave` is called behind it. */
+  /** Call this before reading a value that may be nested, and `leave` afterwards. It enforces the depth limit. */
   enter(): void {
     if (this.#depth === DEPTH_MAX) throw malformed(this.place, `nested deeper than ${DEPTH_MAX}`)
     this.#depth++
@@ -111,7 +114,7 @@ export class TextCursor {
     this.#depth--
   }
 
-  /** A string, from its opening quote to behind its closing one. */
+  /** Consumes a quoted string, including both quotes, and returns its unescaped content. */
   takeString(): string {
     const start = this.at
     const quote = this.text.indexOf('"', start + 1)
@@ -146,13 +149,15 @@ export class TextCursor {
     return escaped
   }
 
-  /** An integer or a decimal, as exactNumber gives it; undefined if there is none here. */
+  /**
+   * Consumes an integer or decimal and returns it as `exactNumber` does. Returns undefined if no number begins here.
+   */
   takeNumber(): number | string | undefined {
     const first = this.text.charCodeAt(this.at)
     if (first > NINE) return undefined
     const digits = this.take(NUMBER)
     if (digits === '') return undefined
-    // Clojure reads 017 as 15, and JSON has no such number.
+    // A leading zero is rejected, because Clojure reads 017 as octal 15, and JSON does not allow it.
     if (/^[-+]?0\d/.test(digits)) throw this.refusal(`the number ${digits} begins with a 0`)
     return exactNumber(digits)
   }

@@ -1,12 +1,12 @@
 /**
- * A last line that was cut short, as by a crash or a full disk: it has no line end, and it is the beginning of an operation but not
- * the whole. Anything else on a last line is read like any other line.
+ * Detects a truncated last line, as a crash or a full disk leaves it. Such a line has no newline, and is the beginning
+ * of an operation but not a whole one. Any other last line is read normally.
  */
 import type { Format } from './index.ts'
 import { isCutOp } from './read-jepsen-log.ts'
 import { DEPTH_MAX } from './text-cursor.ts'
 
-/** Where it begins; undefined if there is none. */
+/** Returns the offset at which a truncated last line begins, or undefined if there is none. */
 export function tornLineIn(text: string, format: Format): number | undefined {
   const start = text.lastIndexOf('\n') + 1
   const last = text.slice(start)
@@ -14,16 +14,16 @@ export function tornLineIn(text: string, format: Format): number | undefined {
   return isTorn ? start : undefined
 }
 
-/** What may be missing of a string, a name, a word or a number, up to a value that is whole. */
+/** The endings that are tried to complete a truncated string, field name, keyword or number. */
 const RESTS = ['', '"', '\\"', ...['0', '00', '000', '0000'].map((digits) => `${digits}"`)].flatMap((end) => [
   end,
   `${end}:0`,
 ])
 const WORDS = ['null', 'true', 'false'].flatMap((word) => [...word].map((_, at) => word.slice(at)))
 
-/** Whether a text is the beginning of one JSON object, but not the whole: something can be added that completes it. */
+/** Returns true if the text is a truncated JSON object, which means that some added text would complete it. */
 export function isCutObject(text: string): boolean {
-  if (text.endsWith('\0')) return true // a power failure leaves zeros where the rest was to be
+  if (text.endsWith('\0')) return true // A power failure leaves zero bytes in place of the unwritten rest.
   const start = text.trimStart()
   if (!start.startsWith('{') || isJson(start)) return false
   const open: string[] = []

@@ -1,6 +1,4 @@
-/**
- * The first state of an object that was not fresh: as operations that were over before the history began.
- */
+/** Represents a given initial state as synthetic operations that completed before the history began. */
 import type { ShippedModel } from '../shipped/shipped-model.ts'
 import { excerpt, type Value } from '../value.ts'
 import type { PairedOperation } from './pair-events.ts'
@@ -8,7 +6,10 @@ import { MalformedHistory } from './recorded-event.ts'
 
 type Keys = readonly (string | number)[]
 
-/** `objects`: the keys that each begin in this state; undefined if there is one object. Their events are at line 0. */
+/**
+ * Returns the synthetic operations, whose events have the line number 0. `objects` lists the keys that each start in
+ * this state, and is undefined for a single object.
+ */
 export function earlierOperations(
   { name, initial }: ShippedModel,
   value: Value | undefined,

@@ -1,23 +1,28 @@
 /**
- * In which order the events of a history happened. The order of lines is right unless times go back: then the times decide, since
- * logs of several clients were joined, or one recorder's threads overtook each other by microseconds (jepsen-io/jepsen#392).
+ * Determines the order in which the events of a history happened. The order of lines is used unless the timestamps go
+ * backwards. Then the timestamps decide, since the logs of several clients may have been concatenated, or one
+ * recorder's threads overtook each other by microseconds (jepsen-io/jepsen#392).
  */
 import { comparable, plainDigits } from '../formats/exact-number.ts'
 import { malformed, type RecordedEvent } from './recorded-event.ts'
 
 export type Positions = {
-  /** Of each event: lower where it happened before, equal where that is not known. */
+  /**
+   * The position of each event. An earlier event has a lower position, and events whose order is unknown have equal
+   * positions.
+   */
   readonly at: Float64Array
-  /** Times go back, so they were used. */
+  /** This is true if the timestamps go backwards in the file, and were therefore used instead of the order of lines. */
   readonly isByTime: boolean
   /**
-   * Without what was guessed; absent if nothing was. Where several processes ended one operation and began the next in the same
-   * instant, no positions say just what is known: `at` then has the order of lines, and here the operations are concurrent.
+   * Cautious positions, which are present only if `at` involved a guess. If several processes end one operation and
+   * begin the next at the same timestamp, no positions express exactly what is known. `at` then follows the order of
+   * lines, whereas these positions make the operations concurrent.
    */
   readonly sure?: Float64Array
 }
 
-/** Throws MalformedHistory where neither lines nor times nor indexes tell the order. */
+/** Orders the events. Throws MalformedHistory if lines, timestamps and indexes do not determine an order. */
 export function positionsOf(events: readonly RecordedEvent[]): Positions {
   const times = timesOf(events)
   const goesBack = times?.some((time, at) => at > 0 && time < (times[at - 1] as number | bigint)) === true
@@ -38,7 +43,7 @@ function timesOf(events: readonly RecordedEvent[]): Times | undefined {
   return comparable(times)
 }
 
-/** Of what happened in one instant, only the order of each process's own events is known. */
+/** Orders the events by timestamp. Among events with equal timestamps, only the order within each process is known. */
 function positionsByTime(events: readonly RecordedEvent[], times: Times): Positions {
   refuseClocksThatGoBack(events, times)
   const timeAt = (at: number) => times[at] as number | bigint
@@ -54,8 +59,9 @@ function positionsByTime(events: readonly RecordedEvent[], times: Times): Positi
 }
 
 /**
- * Invocations come as early and completions as late as the process's own order allows. True if more than one process began
- * something after it had ended something: then no positions say just that much.
+ * Positions the events of one timestamp, with invocations as early and completions as late as each process's own order
+ * allows. Returns true if more than one process ended an operation and then began another, because no positions can
+ * express exactly that.
  */
 function placeInstant(
   events: readonly RecordedEvent[],
@@ -98,8 +104,8 @@ function refuseClocksThatGoBack(events: readonly RecordedEvent[], times: Times):
 }
 
 /**
- * An index that goes back contradicts the order of lines, unless the times confirm it. The completion may have the index of its
- * invocation: then it numbers operations.
+ * Rejects an index that goes backwards, since it contradicts the order of lines, unless the timestamps confirm that
+ * order. A completion may repeat the index of its invocation, in which case the indexes number operations.
  */
 function refuseIndexesThatGoBack(events: readonly RecordedEvent[], times: Times | undefined): void {
   const invoked = new Map<string | number, number | undefined>()

@@ -1,13 +1,13 @@
 /**
- * Invocations with their completions. The rules of a history: a process does one thing at a time, and a completion has an
- * invocation before it that agrees in `f` and key. After `info` a process may continue under its name: the operation of
- * unknown outcome stays open, since it may still take effect.
+ * Pairs invocations with their completions. In a well-formed history a process runs one operation at a time, and each
+ * completion follows an invocation with the same `f` and key. After `info` a process may continue under the same name.
+ * The operation of unknown outcome then stays open, since it may still take effect.
  */
 import type { Value } from '../value.ts'
 import { positionsOf } from './order-of-events.ts'
 import { malformed, type RecordedEvent } from './recorded-event.ts'
 
-/** `answered` and `return` are absent for an operation of unknown outcome. */
+/** An invocation with its completion. `answered` and `return` are absent for an operation of unknown outcome. */
 export type PairedOperation = {
   readonly invocation: RecordedEvent
   readonly completion?: RecordedEvent
@@ -15,19 +15,25 @@ export type PairedOperation = {
   readonly answered?: Value
   readonly call: number
   readonly return?: number
-  /** What is certain of it, where that is less. */
+  /**
+   * The operation's interval under the cautious reading. It is present if the file leaves the order of events or the
+   * last value uncertain.
+   */
   readonly sure?: { readonly call: number; readonly return?: number }
 }
 
-/** Both in order of invocation. `failed` did not happen. */
+/**
+ * The operations that happened or may have happened, in order of invocation, and in `failed` those that definitely did
+ * not.
+ */
 export type PairedOperations = {
   readonly operations: readonly PairedOperation[]
   readonly failed: readonly PairedOperation[]
-  /** The times of the events were used, since they contradict the order of lines. */
+  /** This is true if the events were ordered by their timestamps, because those contradict the order of lines. */
   readonly isByTime: boolean
 }
 
-/** Throws MalformedHistory. */
+/** Pairs the events. Throws MalformedHistory if they break the rules of a history. */
 export function pairEvents(events: readonly RecordedEvent[]): PairedOperations {
   const { at: positions, sure, isByTime } = positionsOf(events)
   const open = new Map<string | number, number>()

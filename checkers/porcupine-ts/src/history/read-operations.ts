@@ -1,7 +1,7 @@
 /**
- * From the events of a history to operations of a model, each key a part of its own.
- * A key stands in a field beside the value, or around it: Jepsen's independent keys write [key value]. Which of the two is
- * told by the first invocation, and then has to hold for all. Operations of a transaction name their keys themselves.
+ * Translates the events of a history into operations of a model, with each key as a separate part. The key is either
+ * its own field, or part of the value as in Jepsen's independent keys, [key value]. The first invocation determines
+ * which form is used, and all others must follow it. Transactions name their keys in their own steps.
  */
 import { plainDigits, withType } from '../formats/exact-number.ts'
 import type { Model } from '../model.ts'
@@ -13,23 +13,29 @@ import { earlierOperations } from './first-state.ts'
 import { type PairedOperation, type PairedOperations, pairEvents } from './pair-events.ts'
 import { MalformedHistory, malformed, type RecordedEvent } from './recorded-event.ts'
 
-/** `invocations[i]` and `completions[i]` are the events of `operations[i]`; a crashed operation has no completion. */
+/**
+ * A translated history. `invocations[i]` and `completions[i]` are the events of `operations[i]`, and a crashed
+ * operation has no completion.
+ */
 export type ReadHistory = {
   readonly model: Model<unknown, Asked, unknown>
   readonly operations: readonly Operation<Asked, unknown>[]
   readonly invocations: readonly RecordedEvent[]
   readonly completions: readonly (RecordedEvent | undefined)[]
-  /** In order of first appearance; empty if the history is about one object. */
+  /** The keys in order of first appearance. The list is empty if the history is about a single object. */
   readonly keys: readonly (string | number)[]
-  /** So many operations at the beginning are not in the file: they make the first state that was given. */
+  /**
+   * The number of synthetic operations at the beginning. They are not in the file, and set up the given initial state.
+   */
   readonly earlier: number
-  /** So many operations did not happen: they failed, or were refused. */
+  /** The number of operations that did not happen because they failed or were refused. */
   readonly notDone: number
-  /** What was asked by operations that failed, with their invocations. */
+  /** The inputs of the failed operations, each with its invocation event. */
   readonly failed: readonly { readonly input: Asked; readonly invocation: RecordedEvent }[]
   readonly isByTime: boolean
   /**
-   * Where something in the file is not certain, and why: the operations without it. A violation counts only if they show one, too.
+   * If something in the file is uncertain, this holds the operations under the cautious reading, and the reason. A
+   * violation counts only if those operations show one too.
    */
   readonly certain?: { readonly operations: readonly Operation<Asked, unknown>[]; readonly doubt: string }
 }
@@ -38,7 +44,10 @@ type Keying = 'field' | 'tuple' | 'none'
 type Located = { readonly asked: Value; readonly answered: Value | undefined; readonly key?: string | number }
 type Translation = { readonly operation: Operation<Asked, unknown>; readonly keys?: readonly (string | number)[] }
 
-/** `initial`: the first state, as the model's `initial` reads it. Throws MalformedHistory for whatever the model cannot read. */
+/**
+ * Translates the events. `initial` is the initial state, in the form that the model's `initial` accepts. Throws
+ * MalformedHistory for anything that the model cannot read.
+ */
 export function readOperations(events: readonly RecordedEvent[], shipped: ShippedModel, initial?: Value): ReadHistory {
   const recorded = pairEvents(events)
   const keying = keyingOf(recorded.operations, shipped)
@@ -102,7 +111,10 @@ function certainOf(
   }
 }
 
-/** 1 and "1" are one object that two tools wrote, or two: either may be wrong. */
+/**
+ * Rejects keys such as 1 and "1". They may be one object written by two tools, or two objects, and either guess may be
+ * wrong.
+ */
 function refuseKeysThatLookAlike(
   keys: readonly (string | number)[],
   operationOn: (key: string | number) => PairedOperation | undefined,
@@ -121,7 +133,7 @@ function refuseKeysThatLookAlike(
   }
 }
 
-/** What failed constrains nothing, so whatever the model cannot read of it is left out. */
+/** Translates the failed operations. They constrain nothing, so those that the model cannot read are skipped. */
 function failedOf({ failed }: PairedOperations, keying: Keying, shipped: ShippedModel): ReadHistory['failed'] {
   return failed.flatMap((operation) => {
     try {
@@ -156,7 +168,10 @@ function keyingOf(paired: readonly PairedOperation[], shipped: ShippedModel): Ke
 
 type Shapes = ShippedModel['functions'][string]
 
-/** Whether this can have been asked; what repeats the answer only if that can have been answered, and says something. */
+/**
+ * Returns true if the value is a valid invocation. An invocation that repeats the answer is accepted only if that
+ * answer is valid and carries information.
+ */
 function fits(shapes: Shapes, asked: Value, answered: Value | undefined): boolean {
   if (shapes.asked.fits(asked)) return true
   return (
@@ -167,17 +182,20 @@ function fits(shapes: Shapes, asked: Value, answered: Value | undefined): boolea
   )
 }
 
-/** More than that it happened. */
+/** Returns true if an answer of this shape says more than that the operation happened. */
 function saysMore(answered: Shape): boolean {
   return answered !== acknowledged && answered !== anything
 }
 
-/** Histories that Knossos completed have the answer in the invocation, too: `{:type :invoke, :f :read, :value 2}`. */
+/**
+ * Removes the answer from an invocation. Histories that Knossos has completed repeat it there: `{:type :invoke, :f
+ * :read, :value 2}`.
+ */
 function questionOf(shapes: Shapes, asked: Value, answered: Value | undefined): Value {
   return shapes.asked === nothing && (answered === undefined || isEqual(asked, answered)) ? null : asked
 }
 
-/** Undefined for an operation whose answer says that nothing happened. */
+/** Translates one operation for the model. Returns undefined if its answer says that nothing happened. */
 function translate(operation: PairedOperation, keying: Keying, shipped: ShippedModel): Translation | undefined {
   const { invocation, completion, call } = operation
   const { f, process } = invocation
@@ -206,7 +224,10 @@ function translate(operation: PairedOperation, keying: Keying, shipped: ShippedM
   return { operation: { input, call, ...returned }, ...(keys === undefined ? {} : { keys }) }
 }
 
-/** The reason if it is a number that no double holds, which is a text here. */
+/**
+ * Returns a hint for an error message if the value holds a number that is too large or precise for a double, and was
+ * therefore read as text.
+ */
 function longNumber(value: Value): string {
   const found = JSON.stringify(value)
     .match(/[-\w.]{16,}/g)
@@ -214,7 +235,7 @@ function longNumber(value: Value): string {
   return found === undefined ? '' : `: ${plainDigits(found)} is too large or too precise for this model`
 }
 
-/** Equal operations should look equal, so what is of no interest is left out. */
+/** Replaces a mere acknowledgement by null, so that equal operations look equal to the search. */
 function answer(answered: Value | undefined, shapes: { readonly answered: Shape }): Value | undefined {
   return answered !== undefined && shapes.answered === acknowledged ? null : answered
 }

@@ -1,36 +1,45 @@
 /**
- * What every format is read into: events in the order of the file, and the refusal of what cannot be a history.
+ * Defines the events that every format is parsed into, in file order, and the error for input that is not a history.
  */
 import type { Value } from '../value.ts'
 
 export type RecordedEvent = {
-  /** Counted from 1. */
+  /** The line number in the file, counted from 1. */
   readonly line: number
-  /** Counted from 1; present only where another event begins on the same line before it. */
+  /** The column, counted from 1. It is present only if an earlier event begins on the same line. */
   readonly column?: number
   readonly process: string | number
-  /** It began; it happened; it did not happen; its outcome is unknown. */
+  /**
+   * `invoke` means that the operation began, `ok` that it happened, `fail` that it did not, and `info` that its outcome
+   * is unknown.
+   */
   readonly type: 'invoke' | 'ok' | 'fail' | 'info'
   readonly f: string
   readonly value: Value
-  /** The file says nothing of a value, so `value` is null. */
+  /** This is set if the file gives no value for the event. `value` is then null. */
   readonly hasNoValue?: true
-  /** It ends the file without a line end, and other values begin like its own: the rest of it may be missing. */
+  /**
+   * This is set if the event's value may be truncated: it ends the file without a newline, and longer values in the
+   * file begin the same way.
+   */
   readonly mayBeCut?: true
-  /** The object that the operation is about, where it stands beside the value. */
+  /** The object that the operation acts on, if the file gives it in a separate field. */
   readonly key?: string | number
-  /** As exactNumber gives it, in whatever unit the file has; a date is in ns. */
+  /** The timestamp as `exactNumber` returns it, in the file's own unit. A date is converted to nanoseconds. */
   readonly time?: number | string
-  /** The place in the history that its recorder gave it. */
+  /** The event's index in the history, as its recorder numbered it. */
   readonly index?: number
 }
 
-/** The file is no history that can be judged: at which line, and why. `line` is undefined if it is the file as a whole. */
+/**
+ * This error is thrown if a file is not a history that can be checked. It gives the line and the reason. `line` is
+ * undefined if the whole file is at fault.
+ */
 export class MalformedHistory extends Error {
   readonly line: number | undefined
   readonly reason: string
 
-  /** `column` is named only where a line is so long that its number alone does not help. */
+  /** The message names the column only if it is so far to the right that the line number alone would not help. */
   constructor(line: number | undefined, reason: string, column = 1) {
     super(line === undefined ? reason : `${placeText(line, column)}: ${reason}`)
     this.name = 'MalformedHistory'

@@ -1,5 +1,5 @@
 /**
- * An append-only log, as one partition of a log broker has it: offsets count from 0 without gaps.
+ * Models an append-only log, like one partition of a log broker. Offsets count from 0 without gaps.
  *
  * | f      | input value            | output                                  |
  * |--------|------------------------|-----------------------------------------|
@@ -17,7 +17,7 @@ export type AppendLogInput =
 
 export type AppendLogOutput = number | readonly Scalar[]
 
-/** `length` is the number of `items`, kept so that an append need not count them. */
+/** The state of the log. `length` is the number of `items`, and is stored so that an append need not count them. */
 export type AppendLogState = { readonly items: Items; readonly length: number }
 
 export const appendLog: Model<AppendLogState, AppendLogInput, AppendLogOutput> = {

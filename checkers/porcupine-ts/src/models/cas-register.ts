@@ -1,12 +1,13 @@
 /**
- * A register with compare-and-set: `cas-register` in Knossos and Jepsen.
+ * Models a register with compare-and-set, which Knossos and Jepsen call `cas-register`.
  *
  * | f   | input value | output                                                                     |
  * |-----|-------------|----------------------------------------------------------------------------|
  * | cas | [from, to]  | [from, to] or { applied: true }; { applied: false } if it was refused     |
  *
- * A refusal says that the value was not `from`. Jepsen's `fail` may mean that or "did not happen": whoever translates a
- * history decides. A crashed cas that is linearized took effect; that it was refused is the same as not taking it.
+ * A refusal shows that the value was not `from`. Jepsen's `fail` may mean that or "did not happen", and the code that
+ * translates a history decides which. A crashed cas that is linearized took effect. If it was refused, that is the same
+ * as leaving it out.
  */
 import { decideRegister } from '../deciders/register.ts'
 import { ILLEGAL, type Model } from '../model.ts'

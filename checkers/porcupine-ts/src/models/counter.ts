@@ -1,5 +1,5 @@
 /**
- * A counter, 0 at first.
+ * Models a counter that starts at 0.
  *
  * | f    | input value           | output  |
  * |------|-----------------------|---------|
@@ -11,7 +11,7 @@ import { ILLEGAL, type Model } from '../model.ts'
 
 export type CounterInput = { readonly f: 'add'; readonly value: number } | { readonly f: 'read'; readonly value: null }
 
-/** For a read what it saw; for an add anything. */
+/** The output of a read is the value that it saw. The output of an add is ignored. */
 export type CounterOutput = number | null
 
 export const counter: Model<number, CounterInput, CounterOutput> = {

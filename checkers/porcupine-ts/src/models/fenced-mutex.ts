@@ -1,21 +1,22 @@
 /**
- * The fencing tokens of a lock: every acquire gets a greater one than any acquire before it. That is all this model
- * judges. A lock with fences may be lost without its holder knowing (a pause, an expired lease), so exclusion is judged at
- * the resource, which refuses tokens older than the newest that it saw: M. Kleppmann, "How to do distributed locking", 2016.
+ * Models the fencing tokens of a lock, and checks only that every acquire gets a greater token than all earlier ones.
+ * Such a lock may be lost without its holder knowing (a pause, an expired lease). So exclusion is enforced at the
+ * resource, which refuses tokens older than the newest that it has seen: M. Kleppmann, "How to do distributed locking",
+ * 2016.
  *
  * | f       | input value | output                                     |
  * |---------|-------------|--------------------------------------------|
  * | acquire | null        | the fence, an integer that is not negative |
  * | release | null        | anything                                   |
  *
- * An acquire of unknown outcome took some fence that nobody saw; it forbids nothing to any other.
+ * An acquire of unknown outcome got a token that nobody saw, so it constrains no other acquire.
  */
 import { decideFencedMutex } from '../deciders/fenced-mutex.ts'
 import { ILLEGAL, type Model } from '../model.ts'
 
 export type FencedMutexInput = { readonly f: 'acquire' | 'release'; readonly value: null }
 
-/** For an acquire its fence; for a release anything. */
+/** The output of an acquire is its fencing token. The output of a release is ignored. */
 export type FencedMutexOutput = number | null
 
 const NO_FENCE = -1

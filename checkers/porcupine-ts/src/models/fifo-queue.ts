@@ -1,12 +1,12 @@
 /**
- * A first-in-first-out queue: Knossos's `fifo-queue`, and with it an answer for the empty queue.
+ * Models a FIFO queue. It is Knossos's `fifo-queue`, extended by an answer for the empty queue.
  *
  * | f       | input value | output                                   |
  * |---------|-------------|------------------------------------------|
  * | enqueue | the value   | anything                                 |
  * | dequeue | null        | the value, or null: the queue was empty  |
  *
- * A dequeue that is known not to have happened (`fail`) is left out; only one that is ok with null says "empty".
+ * A dequeue that definitely did not happen (`fail`) is left out. Only an ok dequeue with null means "empty".
  */
 import { decideFifoQueue } from '../deciders/fifo-queue.ts'
 import { type Deed, ILLEGAL, type Model } from '../model.ts'
@@ -17,7 +17,10 @@ export type QueueInput =
   | { readonly f: 'enqueue'; readonly value: Scalar }
   | { readonly f: 'dequeue'; readonly value: null }
 
-/** For a dequeue what it took; for an enqueue anything. */
+/**
+ * The output of a dequeue is the value that it took, or null if the queue was empty. The output of an enqueue is
+ * ignored.
+ */
 export type QueueOutput = Scalar | null
 
 export const queueContents = {
@@ -48,13 +51,16 @@ export function foundEmpty(input: QueueInput, output: QueueOutput | undefined): 
   return input.f === 'dequeue' && output === null
 }
 
-/** What goes in is there to be taken; what goes out uncovers what comes next, or leaves nothing. */
+/**
+ * An enqueue enables the dequeue of its value. A successful dequeue may enable anything, since it uncovers the next
+ * value or empties the queue.
+ */
 export function queueEnables({ input, output }: Deed<QueueInput, QueueOutput>, goal: Deed<QueueInput, QueueOutput>) {
   if (input.f === 'dequeue') return output !== null
   return goal.output === input.value || goal.output === undefined
 }
 
-/** `enqueue 3`, `dequeue -> 3`, `dequeue -> empty`. */
+/** Describes an operation, for example as `enqueue 3`, `dequeue -> 3` or `dequeue -> empty`. */
 export function describeQueueOperation(input: QueueInput, output: QueueOutput | undefined): string {
   if (input.f === 'enqueue') return `enqueue ${input.value}${output === undefined ? ' -> ?' : ''}`
   return `dequeue -> ${output === undefined ? '?' : (output ?? 'empty')}`

@@ -1,27 +1,30 @@
 /**
- * Sequences of scalars as one string, an item a line: states that are strings are compared and hashed by the engine, and
- * share their memory with the states they were cut from.
+ * Encodes a sequence of scalars as one string with one item per line. The JavaScript engine compares and hashes such
+ * states natively, and a slice shares memory with the state that it was cut from.
  */
 import type { Scalar } from './register.ts'
 
-/** '' for no items, else every item as JSON with a newline behind it; JSON itself never holds one. */
+/** Each item as JSON followed by a newline, which JSON text never contains. The empty sequence is ''. */
 export type Items = string
 
 export function item(value: Scalar): Items {
   return `${JSON.stringify(value)}\n`
 }
 
-/** For what is no sequence of items in any state (an array holding an array, say) it gives a text no state has. */
+/**
+ * Encodes a list of values. A list that no state can hold, such as one with a nested array, gives a text that equals no
+ * state.
+ */
 export function itemsOf(values: readonly unknown[]): Items {
   return values.map((value) => `${JSON.stringify(value)}\n`).join('')
 }
 
-/** Linear in the number of items. */
+/** Splits the string into the JSON texts of its items, in linear time. */
 export function listOf(items: Items): readonly string[] {
   return items.split('\n').slice(0, -1)
 }
 
-/** The same items in the one order that stands for all: how a state without order is written. */
+/** Encodes the items in sorted order, which is the canonical form of an unordered state. */
 export function sorted(items: readonly string[]): Items {
   return items
     .toSorted()

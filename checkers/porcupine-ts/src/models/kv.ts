@@ -1,5 +1,5 @@
 /**
- * One key of a store of strings, '' at first: the model of Porcupine's kv histories. Each key is a part of its own.
+ * Models one key of a store of strings, initially '', as in Porcupine's kv histories. Each key is a separate part.
  *
  * | f      | input value | output     |
  * |--------|-------------|------------|
@@ -15,7 +15,7 @@ export type KvInput =
   | { readonly f: 'get'; readonly value: null }
   | { readonly f: 'put' | 'append'; readonly value: string }
 
-/** For a get what it saw; for the others anything. */
+/** The output of a get is the string that it saw. The output of a put or append is ignored. */
 export type KvOutput = string | null
 
 const contents: Contents<string, KvInput, KvOutput> = {
@@ -52,8 +52,8 @@ export const kv: Model<string, KvInput, KvOutput> = {
 }
 
 /**
- * A string only grows, until a put. So what the get saw must begin with the state, or with something that can still be
- * put, and the rest of it must be made of what can still be appended.
+ * A string only grows until the next put. So the string that the get saw must begin with the current state or with the
+ * value of a remaining put, and its rest must consist of remaining appends.
  */
 function viable(state: string, goal: Deed<KvInput, KvOutput>, others: readonly Deed<KvInput, KvOutput>[]): boolean {
   const seen = goal.output
@@ -70,7 +70,10 @@ function enables({ input }: Deed<KvInput, KvOutput>, { input: asked, output: see
   return input.f === 'put' ? seen === input.value : seen.endsWith(input.value)
 }
 
-/** Follows the appends that fit, as long as only one does; true as soon as there is a choice. */
+/**
+ * Returns false if the remaining appends cannot build the rest of `seen`. It follows them while only one fits, and
+ * returns true as soon as there is a choice.
+ */
 function canGrow(seen: string, from: number, others: readonly Deed<KvInput, KvOutput>[]): boolean {
   const used: number[] = []
   for (let at = from; at < seen.length; ) {
@@ -88,7 +91,10 @@ function canGrow(seen: string, from: number, others: readonly Deed<KvInput, KvOu
   return true
 }
 
-/** As startsWith, which in V8 costs some nanoseconds for each character where they are alike; a slice is compared at once. */
+/**
+ * This does what `startsWith` does, but faster. In V8, `startsWith` costs some nanoseconds per matching character,
+ * whereas a slice is compared at once.
+ */
 function begins(text: string, part: string): boolean {
   return text.slice(0, part.length) === part
 }

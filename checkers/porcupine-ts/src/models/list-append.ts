@@ -1,12 +1,13 @@
 /**
- * One list that transactions append to and read: the list-append of Elle (Kingsbury & Alvaro, VLDB 2020), here as a
- * linearizable object of one key. Levels of isolation over several keys are another question, with another checker.
+ * Models one list that transactions append to and read. It is Elle's list-append (Kingsbury & Alvaro, VLDB 2020) as a
+ * linearizable object with one key. Isolation levels across several keys are left to another checker.
  *
  * | f   | input value                                        | output                                 |
  * |-----|----------------------------------------------------|----------------------------------------|
  * | txn | a list of ['append', key, v] and ['r', key, null] | the same list, with what each read saw |
  *
- * All of a transaction happens at one moment; a read in it sees its own appends before it. An empty list may be null.
+ * A whole transaction happens at one moment, and its reads see its own earlier appends. An empty list may be given as
+ * null.
  */
 import { decideListAppend } from '../deciders/list-append.ts'
 import { type Deed, ILLEGAL, type Model } from '../model.ts'
@@ -52,7 +53,7 @@ function seenBy(step: ListStep | undefined): Items | undefined {
   return step?.[0] === 'r' ? itemsOf(step[2] ?? []) : undefined
 }
 
-/** A list only grows, so what was read of it must begin with what is in it now. */
+/** A list only grows, so the list that a read saw must begin with the current contents. */
 function viable(state: Items, { output }: Deed<ListAppendInput, readonly ListStep[]>): boolean {
   const seen = output?.[0] === undefined ? undefined : seenBy(output[0])
   return seen === undefined || seen.slice(0, state.length) === state

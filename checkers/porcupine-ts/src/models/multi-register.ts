@@ -1,12 +1,12 @@
 /**
- * Several registers that are read and written together: Knossos's `multi-register`, with transactions.
+ * Models several registers that transactions read and write together, which is Knossos's `multi-register`.
  *
  * | f   | input value                                   | output                                  |
  * |-----|-----------------------------------------------|-----------------------------------------|
  * | txn | a list of ['r', key, null] and ['w', key, v] | the same list, with what each read saw  |
  *
- * All of a transaction happens at one moment; a read in it sees its own writes before it. A register that was never
- * written reads null. Registers are not independent of one another here: a transaction ties those it names together.
+ * A whole transaction happens at one moment, and its reads see its own earlier writes. A register that was never
+ * written reads null. The registers are not independent, because a transaction ties together all that it names.
  */
 import { decideMultiRegister } from '../deciders/multi-register.ts'
 import { type Deed, ILLEGAL, type Model } from '../model.ts'
@@ -62,14 +62,17 @@ function held(key: string | number, value: Scalar | null): string {
 
 type Transaction = Deed<MultiRegisterInput, readonly RegisterStep[]>
 
-/** Each register that was read must hold what was seen, or somebody must be able to write it yet. */
+/**
+ * Each register that the goal read must already hold the value that it saw, or a remaining transaction must write that
+ * value.
+ */
 function viable(state: MultiRegisterState, goal: Transaction, others: readonly Transaction[]): boolean {
   return (goal.output ?? []).every(
     ([, key, value]) => (state.get(key) ?? null) === value || others.some((other) => writes(other, key, value)),
   )
 }
 
-/** Only by a value that the other one saw. */
+/** A transaction can enable another one only by writing a value that the other one read. */
 function enables(deed: Transaction, { input, output }: Transaction): boolean {
   return input.value.some(([f, key], at) => f === 'r' && writes(deed, key, output?.[at]?.[2] ?? null))
 }

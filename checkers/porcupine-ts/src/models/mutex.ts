@@ -1,5 +1,6 @@
 /**
- * A mutex that does not know its holders: Knossos's `mutex`. An attempt that was refused has not happened (`fail`).
+ * Models a mutex that does not track its holder, which is Knossos's `mutex`. A refused acquire counts as not having
+ * happened (`fail`).
  *
  * | f       | input value | output   |
  * |---------|-------------|----------|

@@ -1,6 +1,6 @@
 /**
- * Mutexes that know who holds them: not reentrant (acquired again only when free) and reentrant (its owner acquires it
- * again at will, and holds it until it released it as often). Only the owner may release.
+ * Models two mutexes that track their owner, who alone may release them. The plain one can be acquired only when it is
+ * free. The owner of the reentrant one may acquire it again, and holds it until it has released it equally often.
  *
  * | f       | input value              | output   |
  * |---------|--------------------------|----------|
@@ -18,7 +18,9 @@ export type OwnerInput = {
   readonly owner: string | number
 }
 
-/** `count` acquires that were not released; no owner means free. */
+/**
+ * The state of the mutex. `count` is the number of acquires not yet released, and the mutex is free if it has no owner.
+ */
 export type OwnerState = { readonly owner: string | number | undefined; readonly count: number }
 
 const FREE: OwnerState = { owner: undefined, count: 0 }

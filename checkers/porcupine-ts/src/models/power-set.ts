@@ -1,11 +1,14 @@
 /**
- * Nondeterministic objects as deterministic models: a state is the set of all states that the object may be in (the power
- * set construction of automata, Rabin & Scott, "Finite Automata and Their Decision Problems", IBM Journal 1959). An operation is illegal when it leaves none. Exact; the cost
- * is that of carrying the set.
+ * Turns a nondeterministic object into a deterministic model, whose state is the set of all states that the object may
+ * be in (the power set construction of Rabin & Scott, "Finite Automata and Their Decision Problems", IBM Journal 1959).
+ * An operation is illegal if it leaves that set empty. The method is exact, at the cost of carrying the set.
  */
 import { ILLEGAL, type Model } from '../model.ts'
 
-/** One that says by `steps` every state an operation may lead to; none if it is illegal. States are strings. */
+/**
+ * A nondeterministic object whose states are strings. `steps` returns every state that an operation may lead to, and
+ * none if it is illegal.
+ */
 export type Nondeterministic<Input, Output> = {
   readonly name: string
   readonly init: string
@@ -15,7 +18,7 @@ export type Nondeterministic<Input, Output> = {
   describeState(state: string): string
 }
 
-/** Sorted, without duplicates, never empty. */
+/** The states that the object may be in. The list is sorted, has no duplicates, and is never empty. */
 export type PossibleStates = readonly string[]
 
 export function powerSet<Input, Output>({

@@ -1,5 +1,5 @@
 /**
- * A priority queue of numbers: the greatest comes out first, whatever the order they came in; equal ones are alike.
+ * Models a priority queue of numbers. The greatest number comes out first, and equal numbers are interchangeable.
  *
  * | f       | input value | output                                           |
  * |---------|-------------|--------------------------------------------------|
@@ -14,10 +14,13 @@ export type PriorityQueueInput =
   | { readonly f: 'enqueue'; readonly value: number }
   | { readonly f: 'dequeue'; readonly value: null }
 
-/** For a dequeue what it took; for an enqueue anything. */
+/**
+ * The output of a dequeue is the number that it took, or null if the queue was empty. The output of an enqueue is
+ * ignored.
+ */
 export type PriorityQueueOutput = number | null
 
-/** Growing, so that the greatest is the last. */
+/** The numbers in the queue in ascending order, so that the greatest is last. */
 type Numbers = readonly number[]
 
 export const priorityQueue: Model<Numbers, PriorityQueueInput, PriorityQueueOutput> = {

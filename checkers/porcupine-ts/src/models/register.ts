@@ -1,12 +1,13 @@
 /**
- * A register: `register` in Knossos. Names and values as Jepsen writes them, nil (null) at first.
+ * Models a register, which Knossos calls `register`. It starts as nil (null), and its functions and values are those of
+ * Jepsen.
  *
  * | f     | input value | output             |
  * |-------|-------------|--------------------|
  * | read  | null        | the value, or null |
  * | write | the value   | anything           |
  *
- * The input type also has cas, which cas-register.ts and versioned-register.ts add; here it is illegal.
+ * The input type also includes cas, for cas-register.ts and versioned-register.ts. In this model a cas is illegal.
  */
 import type { Contents } from '../contents.ts'
 import { decideRegister } from '../deciders/register.ts'
@@ -19,7 +20,10 @@ export type RegisterInput =
   | { readonly f: 'write'; readonly value: Scalar }
   | { readonly f: 'cas'; readonly value: readonly [from: Scalar, to: Scalar] }
 
-/** For a read what it saw. For a cas whether it took effect; a bare [from, to], as in Jepsen, means that it did. */
+/**
+ * The output of a read is the value that it saw. That of a cas says whether it was applied, and a bare [from, to] means
+ * that it was, as in Jepsen.
+ */
 export type RegisterOutput = Scalar | null | { readonly applied: boolean } | readonly [from: Scalar, to: Scalar]
 
 /** A compare-and-set that was applied saw the value that it replaced. */
@@ -56,10 +60,16 @@ export const register: Model<Scalar | null, RegisterInput, RegisterOutput> = {
   describeState: String,
 }
 
-/** Integers from 0 below this are told apart by numbers, which is quick; other values by structure. */
+/**
+ * Operations on non-negative integers below this limit get a numeric kind, which is fast. Other operations are compared
+ * structurally.
+ */
 const SMALL = 1 << 12
 
-/** For small integers a number: which function, and with which values. An answer to a write says nothing. */
+/**
+ * Encodes an operation on small integers as one number, made of its function and values. The answer to a write is
+ * ignored.
+ */
 export function registerKind(input: RegisterInput, output: RegisterOutput | undefined): number | undefined {
   switch (input.f) {
     case 'read':
@@ -77,7 +87,10 @@ function isSmall(value: unknown): value is number {
   return typeof value === 'number' && value >>> 0 === value && value < SMALL
 }
 
-/** By the value that it leaves; what leaves none changes nothing. */
+/**
+ * An operation can enable another only through the value that it leaves in the register. Reads and refused
+ * compare-and-sets enable nothing.
+ */
 export function registerEnables(
   { input, output }: Deed<RegisterInput, RegisterOutput>,
   goal: Deed<RegisterInput, RegisterOutput>,
@@ -94,7 +107,10 @@ export function registerEnables(
   }
 }
 
-/** `write 3`, `read -> 3`, `cas 3 to 4 -> refused`; `?` where the outcome is unknown. */
+/**
+ * Describes an operation, for example as `write 3`, `read -> 3` or `cas 3 to 4 -> refused`. An unknown outcome is shown
+ * as `?`.
+ */
 export function describeRegisterOperation(input: RegisterInput, output: RegisterOutput | undefined): string {
   switch (input.f) {
     case 'read':

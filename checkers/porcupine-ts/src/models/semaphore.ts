@@ -1,5 +1,5 @@
 /**
- * A counting semaphore with `permits` permits, which belong to nobody in particular.
+ * Models a counting semaphore with `permits` permits, which have no owners.
  *
  * | f       | input value         | output   |
  * |---------|---------------------|----------|

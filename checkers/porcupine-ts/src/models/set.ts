@@ -1,5 +1,6 @@
 /**
- * A set: Knossos's `set`, with removal. Adding what is there and removing what is not are legal and change nothing.
+ * Models a set. It is Knossos's `set`, extended by removal. Adding a present element and removing an absent one are
+ * legal and change nothing.
  *
  * | f      | input value | output                                                      |
  * |--------|-------------|-------------------------------------------------------------|
@@ -16,7 +17,7 @@ export type SetInput =
   | { readonly f: 'add' | 'remove'; readonly value: Scalar }
   | { readonly f: 'read'; readonly value: null }
 
-/** For a read what it saw; for the others anything. */
+/** The output of a read is the list of elements that it saw. The output of an add or remove is ignored. */
 export type SetOutput = readonly Scalar[] | Scalar | null
 
 export const set: Model<Items, SetInput, SetOutput> = {
@@ -50,7 +51,10 @@ function elementsOf(output: SetOutput): Items | undefined {
 
 type SetDeed = Deed<SetInput, SetOutput>
 
-/** What the read did not see must go yet, and what it saw must be there or come. */
+/**
+ * Each present element that the read did not see needs a remaining remove, and each absent element that it saw needs a
+ * remaining add.
+ */
 function viable(state: Items, { output }: SetDeed, others: readonly SetDeed[]): boolean {
   if (!Array.isArray(output)) return true
   const seen = new Set<unknown>(output)
@@ -62,7 +66,7 @@ function viable(state: Items, { output }: SetDeed, others: readonly SetDeed[]): 
   return true
 }
 
-/** Only a read can be illegal: where something is missing that it saw, or there that it did not see. */
+/** Only a read can be illegal. An add helps it if it saw that element, and a remove helps it if it did not. */
 function enables({ input }: SetDeed, { output }: SetDeed): boolean {
   if (input.f === 'read') return false
   return !Array.isArray(output) || output.includes(input.value) === (input.f === 'add')

@@ -1,5 +1,5 @@
 /**
- * A stack: last in, first out.
+ * Models a last-in-first-out stack.
  *
  * | f    | input value | output                                  |
  * |------|-------------|-----------------------------------------|
@@ -13,7 +13,7 @@ import type { Scalar } from './register.ts'
 
 export type StackInput = { readonly f: 'push'; readonly value: Scalar } | { readonly f: 'pop'; readonly value: null }
 
-/** For a pop what it took; for a push anything. */
+/** The output of a pop is the value that it took, or null if the stack was empty. The output of a push is ignored. */
 export type StackOutput = Scalar | null
 
 export const stack: Model<Items, StackInput, StackOutput> = {

@@ -1,8 +1,9 @@
 /**
- * A queue that promises no order: Knossos's `unordered-queue`, a bag of values, each to be taken once for every time it
- * was put in. Functions and values are those of fifo-queue.ts.
+ * Models a queue that promises no order, which is Knossos's `unordered-queue`. It is a bag in which a value can be
+ * taken once for every time that it was put in. Its functions and values are those of fifo-queue.ts.
  *
- * A dequeue of unknown outcome took any one of the values, or found none: only here the model is nondeterministic.
+ * A dequeue of unknown outcome took any one of the values, or found none. That is the only case in which the model is
+ * nondeterministic.
  */
 import { decideUnorderedQueue } from '../deciders/unordered-queue.ts'
 import type { Model } from '../model.ts'
@@ -39,7 +40,7 @@ function afterAnyDequeue(state: Items): readonly Items[] {
   return values.map((_, at) => sorted(values.toSpliced(at, 1)))
 }
 
-/** One of the equal items less; undefined if there is none. */
+/** Removes one copy of an item. Returns undefined if there is none. */
 function without(items: Items, one: Items): Items | undefined {
   const at = items.startsWith(one) ? 0 : items.indexOf(`\n${one}`) + 1
   if (at === 0 && !items.startsWith(one)) return undefined

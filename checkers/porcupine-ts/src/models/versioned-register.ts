@@ -1,6 +1,7 @@
 /**
- * A register whose replies carry a revision: an integer that grows with every change, though not by one (etcd's
- * mod_revision counts all changes of the store). 0 and null while it was never written.
+ * Models a register whose replies carry a revision, an integer that grows with every change, though not necessarily by
+ * one (etcd's mod_revision counts all changes of the store). Before the first write, the revision is 0 and the value is
+ * null.
  *
  * | f     | input value | output                                                                     |
  * |-------|-------------|----------------------------------------------------------------------------|
@@ -8,9 +9,9 @@
  * | write | the value   | [revision, value], the revision that this write made                       |
  * | cas   | [from, to]  | { applied: true, revision } or { applied: false, seen: [revision, value] } |
  *
- * The revision that a crashed change made is not known, only that it grew: the state then holds the least one it can be
- * (`exact: false`) until a read tells. So a read narrows such a state, and is read-only all the same in the sense of
- * Model.isReadOnly: from a state with a lower bound everything is legal that is legal from one with an exact revision.
+ * After a crashed change the revision is known only to have grown. The state then holds a lower bound (`exact: false`)
+ * until a read shows the revision. Such a read narrows the state, but is still read-only in the sense of
+ * Model.isReadOnly, because a state with a lower bound allows everything that a state with an exact revision allows.
  */
 import { decideVersionedRegister } from '../deciders/versioned-register.ts'
 import { ILLEGAL, type Model } from '../model.ts'
@@ -23,7 +24,7 @@ export type VersionedOutput =
   | { readonly applied: true; readonly revision: number }
   | { readonly applied: false; readonly seen: Versioned }
 
-/** With `exact: false` the revision is the least that it can be. */
+/** The state of the register. If `exact` is false, `revision` is only a lower bound. */
 export type VersionedState = { readonly value: Scalar | null; readonly revision: number; readonly exact: boolean }
 
 type Next = VersionedState | typeof ILLEGAL
@@ -67,7 +68,7 @@ export const versionedRegister: Model<VersionedState, RegisterInput, VersionedOu
   describeState: ({ value, revision, exact }) => `${value} at revision ${revision}${exact ? '' : ' or later'}`,
 }
 
-/** A read, or a refused compare-and-set. */
+/** Applies a read or a refused compare-and-set that saw this revision and value. */
 function observe(state: VersionedState, [revision, value]: Versioned): Next {
   if (value !== state.value) return ILLEGAL
   if (state.exact) return revision === state.revision ? state : ILLEGAL
@@ -78,15 +79,16 @@ function change(state: VersionedState, value: Scalar, revision: number): Next {
   return revision >= leastNext(state) ? { value, revision, exact: true } : ILLEGAL
 }
 
-/** The least revision that the next change can make. */
+/** Returns the least revision that the next change can create. */
 function leastNext(state: VersionedState): number {
   return state.revision + 1
 }
 
 /**
- * A blind write of unknown revision. Over another change of unknown revision it need not count that one: the order
- * without it is legal as well, and allows more. (Counting it would be right too, but then no two crashed writes would
- * ever lead to the same state, and the memo could not forget which of them were taken.)
+ * Applies a blind write of unknown revision. If the previous change also has an unknown revision, the bound is not
+ * raised again, since the order without that change is legal too and allows more. (Raising it would be correct, but
+ * then no two crashed writes would lead to the same state, and the memo could not forget which of them were
+ * linearized.)
  */
 function overwriteUnseen(state: VersionedState, value: Scalar): VersionedState {
   return { value, revision: state.exact ? leastNext(state) : state.revision, exact: false }
@@ -109,7 +111,10 @@ function revisionOf(output: VersionedOutput): number {
   throw new TypeError('a change that took effect has a revision')
 }
 
-/** `write 3 -> revision 7`, `read -> 3 at revision 7`, `cas 3 to 4 -> refused, saw 5 at revision 9`. */
+/**
+ * Describes an operation, for example as `write 3 -> revision 7`, `read -> 3 at revision 7` or `cas 3 to 4 -> refused,
+ * saw 5 at revision 9`.
+ */
 function describeVersionedOperation(input: RegisterInput, output: VersionedOutput | undefined): string {
   const asked =
     input.f === 'read' ? 'read' : input.f === 'write' ? `write ${input.value}` : `cas ${input.value.join(' to ')}`

@@ -1,8 +1,9 @@
 /**
- * The frontier: all configurations in which the object may be after a return, given what is known by now. One step goes
- * from the frontier before a return to the one after it, breadth first, with the rules of search/search.ts: just in time
- * (Lowe 2017), read-only closure, operations of unknown outcome optional and those of the same kind in order, dominance.
- * An empty frontier is a violation. Exponential in the operations open at once in the worst case.
+ * Computes the frontier: all configurations that the object may be in after a return, given what is known so far. An
+ * empty frontier is a violation. Each frontier is derived from the previous one breadth first, with the rules of
+ * search/search.ts: just-in-time linearization (Lowe 2017), read-only closure, dominance, and optional operations of
+ * unknown outcome, of which those of one kind are taken in order. The worst case is exponential in the operations open
+ * at once.
  */
 import { ILLEGAL, type Model } from '../model.ts'
 import { type Budget, BYTES_PER_STATE } from '../result.ts'
@@ -10,26 +11,32 @@ import { Kinds } from '../search/kinds.ts'
 import { nextState } from '../search/next-state.ts'
 import { type Configuration, Leading } from './leading.ts'
 
-/** An operation that was called; `output` is undefined until it is known. */
+/** An operation that has been called. `output` is undefined until its answer is known. */
 export type LiveOperation<Input, Output> = {
   readonly input: Input
   output: Output | undefined
   readonly bit: bigint
 }
 
-/** What may still be spent: `steps` is counted down; `bytes` may be held at once. */
+/** The remaining budget. `steps` is counted down, and `bytes` is the memory that may be held at once. */
 export type Allowance = { steps: number; bytes: number }
 
-/** An estimate of a configuration: its state, its bits and its places in a Map and an array. */
+/** The estimated memory of one configuration: its state, its bit mask, and its entries in a Map and an array. */
 export const BYTES_PER_CONFIGURATION = BYTES_PER_STATE + 100
 
-/** `live`: what was called before the return and had not returned, in order of call, the one that returns among them. */
+/**
+ * A return event. `live` lists the operations that were open just before it, in order of call, including the one that
+ * returns.
+ */
 export type Return<Input, Output> = {
   readonly live: readonly LiveOperation<Input, Output>[]
   readonly returning: LiveOperation<Input, Output>
 }
 
-/** The budget that ran out, in place of a frontier. Throws TypeError where the model claims read-only what is not. */
+/**
+ * Returns the frontier after a return, or the name of the budget that ran out. Throws TypeError if an operation that
+ * the model calls read-only changes the state.
+ */
 export function frontierAfter<State, Input, Output>(
   model: Model<State, Input, Output>,
   frontier: readonly Configuration<State>[],
@@ -79,14 +86,17 @@ export function frontierAfter<State, Input, Output>(
   return reached.all
 }
 
-/** `before`: the bit of the one of the same kind that is to be taken first, where both are optional; else 0. */
+/**
+ * An operation that may be linearized. For an optional one, `before` is the bit of the previous optional operation of
+ * the same kind, which must go first. Otherwise it is 0.
+ */
 type Candidate<Input, Output> = {
   readonly operation: LiveOperation<Input, Output>
   readonly isReadOnly: boolean
   readonly before: bigint
 }
 
-/** What may be taken: not what is read-only and was not answered yet. */
+/** Returns the live operations that may be linearized, which excludes read-only operations that have no answer yet. */
 function candidatesOf<State, Input, Output>(
   model: Model<State, Input, Output>,
   live: readonly LiveOperation<Input, Output>[],

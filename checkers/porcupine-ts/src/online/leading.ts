@@ -1,11 +1,12 @@
 /**
- * Configurations of which none is led by another: of two with the same state and the same known operations done, the one
- * that used fewer of the optional operations can go on in every way that the other can (dominance, as in search/visited.ts).
+ * A set of configurations in which none dominates another, as in search/visited.ts. Take two with the same state and
+ * the same required operations done. If one used only a subset of the other's optional operations, it can continue in
+ * every way that the other can.
  */
 import type { Model } from '../model.ts'
 import { States } from '../search/states.ts'
 
-/** A state that the object may be in, and the live operations that have taken effect: a bit each. */
+/** A state that the object may be in, with one bit for each open operation that has already taken effect. */
 export type Configuration<State> = { readonly state: State; readonly done: bigint }
 
 export class Leading<State> {
@@ -14,13 +15,15 @@ export class Leading<State> {
   readonly #alike = new Map<string, Configuration<State>[]>()
   count = 0
 
-  /** `optional`: the bits of operations that need not happen. */
+  /** `optional` is the bit mask of the operations that need not happen. */
   constructor(model: Pick<Model<State, never, never>, 'equals' | 'hash'>, optional: bigint) {
     this.#states = new States(model)
     this.#optional = optional
   }
 
-  /** False if one that is there leads it; those that it leads are taken out. */
+  /**
+   * Adds a configuration and removes those that it dominates. Returns false if an existing configuration dominates it.
+   */
   add(configuration: Configuration<State>): boolean {
     const { state, done } = configuration
     const name = `${this.#states.idOf(state)} ${(done & ~this.#optional).toString(36)}`

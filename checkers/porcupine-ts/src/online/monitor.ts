@@ -1,8 +1,8 @@
 /**
- * Online checking: a history judged while it is recorded, event by event. After each event the verdict is that of
- * checkEvents over all events so far, so a violation is told at the last event of the shortest illegal prefix; and what is
- * held is bounded by what is open, not by the length of the history: see part-monitor.ts. Breadth first, so a history with
- * many operations of unknown outcome may cost it more than the check of the whole.
+ * Checks a history online, event by event, while it is recorded. After each event the verdict equals that of
+ * `checkEvents` on all events so far, so a violation is reported at the last event of the shortest illegal prefix.
+ * Memory is bounded by the open operations, not by the length of the history (see part-monitor.ts). The search is
+ * breadth first, so many operations of unknown outcome may cost more here than in a check of the whole history.
  */
 import type { HistoryEvent } from '../check-events.ts'
 import type { Model } from '../model.ts'
@@ -11,41 +11,51 @@ import { type Budget, type CheckOptions, DEFAULT_BYTES, DEFAULT_STEPS } from '..
 import { partKey } from '../split.ts'
 import { type Followed, PartMonitor } from './part-monitor.ts'
 
-/** Beside calls and returns: it surely did not happen; nobody will ever know whether it did. Both end what is open. */
+/**
+ * A call, a return, or another end of an open operation: `fail` means that it definitely did not happen, and `crash`
+ * that its outcome will never be known.
+ */
 export type MonitorEvent<Input, Output> =
   | HistoryEvent<Input, Output>
   | { readonly type: 'fail' | 'crash'; readonly id: string | number }
 
-/** Once it is a violation it stays the same one. */
+/** The verdict on the events so far. Once it is a violation, it never changes. */
 export type MonitorVerdict =
   | { readonly type: 'linearizable' }
   | {
       readonly type: 'violation'
-      /** The event that no order explains, counted from 0, and the operation that it ends. */
+      /**
+       * The index of the event that no order explains, counted from 0, and the id of the operation that this event
+       * ends.
+       */
       readonly event: number
       readonly id: string | number
-      /** With `model.split`: the part that failed. */
+      /** The part that has the violation. It is present if the model has `split`. */
       readonly part?: string | number
-      /** What `describeState` says of states that were possible just before it, ten at most. */
+      /** Descriptions of up to ten states that were possible just before the failing event. */
       readonly states: readonly string[]
     }
-  /** A part is no longer followed, the others are. */
+  /** The budget ran out, so one part is no longer checked. The other parts still are. */
   | { readonly type: 'undecided'; readonly budget: Budget; readonly part?: string | number }
 
 export type Monitor<Input, Output> = {
   /**
-   * Takes the next event and tells the verdict on all so far. Throws RangeError for an id that is called while it is open,
-   * or that ends without being open; an id may be used again once its operation has ended. Throws what the model throws.
+   * Takes the next event and returns the verdict on all events so far. An id may be reused once its operation has
+   * ended. Throws RangeError for an id that is called while it is open or ends without being open, and passes on
+   * whatever the model throws.
    */
   feed(event: MonitorEvent<Input, Output>): MonitorVerdict
   readonly verdict: MonitorVerdict
-  /** Steps of the model so far. */
+  /** The number of model steps taken so far. */
   readonly steps: number
-  /** What is held now, by the estimates that the budget goes by. */
+  /** The memory held now, according to the estimates that the budget uses. */
   readonly bytes: number
 }
 
-/** `steps` counts all that is fed, `bytes` what is held at once; by default as in a check. */
+/**
+ * Creates a monitor. `steps` limits the total work for all events, and `bytes` the memory held at once. The defaults
+ * are those of a check.
+ */
 export function createMonitor<State, Input, Output>(
   model: Model<State, Input, Output>,
   options: Pick<CheckOptions, 'steps' | 'bytes'> = {},

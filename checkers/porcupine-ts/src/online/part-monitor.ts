@@ -1,35 +1,38 @@
 /**
- * One part of the object, followed event by event. What an operation was answered is known only when it returns, and says
- * something about all that happened since its call; so the frontiers since the call of the oldest open operation are
- * kept, and a return does those since its own call again. Exact after every event: a frontier rests on what is known of the
- * operations called before it, and each of those that learns more does it again.
+ * Checks one part of the object event by event. An operation's answer is known only when it returns, and constrains
+ * everything since its call. So all frontiers since the call of the oldest open operation are kept, and a return
+ * recomputes those since its own call. The result is exact after every event, because a frontier depends only on the
+ * operations called before it, and is recomputed whenever more is learned about one of them.
  *
- *     A: |-------------|            B's return leaves a frontier in which A may or may not have happened, with any answer;
- *     B:    |--b--|                 A's return does the frontier after B again, now with A's answer, then its own
- *     frontiers 0     1     2       after it nothing is open: frontier 2 is all that is kept, a cut
+ *     A: |-------------|         after B's return, A may or may not have happened, with any answer
+ *     B:    |--b--|              A's return recomputes frontier 1 with A's answer, then computes frontier 2
+ *     frontiers 0     1     2    now nothing is open, so only frontier 2 is kept
  */
 import { describeState, type Model } from '../model.ts'
 import type { Budget } from '../result.ts'
 import { type Allowance, BYTES_PER_CONFIGURATION, frontierAfter, type LiveOperation, type Return } from './frontier.ts'
 import type { Configuration } from './leading.ts'
 
-/** `since`: how many returns came before its call; Infinity once its outcome will never be known. */
+/**
+ * An operation that the monitor tracks. `since` is the number of returns before its call, or Infinity once it has
+ * crashed.
+ */
 export type Followed<Input, Output> = LiveOperation<Input, Output> & { since: number }
 
-/** What can be told of a part that is illegal: the states that were possible before the return, in words. */
+/** The evidence for a violation in a part: descriptions of the states that were possible before the failing return. */
 export type Dead = { readonly dead: readonly string[] }
 
-/** So many of them are told. */
+/** At most this many possible states are reported. */
 const TOLD_MAX = 10
 
-/** An operation's place in the list of those that were live. */
+/** The memory of one entry in a list of live operations. */
 const BYTES_PER_PLACE = 8
 
 export class PartMonitor<State, Input, Output> {
   readonly #model: Model<State, Input, Output>
-  /** In order of call: open ones, and those whose outcome will never be known. */
+  /** The open and the crashed operations, in order of call. */
   #live: readonly Followed<Input, Output>[] = []
-  /** `#frontiers[i]` comes after return `#base + i`, and `#returns[i]` leads on from it. */
+  /** `#frontiers[i]` is the frontier after `#base + i` returns, and `#returns[i]` is the return that follows it. */
   #base = 0
   #frontiers: (readonly Configuration<State>[])[]
   #returns: (Return<Input, Output> & { readonly live: readonly Followed<Input, Output>[] })[] = []
@@ -39,7 +42,7 @@ export class PartMonitor<State, Input, Output> {
     this.#frontiers = [[{ state: model.init, done: 0n }]]
   }
 
-  /** What is held: by estimate, as if no two frontiers shared a state. */
+  /** The estimated memory held by this part, assuming that no two frontiers share a state. */
   get bytes(): number {
     const configurations = this.#frontiers.reduce((sum, frontier) => sum + frontier.length, 0)
     const places = this.#returns.reduce((sum, { live }) => sum + live.length, this.#live.length)
@@ -55,7 +58,10 @@ export class PartMonitor<State, Input, Output> {
     return operation
   }
 
-  /** Undefined if all is well; or what is illegal now; or the budget that ran out. `allowance.bytes`: of this part. */
+  /**
+   * Records a return. The result is undefined if the part is still legal, and otherwise the violation or the budget
+   * that ran out. `allowance.bytes` is for this part alone.
+   */
   return(operation: Followed<Input, Output>, output: Output, allowance: Allowance): Dead | Budget | undefined {
     operation.output = output
     this.#returns.push({ live: this.#live, returning: operation })
@@ -63,7 +69,10 @@ export class PartMonitor<State, Input, Output> {
     return this.#doAgain(operation.since, allowance)
   }
 
-  /** It surely did not happen: whatever rested on it is looked at again. Answers as `return` does. */
+  /**
+   * Records that the operation definitely did not happen, and recomputes the frontiers that depended on it. The result
+   * is like that of `return`.
+   */
   fail(operation: Followed<Input, Output>, allowance: Allowance): Dead | Budget | undefined {
     const without = (live: readonly Followed<Input, Output>[]) => live.filter((each) => each !== operation)
     this.#live = without(this.#live)
@@ -71,7 +80,7 @@ export class PartMonitor<State, Input, Output> {
     return this.#doAgain(operation.since, allowance)
   }
 
-  /** Its outcome will never be known. */
+  /** Records that the operation's outcome will never be known. */
   crash(operation: Followed<Input, Output>): void {
     operation.since = Number.POSITIVE_INFINITY
     if (this.#model.isReadOnly?.(operation.input, undefined) === true)
@@ -79,7 +88,7 @@ export class PartMonitor<State, Input, Output> {
     this.#forget()
   }
 
-  /** The frontiers after the first `since` returns. */
+  /** Recomputes all frontiers that come after the first `since` returns. */
   #doAgain(since: number, allowance: Allowance): Dead | Budget | undefined {
     for (let i = since - this.#base; i < this.#returns.length; i++) {
       const before = this.#frontiers[i] as readonly Configuration<State>[]
@@ -94,7 +103,7 @@ export class PartMonitor<State, Input, Output> {
     return undefined
   }
 
-  /** What came before the call of every open operation. */
+  /** Discards the frontiers from before the call of the oldest open operation. */
   #forget(): void {
     const now = this.#base + this.#returns.length
     const passed = this.#live.reduce((oldest, { since }) => Math.min(oldest, since), now) - this.#base

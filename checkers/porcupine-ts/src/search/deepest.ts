@@ -1,4 +1,7 @@
-/** The configuration that got furthest: in the deepest layer, and of those in it the one with most operations in. */
+/**
+ * Tracks the configuration that got furthest: the one in the deepest layer, and within that layer the one with the most
+ * linearized operations.
+ */
 export class Deepest {
   node = -1
   layer = -1

@@ -1,14 +1,15 @@
 /**
- * Whether the operation that returns next, illegal as it is now, can still become legal before its return: only if one that
- * is live and not in enables it (Model.enables). For an illegal step becomes legal by some operation, the last of those
- * before it that matters, and every one that may come before it is live. Otherwise the configuration leads nowhere.
+ * Decides whether the operation that returns next, which is illegal now, can still become legal before its return. That
+ * needs a live operation, not yet linearized, that enables it (Model.enables): some step must turn it from illegal to
+ * legal, and every operation that may precede it is live. If there is no such operation, the configuration is a dead
+ * end.
  */
 import type { Live } from './live.ts'
 import type { Memory } from './memory.ts'
 import type { Timeline } from './timeline.ts'
 import type { Transitions } from './transitions.ts'
 
-/** With more kinds the model is asked each time. */
+/** The model's answers are cached only if there are at most this many kinds of operation. */
 const REMEMBERED_KINDS = 64
 
 const UNKNOWN = 0
@@ -20,10 +21,10 @@ export class Enabling {
   readonly #transitions: Pick<Transitions<unknown, unknown, unknown>, 'enables' | 'kinds'>
   readonly #live: Live
   readonly #mask: Int32Array
-  /** By goal's kind * kinds + kind. */
+  /** The cached answers of the model, indexed by the goal's kind * number of kinds + the other operation's kind. */
   readonly #known: Uint8Array | undefined
 
-  /** Of the configuration that `live` and `mask` stand for, as they change. */
+  /** `live` and `mask` are shared with the search, so this object always refers to its current configuration. */
   constructor(
     timeline: Timeline,
     transitions: Pick<Transitions<unknown, unknown, unknown>, 'enables' | 'kinds'>,
@@ -39,7 +40,10 @@ export class Enabling {
     this.#known = kinds <= REMEMBERED_KINDS ? memory.bytes(kinds * kinds) : undefined
   }
 
-  /** `goal`: the kind of the operation that returns next. */
+  /**
+   * Returns true if some live operation that is not yet linearized enables `goal`, the kind of the operation that
+   * returns next.
+   */
   isEnabled(goal: number): boolean {
     const { all, at } = this.#live
     for (let word = 0; word < all.length; word++) {

@@ -1,22 +1,25 @@
 /**
- * Numbers by hash: an open table that finds candidates, which whoever asks compares in full. One question at a time: `first`
- * begins it, `next` goes on, and `add` ends it where nothing was found.
+ * An open-addressing table from hashes to numbers. It only finds candidates, which the caller must compare in full. One
+ * lookup runs at a time: `first` begins it, `next` continues it, and `add` ends it if nothing matched.
  */
 import type { Memory } from './memory.ts'
 
-/** In place of a number: there is none left with the hash. */
+/** A lookup returns this when no further number has the hash. */
 export const NONE = -1
 
-/** Without memory that is there already, so few that the engine keeps them beside its objects. */
+/**
+ * The initial sizes of a table. Without pooled memory it starts so small that the JavaScript engine keeps its arrays on
+ * the heap.
+ */
 const SLOTS = 64
 const FEW_SLOTS = 16
 
 export class HashTable {
-  /** By slot: 1 + number, 0 where there is none; its hash. */
+  /** For each slot, the stored number plus 1 (0 for an empty slot), and its hash. */
   #numbers: Int32Array
   #hashes: Int32Array
   #count = 0
-  /** Of the question. */
+  /** The hash and the current slot of the lookup in progress. */
   #hash = 0
   #slot = 0
 
@@ -25,20 +28,20 @@ export class HashTable {
     this.#hashes = memory?.ints(SLOTS) ?? new Int32Array(FEW_SLOTS)
   }
 
-  /** Of those with this hash, an int32, the first one, or NONE. */
+  /** Begins a lookup, and returns the first number with this hash (an int32), or NONE. */
   first(hash: number): number {
     this.#hash = hash
     this.#slot = (hash ^ (hash >>> 15)) & (this.#numbers.length - 1)
     return this.#found()
   }
 
-  /** The one behind it. */
+  /** Returns the next number with the hash of the current lookup, or NONE. */
   next(): number {
     this.#slot = (this.#slot + 1) & (this.#numbers.length - 1)
     return this.#found()
   }
 
-  /** After NONE: one more with the hash that was asked for. */
+  /** Stores a number under the hash of the current lookup. Call it only after that lookup has returned NONE. */
   add(number: number): void {
     this.#numbers[this.#slot] = number + 1
     this.#hashes[this.#slot] = this.#hash

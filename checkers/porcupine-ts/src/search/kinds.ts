@@ -1,6 +1,7 @@
 /**
- * Kinds of operations: those with equal input and output share a small integer, so that a step of the model is taken once
- * for each (state, kind) and identical operations are known as such. Compared by structure unless the model names them.
+ * Numbers the kinds of operation. Operations with equal input and output share a small integer, so that the model is
+ * stepped only once for each (state, kind), and identical operations are recognized. They are compared structurally,
+ * unless the model names their kinds.
  */
 import type { Deed, KindName, Model } from '../model.ts'
 import type { Operation } from '../operation.ts'
@@ -10,13 +11,13 @@ import { sameStructure, structureHash } from './structure.ts'
 
 export class Kinds<State, Input, Output> {
   readonly #model: Model<State, Input, Output>
-  /** By kind. */
+  /** The input and output of each kind of operation. */
   readonly deeds: Deed<Input, Output>[] = []
-  /** By kind: whether the model says that it is read-only. */
+  /** For each kind of operation, true if the model says that it is read-only. */
   readonly readOnly: boolean[] = []
   readonly #byName = new Map<string | number, number>()
   readonly #byPair = new Map<string, Map<string | number, number>>()
-  /** Of those without a name. */
+  /** The lookup table for operations whose kind the model does not name. */
   readonly #byStructure: HashTable
 
   constructor(model: Model<State, Input, Output>, memory?: Memory) {

@@ -1,20 +1,21 @@
 /**
- * The live operations of the layer at which the search stands: those called by its end that had not returned before it
- * began, as masks over slots. Moves one layer at a time, either way, at the cost of that layer's calls.
+ * Tracks the live operations of the search's current layer as bit masks over slots. An operation is live if it was
+ * called by the end of the layer and had not returned before the layer began. Moving one layer forward or back costs as
+ * much as that layer has calls.
  */
 import type { Memory } from './memory.ts'
 import { CRASHED, READ_ONLY, type Timeline } from './timeline.ts'
 
 export class Live {
   readonly #timeline: Timeline
-  /** -1 before the first `forward`. */
+  /** The current layer. It is -1 before the first call of `forward`. */
   layer = -1
   readonly all: Int32Array
   readonly crashed: Int32Array
   readonly readOnly: Int32Array
-  /** By slot: the operation in it; of no meaning where none is live. */
+  /** The operation in each slot. The entry is meaningless if the slot has no live operation. */
   readonly at: Int32Array
-  /** By slot: the layer that the return of the operation in it ends. */
+  /** For each slot, the layer that ends with the return of the operation in that slot. */
   readonly end: Int32Array
 
   constructor(timeline: Timeline, memory: Memory) {
@@ -31,7 +32,7 @@ export class Live {
     return 4 * (3 * this.all.length + 2 * this.at.length)
   }
 
-  /** Before the first `forward`. */
+  /** Returns to the position before the first layer. */
   reset(): void {
     this.layer = -1
     for (const mask of [this.all, this.crashed, this.readOnly]) mask.fill(0)

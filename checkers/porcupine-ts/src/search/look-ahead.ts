@@ -1,7 +1,7 @@
 /**
- * The model's look-ahead at a configuration: whether the next read-only operation that returns, and is not in yet, can still
- * become legal by what else there is to take before its return. What can never lead on is given up at once, not when that
- * return is reached.
+ * Applies the model's look-ahead to a configuration. It takes the next read-only operation to return that is not yet
+ * linearized, and asks whether the operations available before that return can still make it legal. If not, the
+ * configuration is abandoned at once, instead of when that return is reached.
  */
 import type { Deed } from '../model.ts'
 import type { Live } from './live.ts'
@@ -15,7 +15,7 @@ export class LookAhead {
   readonly #mask: Int32Array
   readonly #others: Deed<unknown, unknown>[] = []
 
-  /** Of the configuration that `live` and `mask` stand for, as they change. */
+  /** `live` and `mask` are shared with the search, so this object always refers to its current configuration. */
   constructor(
     timeline: Timeline,
     transitions: Pick<Transitions<unknown, unknown, unknown>, 'deedOf' | 'viable'>,
@@ -28,7 +28,10 @@ export class LookAhead {
     this.#mask = mask
   }
 
-  /** `layers`: of the prefix that is searched. */
+  /**
+   * Returns false if the configuration is a dead end. `layers` is the number of layers in the prefix that is being
+   * searched.
+   */
   isViable(state: number, layers: number): boolean {
     const { returns, kind } = this.#timeline
     let end = this.#live.layer
@@ -47,7 +50,10 @@ export class LookAhead {
     return (((this.#mask[at >>> 5] as number) >>> (at & 31)) & 1) === 0
   }
 
-  /** What may change the state: of those live what is not in, and what is called before the goal's return, which ends layer `end`. */
+  /**
+   * Collects the operations that may change the state before the goal returns at the end of layer `end`: live ones not
+   * yet linearized, and those called later.
+   */
   #gatherOthers(end: number): void {
     const { kind, calls, flags } = this.#timeline
     const { all, at, readOnly, layer } = this.#live
@@ -63,7 +69,7 @@ export class LookAhead {
     for (let operation = calls[layer + 1] as number; operation < (calls[end + 1] as number); operation++)
       if (((flags[operation] as number) & READ_ONLY) === 0)
         others[count++] = this.#transitions.deedOf(kind[operation] as number)
-    // Not emptied before: an array of length 0 gives up its room.
+    // The array is trimmed afterwards instead of emptied first, because an array of length 0 releases its capacity.
     while (others.length > count) others.pop()
   }
 }

@@ -1,7 +1,7 @@
 /**
- * Memory for the many small columns of a search, cut from one piece: an array with a buffer of its own costs the engine some
- * microseconds, thirty times a view of one that is there, and a history of many small parts needs dozens for each part.
- * What does not fit in gets a buffer of its own. Pieces are kept for the next search, a few of them.
+ * Allocates the many small arrays of a search from one buffer. An array with its own buffer costs some microseconds,
+ * thirty times as much as a view of an existing one, and a history of many small parts needs dozens for each part. An
+ * array that does not fit gets its own buffer. A few buffers are pooled for the next search.
  */
 const PIECE_BYTES = 1 << 16
 const SPARE_MAX = 16
@@ -12,37 +12,37 @@ export class Memory {
   readonly #piece = new ArrayBuffer(PIECE_BYTES)
   #used = 0
 
-  /** Nobody else's until `release`. */
+  /** Takes a buffer from the pool, for exclusive use until `release`. */
   static take(): Memory {
     return spare.pop() ?? new Memory()
   }
 
-  /** All of it may be given to others; nothing that came from it may be used any more. */
+  /** Returns the buffer to the pool. No array that came from it may be used afterwards. */
   release(): void {
     new Uint8Array(this.#piece, 0, this.#used).fill(0)
     this.#used = 0
     if (spare.length < SPARE_MAX) spare.push(this)
   }
 
-  /** Zeros. */
+  /** Returns a zero-filled Int32Array. */
   ints(length: number): Int32Array<ArrayBuffer> {
     const at = this.#place(4 * length)
     return at < 0 ? new Int32Array(length) : new Int32Array(this.#piece, at, length)
   }
 
-  /** Zeros. */
+  /** Returns a zero-filled Float64Array. */
   doubles(length: number): Float64Array<ArrayBuffer> {
     const at = this.#place(8 * length)
     return at < 0 ? new Float64Array(length) : new Float64Array(this.#piece, at, length)
   }
 
-  /** Zeros. */
+  /** Returns a zero-filled Uint8Array. */
   bytes(length: number): Uint8Array<ArrayBuffer> {
     const at = this.#place(length)
     return at < 0 ? new Uint8Array(length) : new Uint8Array(this.#piece, at, length)
   }
 
-  /** Where in the piece, or -1. */
+  /** Reserves bytes in the buffer and returns their offset, or -1 if they do not fit. */
   #place(bytes: number): number {
     const at = this.#used
     if (at + bytes > PIECE_BYTES) return -1

@@ -1,7 +1,10 @@
-/** Steps of the model, whose claim that an operation is read-only is not believed. */
+/** Takes steps of the model, and verifies its claims that operations are read-only. */
 import { type Deed, describeState, ILLEGAL, type Model } from '../model.ts'
 
-/** Throws what the model throws, and TypeError where an operation that it calls read-only changes the state. */
+/**
+ * Returns the next state. Throws TypeError if an operation that the model calls read-only changes the state, and passes
+ * on whatever the model throws.
+ */
 export function nextState<State, Input, Output>(
   model: Model<State, Input, Output>,
   state: State,
@@ -13,7 +16,10 @@ export function nextState<State, Input, Output>(
   return next
 }
 
-/** For a deed that the model calls read-only, and that led from one state to another all the same. */
+/**
+ * Handles a read-only operation that changed the state. Throws TypeError unless the new state merely refines the old
+ * one.
+ */
 export function assertRefines<State, Input, Output>(
   model: Model<State, Input, Output>,
   { input, output }: Deed<Input, Output>,

@@ -1,7 +1,10 @@
-/** Operations in order of call, as most histories hold them already. */
+/** Puts operations in order of call, the order that most histories already have. */
 import type { Memory } from './memory.ts'
 
-/** `members`: which of the operations, growing; undefined: all. Their indices, sorted only if they come in another order. */
+/**
+ * Returns the indices in order of call, and sorts only if necessary. `members` selects the operations in ascending
+ * order, and undefined means all.
+ */
 export function inOrderOfCall(
   operations: readonly { readonly call: number }[],
   members: readonly number[] | undefined,

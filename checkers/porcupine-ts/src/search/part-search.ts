@@ -1,4 +1,4 @@
-/** The search of one part, from operations to an outcome in terms of their indices. */
+/** Searches one part of a history, and reports the outcome in terms of the indices of its operations. */
 import { describeState, type Model } from '../model.ts'
 import type { Operation } from '../operation.ts'
 import type { Violation } from '../result.ts'
@@ -10,23 +10,31 @@ import { type Settled, settle } from './settled.ts'
 import { type Timeline, timelineOf } from './timeline.ts'
 import { Transitions } from './transitions.ts'
 
-/** What can be told without knowing the types of states and operations. */
+/** These aliases erase the types of states and operations, which the search does not need to know. */
 type AnyModel = Model<unknown, unknown, unknown>
 type Steps = Transitions<unknown, unknown, unknown>
 
-/** What is left to search; `search` is replaced by that of a prefix. */
+/**
+ * The overlapping operations that are left to search. After a violation, `search` may be replaced by the search of a
+ * legal prefix.
+ */
 type Rest = { readonly timeline: Timeline; readonly transitions: Steps; search: Search }
 
 export class PartSearch {
   readonly #memory = Memory.take()
   readonly #order: Int32Array
   readonly #settled: Settled<unknown>
-  /** Of what is not settled. */
+  /**
+   * The search of the operations after the sequential start of the part. It is undefined if nothing is left to search.
+   */
   readonly #rest: Rest | undefined
   readonly #describe: (state: unknown) => string
   #bytesMax = 0
 
-  /** `members`: which operations are of the part, growing; undefined: all. `stepsMax`: for what is settled at the beginning. */
+  /**
+   * Begins the search of a part. `members` selects its operations in ascending order, and undefined means all.
+   * `stepsMax` limits the steps for its sequential start.
+   */
   static of<State, Input, Output>(
     model: Model<State, Input, Output>,
     operations: readonly Operation<Input, Output>[],
@@ -53,7 +61,7 @@ export class PartSearch {
     this.#rest = { timeline, transitions, search: new Search(timeline, transitions, this.#memory) }
   }
 
-  /** Ends it: nothing may be asked of it any more. */
+  /** Frees the memory of the search. The object must not be used afterwards. */
   release(): void {
     this.#memory.release()
   }
@@ -67,14 +75,14 @@ export class PartSearch {
     return this.#order.byteLength + (this.#rest?.search.bytes ?? 0)
   }
 
-  /** See Search.run. */
+  /** Continues the search within the given limits, as `Search.run` does. */
   run(stepsMax: number, bytesMax: number): SearchStatus {
     this.#bytesMax = bytesMax
     if (this.#rest !== undefined) return this.#rest.search.run(stepsMax - this.#settled.count, bytesMax)
     return this.#settled.isIllegal ? 'violation' : 'linearizable'
   }
 
-  /** After 'linearizable', once: the legal order. */
+  /** Returns the legal order. Call it only once, after `run` has returned 'linearizable'. */
   order(): readonly number[] {
     const order: number[] = []
     for (let i = 0; i < this.#settled.count; i++) order.push(this.#order[i] as number)
@@ -82,7 +90,7 @@ export class PartSearch {
     return order
   }
 
-  /** After 'violation', once. */
+  /** Returns the violation. Call it only once, after `run` has returned 'violation'. */
   violation(): Violation {
     const { steps } = this
     const type = 'violation'
@@ -104,11 +112,12 @@ export class PartSearch {
   }
 
   /**
-   * Look-ahead gives up a configuration before it gets as deep as it can, so after a violation the shortest illegal prefix
-   * is found by deciding prefixes: those of legal histories are legal. By doubling strides, then by halving: look-ahead gives
-   * up shortly before the return that fails, and each prefix beyond that costs about what the whole did. Gives the layer that
-   * ends it, and leaves the search of the longest legal prefix. The steps of it are not counted; one that costs ten times as
-   * much as the whole is left, and the answer is then the shortest prefix *found* to be illegal.
+   * Returns the layer that ends the shortest illegal prefix, and keeps the search of the longest legal prefix.
+   * Look-ahead abandons configurations before they get as deep as they could, so that prefix must be found by deciding
+   * prefixes, which works because prefixes of legal histories are legal. The strides first double and then halve, since
+   * look-ahead gives up shortly before the failing return, and each longer prefix costs about as much as the whole
+   * history. These steps are not counted. A prefix that costs ten times as much as the whole is abandoned, and the
+   * answer is then the shortest prefix *found* to be illegal.
    */
   #shortestPrefix(rest: Rest): number {
     const { timeline, transitions } = rest

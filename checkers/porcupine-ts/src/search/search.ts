@@ -1,24 +1,25 @@
 /**
- * The search: depth first over configurations (layer, mask, state), see timeline.ts and visited.ts. A configuration stands
- * before the return that ends its layer, with that operation not yet linearized. Complete, because every legal order can be
- * brought into the shape that the rules leave:
+ * A depth-first search over configurations (layer, mask, state), see timeline.ts and visited.ts. A configuration stands
+ * just before the return that ends its layer, with that operation not yet linearized. The search is complete, because
+ * every legal order can be rearranged to obey these pruning rules:
  *
- * - Just in time (Lowe 2017): once the operation that returns is in, the search moves on to the next return; whatever an
- *   order does before that return and is not needed for it, can be done after it as well, as long as it has not returned.
- * - Read-only closure: what is read-only, legal now and leaves the state as it is, is taken at once and for good: if a
- *   legal order exists from here, moving the operation to its front gives another.
- * - Forced: where only the operation that returns next is left, it is taken, and such configurations are not kept.
- * - Crashed operations are tried last and never forced; one that changes nothing is not taken; of those of the same kind
- *   the first that is left stands for all, since from its layer on they cannot be told apart.
- * - Twins: of live completed operations of the same kind the one that returns first stands for all. Whatever order takes
- *   another one now and this one later, stays legal if the two change places: the other one is still live by then.
- * - Enabling: if the operation that returns next is illegal, and none of those live can make it legal, nothing is tried.
- * - Idle: if a crashed operation was taken and the next one would lead to the same state without it, that is left to the
- *   configuration before, which tries it too. Otherwise depth first would visit larger sets of crashed operations before
- *   the smaller ones that lead them, and dominance would come too late.
+ * - Just in time (Lowe 2017): once the returning operation is linearized, the search moves on to the next return. An
+ *   operation that is not needed for a return can be postponed past it, as long as it has not returned itself.
+ * - Read-only closure: a read-only operation that is legal now and leaves the state unchanged is linearized at once and
+ *   for good. If a legal order exists from here, moving that operation to its front gives another.
+ * - Forced: if only the operation that returns next is left, it is linearized, and the configuration is not stored.
+ * - Crashed operations are tried last and are never forced. One that changes nothing is skipped. Among those of the
+ *   same kind the first unused one stands for all, since they are indistinguishable from its layer on.
+ * - Twins: among live completed operations of the same kind, the one that returns first stands for all. An order that
+ *   takes another one now and this one later stays legal if the two swap places, as the other is still live then.
+ * - Enabling: if the operation that returns next is illegal and no live operation can make it legal, nothing is tried.
+ * - Idle: if a crashed operation was just linearized, and the next step would reach the same state without it, that
+ *   step is left to the previous configuration, which tries it too. Otherwise the search would visit larger sets of
+ *   crashed operations before the smaller sets that dominate them, and dominance would come too late.
  *
- * Resumable: `run` stops at a limit of steps and goes on from there. The deepest layer reached is that of the return that
- * ends the shortest illegal prefix, since every prefix of a linearizable history is linearizable.
+ * The search is resumable: `run` stops at a step limit and later continues from there. The deepest layer reached
+ * belongs to the return that ends the shortest illegal prefix, since every prefix of a linearizable history is
+ * linearizable.
  */
 import { Deepest } from './deepest.ts'
 import { Enabling } from './enabling.ts'
@@ -30,18 +31,18 @@ import { CRASHED, READ_ONLY, type Timeline } from './timeline.ts'
 import { NO_STATE, type Transitions } from './transitions.ts'
 import { FULL, SEEN, Visited } from './visited.ts'
 
-/** What can be told of the states without knowing their type. */
+/** The part of the transition table that can be used without knowing the type of the states. */
 type Steps = Omit<Transitions<unknown, unknown, unknown>, 'states'>
 
 export type SearchStatus = 'linearizable' | 'violation' | 'steps' | 'bytes'
 
-/** A cursor behind all others. */
+/** A cursor value past all others, which means that a configuration has nothing left to try. */
 const NONE_LEFT = 0x7fffffff
 
-/** So many operations in a row are taken because nothing else is left; then steps are counted again. */
+/** At most this many forced operations are linearized in a row, before the step limit is checked again. */
 const FORCED_MAX = 32
 
-/** The depth that there is room for at first; doubled whenever it is used up. */
+/** The initial capacity of the search stack. It doubles whenever it is full. */
 const DEPTH = 32
 
 export class Search {
@@ -57,20 +58,26 @@ export class Search {
   readonly #lookAhead: LookAhead | undefined
   readonly #enabling: Enabling | undefined
   #state: number
-  /** The configurations from the first one to this one, and what each is to try next. */
+  /**
+   * The search stack: the configurations from the first to the current one, and for each a cursor to its next
+   * successor.
+   */
   #path: Int32Array
   #cursors: Int32Array
   #depth = 0
   #status: SearchStatus = 'steps'
   #begun = false
   readonly #deepest = new Deepest()
-  /** Where the closure notes what it takes, while an order is told. */
+  /** While the final order is being reconstructed, this list collects the linearized operations. */
   #told: number[] | undefined
   steps = 0
-  /** Whether look-ahead gave up a configuration: then the deepest layer need not be the last that can be reached. */
+  /**
+   * This is true if look-ahead abandoned a configuration. The deepest layer reached may then not be the deepest
+   * reachable one.
+   */
   hasPruned = false
 
-  /** `layers`: the prefix of the history to search, by its number of returns; default all of it. */
+  /** `layers` limits the search to the prefix with that many returns. The default is the whole history. */
   constructor(timeline: Timeline, transitions: Steps, memory: Memory, layers = timeline.returns.length) {
     this.#timeline = timeline
     this.#layers = layers
@@ -100,8 +107,8 @@ export class Search {
   }
 
   /**
-   * Goes on until an answer or until `stepsMax` steps in all, over that by what one successor costs at most; 'bytes' once
-   * it would hold more than `bytesMax`.
+   * Continues the search until it has an answer or has taken `stepsMax` steps in total. It may exceed that limit by the
+   * cost of one successor. Returns 'bytes' once it would hold more than `bytesMax`.
    */
   run(stepsMax: number, bytesMax: number): SearchStatus {
     this.#bytesMax = bytesMax
@@ -122,7 +129,10 @@ export class Search {
     else this.#enter(-1, -1, true)
   }
 
-  /** Tries one successor of the configuration, or goes back where none is left. False if out of steps. */
+  /**
+   * Tries one successor of the current configuration, or backtracks if none is left. Returns false if the steps have
+   * run out.
+   */
   #tryNext(stepsMax: number): boolean {
     const top = this.#depth - 1
     const node = this.#path[top] as number
@@ -170,7 +180,10 @@ export class Search {
     this.#state = this.#visited.stateOf(node)
   }
 
-  /** Begins the configuration that `operation` led to, by a step that changed the state or not. False if it was seen before. */
+  /**
+   * Enters the configuration that `operation` led to. `isMoved` says whether that step changed the state. Returns false
+   * if the configuration was seen before or is a dead end.
+   */
   #enter(parent: number, operation: number, isMoved: boolean): boolean {
     const isOpen = this.#close(isMoved)
     const layer = this.#live.layer
@@ -195,7 +208,10 @@ export class Search {
     return this.#visited.visit(layer, this.#state, this.#mask, crashed, parent, operation, idle)
   }
 
-  /** The state before `operation`, if it was crashed and neither a return nor a read came of it yet. */
+  /**
+   * Returns the state before `operation` if that is a crashed operation that has not yet enabled a return or a read.
+   * Otherwise it returns NO_STATE.
+   */
   #idleState(parent: number, operation: number): number {
     if (operation < 0 || ((this.#timeline.flags[operation] as number) & CRASHED) === 0) return NO_STATE
     if (this.#visited.layerOf(parent) !== this.#live.layer) return NO_STATE
@@ -204,9 +220,10 @@ export class Search {
   }
 
   /**
-   * Takes what is read-only and fits, moves on as long as the operation that returns next is in, and takes that one where
-   * nothing else is left. False if it is illegal: a dead end. `isMoved`: in a state that is not new, what did not fit before
-   * does not fit now.
+   * Applies the rules that need no choice. It linearizes read-only operations that fit, moves past returns that are
+   * already linearized, and linearizes the returning operation if no other is left. Returns false if that operation is
+   * illegal, which is a dead end. If `isMoved` is false, the state is unchanged, so reads that did not fit before are
+   * not tried again.
    */
   #close(isMoved = true): boolean {
     if (isMoved) this.#takeIdle()
@@ -231,7 +248,7 @@ export class Search {
     }
   }
 
-  /** To the layer whose return is not in; false if there is none. */
+  /** Advances to the first layer whose returning operation is not yet linearized. Returns false if there is none. */
   #advance(): boolean {
     const { returns, slot, calls, flags } = this.#timeline
     while (this.#live.layer < this.#layers) {
@@ -241,7 +258,7 @@ export class Search {
       if (((this.#mask[word] as number) & bit) === 0) return true
       this.#mask[word] = (this.#mask[word] as number) & ~bit
       this.#live.forward()
-      // The state is the same, so of those there before none fits now; the last layer has no calls.
+      // The state is unchanged, so only newly called reads can fit now. The position after the last layer has no calls.
       const { layer } = this.#live
       for (let operation = calls[layer] as number; operation < (calls[layer + 1] ?? 0); operation++) {
         if (((flags[operation] as number) & READ_ONLY) !== 0) this.#takeIfIdle(slot[operation] as number)
@@ -250,7 +267,7 @@ export class Search {
     return false
   }
 
-  /** Whether of those that are live only one is not in, which is then the one that returns next. */
+  /** Returns true if only one live operation is not yet linearized. That must be the one that returns next. */
   #isOneLeft(): boolean {
     const { all } = this.#live
     let found = 0
@@ -284,7 +301,7 @@ export class Search {
     return grown
   }
 
-  /** The deepest layer reached: after a violation without look-ahead, that of the return that ends the shortest illegal prefix. */
+  /** The deepest layer reached. After a violation without look-ahead, its return ends the shortest illegal prefix. */
   get deepestLayer(): number {
     return this.#deepest.layer
   }
@@ -294,8 +311,8 @@ export class Search {
   }
 
   /**
-   * The legal order that leads to the deepest configuration, after 'linearizable' of all: indices of the operations given,
-   * added to `order`. Ends the search.
+   * Appends to `order` the legal order that leads to the deepest configuration, as indices into the given operations.
+   * After 'linearizable' it covers the whole history. The search cannot continue afterwards.
    */
   tellOrder(order: number[]): void {
     const nodes = this.#wayToDeepest()
@@ -314,7 +331,7 @@ export class Search {
     }
   }
 
-  /** The deepest configuration, that before it, and so on. */
+  /** Returns the path of configurations from the deepest one back to the first. */
   #wayToDeepest(): Int32Array {
     let length = 0
     for (let node = this.#deepest.node; node >= 0; node = this.#visited.parentOf(node)) length++

@@ -1,6 +1,6 @@
 /**
- * What is settled at the beginning of a part: as long as each operation returns before the next one is called, there is one
- * order only and after each operation one state. Taken step by step, without any of what a search needs.
+ * Executes the sequential start of a part. As long as each operation returns before the next is called, there is only
+ * one order, so the operations are applied one by one without setting up a search.
  *
  *     A: |--a--|         |-c--|         a and b are settled; c and d overlap, so the search begins with c,
  *     B:         |--b--|   |--d--|      in the state after b
@@ -10,13 +10,19 @@ import type { Operation } from '../operation.ts'
 import { nextState } from './next-state.ts'
 
 export type Settled<State> = {
-  /** So many, of those in order of call, are settled; if illegal, the next one is not. */
+  /**
+   * The number of operations, in order of call, that were applied. If `isIllegal` is true, the next operation is
+   * illegal.
+   */
   readonly count: number
   readonly state: State
   readonly isIllegal: boolean
 }
 
-/** `order`: indices in order of call. Takes at most `stepsMax` steps of the model. Throws what it throws, and for its false claims. */
+/**
+ * Applies the leading non-overlapping operations, at most `stepsMax` of them. `order` holds the indices in order of
+ * call. Throws if the model throws or makes a false read-only claim.
+ */
 export function settle<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],

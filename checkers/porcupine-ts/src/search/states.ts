@@ -1,6 +1,6 @@
 /**
- * States as small integers: each state is kept once, so that configurations hold numbers and two states are compared once
- * and not at every visit.
+ * Interns states as small integers. Each state is stored once, so that configurations hold only numbers, and two states
+ * are compared once instead of at every visit.
  */
 import type { Model } from '../model.ts'
 import { BYTES_PER_STATE } from '../result.ts'
@@ -12,7 +12,7 @@ export class States<State> {
   readonly #model: Pick<Model<State, never, never>, 'equals' | 'hash'>
   readonly #states: State[] = []
   readonly #ids: HashTable
-  /** Of states that are equal to themselves alone: a number for each. */
+  /** Numbers that serve as hashes for states that are compared by identity. */
   readonly #identities = new Map<State, number>()
 
   constructor(model: Pick<Model<State, never, never>, 'equals' | 'hash'>, memory?: Memory) {
@@ -40,7 +40,7 @@ export class States<State> {
     return this.#model.equals === undefined ? Object.is(known, state) : this.#model.equals(known, state)
   }
 
-  /** With `equals` and no `hash` nothing is known of equal states. */
+  /** Hashes a state. If the model has `equals` but no `hash`, any two states may be equal, so all get the same hash. */
   #hashOf(state: State): number {
     if (this.#model.hash !== undefined) return structureHash(this.#model.hash(state))
     if (this.#model.equals !== undefined) return 0

@@ -1,9 +1,12 @@
 /**
- * Plain data, compared by structure: arrays and objects by what they hold, in the order of their keys or another; anything
- * else that is no plain object is equal to itself alone. A hash only finds candidates.
+ * Compares plain data structurally. Arrays and plain objects are compared by their contents, whatever the order of
+ * their keys. Any other object is equal only to itself. A hash only finds candidates.
  */
 
-/** Equal for equal structures with their keys in the same order. O(size), of long strings O(1). */
+/**
+ * Returns a hash that is equal for equal structures whose keys are in the same order. It takes linear time, but
+ * constant time for a long string.
+ */
 export function structureHash(value: unknown): number {
   switch (typeof value) {
     case 'number':
@@ -26,7 +29,7 @@ export function structureHash(value: unknown): number {
   }
 }
 
-/** O(size). */
+/** Returns true if two values are structurally equal. It takes time linear in their size. */
 export function sameStructure(a: unknown, b: unknown): boolean {
   if (Object.is(a, b)) return true
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false
@@ -53,7 +56,10 @@ function isPlain(value: object): boolean {
 
 const LARGE_PRIME = 4_294_967_291n
 
-/** Looked at as a whole up to this length; of a longer string the ends, and as much again in between. */
+/**
+ * A string of up to WHOLE characters is hashed completely. For a longer one, END characters at each end and about as
+ * many samples in between are hashed.
+ */
 const WHOLE = 16
 const END = 6
 

@@ -1,15 +1,17 @@
 /**
- * What a configuration is to try next, in which order, and what needs no try. First the operation that returns next, then the
- * other live ones in order of return, then the crashed ones: those that enable what returns next, at last the others. There
- * may be hundreds of crashed ones, and most are of no use now.
- * A cursor says how far it is: the layer that the last one's return ends; then, behind all layers, the slot of the last
- * crashed one that enables; then, behind all slots, that of the last other one.
+ * Enumerates the operations that a configuration tries next, and skips those that need no try. First comes the
+ * operation that returns next, then the other live ones in order of return, then the crashed ones that enable the next
+ * return, and last the other crashed ones. There may be hundreds of crashed operations, most of which are useless at
+ * the moment.
+ * A cursor encodes the progress as one number in three ranges: the layer at which the last tried operation returns,
+ * then (after all layers) the slot of the last enabling crashed operation, then (after all slots) the slot of the last
+ * other one.
  */
 import type { Enabling } from './enabling.ts'
 import type { Live } from './live.ts'
 import { CRASHED, type Timeline } from './timeline.ts'
 
-/** In place of a cursor: nothing is left to try. */
+/** This is returned instead of a cursor when nothing is left to try. */
 export const EXHAUSTED = -1
 
 export class Successors {
@@ -20,7 +22,10 @@ export class Successors {
   readonly #layers: number
   readonly #slots: number
 
-  /** Of the configuration that `live` and `mask` stand for, as they change. Without `enabling` all are taken to enable. */
+  /**
+   * `live` and `mask` are shared with the search, and describe its current configuration. Without `enabling`, every
+   * operation counts as enabling.
+   */
   constructor(timeline: Timeline, live: Live, mask: Int32Array, enabling: Enabling | undefined) {
     this.#timeline = timeline
     this.#live = live
@@ -30,12 +35,12 @@ export class Successors {
     this.#slots = 32 * timeline.words
   }
 
-  /** Before the first one. */
+  /** The cursor before the first successor. */
   get begin(): number {
     return this.#live.layer - 1
   }
 
-  /** The cursor behind this one, or EXHAUSTED. O(words + live operations). */
+  /** Returns the next cursor, or EXHAUSTED. The cost is O(words + live operations). */
   after(cursor: number): number {
     const helping = this.#layers
     const others = helping + this.#slots
@@ -57,7 +62,10 @@ export class Successors {
     return (cursor < this.#layers ? returns[cursor] : this.#live.at[(cursor - this.#layers) % this.#slots]) as number
   }
 
-  /** From this slot on, the slot of a crashed operation that is not in, and enables what returns next or does not. */
+  /**
+   * Returns the first slot from `begin` on whose crashed operation is not yet linearized, and does or does not enable
+   * the next return, as `enables` says.
+   */
   #nextCrashed(begin: number, enables: boolean): number {
     const { crashed, at, layer } = this.#live
     const { kind, returns } = this.#timeline
@@ -74,7 +82,10 @@ export class Successors {
     return EXHAUSTED
   }
 
-  /** The first layer after this one that ends with the return of a live operation that is not in; as many as there are: none. */
+  /**
+   * Returns the first later layer that ends with the return of a live operation that is not yet linearized. If there is
+   * none, it returns the number of layers.
+   */
   #nextLayer(after: number): number {
     const { all, crashed, end } = this.#live
     let first = this.#timeline.returns.length
@@ -88,7 +99,10 @@ export class Successors {
     return first
   }
 
-  /** Whether another of the same kind stands for it: a crashed one called earlier, a completed one that returns earlier. */
+  /**
+   * Returns true if the operation can be skipped because an unused one of the same kind stands for it: a crashed one
+   * that was called earlier, or a completed one that returns earlier.
+   */
   isStoodFor(operation: number): boolean {
     const { flags, twin, layer, calls } = this.#timeline
     if (((flags[operation] as number) & CRASHED) !== 0) return this.#isLeft(twin[operation] as number)

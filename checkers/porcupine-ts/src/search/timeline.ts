@@ -1,9 +1,10 @@
 /**
- * The operations of one part on the line of events, cut into layers: layer l ends with the l-th return. Whatever returned
- * before a layer is linearized in every configuration of it, so a configuration needs bits only for the operations that
- * are live: each gets a slot at its call, which is free again after its return. The width is the peak of live operations
- * and not the length of the history (Lowe's just-in-time linearization, "Testing for linearizability", CCPE 2017; nodes
- * of (event, mask) as in Lee & Mathur, "Fixed parameter tractable linearizability monitoring", PLDI 2026).
+ * Cuts the timeline of one part into layers, where layer l ends with the l-th return. An operation that returned before
+ * a layer is linearized in every configuration of that layer, so a configuration needs bits only for the live
+ * operations. Each gets a slot at its call, which is freed after its return. The width of a mask is therefore the peak
+ * number of live operations, and not the length of the history. (This is Lowe's just-in-time linearization, "Testing
+ * for linearizability", CCPE 2017, with nodes of (event, mask) as in Lee & Mathur, "Fixed parameter tractable
+ * linearizability monitoring", PLDI 2026.)
  *
  *     A: |----a----|               layer 0 ends with b's return: a, b live in it, in slots 0 and 1
  *     B:    |--b--|                layer 1 ends with a's return: a, c live, c in slot 1
@@ -17,29 +18,35 @@ import type { Memory } from './memory.ts'
 export const CRASHED = 1
 export const READ_ONLY = 2
 
-/** Operations have numbers in order of call. Crashed read-only ones, and what is called after the last return, have none. */
+/**
+ * The operations of a part, numbered in order of call. Crashed read-only operations and those called after the last
+ * return get no number.
+ */
 export type Timeline = {
-  /** By layer: whose return ends it. */
+  /** For each layer, the operation whose return ends it. */
   readonly returns: Int32Array
-  /** By layer: the first operation called in it; one entry more than layers. */
+  /** For each layer, the first operation that is called in it. An extra entry marks the end of the last layer. */
   readonly calls: Int32Array
-  /** Words of 32 slots. */
+  /** The number of 32-bit words in a mask, which has one bit for each slot. */
   readonly words: number
-  /** By number: index in the operations given. */
+  /** For each numbered operation, its index in the operations that the caller gave. */
   readonly source: Int32Array
   readonly kind: Int32Array
   readonly slot: Int32Array
   readonly flags: Uint8Array
   /**
-   * Of a crashed operation the crashed one before it of the same kind, in order of call; of a completed one the completed one
-   * of the same kind that returns before it, read-only ones aside; or -1.
+   * For each operation, the previous one of the same kind, or -1. Crashed operations are linked in order of call.
+   * Completed operations that are not read-only are linked in order of return.
    */
   readonly twin: Int32Array
-  /** By number: the layer that its return ends; of a crashed one as many as there are layers. */
+  /** For each operation, the layer that its return ends. For a crashed operation it is the number of layers. */
   readonly layer: Int32Array
 }
 
-/** `order`: indices of the part's operations, in order of call. Calls come before returns at equal positions. */
+/**
+ * Builds the timeline. `order` holds the indices of the part's operations in order of call. At equal positions, calls
+ * come before returns.
+ */
 export function timelineOf<State, Input, Output>(
   kinds: Kinds<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
@@ -81,7 +88,7 @@ export function timelineOf<State, Input, Output>(
   return { returns, calls, words, source, kind, slot, flags, twin, layer }
 }
 
-/** Of the first `count` operations. */
+/** Returns the completed operations among the first `count`, in order of return. */
 function inOrderOfReturn(returnAt: Float64Array, flags: Uint8Array, count: number, memory: Memory): Int32Array {
   const order = memory.ints(count)
   let returned = 0
@@ -92,7 +99,7 @@ function inOrderOfReturn(returnAt: Float64Array, flags: Uint8Array, count: numbe
   return sorted.sort((a, b) => (returnAt[a] as number) - (returnAt[b] as number) || a - b)
 }
 
-/** Each operation takes the lowest slot that is free. */
+/** Assigns each operation the lowest slot that is free at its call. */
 function slotsOf(returns: Int32Array, calls: Int32Array, slot: Int32Array) {
   const free: number[] = [-1]
   for (let layer = 0; layer < returns.length; layer++) {
@@ -116,7 +123,7 @@ function layersOf(returns: Int32Array, layer: Int32Array): Int32Array {
   return layer
 }
 
-/** `newest`, by kind, is only needed meanwhile. */
+/** Links each operation to the previous one of its kind. `newest` is scratch space with one entry for each kind. */
 function twinsOf(
   { returns, kind, flags }: Pick<Timeline, 'returns' | 'kind' | 'flags'>,
   newest: Int32Array,

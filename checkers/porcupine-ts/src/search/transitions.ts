@@ -1,6 +1,7 @@
 /**
- * The model's steps, each taken once: (state, kind) -> state, filled as they are needed. Dense while the kinds are few, or
- * else an open hash table; Knossos fills its memo beforehand and gives up where states have no end.
+ * Memoizes the model's steps, (state, kind) -> state, on demand. The table is dense while there are few kinds, and
+ * otherwise an open-addressing hash table. Knossos instead fills its memo beforehand, and gives up if the states are
+ * unbounded.
  */
 import { type Deed, ILLEGAL, type Model } from '../model.ts'
 import type { Kinds } from './kinds.ts'
@@ -8,15 +9,15 @@ import type { Memory } from './memory.ts'
 import { assertRefines } from './next-state.ts'
 import { States } from './states.ts'
 
-/** In place of a state: the step is illegal. */
+/** This is returned instead of a state when a step is illegal. */
 export const NO_STATE = -1
 const EMPTY = -1
 
-/** In the dense table a state is SHIFT more than itself, so that fresh memory says UNKNOWN. */
+/** The dense table stores each state plus SHIFT, so that zero-filled memory reads as UNKNOWN. */
 const UNKNOWN = 0
 const SHIFT = 2
 
-/** Rows of the dense table at first. */
+/** The initial number of rows in the dense table, one for each state. */
 const STATES = 32
 
 const DENSE_KINDS_MAX = 256
@@ -29,13 +30,13 @@ export class Transitions<State, Input, Output> {
   readonly states: States<State>
   readonly initial: number
   readonly #width: number
-  /** Dense: by state * width + kind, see SHIFT. */
+  /** The dense table, indexed by state * width + kind. It holds the next state plus SHIFT. */
   #table: Int32Array
-  /** Sparse: triples of state, kind, next state. */
+  /** The sparse table, which holds triples of state, kind and next state. */
   #sparse: Int32Array | undefined
   #sparseCount = 0
 
-  /** `kinds` must be complete; `first`: the state to begin with. */
+  /** All operations must already be entered in `kinds`. `first` is the state in which the search begins. */
   constructor(model: Model<State, Input, Output>, kinds: Kinds<State, Input, Output>, first: State, memory: Memory) {
     this.#model = model
     this.#kinds = kinds
@@ -52,7 +53,10 @@ export class Transitions<State, Input, Output> {
     return this.states.bytes + this.#table.byteLength + (this.#sparse?.byteLength ?? 0)
   }
 
-  /** The state after an operation of this kind, or NO_STATE. Throws what the model throws, and for false claims. */
+  /**
+   * Returns the state after an operation of this kind, or NO_STATE. Throws if the model throws or makes a false
+   * read-only claim.
+   */
   step(state: number, kind: number): number {
     if (this.#sparse === undefined) {
       const known = this.#table[state * this.#width + kind]
@@ -113,7 +117,7 @@ export class Transitions<State, Input, Output> {
     return this.#model.enables !== undefined
   }
 
-  /** What the model says; true without that. */
+  /** Asks the model whether one kind of operation can enable another. Returns true if the model has no `enables`. */
   enables(kind: number, goal: number): boolean {
     return this.#model.enables?.(this.deedOf(kind), this.deedOf(goal)) ?? true
   }
@@ -122,7 +126,10 @@ export class Transitions<State, Input, Output> {
     return this.#kinds.deeds[kind] as Deed<Input, Output>
   }
 
-  /** The model's look-ahead, for a kind and what else there is; true without one. */
+  /**
+   * Asks the model's look-ahead whether `others` can still make the kind `goal` legal. Returns true if the model has no
+   * `viable`.
+   */
   viable(state: number, goal: number, others: readonly Deed<Input, Output>[]): boolean {
     return this.#model.viable?.(this.states.at(state), this.deedOf(goal), others) ?? true
   }
@@ -142,7 +149,9 @@ function emptyTriples(places: number): Int32Array {
   return new Int32Array(3 * places).fill(EMPTY)
 }
 
-/** Where the triple is, or would be. */
+/**
+ * Returns the offset of the triple for this state and kind in the sparse table, or of the empty slot where it belongs.
+ */
 function placeOf(triples: Int32Array, state: number, kind: number): number {
   const mask = triples.length / 3 - 1
   const hash = Math.imul(state + 1, 0x9e3779b1) ^ Math.imul(kind + 1, 0x85ebca6b)

@@ -1,24 +1,28 @@
 /**
- * The configurations visited, Lowe's memo ("Testing for linearizability", CCPE 2017): (layer, mask over live slots, state),
- * each with how it was reached. A hash only finds candidates; they are compared whole, so nothing is ever taken for seen
- * that was not.
+ * Stores the visited configurations (layer, mask over live slots, state), each with how it was reached. This is Lowe's
+ * memo ("Testing for linearizability", CCPE 2017). A hash only finds candidates, which are then compared in full, so a
+ * new configuration is never mistaken for a visited one.
  *
- * Dominance: crashed operations are optional, so fewer used is at least as good. A configuration counts as seen when a
- * visited one has the same layer, state and completed operations, and a *subset* of its crashed ones: whatever can follow
- * the one can follow the other. Without this, c crashed operations cost up to 2^c configurations.
+ * Dominance: crashed operations are optional, so having used fewer of them is at least as good. A configuration counts
+ * as seen if a visited one has the same layer, state and completed operations, and a *subset* of its crashed
+ * operations. The visited one can then continue in every way that the new one can. Without this rule, c crashed
+ * operations cost up to 2^c configurations.
  */
 
 import type { Memory } from './memory.ts'
 
 const NONE = -1
-/** Answers of `visit` in place of a number. */
+/** `visit` returns one of these if it gives the configuration no number. */
 export const SEEN = -1
 export const FULL = -2
 
-/** A record: layer, state, parent, operation, idle, hash, the next record of the bucket; then the words of the mask. */
+/**
+ * A record begins with 7 fields: layer, state, parent, operation, idle, hash, and the next record in the bucket. The
+ * words of the mask follow.
+ */
 const HEADER = 7
 
-/** How many records there is room for at first, a power of two; doubled whenever it is used up. */
+/** The initial capacity in records, a power of two. It doubles whenever it is used up. */
 const ROOM = 32
 
 export class Visited {
@@ -50,17 +54,20 @@ export class Visited {
     return this.#records[node * this.#stride + 1] as number
   }
 
-  /** The configuration that it was reached from, -1 for the first one. */
+  /** Returns the configuration that this one was reached from, or -1 for the first one. */
   parentOf(node: number): number {
     return this.#records[node * this.#stride + 2] as number
   }
 
-  /** The operation that led to it. */
+  /** Returns the operation whose linearization led to this configuration. */
   operationOf(node: number): number {
     return this.#records[node * this.#stride + 3] as number
   }
 
-  /** See search.ts: the state before its last operation if that was crashed and of no use so far, or -1. */
+  /**
+   * Returns the state before the configuration's last operation, if that is a crashed one that has been of no use so
+   * far, and otherwise -1. See the rule "Idle" in search.ts.
+   */
   idleOf(node: number): number {
     return this.#records[node * this.#stride + 4] as number
   }
@@ -70,7 +77,7 @@ export class Visited {
     for (let word = 0; word < this.#words; word++) into[word] = this.#records[at + word] as number
   }
 
-  /** Whether the mask of `node` with this slot added is `mask`. */
+  /** Returns true if `mask` equals the mask of `node` with this slot added. */
   isMaskWith(node: number, slot: number, mask: Int32Array): boolean {
     const at = node * this.#stride + HEADER
     for (let word = 0; word < this.#words; word++) {
@@ -81,9 +88,10 @@ export class Visited {
   }
 
   /**
-   * Notes a configuration and gives its number; SEEN if a visited one leads it, FULL if there is no room within the bytes.
-   * `crashed`: the slots of crashed operations in this layer; `parent`, `operation`, `idle` as given back by the functions
-   * above. Expected O(words), and the number of visited ones that differ in crashed operations alone.
+   * Records a configuration and returns its number. Returns SEEN if a visited one dominates it, and FULL if the memory
+   * limit is reached. `crashed` marks the slots of this layer's crashed operations. `parent`, `operation` and `idle`
+   * are stored for the getters above. The expected cost is O(words) for each visited configuration that differs only in
+   * crashed operations.
    */
   visit(
     layer: number,
@@ -125,7 +133,9 @@ export class Visited {
     return true
   }
 
-  /** Without the crashed ones, so that configurations of which one may lead the other meet. */
+  /**
+   * The hash ignores crashed operations, so that configurations that may dominate each other land in the same bucket.
+   */
   #hashOf(layer: number, state: number, mask: Int32Array, crashed: Int32Array): number {
     let hash = Math.imul(state + 1, 0x9e3779b1) ^ Math.imul(layer + 1, 0xc2b2ae35)
     for (let word = 0; word < this.#words; word++)
@@ -133,7 +143,10 @@ export class Visited {
     return hash ^ (hash >>> 15)
   }
 
-  /** Old and new arrays live at once while one is copied, and both count. */
+  /**
+   * Doubles the capacity, or returns false if that exceeds the memory limit. The old and new arrays both count, since
+   * both exist during the copy.
+   */
   #grow(): boolean {
     const length = 2 * this.#records.length
     const places = 2 * this.#buckets.length

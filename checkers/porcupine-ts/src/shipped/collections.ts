@@ -1,5 +1,6 @@
 /**
- * Queues, stacks, sets, logs, counters and strings as histories write them: their values as they stand.
+ * Describes how histories record queues, stacks, sets, logs, counters and strings. Their values are passed to the
+ * models unchanged.
  */
 import { appendLog } from '../models/append-log.ts'
 import { counter } from '../models/counter.ts'

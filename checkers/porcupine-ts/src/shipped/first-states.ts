@@ -1,11 +1,9 @@
-/**
- * First states as they are given on the command line, and the operations that make them of a fresh object.
- */
+/** Parses the initial states given on the command line into the operations that produce them from a fresh object. */
 import { isRecord, isScalar, type Value } from '../value.ts'
 import { isName, isNatural, type Shape, scalar } from './shapes.ts'
 import type { EarlierOperation, FirstState } from './shipped-model.ts'
 
-/** One operation on a fresh object with the value that is given; null is the fresh object itself. */
+/** Builds the initial state with one operation `f` on the given value. Null means a fresh object. */
 export function afterOne(f: string, shape: Shape, example: string): FirstState {
   return {
     says: shape.says,
@@ -14,7 +12,7 @@ export function afterOne(f: string, shape: Shape, example: string): FirstState {
   }
 }
 
-/** An operation for each item of a list. */
+/** Builds the initial state with one operation `f` for each item of a list. */
 export function afterEach(f: string, order: string, shape: Shape = scalar): FirstState {
   return {
     says: `a list, ${order}`,
@@ -26,7 +24,7 @@ export function afterEach(f: string, order: string, shape: Shape = scalar): Firs
   }
 }
 
-/** A transaction for each key of a map. */
+/** Builds the initial state with one transaction for each key of a map. */
 export function afterTransactions(
   says: string,
   example: string,
@@ -39,7 +37,7 @@ export function afterTransactions(
       if (!isRecord(value)) return undefined
       const operations: EarlierOperation[] = []
       for (const [key, held] of Object.entries(value)) {
-        // Names in a map are text; the history's keys may be numbers.
+        // The keys of a parsed map are strings, whereas the history's keys may be numbers.
         const asked = steps(keys.find((one) => String(one) === key) ?? key, held)
         if (asked === undefined) return undefined
         operations.push({ f: 'txn', asked })

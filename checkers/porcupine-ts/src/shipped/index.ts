@@ -1,6 +1,4 @@
-/**
- * The registry of shipped models, by the names that `--model` takes.
- */
+/** The registry of the models that the package ships, under the names that `--model` accepts. */
 import { COLLECTIONS } from './collections.ts'
 import { LOCKS, semaphoreOf } from './locks.ts'
 import { REGISTERS } from './registers.ts'
@@ -11,13 +9,16 @@ const FIXED: readonly ShippedModel[] = [...REGISTERS, ...TRANSACTIONS, ...LOCKS,
 
 const SEMAPHORE = { name: 'semaphore:N', summary: 'N permits, such as semaphore:2: acquire n, release n' }
 
-/** For lists: every name, and what the object is. */
+/** The name and a one-line summary of every shipped model, for help texts. */
 export const SHIPPED_MODELS: readonly { readonly name: string; readonly summary: string }[] = [
   ...FIXED.map(({ name, summary }) => ({ name, summary })),
   SEMAPHORE,
 ]
 
-/** Undefined if there is none of this name. A semaphore's name ends with the number of its permits: `semaphore:2`. */
+/**
+ * Looks up a model by name, and returns undefined if there is none. A semaphore's name ends with its number of permits:
+ * `semaphore:2`.
+ */
 export function shippedModel(name: string): ShippedModel | undefined {
   const permits = /^semaphore:([1-9]\d{0,8})$/.exec(name)?.[1]
   return permits === undefined ? FIXED.find((shipped) => shipped.name === name) : semaphoreOf(Number(permits))

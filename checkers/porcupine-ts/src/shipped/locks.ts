@@ -1,7 +1,7 @@
 /**
- * Locks as histories write them. Who holds a lock is the process, or the client that the invocation names; a client that
- * only the completion names is not believed, since an operation of unknown outcome has none. An acquire that is `ok` with false was
- * refused.
+ * Describes how histories record locks. The holder of a lock is the client that the invocation names, or else the
+ * process. A client that only the completion names is ignored, since an operation of unknown outcome has no completion.
+ * An acquire that is `ok` with false was refused.
  */
 import { fencedMutex } from '../models/fenced-mutex.ts'
 import { mutex } from '../models/mutex.ts'
@@ -60,7 +60,7 @@ export const LOCKS: readonly ShippedModel[] = [
   },
 ]
 
-/** `permits` from 1. */
+/** Returns the model of a semaphore with `size` permits, which must be at least 1. */
 export function semaphoreOf(size: number): ShippedModel {
   const model = semaphore(size)
   return {
@@ -81,7 +81,7 @@ function unlessRefused(translate: (recorded: Recorded) => Translated): (recorded
     recorded.f === 'acquire' && recorded.answered === false ? { refused: true } : translate(recorded)
 }
 
-/** That it happened, and no more. */
+/** Reduces an answer to the mere fact that the operation happened. */
 function done(answered: Value | undefined): { readonly output?: null } {
   return answered === undefined ? {} : { output: null }
 }

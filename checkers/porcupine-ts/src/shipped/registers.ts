@@ -1,6 +1,6 @@
 /**
- * The registers as histories write them. A compare-and-set that is `ok` was applied, unless its value is
- * false or { applied: false }: then it was refused, which says that the register did not hold `from`.
+ * Describes how histories record registers. An `ok` compare-and-set was applied, unless its value is false or {
+ * applied: false }. In that case it was refused, which shows that the register did not hold `from`.
  */
 import { casRegister } from '../models/cas-register.ts'
 import { register } from '../models/register.ts'
@@ -65,7 +65,7 @@ function applied(recorded: Recorded): Translated {
   return { input: { f, value: asked }, output: { applied: !refused } }
 }
 
-/** The reply of a write repeats its argument; if it does not, the client is wrong and not the system. */
+/** The reply to a write repeats the written value. If it does not, the client is at fault and not the system. */
 function ownValue(recorded: Recorded): Translated {
   const { f, asked, answered } = recorded
   if (f === 'write' && Array.isArray(answered) && answered[1] !== asked)

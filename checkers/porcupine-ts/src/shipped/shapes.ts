@@ -1,12 +1,12 @@
 /**
- * What a value in a history may look like: a test, and the words for a refusal. A number that arrives as a string must not
- * be judged as a value that nobody wrote.
+ * A shape says what a value in a history may look like. It has a test, and a description for error messages. Without
+ * shapes, a number that was recorded as a string would be reported as a value that nobody wrote.
  */
 import { isRecord, isScalar, type Value } from '../value.ts'
 
 export type Shape = { readonly says: string; fits(value: Value): boolean }
 
-/** An answer that only says "it happened": its value, whatever it is, is dropped. */
+/** The shape of an answer that only confirms that the operation happened. Its value is dropped, whatever it is. */
 export const acknowledged: Shape = { says: 'anything', fits: () => true }
 export const anything: Shape = { says: 'anything', fits: () => true }
 export const nothing: Shape = { says: 'null', fits: (value) => value === null }
@@ -46,7 +46,7 @@ export function fenceOf(value: Value): number | undefined {
   return isNatural(given) ? given : undefined
 }
 
-/** A key, a client: a string or a number. */
+/** Returns true for a string or a number, the two types that can name a key or a client. */
 export function isName(value: Value | undefined): value is string | number {
   return typeof value === 'string' || typeof value === 'number'
 }

@@ -1,12 +1,15 @@
 /**
- * A model together with how histories write its operations: which functions there are, what their values look like, and
- * what they mean to the model.
+ * Combines a model with a description of how histories record its operations: which functions exist, what their values
+ * look like, and what they mean to the model.
  */
 import type { Model } from '../model.ts'
 import type { Value } from '../value.ts'
 import type { Shape } from './shapes.ts'
 
-/** What the model is given. `key` is the part of the object, absent if the history is about one object. */
+/**
+ * The input that the model receives. `key` names the part of the object, and is absent if the history is about a single
+ * object.
+ */
 export type Asked = { readonly f: string; readonly value: unknown; readonly key?: string | number }
 
 /** An operation as it was recorded. `answered` is undefined if its outcome is unknown. */
@@ -18,8 +21,8 @@ export type Recorded = {
 }
 
 /**
- * `keys` are those of a transaction, each once. A `problem` says what in the values cannot be understood. `refused`: the answer
- * says that nothing happened.
+ * A recorded operation as the model reads it. `keys` lists the distinct keys of a transaction. `problem` says what is
+ * wrong with the values, and `refused` means that the answer says that nothing happened.
  */
 export type Translated =
   | { readonly input: Asked; readonly output?: unknown; readonly keys?: readonly (string | number)[] }
@@ -28,30 +31,31 @@ export type Translated =
 
 export type ShippedModel = {
   readonly name: string
-  /** One line for lists: the object, and its functions. */
+  /** A one-line description of the object and its functions, for help texts. */
   readonly summary: string
   readonly model: Model<unknown, Asked, unknown>
-  /** By name; what an invocation carries, and what an `ok` carries. */
+  /** For each function, the shape of an invocation's value and the shape of an `ok` completion's value. */
   readonly functions: { readonly [f: string]: { readonly asked: Shape; readonly answered: Shape } }
-  /** Default: the values as they stand are the model's input and output. */
+  /** Translates a recorded operation. By default the recorded values become the model's input and output unchanged. */
   translate?(recorded: Recorded): Translated
   /**
-   * Of an object whose operations may be on several keys at once: whether a history that has such an operation is refused, or
-   * judged as a whole, without a split. Keys stand in the operations then, never beside or around the value.
+   * This is set for objects whose operations may touch several keys at once. A history with such an operation is either
+   * rejected (`refused`), or checked without splitting by key (`whole`). The keys are then named inside the operations,
+   * never in a key field or tuple.
    */
   readonly severalKeys?: 'refused' | 'whole'
-  /** How a first state is given that is not that of a fresh object. Absent: it cannot be. */
+  /** Describes how to give an initial state other than that of a fresh object. If it is absent, none can be given. */
   readonly initial?: FirstState
 }
 
-/** A first state is what operations before the history left, so the model needs to know nothing of it. */
+/** An initial state is expressed as operations before the history, so the model needs no support for it. */
 export type FirstState = {
-  /** For people: what the value looks like, and an example of it. */
+  /** A description of the expected value and an example of it, for help texts and error messages. */
   readonly says: string
   readonly example: string
   /**
-   * These operations, one after the other; undefined if the value is none of this shape. `keys` are those of the history's
-   * transactions.
+   * Returns the operations that, in sequence, produce the initial state, or undefined if the value has the wrong shape.
+   * `keys` are the keys that the history's transactions use.
    */
   operations(value: Value, keys: readonly (string | number)[]): readonly EarlierOperation[] | undefined
 }

@@ -1,6 +1,6 @@
 /**
- * Objects that are used in transactions, as Knossos and Elle write them: `txn` with a list of steps [f, key, value].
- * Knossos's long names `read` and `write` are understood as well.
+ * Describes how Knossos and Elle record transactions: `txn` with a list of steps [f, key, value]. Knossos's long names
+ * `read` and `write` are accepted as well.
  */
 import { listAppend } from '../models/list-append.ts'
 import { multiRegister } from '../models/multi-register.ts'
@@ -64,7 +64,7 @@ function transaction(
   return output === undefined ? { input, keys } : { input, output, keys }
 }
 
-/** The same steps, but for what the reads saw. */
+/** Returns true if the answer has the same steps as the invocation, apart from the values that the reads saw. */
 function answers(output: readonly Step[], value: readonly Step[]): boolean {
   if (output.length !== value.length) return false
   return output.every(([f, key, answer], at) => {

@@ -52,7 +52,7 @@ describe('the monitors together', () => {
 
   it('tell commands in the words they are given', () => {
     const told = [step('n1 L2 1a; c1 a1'), step('n2 F3 3b; c1 a1')]
-    const monitor = tell(told, createRaftMonitor({ words: (command) => `<${command}>` }))
+    const monitor = tell(told, createRaftMonitor({ describeCommand: (command) => `<${command}>` }))
     expect(monitor.findings[0]?.sentence).toContain('n1 applied (1, 1) <a>')
   })
 
