@@ -18,15 +18,15 @@ function ownWorkload(system: System): string {
 function shortenFaults(system: System): void {
   const { election } = system
   if (election === undefined) return
-  const spy = vi.spyOn(system, 'election').mockImplementation((settings) => {
-    const { faultMs: _, ...facts } = election(settings)
+  const spy = vi.spyOn(system, 'election').mockImplementation((given) => {
+    const { faultMs: _, ...facts } = election(given)
     return facts
   })
   onTestFinished(() => spy.mockRestore())
 }
 
 /** Runs the system on up to three nodes. A single server and local processes cannot be partitioned, so they are only killed. */
-export async function expectValidRun(system: System, time: string, set: Settings = {}): Promise<void> {
+export async function expectValidRun(system: System, time: string, settings: Settings = {}): Promise<void> {
   const families = system.nodes.max === 1 || isLocal(system) ? ['kill'] : ['kill', 'partition']
   shortenFaults(system)
   const { record } = await run({
@@ -36,7 +36,7 @@ export async function expectValidRun(system: System, time: string, set: Settings
     nemesis: families.map((family) => `${family}:one`).join(),
     time,
     rate: 100,
-    set,
+    settings,
     seed: 1,
     out: temporaryFolder(),
   })
