@@ -48,7 +48,7 @@ function firedOn(
   const { scenario, form, nodes } = scriptOf(bug, scenarios)
   const { raft } = system
   if (raft === undefined) throw new UsageError('NOT_RAFT', `${system.name} does not let its log be understood`)
-  const monitor = createRaftMonitor({ words: raft.words })
+  const monitor = createRaftMonitor({ describeCommand: raft.words })
   const played = runSimulatedAttempt({
     scenario,
     plan: {

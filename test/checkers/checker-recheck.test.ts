@@ -53,11 +53,14 @@ describe('an invalid verdict', () => {
     const broken: Checker = {
       ...totalQueue,
       twin: () => {
-        throw new TypeError('of the twin')
+        throw new TypeError('of the recheck')
       },
     }
     const [result] = runCheckers([broken], LOST, RUN, DEFAULT_BUDGET)
-    expect([result?.verdict, result?.reason]).toEqual(['unknown', 'the checker itself failed: TypeError: of the twin'])
+    expect([result?.verdict, result?.reason]).toEqual([
+      'unknown',
+      'the checker itself failed: TypeError: of the recheck',
+    ])
   })
 })
 

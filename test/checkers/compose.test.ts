@@ -28,7 +28,7 @@ const throwing: Checker = {
   },
 }
 
-it('runs checkers by name, in the order asked for', () => {
+it('compose runs the named checkers in the given order', () => {
   const results = compose(['stats', 'linearizability'], HISTORY, RUN)
   expect(results.map(({ checker, verdict }) => [checker, verdict])).toEqual([
     ['stats', 'valid'],
@@ -37,14 +37,14 @@ it('runs checkers by name, in the order asked for', () => {
   expect(overallVerdict(results)).toBe('valid')
 })
 
-it('refuses an unknown name with the nearest legal one', () => {
+it('compose rejects an unknown checker name, and suggests the nearest valid one', () => {
   expect(() => compose(['linearisability'], HISTORY, RUN)).toThrow(UsageError)
   expect(() => compose(['linearisability'], HISTORY, RUN)).toThrow(
     expect.objectContaining({ code: 'UNKNOWN_CHECKER', hint: expect.stringContaining("'linearizability'") }),
   )
 })
 
-it('lets invalid stand whatever the others say', () => {
+it('the overall verdict is invalid if one checker says so, whatever the others report', () => {
   expect(
     overallVerdict(
       runCheckers([throwing, checkerNamed('linearizability'), always('valid')], STALE, RUN, DEFAULT_BUDGET),
@@ -52,7 +52,7 @@ it('lets invalid stand whatever the others say', () => {
   ).toBe('invalid')
 })
 
-it('makes a checker that throws unknown, with its message, and hears the others', () => {
+it('a checker that throws gets the verdict unknown with the error message, and the others still run', () => {
   const results = runCheckers([throwing, always('valid')], HISTORY, RUN, DEFAULT_BUDGET)
   expect(results[0]).toMatchObject({
     checker: 'throwing',
@@ -62,7 +62,7 @@ it('makes a checker that throws unknown, with its message, and hears the others'
   expect(overallVerdict(results)).toBe('unknown')
 })
 
-it('guards the question whether a checker applies as well', () => {
+it('a checker whose applies() throws gets the verdict unknown', () => {
   const applies = () => {
     throw new Error('no idea')
   }
@@ -71,14 +71,14 @@ it('guards the question whether a checker applies as well', () => {
   })
 })
 
-it('does not count a checker that does not apply', () => {
+it('a checker that does not apply has no effect on the overall verdict', () => {
   const absent: Checker = { ...always('invalid'), applies: () => 'no such thing here' }
   const results = runCheckers([absent, always('valid')], HISTORY, RUN, DEFAULT_BUDGET)
   expect(results[0]).toMatchObject({ verdict: 'not-applicable', reason: 'no such thing here' })
   expect(overallVerdict(results)).toBe('valid')
 })
 
-it('is not green when nothing but stats judged', () => {
+it('the overall verdict is unknown if only the checker stats applied', () => {
   const { model: _, ...withoutModel } = RUN
   const results = compose(['linearizability', 'stats'], HISTORY, withoutModel)
   expect(results).toMatchObject([
@@ -88,11 +88,11 @@ it('is not green when nothing but stats judged', () => {
   expect(overallVerdict(results)).toBe('unknown')
 })
 
-it('is unknown when nothing judged at all', () => {
+it('the overall verdict is unknown if there are no results', () => {
   expect(overallVerdict([])).toBe('unknown')
 })
 
-it('has unique names and a summary in every registry', () => {
+it('every registered checker and model has a unique name and a summary', () => {
   for (const registry of [CHECKERS, MODELS]) {
     expect(new Set(registry.map(({ name }) => name)).size).toBe(registry.length)
     for (const { summary } of registry) expect(summary).toMatch(/\w/)

@@ -14,13 +14,13 @@ function judged(level: string, ...ops: Operation[]) {
   return judgeTransactions(history, guaranteeNamed(level), DEFAULT_BUDGET)
 }
 
-it('decides no other level when the strongest is kept', () => {
+it('checks no other isolation level if the history satisfies the strongest one', () => {
   const strict = judged('strict-serializable', ['w', 1, 1], ['r', 1, 1])
   expect(checkAllLevels).not.toHaveBeenCalled()
   expect(strict).toEqual(judged('serializable', ['w', 1, 1], ['r', 1, 1]))
 })
 
-it('explains the asked level once when it is the weakest broken one', () => {
+it('checks the requested isolation level only once if it is also the weakest violated level', () => {
   expect(judged('strong-snapshot-isolation', ['w', 1, 1], ['r', 1, null]).anomalies).toMatchObject([
     { pattern: 'stale-read' },
   ])

@@ -6,21 +6,23 @@ import { ANOMALY_KINDS } from '../../harness/core/results/anomaly-kinds.ts'
 const RANKED = ANOMALY_KINDS.flatMap(({ names }) => names)
 
 describe('the meaning of an anomaly', () => {
-  it('is the stored one', () => expect(meaningOf({ name: 'lost-write', meaning: 'stored' })).toBe('stored'))
+  it('is taken from the record if the record stores one', () =>
+    expect(meaningOf({ name: 'lost-write', meaning: 'stored' })).toBe('stored'))
 
-  it('is known for every ranked name, in a record that stores none', () => {
+  it('can be looked up for every anomaly name that reports rank, if the record stores none', () => {
     expect(RANKED.filter((name) => meaningOf({ name }) === undefined)).toEqual([])
   })
 
-  it('is then that of the checker that found it', () => {
+  it('comes from the checker that found it, if the record stores none', () => {
     expect(meaningOf({ name: 'lost-write' }, ['log'])).toContain('poll')
     expect(meaningOf({ name: 'lost-write' }, ['raft-log'])).toContain('majority')
   })
 
-  it('is unknown for other names', () => expect(meaningOf({ name: 'constructor' })).toBeUndefined())
+  it('is undefined for a name that no checker declares', () =>
+    expect(meaningOf({ name: 'constructor' })).toBeUndefined())
 })
 
-it.each(CHECKERS)('$name declares its anomalies, each with a sample and a headline', ({ anomalies }) => {
+it.each(CHECKERS)('the checker $name declares its anomalies, each with a sample and a headline', ({ anomalies }) => {
   expect(anomalies).toBeDefined()
   for (const [name, { samples, headline }] of Object.entries(anomalies ?? {})) {
     expect(samples, name).not.toEqual([])

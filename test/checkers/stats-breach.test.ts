@@ -3,7 +3,7 @@ import { stats } from '../../checkers/stats.ts'
 import { DEFAULT_BUDGET } from '../../harness/contracts/checker.ts'
 import { HistoryBuilder } from '../../harness/core/history/history-builder.ts'
 
-/** Two operations; the second ends as `code` says. */
+/** Returns the verdict of `stats` on two reads, the second of which ends with the given error code. */
 function verdictOf(code: string): { verdict: string; reason?: string } {
   const builder = new HistoryBuilder()
   const read = { process: 0, f: 'read', value: null } as const
@@ -15,15 +15,15 @@ function verdictOf(code: string): { verdict: string; reason?: string } {
   return stats.check(builder.finish(), run, DEFAULT_BUDGET)
 }
 
-describe('a history with a breach of contract by a client', () => {
-  it('is unknown when it is judged again, however good the rest is', () => {
+describe('the checker stats', () => {
+  it('gives unknown if a client broke its contract, even if everything else succeeded', () => {
     expect(verdictOf('contract-breach')).toMatchObject({
       verdict: 'unknown',
       reason: expect.stringContaining('contract'),
     })
   })
 
-  it('is not confused with an ordinary unknown outcome', () => {
+  it('does not treat an ordinary unknown outcome as a breach of the client contract', () => {
     expect(verdictOf('deadline').verdict).toBe('valid')
   })
 })

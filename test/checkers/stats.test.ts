@@ -1,6 +1,4 @@
-/**
- * Each way in which a run can be vacuous is planted, beside a near miss that is not.
- */
+/** Tests each way in which a run can be vacuous, next to a similar run that is not. */
 import { describe, expect, it } from 'vitest'
 import { stats } from '../../checkers/stats.ts'
 import { DEFAULT_BUDGET, type RunFacts } from '../../harness/contracts/checker.ts'
@@ -43,7 +41,7 @@ function historyOf(events: readonly Event[]): History {
 
 const check = (events: readonly Event[], run: RunFacts = RUN) => stats.check(historyOf(events), run, DEFAULT_BUDGET)
 
-it('counts outcomes by function and phases by fault; what was never completed is info', () => {
+it('stats counts the outcomes of each function and the phases of each fault, and counts an open operation as info', () => {
   const result = check([
     ...ALL,
     ['read', 'fail'],
@@ -70,13 +68,13 @@ it('counts outcomes by function and phases by fault; what was never completed is
 
 const FAULTY: RunFacts = { ...RUN, requestedFaults: ['kill', 'partition'] }
 const FINAL: RunFacts = { ...RUN, expectsFinalPhase: true }
-const FOREIGN: RunFacts = { ...RUN, schema: {} }
+const THIRD_PARTY: RunFacts = { ...RUN, schema: {} }
 const VERIFIED: readonly Event[] = [
   ['fault', 'kill', 'verified'],
   ['fault', 'partition', 'verified'],
 ]
 
-describe('is unknown', () => {
+describe('the verdict of the checker stats is unknown', () => {
   it.each<readonly [string, RunFacts, readonly Event[], string]>([
     ['without any op', RUN, [], 'no client did anything'],
     ['when only the nemesis acted', FAULTY, VERIFIED, 'no client did anything'],
@@ -130,8 +128,8 @@ describe('is unknown', () => {
       "1 of 3 keys were not read in the final phase ('c')",
     ],
     [
-      'when nothing in a foreign history succeeded',
-      FOREIGN,
+      'when nothing in a third-party history succeeded',
+      THIRD_PARTY,
       [
         ['enqueue', 'info'],
         ['dequeue', 'fail'],
@@ -142,13 +140,13 @@ describe('is unknown', () => {
     expect(check(events, run)).toMatchObject({ verdict: 'unknown', reason })
   })
 
-  it('with every reason at once', () => {
+  it('with all reasons listed if several apply at once', () => {
     const { reason } = check(ALL.slice(0, 2), { ...FAULTY, expectsFinalPhase: true })
     expect(reason?.split('; ')).toHaveLength(4)
   })
 })
 
-describe('is valid', () => {
+describe('the verdict of the checker stats is valid', () => {
   it.each<readonly [string, RunFacts, readonly Event[]]>([
     ['when each function succeeded once, whatever else failed', RUN, [...ALL, ['cas', 'fail'], ['write', 'info']]],
     [
@@ -163,8 +161,8 @@ describe('is valid', () => {
     ],
     ['without final phase when none was to come', RUN, ALL],
     [
-      'when one operation of a foreign history succeeded',
-      FOREIGN,
+      'when one operation of a third-party history succeeded',
+      THIRD_PARTY,
       [
         ['enqueue', 'ok'],
         ['dequeue', 'fail'],

@@ -4,13 +4,13 @@
  * Usage: node --conditions=ordeal-source measure-exactness.ts OBJECT HISTORIES
  */
 import { LEVELS } from 'isolation-ts'
-import { crossCheck } from '../../checkers/isolation-ts/cross-check.ts'
+import { compareWithEnumeration } from '../../checkers/isolation-ts/compare-with-enumeration.ts'
 
 const [object, wanted] = process.argv.slice(2)
 const figures = { histories: 0, wrong: 0, weakestBroken: {} }
 for (let seed = 0; figures.histories < Number(wanted); seed++) {
   try {
-    const anomalies = crossCheck(seed, object)
+    const anomalies = compareWithEnumeration(seed, object)
     if (anomalies.length === 0) continue
     const level = LEVELS[anomalies.findIndex(Boolean)] ?? 'none'
     figures.weakestBroken[level] = (figures.weakestBroken[level] ?? 0) + 1

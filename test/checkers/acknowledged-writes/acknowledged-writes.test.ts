@@ -1,4 +1,7 @@
-/** Each anomaly planted, beside near misses that are none. Notation: test/checkers/support/register-notation.ts. */
+/**
+ * Tests each anomaly next to similar histories that are valid. test/checkers/support/register-notation.ts explains the
+ * notation.
+ */
 import { describe, expect, it } from 'vitest'
 import { acknowledgedWrites } from '../../../checkers/acknowledged-writes/acknowledged-writes.ts'
 import { DEFAULT_BUDGET, type RunFacts } from '../../../harness/contracts/checker.ts'
@@ -19,7 +22,7 @@ const found = (picture: string) => {
 }
 
 describe('a lost write', () => {
-  it('is an acknowledged one that what began later does not show, and nothing that began after that', () => {
+  it('is reported if a later read misses an acknowledged write, and no read after that shows it', () => {
     const picture = `
       A: |-w1@5-| |-w2@7-|
       B:                   |-r1@5-| |-r1@5-|`
@@ -36,11 +39,11 @@ describe('a lost write', () => {
     ['an applied compare-and-set', 'A: |-w1@5-| |-c1,2@7-|\nB:                      |-r1@5-|'],
     ['a refused compare-and-set that missed it', 'A: |-w1@5-| |-w2@7-|\nB:                    |-c3,4!1@5-|'],
     ['a register that seems never written', 'A: |-w1@5-| |-w2@7-|\nB:                    |-r_@0-|'],
-  ])('is found with %s', (_, picture) => {
+  ])('is reported in a history with %s', (_, picture) => {
     expect(found(picture)[1]).toBe('lost-write 2,3,4,5')
   })
 
-  it('is told with its key, by the key alone', () => {
+  it('is reported with its key, and other keys do not affect it', () => {
     const picture = 'A: |-a/w1@5-| |-b/w2@7-|\nB:                       |-a/r1@5-| |-b/r_@0-|'
     expect(check(picture).anomalies).toMatchObject([{ name: 'lost-write', key: 'b' }])
   })
@@ -54,13 +57,13 @@ describe('a lost write', () => {
     ['it failed', 'A: |-w1@5-| |-w2@7x-|\nB:                      |-r1@5-|'],
     ['a later one replaced it', 'A: |-w1@5-| |-w2@7-|\nB:          |-w3@9-|\nC:                    |-r3@9-|'],
     ['it is of another key', 'A: |-a/w1@5-| |-b/w2@7-|\nB:                       |-a/r1@5-|'],
-  ])('is none where %s', (_, picture) => {
+  ])('is not reported for a write if %s', (_, picture) => {
     expect(found(picture)).toEqual(['valid'])
   })
 })
 
-describe('a change', () => {
-  it('that began after a write was acknowledged and made no later revision has lost it, whatever is shown later', () => {
+describe('a write or compare-and-set', () => {
+  it('loses an earlier acknowledged write if it gets no higher revision, whatever later reads show', () => {
     const picture = `
       A: |-w1@7-|
       B:          |-w2@5-| |-r1@7-|`
@@ -70,19 +73,19 @@ describe('a change', () => {
     expect(found('A: |-w1@7-|\nB:          |-c1,2@6-|')[1]).toBe('lost-write 0,1,2,3')
   })
 
-  it('is no miss while both are under way, and shows nothing of whether the other is still there', () => {
+  it('gives the verdict unknown if it overlaps another write or has a higher revision, and nothing is read', () => {
     expect(found('A: |-w1@7--|\nB:       |-w2@5-|')).toEqual(['unknown'])
     expect(found('A: |-w1@5-|\nB:          |-w2@7-|')).toEqual(['unknown'])
   })
 
-  it('that replaced a value which nobody had tried to write has seen it', () => {
+  it('counts as a read of the value that it replaced, which somebody must have written', () => {
     expect(found('A: |-w1@5-| |-c9,2@7-|')).toEqual(['invalid', 'garbage-read 2,3'])
     expect(found('A: |-w1@5-| |-w9@6x-| |-c9,2@7-|')[1]).toBe('aborted-read 2,3,4,5')
   })
 })
 
 describe('a stale read', () => {
-  it('is one that missed an acknowledged write which something later shows', () => {
+  it('is reported if a read misses an acknowledged write that a later read shows', () => {
     const picture = `
       A: |-w1@5-| |-w2@7-|
       B:                    |-r1@5-| |-r2@7-|`
@@ -91,12 +94,12 @@ describe('a stale read', () => {
   })
 })
 
-describe('a value that nobody can have written', () => {
+describe('a read of a value that nobody can have written', () => {
   it.each([
     ['was never tried', 'A: |-w1@5-|\nB:            |-r9@6-|', 'garbage-read 2,3'],
     ['was tried only afterwards', 'A: |-w1@5-|            |-w2@7-|\nB:            |-r2@7-|', 'garbage-read 2,3'],
     ['definitely failed', 'A: |-w1@5-| |-w2@6x-|\nB:                      |-r2@6-|', 'aborted-read 2,3,4,5'],
-  ])('is one that %s', (_, picture, anomaly) => {
+  ])('is reported if a write of that value %s', (_, picture, anomaly) => {
     expect(found(picture)[1]).toBe(anomaly)
   })
 
@@ -104,18 +107,18 @@ describe('a value that nobody can have written', () => {
     ['is under way', 'A: |-w1@5-|     |-w2@7--|\nB:            |-r2@7-|'],
     ['is of unknown outcome', 'A: |-w1@5-| |-w2@7~\nB:                     |-r2@7-|'],
     ['is a compare-and-set', 'A: |-w1@5-| |-c1,2@7-|\nB:                      |-r2@7-|'],
-  ])('is none while an operation that writes it %s', (_, picture) => {
+  ])('is not reported if the operation that writes the value %s', (_, picture) => {
     expect(found(picture)).toEqual(['valid'])
   })
 })
 
-it('says unknown where nothing was read after an acknowledgement, and where the budget is too small', () => {
+it('acknowledged-writes gives unknown if nothing was read after an acknowledgement, or if the budget is too small', () => {
   expect(check('A: |-r_@0-| |-w1@5-|').reason).toMatch(/nothing was read after/)
   const history = versionedHistory('A: |-w1@5-| |-r1@5-|')
   expect(acknowledgedWrites.check(history, RUN, { ...DEFAULT_BUDGET, steps: 3 }).verdict).toBe('unknown')
 })
 
-it('applies only to registers with revisions, whose reads are to be current', () => {
+it('acknowledged-writes applies only to versioned registers whose reads must be up to date', () => {
   expect(acknowledgedWrites.applies(RUN)).toBe(true)
   const { model: _, ...withoutModel } = RUN
   expect(acknowledgedWrites.applies(withoutModel)).toMatch(/no registers/)

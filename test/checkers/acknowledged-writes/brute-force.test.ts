@@ -1,6 +1,7 @@
 /**
- * The checker against its naive twin on small random executions of a register, most with one answer falsified: every pair
- * of operations, by the definition. And against the search: what it finds is never linearizable.
+ * Compares the checker with a naive implementation that examines every pair of operations, on small random register
+ * histories, most of which have one falsified answer. It also checks that no history that the checker rejects is
+ * linearizable.
  */
 import { checkOperations, versionedRegister } from 'porcupine-ts'
 import { describe, expect, it } from 'vitest'
@@ -21,7 +22,7 @@ const RUN: RunFacts = {
 }
 const HISTORIES = 6_000
 
-/** Each operation by a process of its own, ops in the order of their moments. */
+/** Builds a history in time order, with a separate process for each operation. */
 function historyOf(operations: readonly RandomOperation[]): History {
   const builder = new HistoryBuilder()
   const events = operations.flatMap((operation, process) => {
@@ -37,12 +38,13 @@ function historyOf(operations: readonly RandomOperation[]): History {
 }
 
 /**
- * Whether an observation is older than a change acknowledged before it began, or a change no newer than one; and whether
- * something saw a value that nothing can have written, an applied compare-and-set the one that it replaced.
+ * Decides by brute force. `missed` is true if a read is older than a change that was acknowledged before it began, or a
+ * change is no newer than one. `unwritten` is true if an operation saw a value that nobody can have written. An applied
+ * compare-and-set sees the value that it replaced.
  */
 function isBrokenByBruteForce(operations: readonly RandomOperation[]): {
   missed: boolean
-  ghost: boolean
+  unwritten: boolean
   due: boolean
 } {
   const isChange = ({ input, answer }: RandomOperation) => input.f !== 'read' && answer?.applied === true
@@ -61,33 +63,33 @@ function isBrokenByBruteForce(operations: readonly RandomOperation[]): {
     input.f === 'cas' ? [{ value: input.value[0] as Json, end }] : [],
   )
   const seen = observations.map(({ answer, return: end = 0 }) => ({ value: (answer?.value ?? null) as Json, end }))
-  const ghost = [...seen, ...replaced].some(({ value, end }) => {
+  const unwritten = [...seen, ...replaced].some(({ value, end }) => {
     const tried = operations.filter(({ input, call }) => input.f !== 'read' && call < end)
     return value !== null && !tried.some((operation) => writes(operation) === value)
   })
-  return { missed: pairs.includes(true) || goesBack, ghost, due: pairs.length > 0 }
+  return { missed: pairs.includes(true) || goesBack, unwritten, due: pairs.length > 0 }
 }
 
-describe('acknowledged-writes and its twin', () => {
-  it(`say the same of ${HISTORIES} small histories, and nothing found is linearizable`, () => {
-    const met = { missed: 0, ghost: 0, valid: 0, unknown: 0 }
+describe('acknowledged-writes and a brute-force check', () => {
+  it(`agree on ${HISTORIES} small histories, and no rejected history is linearizable`, () => {
+    const met = { missed: 0, unwritten: 0, valid: 0, unknown: 0 }
     for (let seed = 0; seed < HISTORIES; seed++) {
       const shape = { operationsMax: 9, clients: 3, values: 4 }
       const operations = randomHistory(Random.stream(seed, 'history'), ['read', 'write', 'cas'], shape)
       const { verdict, anomalies } = acknowledgedWrites.check(historyOf(operations), RUN, DEFAULT_BUDGET)
-      const twin = isBrokenByBruteForce(operations)
-      const expected = twin.missed || twin.ghost ? 'invalid' : twin.due ? 'valid' : 'unknown'
+      const naive = isBrokenByBruteForce(operations)
+      const expected = naive.missed || naive.unwritten ? 'invalid' : naive.due ? 'valid' : 'unknown'
       expect([seed, verdict]).toEqual([seed, expected])
       const names = new Set(anomalies.map(({ name }) => name))
-      expect([seed, names.has('lost-write') || names.has('stale-read')]).toEqual([seed, twin.missed])
-      expect([seed, names.has('garbage-read')]).toEqual([seed, twin.ghost])
+      expect([seed, names.has('lost-write') || names.has('stale-read')]).toEqual([seed, naive.missed])
+      expect([seed, names.has('garbage-read')]).toEqual([seed, naive.unwritten])
       if (verdict === 'invalid') {
         const sorted = [...operations].sort((a, b) => a.call - b.call).map(versioned)
         expect([seed, checkOperations(versionedRegister, sorted, DEFAULT_BUDGET).type]).toEqual([seed, 'violation'])
       }
       if (verdict === 'valid' || verdict === 'unknown') met[verdict] += 1
-      if (twin.missed) met.missed += 1
-      if (twin.ghost) met.ghost += 1
+      if (naive.missed) met.missed += 1
+      if (naive.unwritten) met.unwritten += 1
     }
     for (const [what, times] of Object.entries(met)) expect(times, what).toBeGreaterThan(100)
   })

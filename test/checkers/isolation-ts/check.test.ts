@@ -12,7 +12,7 @@ import { describe, expect, it } from 'vitest'
 import { IndexedHistory } from '../../../checkers/isolation-ts/src/indexed/indexed-history.ts'
 import { type Shape, simulatedHistory } from './simulated-history.ts'
 
-/** Such as 'r x null, w y 1'. */
+/** Builds a transaction from short notation, such as 'r x null, w y 1'. */
 function txn(text: string, more: Omit<Transaction, 'ops'> = {}): Transaction {
   const ops = text.split(', ').map((op) => op.split(' ').map((word, at) => (at < 2 ? word : JSON.parse(word))))
   return { ops: ops as unknown as Operation[], ...more }
@@ -24,7 +24,7 @@ const SHAPE: Shape = { transactions: 1_000, sessions: 10, keys: 30, ops: 4, obje
 const verdictOf = (history: History, options: CheckOptions = SERIALIZABLE) => checkIsolation(history, options).verdict
 
 describe('an anomaly', () => {
-  it('has its names, the weakest level that it breaks, and a sentence for each edge', () => {
+  it('has a class and a common name, the weakest level that it breaks, and a sentence for each edge', () => {
     const history = [txn('w z 1'), ...WRITE_SKEW, txn('r x 1, r z 1')]
     expect(checkIsolation(history, { level: 'serializable', sessionOrder: true })).toMatchObject({
       anomaly: {
@@ -41,7 +41,7 @@ describe('an anomaly', () => {
     })
   })
 
-  it('says where it assumes an order of writes', () => {
+  it('marks the edges for which it assumes an order of writes', () => {
     expect(checkIsolation([txn('r x null, w x 1'), txn('r x null, w x 2')], SERIALIZABLE)).toMatchObject({
       anomaly: {
         pattern: 'lost-update',
@@ -63,7 +63,7 @@ describe('an anomaly', () => {
     })
   })
 
-  it('is found behind a transaction that fills the whole database', () => {
+  it('is found when the writer is a very large transaction that fills the whole database', () => {
     const fill = { ops: Array.from({ length: 100 }, (_, key): Operation => ['w', `k${key}`, 1]) }
     expect(verdictOf([fill, txn('r k1 null, r k2 1')], { level: 'read-atomic' })).toBe('violated')
     expect(verdictOf([fill, txn('w x 1'), txn('r x null, r k2 1')], { level: 'read-atomic' })).toBe('kept')
@@ -81,29 +81,35 @@ describe('a transaction of unknown outcome', () => {
   })
 })
 
-describe.each(['register', 'repeated', 'list', 'counter'] as const)('a long history: %s', (object) => {
-  const shape = { ...SHAPE, object, times: object !== 'register' }
+describe.each(['register', 'repeated', 'list', 'counter'] as const)(
+  'a long history on objects of the kind %s',
+  (object) => {
+    const shape = { ...SHAPE, object, times: object !== 'register' }
 
-  it('of a serial store keeps every level', () => {
-    const history = simulatedHistory(shape)
-    for (const level of LEVELS) expect(verdictOf(history, { level, sessionOrder: true }), level).toBe('kept')
-  })
+    it('satisfies every isolation level if it comes from a serial store', () => {
+      const history = simulatedHistory(shape)
+      for (const level of LEVELS) expect(verdictOf(history, { level, sessionOrder: true }), level).toBe('kept')
+    })
 
-  it('of a store with snapshots keeps snapshot isolation, and is not serializable', () => {
-    const history = simulatedHistory({ ...shape, snapshots: true })
-    const options = { sessionOrder: true, realTime: shape.times, steps: 50e6 }
-    expect(verdictOf(history, { ...options, level: 'snapshot-isolation' })).toBe('kept')
-    expect(verdictOf(history, { ...options, level: 'serializable' })).toBe('violated')
-  })
-})
+    it('satisfies snapshot isolation but is not serializable if it comes from a store with snapshots', () => {
+      const history = simulatedHistory({ ...shape, snapshots: true })
+      const options = { sessionOrder: true, realTime: shape.times, steps: 50e6 }
+      expect(verdictOf(history, { ...options, level: 'snapshot-isolation' })).toBe('kept')
+      expect(verdictOf(history, { ...options, level: 'serializable' })).toBe('violated')
+    })
+  },
+)
 
-it.each(['register', 'list'] as const)('ten times the transactions take at most 13 times the steps: %s', (object) => {
-  const steps = (transactions: number) =>
-    checkIsolation(simulatedHistory({ ...SHAPE, object, transactions, times: true }), SERIALIZABLE).steps
-  expect(steps(10_000) / steps(1_000)).toBeLessThan(13)
-})
+it.each(['register', 'list'] as const)(
+  'ten times as many transactions on a %s take at most 13 times as many steps',
+  (object) => {
+    const steps = (transactions: number) =>
+      checkIsolation(simulatedHistory({ ...SHAPE, object, transactions, times: true }), SERIALIZABLE).steps
+    expect(steps(10_000) / steps(1_000)).toBeLessThan(13)
+  },
+)
 
-it('reports all strongest levels that are kept', () => {
+it('checkAllLevels reports every strongest satisfied level and the weakest violated one', () => {
   const { strongestKept, weakestViolated } = checkAllLevels([
     txn('w x 1', { session: 0 }),
     txn('r x null', { session: 0 }),
@@ -115,7 +121,7 @@ it('reports all strongest levels that are kept', () => {
   expect(weakestViolated).toMatchObject([{ level: 'read-atomic', sessionOrder: true }])
 })
 
-it('does not try the sources of reads that have no part in a violation', () => {
+it('the search does not try out writers for ambiguous reads that play no part in the violation', () => {
   const others = Array.from({ length: 20 }, (_, key) => [
     txn(`w k${key} 1`),
     txn(`w k${key} 1`),
@@ -125,32 +131,32 @@ it('does not try the sources of reads that have no part in a violation', () => {
   expect(verdictOf(history, { level: 'monotonic-read-committed', steps: 5e6 })).toBe('violated')
 })
 
-it('tells apart values that look alike', () => {
+it('distinguishes values that look alike, such as the number 1 and the string "1"', () => {
   const values = ['0', '1', '"1"', '-1', '1.5', 'true', '4294967297', '2147483648']
   for (const written of values)
     for (const read of values)
       expect(verdictOf([txn(`w x ${written}`), txn(`r x ${read}`)])).toBe(read === written ? 'kept' : 'violated')
 })
 
-it('starts from the initial values', () => {
+it('starts each key at the initial value that the options give', () => {
   const history = [txn('r x 7, w x 8'), txn('inc y 1, r y 11')]
   expect(verdictOf(history)).toBe('violated')
   expect(verdictOf(history, { ...SERIALIZABLE, initial: { x: 7, y: 10 } })).toBe('kept')
 })
 
-describe('no verdict', () => {
+describe('the verdict is undecided', () => {
   it.each([
     ['steps', { steps: 100 }],
     ['bytes', { bytes: 100 }],
     ['aborted', { signal: AbortSignal.abort() }],
-  ])('at the limit of %s', (reason, budget) => {
+  ])('when the check reaches the limit "%s"', (reason, budget) => {
     expect(checkIsolation(simulatedHistory(SHAPE), { ...SERIALIZABLE, ...budget })).toMatchObject({
       verdict: 'undecided',
       reason,
     })
   })
 
-  it('where nothing was judged', () => {
+  it('when no committed transaction has an answered read', () => {
     for (const history of [[], [txn('w x 1, r x')], [txn('r x 5', { status: 'aborted' })]])
       expect(checkIsolation(history, SERIALIZABLE)).toMatchObject({ verdict: 'undecided', reason: 'no-reads' })
   })
@@ -171,11 +177,11 @@ it.each<[unknown, object, string]>([
   ['r x 1', {}, 'a list of transactions'],
   [[txn('w x')], {}, 'is no operation'],
   [[txn('r x {}')], {}, 'is no operation'],
-])('refuses input %#', (history, options, message) => {
+])('rejects a malformed history or an invalid option with a clear message (case %#)', (history, options, message) => {
   expect(() => checkIsolation(history as History, { ...SERIALIZABLE, ...options })).toThrow(message)
 })
 
-it('finds a missed cause among more sessions than one pass of vector clocks takes', () => {
+it('finds a causality violation when there are more sessions than one pass of vector clocks handles', () => {
   const others = Array.from({ length: 80 }, (_, session) =>
     [1, 2, 3, 4].map((value) => txn(`w k${session} ${value}`, { session })),
   ).flat()
@@ -184,7 +190,7 @@ it('finds a missed cause among more sessions than one pass of vector clocks take
   expect(verdictOf(reading('1'), { level: 'causal', sessionOrder: true })).toBe('kept')
 })
 
-it.each(LEVELS)('tells keys apart that look alike, at %s', (level) => {
+it.each(LEVELS)('distinguishes keys that look alike, such as 1 and "1", at the level %s', (level) => {
   const keys = [1, '1', 1.5, -1, 2 ** 32 + 1]
   const writes = keys.map((key, value): Transaction => ({ ops: [['w', key, value]] }))
   for (const [value, key] of keys.entries()) {
@@ -193,7 +199,7 @@ it.each(LEVELS)('tells keys apart that look alike, at %s', (level) => {
   }
 })
 
-it('refuses a witness whose snapshot is no number of commits', () => {
+it('the replay rejects a witness whose snapshot size is not a number', () => {
   const lostUpdate = [txn('r x null, w x 1'), txn('r x null, w x 2')]
   const guarantee = { level: 'snapshot-isolation', sessionOrder: false, realTime: false } as const
   expect(replayProblem(lostUpdate, guarantee, { order: [0, 1], snapshots: [0, Number.NaN] })).toContain(
@@ -201,41 +207,50 @@ it('refuses a witness whose snapshot is no number of commits', () => {
   )
 })
 
-it.each(LEVELS)('replays a read before the first write by the kind of its key, at %s', (level) => {
-  const problemOf = (value: number | null | number[], f: 'w' | 'append' | 'inc') =>
-    replayProblem(
-      [{ ops: [['r', 'x', value]] }, { ops: [[f, 'x', 1]] }],
-      { level, sessionOrder: false, realTime: false },
-      { order: [0, 1] },
-    )
-  expect([problemOf(null, 'w'), problemOf([], 'append'), problemOf(0, 'inc')]).toEqual([
-    undefined,
-    undefined,
-    undefined,
-  ])
-  for (const problem of [problemOf(0, 'w'), problemOf([], 'w'), problemOf(0, 'append'), problemOf([], 'inc')])
-    expect(problem).toContain('T0 read what it cannot read')
-})
+it.each(LEVELS)(
+  'the replay requires a read before the first write to return the empty value of that kind of key, at the level %s',
+  (level) => {
+    const problemOf = (value: number | null | number[], f: 'w' | 'append' | 'inc') =>
+      replayProblem(
+        [{ ops: [['r', 'x', value]] }, { ops: [[f, 'x', 1]] }],
+        { level, sessionOrder: false, realTime: false },
+        { order: [0, 1] },
+      )
+    expect([problemOf(null, 'w'), problemOf([], 'append'), problemOf(0, 'inc')]).toEqual([
+      undefined,
+      undefined,
+      undefined,
+    ])
+    for (const problem of [problemOf(0, 'w'), problemOf([], 'w'), problemOf(0, 'append'), problemOf([], 'inc')])
+      expect(problem).toContain('T0 read what it cannot read')
+  },
+)
 
-it('refuses a witness in which a read has a later source', () => {
+it('the replay rejects a witness in which a transaction reads from one that commits later', () => {
   const guarantee = { level: 'causal', sessionOrder: false, realTime: false } as const
   const witness = { order: [0, 1], readsFrom: [{ txn: 0, op: 0, sources: [1] }] }
   expect(replayProblem([txn('r x null'), txn('w x 1')], guarantee, witness)).toContain('did not commit before it')
 })
 
-it.each(LEVELS)('knows a list whose only append was aborted, at %s', (level) => {
-  const history: Transaction[] = [{ ops: [['r', 'x', null]] }, { ops: [['append', 'x', 1]], status: 'aborted' }]
-  expect(verdictOf(history, { level, initial: 5 })).toBe('kept')
-})
+it.each(LEVELS)(
+  'a list whose only append was aborted reads as empty, whatever the initial value, at the level %s',
+  (level) => {
+    const history: Transaction[] = [{ ops: [['r', 'x', null]] }, { ops: [['append', 'x', 1]], status: 'aborted' }]
+    expect(verdictOf(history, { level, initial: 5 })).toBe('kept')
+  },
+)
 
-it.each(LEVELS)('replays neither a list with a hole nor a malformed history, at %s', (level) => {
-  const replay = (second: Transaction) =>
-    replayProblem([txn('append x 1'), second], { level, sessionOrder: false, realTime: false }, { order: [0, 1] })
-  expect(replay({ ops: [['r', 'x', new Array(1)]] })).toContain('T1 read what it cannot read')
-  expect(() => replay(txn('w x 1'))).toThrow('that key is a list')
-})
+it.each(LEVELS)(
+  'the replay rejects a read of a sparse array, and throws for a malformed history, at the level %s',
+  (level) => {
+    const replay = (second: Transaction) =>
+      replayProblem([txn('append x 1'), second], { level, sessionOrder: false, realTime: false }, { order: [0, 1] })
+    expect(replay({ ops: [['r', 'x', new Array(1)]] })).toContain('T1 read what it cannot read')
+    expect(() => replay(txn('w x 1'))).toThrow('that key is a list')
+  },
+)
 
-it('decides causal in linear steps for a history with times and without sessions', () => {
+it('decides causal consistency in a linear number of steps for a history with times but without sessions', () => {
   const steps = (transactions: number) => {
     const history = simulatedHistory({ ...SHAPE, transactions, times: true }).map(({ session: _, ...rest }) => rest)
     const outcome = checkIsolation(history, { level: 'causal' })
@@ -245,7 +260,7 @@ it('decides causal in linear steps for a history with times and without sessions
   expect(steps(12_000) / steps(1_200)).toBeLessThan(13)
 })
 
-it('judges a history that is large enough to take its arrays from one buffer', () => {
+it('gives correct verdicts for a history so large that its arrays are allocated from one shared buffer', () => {
   const history = simulatedHistory({ ...SHAPE, transactions: 30_000, keys: 1_000, ops: 20 })
   const { columns, writes } = new IndexedHistory(history, null)
   expect(columns.keys.buffer === writes.repeats.buffer).toBe(true)
@@ -254,11 +269,11 @@ it('judges a history that is large enough to take its arrays from one buffer', (
   expect(verdictOf([...history, ...fractured], { level: 'read-atomic' })).toBe('violated')
 })
 
-describe('the steps of a weak level', () => {
+describe('the steps of checking a weak isolation level', () => {
   const values = Array.from({ length: 2_000 }, (_, value) => value)
   const writers = values.map((value) => txn(`w x ${value}`, { session: 0 }))
 
-  it('are checked within one long reader', () => {
+  it('stay close to the limit even inside one very long reading transaction', () => {
     const history = [...writers, txn(values.map((value) => `r x ${value}`).join(', '))]
     expect(checkIsolation(history, { level: 'monotonic-read-committed', steps: 200_000 }).steps).toBeLessThan(210_000)
   })
@@ -270,7 +285,7 @@ describe('the steps of a weak level', () => {
     expect(verdictOf(history, { level: 'causal', steps: 1e6 })).toBe('kept')
   })
 
-  it('include the sources of each ancestor', () => {
+  it('include the work on the reads of each ancestor transaction', () => {
     const ancestor = txn([...values.map((key) => `r k${key} null`), 'w x 1'].join(', '))
     const history = [txn('w y 1'), ancestor, ...values.map(() => txn('r x 1, r y null'))]
     expect(verdictOf(history, { level: 'causal', steps: 1e6 })).toBe('undecided')
@@ -282,14 +297,14 @@ describe('the steps of a weak level', () => {
   })
 })
 
-it('refuses to replay an unknown level, or real time without times', () => {
+it('the replay throws for an unknown level, and for real-time order on a history without times', () => {
   const replay = (change: object) =>
     replayProblem(WRITE_SKEW, { ...SERIALIZABLE, sessionOrder: false, realTime: false, ...change }, { order: [0, 1] })
   expect(() => replay({ level: 'serialisable' })).toThrow('level must be one of')
   expect(() => replay({ realTime: true })).toThrow('T0 has no start or no end')
 })
 
-it('refuses a witness that names a source which did not write the key', () => {
+it('the replay rejects a witness in which a transaction reads from one that did not write the key', () => {
   const guarantee = { level: 'causal', sessionOrder: false, realTime: false } as const
   const witness = { order: [0, 1, 2], readsFrom: [{ txn: 2, op: 0, sources: [1] }] }
   expect(replayProblem([txn('w x 1'), txn('w y 1'), txn('r x 1')], guarantee, witness)).toContain('T2 read')

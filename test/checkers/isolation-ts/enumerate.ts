@@ -1,6 +1,6 @@
 /**
- * The definitions of the levels, decided by trying everything: which unknown transactions commit, in which order, and what each
- * read sees. It shares no code with the package.
+ * Decides the isolation levels from their definitions by trying everything: which transactions of unknown outcome
+ * commit, in which order, and what each read sees. It shares no code with the package.
  */
 import type { Guarantee, History, Operation, Transaction } from 'isolation-ts'
 
@@ -40,7 +40,7 @@ export function keptByEnumeration(history: History, { level, sessionOrder, realT
     ]),
   )
   const dirty = committed.flatMap((txn) => reads.get(txn) ?? [])
-  /** The sets of ancestors with which `txn` may commit next. */
+  /** Returns one set of ancestors for each way in which `txn` may commit next. */
   const ways = (placed: readonly Placed[], txn: Transaction): readonly ReadonlySet<Transaction>[] => {
     const order = placed.map((each) => each.txn)
     const before = mustFollow.get(txn) ?? []
@@ -75,7 +75,7 @@ function readsOf(history: History, { ops }: Transaction): readonly Read[] {
   })
 }
 
-/** Whether the writes of `txns`, then the reader's own, give the value. */
+/** Returns true if the writes of `txns`, followed by the reader's own writes, give the value that was read. */
 function gives(txns: History, { key, f, own, value }: Read): boolean {
   const values = [...txns.flatMap(({ ops }) => written(ops, key)), ...own]
   if (f === 'none') return Number(value) === 0
@@ -151,7 +151,7 @@ function wasWritten(history: History, read: Read): boolean {
   return ((read.value ?? []) as number[]).every((each, at, list) => values.includes(each) && list.indexOf(each) === at)
 }
 
-/** No list shows an element of `txn` before one of an earlier transaction. */
+/** Returns true unless a list that was read shows an element of `txn` before an element of an earlier transaction. */
 function mayAppendAfter(order: History, txn: Transaction, { f, key, value }: Read): boolean {
   const list = f === 'append' ? ((value ?? []) as number[]) : []
   const first = list.findIndex((element) => written(txn.ops, key).includes(element))

@@ -7,19 +7,19 @@ import { DISTINCT_LEVELS } from '../../../checkers/isolation-ts/src/levels.ts'
 import { observe } from '../../../checkers/isolation-ts/src/reads/observe.ts'
 import { replay } from '../../../checkers/isolation-ts/src/replay/replay.ts'
 import { decideStrong } from '../../../checkers/isolation-ts/src/strong/strong.ts'
-import { crossCheck } from './cross-check.ts'
+import { compareWithEnumeration } from './compare-with-enumeration.ts'
 import { keptByEnumeration } from './enumerate.ts'
 import { draws, OBJECTS, randomHistory } from './random-history.ts'
 
 const SEEDS = Array.from({ length: 400 }, (_, seed) => seed)
 
-describe.each(OBJECTS)('random histories: %s', (object) => {
-  it('get the verdict of enumeration at every level, with a minimal set of transactions', () => {
-    const weakestBroken = SEEDS.map((seed) => crossCheck(seed, object, 6).findIndex(Boolean))
+describe.each(OBJECTS)('random histories on objects of the kind %s', (object) => {
+  it('get the same verdict as from brute-force enumeration at every level, with a minimal set of transactions', () => {
+    const weakestBroken = SEEDS.map((seed) => compareWithEnumeration(seed, object, 6).findIndex(Boolean))
     expect(new Set(weakestBroken).size).toBeGreaterThanOrEqual(6)
   })
 
-  it('get it from the search alone, without saturation', () => {
+  it('get the same verdict as from enumeration when the search runs without saturation', () => {
     for (const seed of SEEDS) {
       const history = randomHistory(seed, object, 6).filter(({ status }) => status !== 'unknown')
       const observation = observe(new IndexedHistory(history, null))
@@ -32,7 +32,7 @@ describe.each(OBJECTS)('random histories: %s', (object) => {
     }
   })
 
-  it('have no witness that the replayer accepts where enumeration finds none', () => {
+  it('have no random witness that the replay accepts for a level that enumeration refutes', () => {
     for (const seed of SEEDS) {
       const history = randomHistory(seed, object, 5)
       const below = draws(seed)

@@ -1,11 +1,14 @@
-/** Two transactions in the formats of other tools. If the second reads 0 it is write skew; if it reads 1 they are serializable. */
+/**
+ * Builds a history of two transactions in the formats of other tools. It has write skew if the second reads 0, and is
+ * serializable if it reads 1.
+ */
 
 export const plume = (read: number) =>
   `w(1,0,0,0)\nw(2,0,0,0)\nr(1,0,1,1)\nw(2,1,1,1)\nw(2,9,1,-1)\nr(2,${read},2,2)\nw(1,1,2,2)\n`
 
 export const awdit = (read: number) => `w 3 1\n-----\nr 1 0\nw 2 1\n=====\nr 2 ${read}\nw 1 1\n`
 
-/** A text stands for its bytes, a number for 64 bits. */
+/** Packs binary data. A string contributes its bytes, and a number contributes a 64-bit integer. */
 function packed(write: 'writeBigInt64LE' | 'writeBigInt64BE', ...parts: readonly (string | number)[]): Buffer {
   return Buffer.concat(
     parts.map((part) => {

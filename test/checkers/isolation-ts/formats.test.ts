@@ -14,27 +14,27 @@ import { draws } from './random-history.ts'
 const check = ({ history, initial }: RegisterFile) =>
   checkIsolation(history, { initial, level: 'serializable', sessionOrder: true })
 
-it('reads text as people edit it', () => {
+it('the text readers accept hand-edited files with a byte order mark, capitals, spaces, comments and CRLF', () => {
   const edited = (text: string) =>
     `\ufeff${text.toUpperCase().replaceAll(',', ', ').replaceAll('\n', ' # note\r\n')}\r\n`
   expect(readPlume(edited(plume(0)))).toEqual(readPlume(plume(0)))
   expect(readAwdit(edited(awdit(0)))).toEqual(readAwdit(awdit(0)))
 })
 
-it('keeps integers of 64 bits apart', () => {
+it('distinguishes 64-bit integers that a double would round to the same value', () => {
   expect(check(readAwdit('w 1 9007199254740993\n---\nr 1 9007199254740992')).verdict).toBe('violated')
 })
 
-it('knows the aborted writes and the initial transaction of Plume’s format', () => {
+it('recognizes aborted writes and the initial transaction in Plume’s format', () => {
   expect(check(readPlume(plume(9)))).toMatchObject({ anomaly: { name: 'G1a' } })
   expect(check(readPlume('w(1,0,0,0)\nw(1,1,1,1)\nr(1,0,1,2)')).verdict).toBe('violated')
 })
 
-it('lets a key of Plume’s format return to its initial value', () => {
+it('allows a transaction in Plume’s format to write a key’s initial value again', () => {
   expect(check(readPlume('r(1,0,1,1)\nw(1,5,1,1)\nr(1,5,1,2)\nw(1,0,1,2)')).verdict).toBe('kept')
 })
 
-it('names the place of what it does not understand', () => {
+it('names the line or byte at which a file is malformed', () => {
   expect(() => readPlume('w(1,1,1,1)\nr(1,x,1,2)')).toThrow('line 2: expected')
   expect(() => readDbcop(dbcop(0).subarray(0, -1))).toThrow(/byte \d+: the file ends too early/)
 })
@@ -44,7 +44,7 @@ it.each<[string, Buffer, (bytes: Buffer) => RegisterFile]>([
   ['awdit', Buffer.from(awdit(0)), (bytes) => readAwdit(`${bytes}`)],
   ['dbcop', dbcop(0), readDbcop],
   ['cobra', cobra(0)['T1.log'], (bytes) => readCobra({ bytes })],
-])('judges or refuses damaged files of %s, and never crashes', (_, whole, read) => {
+])('checks or rejects randomly damaged %s files, and never crashes', (_, whole, read) => {
   const below = draws(1)
   for (let round = 0; round < 500; round++) {
     const bytes = Buffer.from(below(4) === 0 ? whole.subarray(0, below(whole.length)) : whole)

@@ -1,4 +1,7 @@
-/** Small histories of a store that is wrong in random ways, so that every level is often the strongest one kept. */
+/**
+ * Generates small histories of a store with random defects, so that each isolation level is often the strongest one
+ * satisfied.
+ */
 import type { History, Operation, Transaction } from 'isolation-ts'
 import { uniformInt } from 'pure-rand/distribution/uniformInt'
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus'
@@ -8,7 +11,7 @@ export type ObjectKind = (typeof OBJECTS)[number]
 
 const WRITES = { register: 'w', repeated: 'w', list: 'append', set: 'add', counter: 'inc', mixed: 'w' } as const
 
-/** Returns integers from 0 and below a bound. */
+/** Returns a seeded function that draws an integer from 0 up to, but not including, a bound. */
 export function draws(seed: number): (bound: number) => number {
   const random = xoroshiro128plus(seed)
   random.jump()

@@ -1,4 +1,7 @@
-/** Small histories hardly make the search learn. Random formulas near the threshold of satisfiability do. */
+/**
+ * Small histories rarely make the search learn clauses, so this test uses random formulas near the threshold of
+ * satisfiability.
+ */
 import { expect, it } from 'vitest'
 import { Meter } from '../../../checkers/isolation-ts/src/budget.ts'
 import { Graph } from '../../../checkers/isolation-ts/src/graph.ts'
@@ -15,7 +18,7 @@ function permutations(size: number): number[][] {
   )
 }
 
-it('finds an order that satisfies all clauses exactly if one of all permutations does', () => {
+it('the search finds an order that satisfies all clauses exactly when trying every permutation finds one', () => {
   const all = permutations(EVENTS).filter(([first = 0, second = 0]) => first < second)
   let satisfiable = 0
   for (let seed = 0; seed < 600; seed++) {

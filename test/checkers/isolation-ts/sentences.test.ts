@@ -13,7 +13,7 @@ function anomalyOf(history: History, initial: Initial = null) {
   return outcome.anomaly
 }
 
-describe('a wrong total', () => {
+describe('the explanation of a wrong total of bank balances', () => {
   it('names both totals and the transfer that was seen in part', () => {
     expect(anomalyOf([transfer(2), transfer(5), reader(58, 47)], { x: 60, y: 40 })).toMatchObject({
       transactions: [1, 2],
@@ -22,13 +22,13 @@ describe('a wrong total', () => {
     })
   })
 
-  it('says so if one transfer does not explain it', () => {
+  it('says so if the one transfer that it names does not explain the whole difference', () => {
     expect(anomalyOf([transfer(2), transfer(5), reader(null, 7)]).sentence).toMatch(
       /read null from key x.*part of T0.*alone does not explain/,
     )
   })
 
-  it('counts untouched accounts and the increments of the reader, but no register', () => {
+  it('counts untouched accounts and the reader’s own increments, but ignores registers', () => {
     const mixed = txn(['inc', 'x', -1], ...reader(9, 15).ops, ['inc', 'y', 1], ['r', 'idle', 10], ['r', 'z', 7])
     expect(anomalyOf([transfer(5), txn(['w', 'z', 7]), mixed], 10).sentence).toMatch(
       /34 instead of 29.*total of 30.*added -1 itself.*part of T0/,
@@ -74,14 +74,14 @@ it.each([
   ['garbage-read', [txn(['w', 'x', 1])], null, "starts as null and gets only T0's write of 1."],
   ['garbage-read', [txn(['append', 'x', 1])], 7, 'starts empty'],
   ['garbage-read', [], 7, 'starts as 7, and no transactions write it.'],
-])('%s gives the initial value and the writes (%#)', (name, writers, initial, words) => {
+])('the explanation of %s names the key’s initial value and its writes (case %#)', (name, writers, initial, words) => {
   expect(anomalyOf([...writers, txn(['r', 'x', 3])], initial)).toMatchObject({
     name,
     sentence: expect.stringContaining(`Key x ${words}`),
   })
 })
 
-it('states the rule of a level that allows other cycles', () => {
+it('the explanation states the rule of the violated level if that level allows some cycles', () => {
   const fractured = [txn(['w', 'x', 1], ['w', 'y', 1]), txn(['r', 'x', null], ['r', 'y', 1])]
   expect(anomalyOf(fractured).sentence).toContain('A transaction must see all writes of another one, or none.')
   const lostUpdate = [txn(['r', 'x', null], ['w', 'x', 1]), txn(['r', 'x', null], ['w', 'x', 2])]
@@ -90,20 +90,20 @@ it('states the rule of a level that allows other cycles', () => {
   )
 })
 
-it('names only the first of many writes', () => {
+it('the explanation stays short for a transaction with very many writes', () => {
   const writes = Array.from({ length: 1000 }, (_, value): Operation => ['w', 'x', value])
   expect(anomalyOf([txn(...writes), txn(['r', 'x', -1])]).sentence.length).toBeLessThan(300)
   expect(anomalyOf([txn(...writes, ['r', 'x', 0])]).sentence.length).toBeLessThan(300)
 })
 
-it('searches for the transfer of a wrong total only within the budget', () => {
+it('the search for the transfer behind a wrong total stops at the budget', () => {
   const history = [...Array.from({ length: 12 }, (_, bit) => transfer(2 ** bit)), reader(0, 1)]
   const within = (steps: number) => checkIsolation(history, { level: 'serializable', steps })
   expect(within(1_000_000)).toMatchObject({ anomaly: { name: 'wrong-total', transactions: [0, 12] } })
   expect(within(2_000)).toMatchObject({ anomaly: { name: 'wrong-total', transactions: [12] } })
 })
 
-it('says that a transfer was aborted, and does not doubt a total that a transfer of many keys explains', () => {
+it('the explanation of a wrong total mentions an aborted transfer, and accepts a transfer across many keys as the full cause', () => {
   const spread = txn(['inc', 'a', 1], ['inc', 'b', 1], ['inc', 'c', -1], ['inc', 'd', -1])
   const half = txn(['r', 'a', 1], ['r', 'b', 1], ['r', 'c', 0], ['r', 'd', 0])
   expect(anomalyOf([spread, half]).sentence).not.toContain('does not explain')

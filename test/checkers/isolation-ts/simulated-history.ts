@@ -1,4 +1,4 @@
-/** Large histories of a correct store. */
+/** Generates large histories of a correct store. */
 import type { Operation, Transaction } from 'isolation-ts'
 import { draws } from './random-history.ts'
 
@@ -8,14 +8,20 @@ export type Shape = {
   readonly keys: number
   readonly ops: number
   readonly object: 'register' | 'repeated' | 'list' | 'counter'
-  /** Reads come from the state at the begin, and the first committer wins. Otherwise a transaction runs at its commit. */
+  /**
+   * If true, reads come from the state at the transaction's begin, and the first committer wins. Otherwise a
+   * transaction runs at its commit.
+   */
   readonly snapshots?: boolean
-  /** Each transaction only reads or only writes, as in Cobra's BlindW. */
+  /** If true, each transaction only reads or only writes, as in Cobra's BlindW. */
   readonly blind?: boolean
   readonly readPercent?: number
-  /** With `blind`: this many sessions only read, and the others only write. */
+  /** If `blind` is set, this many sessions only read, and the others only write. */
   readonly readers?: number
-  /** Without times the history is sorted by session, so that nothing in it tells the true order. */
+  /**
+   * If true, transactions have times. Otherwise the history is sorted by session, so that nothing in it reveals the
+   * true order.
+   */
   readonly times?: boolean
 }
 

@@ -1,4 +1,7 @@
-/** Histories that are too long for enumeration, against the axioms of Biswas and Enea, computed directly. */
+/**
+ * Compares the checker with a direct computation of the axioms of Biswas and Enea, on histories that are too long for
+ * enumeration.
+ */
 import { checkIsolation, type Guarantee, type Operation, replayProblem, type Transaction } from 'isolation-ts'
 import { describe, expect, it } from 'vitest'
 import { draws } from './random-history.ts'
@@ -10,7 +13,10 @@ type Edge = readonly [before: number, after: number]
 
 const writes = ({ ops }: Transaction, key: Operation[1]) => ops.some((op) => op[0] === 'w' && op[1] === key)
 
-/** Each session has a replica that gets the writes of others late, in causal order. A few reads ignore it. A value is its writer. */
+/**
+ * Generates a history in which each session reads from a replica that receives the writes of others late, in causal
+ * order. A few reads ignore parts of their replica. Each value is the index of its writer.
+ */
 function staleHistory(seed: number): Transaction[] {
   const below = draws(seed)
   const keys = 2 + below(5)
@@ -34,7 +40,7 @@ function staleHistory(seed: number): Transaction[] {
   return history.map((each, txn) => (below(5) === 0 && isRead(txn) ? { ...each, status: 'unknown' } : each))
 }
 
-/** What the order of commits must hold. */
+/** Returns the precedences that the axioms require of the commit order. */
 function edgesOf(history: readonly Transaction[], { level, sessionOrder }: Guarantee): Edge[] {
   const ancestors: number[][] = []
   return history.flatMap(({ ops, session }, txn) => {
@@ -54,7 +60,7 @@ function edgesOf(history: readonly Transaction[], { level, sessionOrder }: Guara
   })
 }
 
-/** A random order that holds the edges; undefined if they have a cycle. */
+/** Returns a random order that respects the edges, or undefined if they have a cycle. */
 function orderWith(edges: readonly Edge[], below: (bound: number) => number): number[] | undefined {
   const waiting = Map.groupBy(edges, ([, after]) => after)
   if (waiting.has(INITIAL)) return undefined
@@ -68,56 +74,62 @@ function orderWith(edges: readonly Edge[], below: (bound: number) => number): nu
   return order
 }
 
-describe.each(['monotonic-read-committed', 'read-atomic', 'causal'] as const)('stale replicas at %s', (level) => {
-  const guaranteeOf = (seed: number) => ({ level, sessionOrder: seed % 2 === 0, realTime: false })
+describe.each(['monotonic-read-committed', 'read-atomic', 'causal'] as const)(
+  'histories of lagging replicas, checked at the level %s',
+  (level) => {
+    const guaranteeOf = (seed: number) => ({ level, sessionOrder: seed % 2 === 0, realTime: false })
 
-  it('get the verdict of the axioms', () => {
-    const verdicts = SEEDS.map((seed) => {
-      const history = staleHistory(seed).map(({ status: _, ...committed }) => committed)
-      const verdict = orderWith(edgesOf(history, guaranteeOf(seed)), draws(seed)) ? 'kept' : 'violated'
-      expect(checkIsolation(history, guaranteeOf(seed)).verdict, `seed ${seed}`).toBe(verdict)
-      return verdict
-    })
-    expect(new Set(verdicts).size).toBe(2)
-  })
-
-  it('are replayed in exactly the orders that the axioms allow', () => {
-    const results = SEEDS.flatMap((seed) => {
-      const history = staleHistory(seed)
-      const edges = edgesOf(history, guaranteeOf(seed))
-      const below = draws(seed)
-      const first = orderWith(edges, below) ?? [...history.keys()]
-      return Array.from({ length: 10 }, () => {
-        const at = below(first.length - 1)
-        const order = first.toSpliced(at, 2, ...first.slice(at, at + 2).reverse())
-        const isRight = edges.every(([before, after]) => order.indexOf(before) < order.indexOf(after))
-        expect(replayProblem(history, guaranteeOf(seed), { order }) === undefined, `seed ${seed}`).toBe(isRight)
-        return isRight
+    it('get the same verdict as from a direct computation of the axioms', () => {
+      const verdicts = SEEDS.map((seed) => {
+        const history = staleHistory(seed).map(({ status: _, ...committed }) => committed)
+        const verdict = orderWith(edgesOf(history, guaranteeOf(seed)), draws(seed)) ? 'kept' : 'violated'
+        expect(checkIsolation(history, guaranteeOf(seed)).verdict, `seed ${seed}`).toBe(verdict)
+        return verdict
       })
+      expect(new Set(verdicts).size).toBe(2)
     })
-    expect(new Set(results).size).toBe(2)
-  })
-})
 
-it.each(['read-uncommitted', 'read-committed'] as const)('replays a read of a very old value at %s', (level) => {
-  const writers = Array.from(
-    { length: 300 },
-    (_, txn): Transaction => ({
-      ops: [
-        ['w', 'x', -txn - 1],
-        ['w', 'x', txn],
-      ],
-    }),
-  )
-  const accepts = (value: number) => {
-    const history: Transaction[] = [...writers, { ops: [['r', 'x', value]] }]
-    return !replayProblem(history, { level, sessionOrder: false, realTime: false }, { order: [...history.keys()] })
-  }
-  const isDirty = level === 'read-uncommitted'
-  expect([3, 298, 300, -3, -298].map(accepts)).toEqual([true, true, false, isDirty, isDirty])
-})
+    it('pass the replay in exactly the commit orders that the axioms allow', () => {
+      const results = SEEDS.flatMap((seed) => {
+        const history = staleHistory(seed)
+        const edges = edgesOf(history, guaranteeOf(seed))
+        const below = draws(seed)
+        const first = orderWith(edges, below) ?? [...history.keys()]
+        return Array.from({ length: 10 }, () => {
+          const at = below(first.length - 1)
+          const order = first.toSpliced(at, 2, ...first.slice(at, at + 2).reverse())
+          const isRight = edges.every(([before, after]) => order.indexOf(before) < order.indexOf(after))
+          expect(replayProblem(history, guaranteeOf(seed), { order }) === undefined, `seed ${seed}`).toBe(isRight)
+          return isRight
+        })
+      })
+      expect(new Set(results).size).toBe(2)
+    })
+  },
+)
 
-it('refuses a read that missed the later of two visible writers, whichever its reader saw first', () => {
+it.each(['read-uncommitted', 'read-committed'] as const)(
+  'the replay correctly accepts or rejects a read of a very old value at the level %s',
+  (level) => {
+    const writers = Array.from(
+      { length: 300 },
+      (_, txn): Transaction => ({
+        ops: [
+          ['w', 'x', -txn - 1],
+          ['w', 'x', txn],
+        ],
+      }),
+    )
+    const accepts = (value: number) => {
+      const history: Transaction[] = [...writers, { ops: [['r', 'x', value]] }]
+      return !replayProblem(history, { level, sessionOrder: false, realTime: false }, { order: [...history.keys()] })
+    }
+    const isDirty = level === 'read-uncommitted'
+    expect([3, 298, 300, -3, -298].map(accepts)).toEqual([true, true, false, isDirty, isDirty])
+  },
+)
+
+it('the replay rejects a read that missed the later of two visible writers, whichever the transaction saw first', () => {
   const writers = [0, 1, 2].map(
     (txn): Transaction => ({
       ops: [

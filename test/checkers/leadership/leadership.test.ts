@@ -11,7 +11,7 @@ import { systemNamed } from '../../../systems/index.ts'
 
 let processes = 0
 
-/** Times in ms. */
+/** Builds the two ops of a successful call. `from` and `to` are in milliseconds. */
 function call(f: string, node: string, from: number, to: number, returns: Json, value: Json = null) {
   const op = { process: processes++, f, node, key: 'k' }
   return [
@@ -55,10 +55,10 @@ function judged(
   }
 }
 
-describe('the measures', () => {
+describe('the statistics of the leadership checker', () => {
   const overlapping = [leads('n1', 0, 1), leads('n2', 70, 2), leads('n1', 100, 1), leads('n2', 200, 2)]
 
-  it('add up the times with two leaders and with none', () => {
+  it('add up the time with two leaders and the time with no leader', () => {
     const { stats } = judged([...overlapping, leads('n3', 450, 3), leads('n3', 500, 3), leads('n3', 540, null)])
     expect(stats).toMatchObject({
       observedMs: 540,
@@ -70,7 +70,7 @@ describe('the measures', () => {
     expect(stats).not.toHaveProperty('messages')
   })
 
-  it('show the faults, and the time in which a leader commits nothing', () => {
+  it('include the faults, and the longest time in which nothing was committed', () => {
     const cut = [fault(20, 'partition', 'applied'), fault(320, 'partition', 'healed')]
     const calls = [leads('n1', 0, 1), commit('n1', 5, 10, 1), ...cut, commit('n1', 340, 350, 1), leads('n1', 999, 1)]
     const until = (at: number) => judged([...calls, nemesis(at, 'phase', { phase: 'recovery' })]).stats
@@ -87,16 +87,16 @@ describe('the measures', () => {
   it('do not count a paused node as a leader', () => {
     const { stats, allowed } = judged([...overlapping, fault(10, 'pause', 'applied'), fault(99, 'pause', 'healed')])
     expect(stats).toMatchObject({ elections: 1, overlapMs: 0, leaderlessMs: 70 })
-    expect(allowed).toEqual(['overlap']) // its answer after the pause
+    expect(allowed).toEqual(['overlap']) // The overlap comes from its answer after the pause.
   })
 
-  it('count messages after the first leader, across a restart', () => {
+  it('count the messages sent after the first leader appeared, even across a restart', () => {
     const counts = [5, 7, 9].map((messages, i) => leads('n1', 10 * i, 1, { messages }))
     expect(judged(counts).stats).toMatchObject({ messages: 4 })
     expect(judged([...counts, fault(15, 'kill', 'applied')]).stats).toMatchObject({ messages: 11 })
   })
 
-  it('call an overlap a violation only under the faults that the system names', () => {
+  it('make overlapping leaders a violation only under the faults for which the system promises exclusive leadership', () => {
     const under = (...requestedFaults: string[]) =>
       judged(overlapping, { exclusiveUnder: ['kill'] }, { requestedFaults })
     expect(under('kill').broken).toEqual(['overlap'])
@@ -104,7 +104,7 @@ describe('the measures', () => {
   })
 })
 
-describe('the resource', () => {
+describe('the external resource that leaders write to', () => {
   const writes = (second: number) => [
     leads('n1', 0, 1),
     act('n1', 1, 1),
@@ -113,7 +113,7 @@ describe('the resource', () => {
     act('n2', 4, second),
   ]
 
-  it('refuses a stale write only with fencing', () => {
+  it('refuses the write of a deposed leader only if it uses fencing', () => {
     expect(judged(writes(2))).toMatchObject({
       verdict: 'valid',
       stats: { effects: 4, staleEffectsUnfenced: 1, staleEffectsFenced: 0 },
@@ -121,13 +121,13 @@ describe('the resource', () => {
     expect(judged(writes(2), {}, { isUnfenced: true }).broken).toEqual(['stale-effect'])
   })
 
-  it('cannot fence two leaders with one token', () => {
+  it('cannot fence off either of two leaders that have the same token', () => {
     expect(judged(writes(1))).toMatchObject({ broken: ['stale-effect'], stats: { staleEffectsFenced: 1 } })
     expect(judged(writes(1), { hasUniqueTokens: false })).toMatchObject({ broken: [], allowed: ['stale-effect'] })
   })
 })
 
-/** The anomalies, which the cross-check must find too. */
+/** Returns the names of the anomalies, after asserting that the recheck finds the same ones. */
 function confirmed(calls: Calls): readonly string[] {
   const { broken, history, facts } = judged(calls)
   expect(
@@ -138,7 +138,7 @@ function confirmed(calls: Calls): readonly string[] {
   return broken
 }
 
-it('the log before a commit must hold what was committed there', () => {
+it('the log entries that a commit reports before its position must match the values committed there earlier', () => {
   const after = (...preceding: (number | null)[]) =>
     confirmed([
       call('commit', 'n1', 0, 1, { token: 1, position: 1 }, { token: 1, value: 10 }),
@@ -149,22 +149,22 @@ it('the log before a commit must hold what was committed there', () => {
   expect(after(null, 10)).toEqual(['two-values-chosen'])
 })
 
-it.each(['act', 'commit'])('a run in which every %s was refused is unknown', (f) => {
+it.each(['act', 'commit'])('a run in which every %s was refused gets the verdict unknown', (f) => {
   const calls = [leads('n1', 0, 1), call(f, 'n1', 1, 2, null)]
   expect(judged(calls)).toMatchObject({ verdict: 'unknown', reason: expect.stringContaining(f) })
   expect(judged([...calls, act('n1', 3, 1), commit('n1', 4, 5, 1)]).verdict).toBe('valid')
 })
 
-describe('a token below that of an earlier leader', () => {
+describe('leading with a lower token than an earlier leader', () => {
   const falling = [leads('n2', 10, 2), leads('n1', 20, null), leads('n1', 30, 1)]
 
-  it('is a violation if the node had given it up, but not if it learns late that it won', () => {
+  it('is a violation if the node had stepped down from that token, but not if it learns late that it won', () => {
     expect(confirmed([leads('n1', 0, 1), ...falling])).toEqual(['token-went-back'])
     expect(confirmed(falling)).toEqual([])
     expect(confirmed([leads('n1', 0, 1), leads('n1', 5, null), leads('n2', 10, 2), leads('n1', 30, 1)])).toEqual([])
   })
 
-  it('makes the run unknown if its node is the leader that remains', () => {
+  it('gives the verdict unknown if that node is the only leader at the end', () => {
     const calls = [...falling, leads('n2', 40, null)]
     expect(judged(calls)).toMatchObject({ verdict: 'unknown', reason: expect.stringContaining('token 2') })
     expect(judged(calls, { hasUniqueTokens: false }).verdict).toBe('valid')
@@ -172,14 +172,14 @@ describe('a token below that of an earlier leader', () => {
   })
 })
 
-it('a late answer to an early commit is legal, and a late commit is not', () => {
+it('a deposed leader’s commit is valid if it began before its successor’s commit ended, and a violation if it began later', () => {
   const invokedAt = (at: number) => [leads('n1', 0, 1), commit('n2', 10, 20, 2), commit('n1', at, 30, 1)]
   expect(judged(invokedAt(19)).verdict).toBe('valid')
   expect(judged(invokedAt(21)).broken).toEqual(['deposed-leader-commits'])
   expect(judged(invokedAt(21), { guardsCommits: false }).allowed).toEqual(['deposed-leader-commits'])
 })
 
-it('a lease counts from the request, and promises nothing with skewed clocks', () => {
+it('a leader’s lease is counted from its request, and may end early once a clock fault has begun', () => {
   const successorAt = (at: number) => [call('leads', 'n1', 0, 50, { token: 1, validMs: 100 }), leads('n2', at, 2)]
   expect(judged(successorAt(100)).verdict).toBe('valid')
   expect(judged(successorAt(99)).broken).toEqual(['lease-ended-early'])
@@ -190,7 +190,7 @@ it('a lease counts from the request, and promises nothing with skewed clocks', (
 })
 
 it.each(['etcd', 'store-lease', 'zookeeper', 'consul', 'dynamodb'])(
-  'a wrong wall clock excuses a lease of %s only if its promises leave that open',
+  'a wall-clock fault or a pause excuses an early end of a lease in %s only if the system’s promises leave that unspecified',
   (name) => {
     const { election, promises } = systemNamed(name)
     const early = [leads('n1', 0, 1, { validMs: 100 }), leads('n2', 99, 2)]
@@ -203,7 +203,7 @@ it.each(['etcd', 'store-lease', 'zookeeper', 'consul', 'dynamodb'])(
   },
 )
 
-it('no leader after the heal is invalid only with an exact bound and an answer of every node', () => {
+it('having no leader after the heal is invalid only if the time bound is exact and every node has answered', () => {
   const calls = [leads('n1', 0, 1), nemesis(10, 'phase', { phase: 'final' }), leads('n2', 120, null)]
   const verdict = (more: Calls, election = {}) =>
     judged([...calls, ...more], { electsWithinMs: 100, ...election }, { expectsFinalPhase: true }).verdict
@@ -213,7 +213,7 @@ it('no leader after the heal is invalid only with an exact bound and an answer o
   expect(verdict([leads('n1', 120, 1)])).toBe('valid')
 })
 
-it('a node that never answered may be a second leader', () => {
+it('the verdict is unknown if a node never answered after the heal, since it may be a second leader', () => {
   const [asked, answer] = leads('n2', 30, null)
   const calls = [leads('n1', 0, 1), nemesis(10, 'phase', { phase: 'final' }), leads('n1', 20, 1)]
   const { facts, verdict } = judged([...calls, [asked, answer]], {}, { expectsFinalPhase: true })
@@ -224,7 +224,7 @@ it('a node that never answered may be a second leader', () => {
   })
 })
 
-it('agrees with the cross-check on random histories', () => {
+it('the leadership checker agrees with its recheck on random histories', () => {
   const seen = new Set<string>()
   for (let seed = 0; seed < 500; seed++) {
     const random = Random.stream(seed, 'history')
@@ -238,7 +238,7 @@ it('agrees with the cross-check on random histories', () => {
     const { broken, history, facts } = judged(calls, { exclusiveUnder: [] }, seed % 2 === 0 ? { isUnfenced: true } : {})
     const second = recheck(history, facts).map(({ name }) => name)
     expect(second, `seed ${seed}`).toEqual(expect.arrayContaining(broken))
-    // Where tokens repeat or go back, the two may differ about who the successor is.
+    // If tokens repeat or decrease, the checker and the recheck may disagree about which leader is the successor.
     const exact = second.filter((name) => !['overlap', 'stale-effect', 'lease-ended-early'].includes(name))
     expect(broken, `seed ${seed}`).toEqual(expect.arrayContaining(exact))
     for (const name of broken) seen.add(name)
@@ -251,12 +251,12 @@ describe('lease-expiry', () => {
   const goneAt = (from: number, to: number) =>
     judged([...kept, call('exists', 'n3', from, to, false)], {}, {}, leaseExpiry)
 
-  it('counts from the start of the last keep-alive to the end of the read', () => {
+  it('measures a key’s lifetime from the start of the last keep-alive to the end of the read that misses it', () => {
     expect(goneAt(95, 150)).toMatchObject({ verdict: 'valid', stats: { expired: 1, smallestMarginMs: 0 } })
     expect(goneAt(95, 149).broken).toEqual(['lease-ended-early'])
   })
 
-  it('excuses only a key that was gone after a clock fault began', () => {
+  it('excuses an early expiry only if the key vanished after a clock fault began', () => {
     const calls = [...kept, call('exists', 'n3', 95, 100, false)]
     const skewedAt = (at: number) =>
       judged([...calls, fault(at, 'clock', 'planned')], {}, { requestedFaults: ['clock'] }, leaseExpiry)
@@ -264,7 +264,7 @@ describe('lease-expiry', () => {
     expect(skewedAt(101).broken).toEqual(['lease-ended-early'])
   })
 
-  it('ignores a read that overlaps the grant, and is unknown without an expiry', () => {
+  it('ignores a read that overlaps the grant, and gives unknown if no key was seen to expire', () => {
     expect(goneAt(5, 20).verdict).toBe('unknown')
   })
 })

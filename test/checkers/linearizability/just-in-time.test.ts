@@ -14,23 +14,23 @@ const SHAPES = [
 ]
 const ALL = ['read', 'write', 'cas'] as const
 
-/** Both decide, and at the same operation. */
+/** Asserts that both algorithms reach the same verdict, and blame the same operation for a violation. */
 function agree<State, Input, Output>(
   model: Model<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
 ): 'order' | 'no-order' {
   const search = checkOperations(model, operations)
-  const twin = justInTime(model, operations, STEPS)
-  if (search.type === 'violation') expect(twin).toMatchObject({ type: 'no-order', failed: search.failed })
-  else expect(twin.type).toBe('order')
-  return twin.type as 'order' | 'no-order'
+  const rechecked = justInTime(model, operations, STEPS)
+  if (search.type === 'violation') expect(rechecked).toMatchObject({ type: 'no-order', failed: search.failed })
+  else expect(rechecked.type).toBe('order')
+  return rechecked.type as 'order' | 'no-order'
 }
 
 describe('just-in-time linearization agrees with the search on random histories with crashed operations', () => {
   it.each([
     { model: register, functions: ['read', 'write'] as const },
     { model: casRegister, functions: ALL },
-  ])('$model.name', ({ model, functions }) => {
+  ])('for the model $model.name', ({ model, functions }) => {
     const random = Random.stream(5, model.name)
     const answers = Array.from({ length: HISTORIES }, (_, i) =>
       agree(model, randomHistory(random, functions, SHAPES[i % SHAPES.length] as (typeof SHAPES)[0]).map(unversioned)),
@@ -39,7 +39,7 @@ describe('just-in-time linearization agrees with the search on random histories 
       expect(answers.filter((answer) => answer === type).length).toBeGreaterThan(HISTORIES / 8)
   })
 
-  it('versioned-register', () => {
+  it('for the model versioned-register', () => {
     const random = Random.stream(5, 'versioned-register')
     const answers = Array.from({ length: HISTORIES }, (_, i) =>
       agree(
@@ -62,7 +62,7 @@ describe('just-in-time linearization', () => {
   const read = (value: number, call: number, end: number) =>
     ({ input: { f: 'read', value: null }, output: value, call, return: end }) as const
 
-  it('names the operation whose return no order reaches', () => {
+  it('names the first operation whose return no order explains', () => {
     const operations = [write(1, 0, 1), write(2, 2, 3), read(1, 4, 5), read(2, 6, 7)]
     expect(justInTime(register, operations, STEPS)).toMatchObject({ type: 'no-order', failed: 2 })
     expect(justInTime(register, operations.slice(0, 2), STEPS)).toMatchObject({ type: 'order' })
@@ -76,12 +76,12 @@ describe('just-in-time linearization', () => {
     expect(justInTime(register, twice, STEPS)).toMatchObject({ type: 'no-order', failed: 3 })
   })
 
-  it('lets operations that touch overlap', () => {
+  it('treats two operations as concurrent if one is called exactly when the other returns', () => {
     expect(justInTime(register, [write(1, 0, 3), read(1, 3, 4)], STEPS).type).toBe('order')
     expect(justInTime(register, [read(1, 0, 3), write(1, 3, 4)], STEPS).type).toBe('order')
   })
 
-  it('says that it is undecided when its steps are spent, and never more than that', () => {
+  it('reports undecided when its steps run out, and never counts more steps than the limit', () => {
     const many = Array.from({ length: 20 }, (_, i) => write(i, i, 100 + i))
     expect(justInTime(register, [...many, read(77, 200, 201)], 5000)).toEqual({ type: 'undecided', steps: 5000 })
   })

@@ -12,12 +12,12 @@ const VERSIONED: RunFacts = {
   requestedFaults: [],
   expectsFinalPhase: false,
 }
-const foreign = (model: string): RunFacts => ({ ...VERSIONED, schema: {}, model })
+const withoutSchema = (model: string): RunFacts => ({ ...VERSIONED, schema: {}, model })
 const check = (history: History, run = VERSIONED, budget = DEFAULT_BUDGET) =>
   linearizability.check(history, run, budget)
 
-describe('names and explains', () => {
-  it('a stale read, by the revision that the reader should have seen', () => {
+describe('the linearizability checker', () => {
+  it('explains a stale read by the revision that the reader should have seen', () => {
     const history = versionedHistory(`
       A: |-a/w1@3-| |-a/w2@5-|
       B:                         |-a/r1@3-|
@@ -103,7 +103,7 @@ describe('names and explains', () => {
       A: |-r1@3-|
       B:           |-w1@3-|`,
     ],
-  ])('%s', (_, name, picture) => {
+  ])('finds and names the anomaly in %s', (_, name, picture) => {
     const { verdict, anomalies } = check(versionedHistory(picture))
     expect(verdict).toBe('invalid')
     expect(anomalies.map((anomaly) => anomaly.name)).toEqual([name])
@@ -141,12 +141,12 @@ describe('names and explains', () => {
       A: |-a/w1@3-| |-b/w2@5-|
       B:                        |-a/r1@3-|`,
     ],
-  ])('nothing in %s', (_, picture) => {
+  ])('finds no anomaly in %s', (_, picture) => {
     expect(check(versionedHistory(picture))).toMatchObject({ verdict: 'valid', anomalies: [] })
   })
 })
 
-describe('histories with Jepsen values', () => {
+describe('for register histories without revisions, as Jepsen records them', () => {
   it.each([
     [
       'a stale read by real time alone',
@@ -194,14 +194,14 @@ describe('histories with Jepsen values', () => {
       A: |-w1-| |-c1,2~
       B:                 |-r1-| |-r2-|`,
     ],
-  ])('%s', (_, model, verdict, names, picture) => {
-    const result = check(jepsenHistory(picture), foreign(model))
+  ])('the checker gives the right verdict and anomaly name in this case: %s', (_, model, verdict, names, picture) => {
+    const result = check(jepsenHistory(picture), withoutSchema(model))
     expect(result.verdict).toBe(verdict)
     expect(result.anomalies.map(({ name }) => name)).toEqual(names)
   })
 })
 
-describe('is unknown, with the reason', () => {
+describe('the linearizability verdict is unknown, with a reason,', () => {
   it.each([
     ['an unknown model', 'cas-registr', "did you mean 'cas-register'?", 'A: |-w1-|'],
     [
@@ -212,7 +212,7 @@ describe('is unknown, with the reason', () => {
     ],
     ['values of another shape', 'versioned-register', 'op 0: an ok read of 1', 'A: |-r1-|'],
   ])('for %s', (_, model, reason, picture) => {
-    const result = check(jepsenHistory(picture), foreign(model))
+    const result = check(jepsenHistory(picture), withoutSchema(model))
     expect(result.verdict).toBe('unknown')
     expect(result.reason).toContain(reason)
   })
@@ -239,17 +239,20 @@ describe('is unknown, with the reason', () => {
     ['cas', [1, 2], { applied: false, seen: [3] }],
     ['cas', [1, 2], { applied: 1, revision: 3 }],
     ['append', 1, [1, 1]],
-  ] as const)('for an ok %s of %j answered with %j, which is no register operation', (f, invoked, completed) => {
-    const builder = new HistoryBuilder()
-    builder.add({ index: 0, time: 0, process: 0, type: 'invoke', f, value: invoked })
-    builder.add({ index: 1, time: 1, process: 0, type: 'ok', f, value: completed })
-    expect(check(builder.finish())).toMatchObject({
-      verdict: 'unknown',
-      reason: expect.stringContaining('cannot read op 0'),
-    })
-  })
+  ] as const)(
+    'for an ok %s of %j answered with %j, which is not a valid register operation',
+    (f, invoked, completed) => {
+      const builder = new HistoryBuilder()
+      builder.add({ index: 0, time: 0, process: 0, type: 'invoke', f, value: invoked })
+      builder.add({ index: 1, time: 1, process: 0, type: 'ok', f, value: completed })
+      expect(check(builder.finish())).toMatchObject({
+        verdict: 'unknown',
+        reason: expect.stringContaining('cannot read op 0'),
+      })
+    },
+  )
 
-  it('for a reply that contradicts its own request: a mistake of the client, not of the system', () => {
+  it('for a reply that contradicts its own request, since the client is at fault and not the system', () => {
     const builder = new HistoryBuilder()
     builder.add({ index: 0, time: 0, process: 0, type: 'invoke', f: 'write', value: 1 })
     builder.add({ index: 1, time: 1, process: 0, type: 'ok', f: 'write', value: [3, 2] })
@@ -263,7 +266,7 @@ describe('is unknown, with the reason', () => {
     expect(check(new HistoryBuilder().finish()).verdict).toBe('unknown')
   })
 
-  it('for a key that the steps do not suffice for, though another key is decided', () => {
+  it('if the step budget is too small for one key, even though another key is decided', () => {
     const picture = `
       A: |-a/w1@3-| |-------b/w2@4-------|
       B:            |-------b/w3@5-------|
@@ -275,14 +278,14 @@ describe('is unknown, with the reason', () => {
     expect(check(versionedHistory(picture)).verdict).toBe('valid')
   })
 
-  it('for what is not decided when the time is over', () => {
+  it('if the time limit is reached before a key is decided', () => {
     const history = versionedHistory('A: |-a/w1@3-| |-a/w2@5-|')
     const late = check(history, VERSIONED, { ...DEFAULT_BUDGET, signal: { aborted: true } })
     expect(late).toMatchObject({ verdict: 'unknown', reason: "key 'a' is undecided: the time limit was reached" })
   })
 
-  it('but not for a small hard key, as long as the steps that easy keys leave over suffice', () => {
-    // Two crashed writes of one value, which was seen: no decider, the search has to tell.
+  it('only if a hard key also needs more steps than the easy keys leave over', () => {
+    // Two crashed writes have the same value, and a read saw it. The decider declines that, so the search must run.
     const hard = [9, 8, 7, 6]
       .map((revision, row) => `${'ABCD'[row]}: |------a/w${revision}@${revision}------|`)
       .concat('E: |-a/w5@0-~', 'I: |-a/w5@0-~', `J: ${' '.repeat(30)}|-a/r5@12-|`)
@@ -299,14 +302,14 @@ describe('is unknown, with the reason', () => {
     expect(check(history, VERSIONED, { ...budget, steps: needed }).verdict).toBe('unknown')
   })
 
-  it('for bytes that do not suffice', () => {
+  it('if the memory budget is too small', () => {
     const result = check(versionedHistory('A: |-w1@3-|\nB:   |-w2@4-|'), VERSIONED, { ...DEFAULT_BUDGET, bytes: 10 })
     expect(result).toMatchObject({ verdict: 'unknown', reason: expect.stringContaining('10 bytes') })
   })
 })
 
-describe('reports', () => {
-  it('one anomaly for each violated key, earliest first, ten at most, and counts all', () => {
+describe('the linearizability checker reports', () => {
+  it('one anomaly for each violated key, earliest first and at most ten, but counts all violated keys', () => {
     const rows = Array.from({ length: 12 }, (_, i) => {
       const row = String.fromCharCode('A'.charCodeAt(0) + i)
       return `${row}: ${' '.repeat(11 - i)}|-k${10 + i}/w1@3-| |-k${10 + i}/r9@3-|`
@@ -316,7 +319,7 @@ describe('reports', () => {
     expect(stats['violatedKeys']).toBe(12)
   })
 
-  it('a violation though another key is undecided', () => {
+  it('a violation on one key even if another key is undecided', () => {
     const picture = `
       A: |-a/w1@3-| |-a/r9@3-|
       B: |-------b/w2@4-------|
@@ -328,7 +331,7 @@ describe('reports', () => {
   })
 })
 
-it('applies iff the run names a model', () => {
+it('the linearizability checker applies exactly if the run names a model', () => {
   expect(linearizability.applies(VERSIONED)).toBe(true)
   const { model: _, ...without } = VERSIONED
   expect(linearizability.applies(without)).toMatch(/model/)

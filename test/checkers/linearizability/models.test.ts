@@ -1,4 +1,4 @@
-/** One registry: a run may name every model that porcupine-ts ships. */
+/** Tests that a run may name every model that porcupine-ts ships. */
 import { SHIPPED_MODELS } from 'porcupine-ts'
 import { expect, it } from 'vitest'
 import { modelNamed } from '../../../checkers/index.ts'
@@ -7,12 +7,12 @@ import { DEFAULT_BUDGET } from '../../../harness/contracts/checker.ts'
 import { HistoryBuilder } from '../../../harness/core/history/history-builder.ts'
 import type { Json } from '../../../harness/core/json.ts'
 
-type Said = readonly [f: string, asked: Json, answered: Json]
+type Call = readonly [f: string, asked: Json, answered: Json]
 
-/** One operation after the other, each by a process of its own. */
-function check(model: string, said: readonly Said[]) {
+/** Checks a history of sequential operations, each of which has its own process. */
+function check(model: string, calls: readonly Call[]) {
   const builder = new HistoryBuilder()
-  said.forEach(([f, asked, answered], process) => {
+  calls.forEach(([f, asked, answered], process) => {
     builder.add({ index: builder.length, time: 0, process, f, type: 'invoke', value: asked })
     builder.add({ index: builder.length, time: 0, process, f, type: 'ok', value: answered })
   })
@@ -20,14 +20,14 @@ function check(model: string, said: readonly Said[]) {
   return linearizability.check(builder.finish(), facts, DEFAULT_BUDGET)
 }
 
-it('has every shipped model, by its name', () => {
+it('the model registry finds every shipped model by its name', () => {
   for (const { name } of SHIPPED_MODELS) {
     const given = name.replace(/N$/, '2')
     expect(modelNamed(given).name).toBe(given)
   }
 })
 
-it.each<[string, Said, Said, string]>([
+it.each<[string, Call, Call, string]>([
   ['semaphore:2', ['acquire', 2, null], ['acquire', 1, null], 'the object'],
   ['kv', ['put', 'a', null], ['get', null, 'b'], 'the object'],
   ['append-log', ['append', 5, 0], ['append', 6, 0], 'the object'],
@@ -44,15 +44,15 @@ it.each<[string, Said, Said, string]>([
     ['txn', [['r', 'x', null]], [['r', 'x', []]]],
     "key 'x'",
   ],
-])('judges by %s', (model, first, second, subject) => {
+])('the model %s accepts a valid history and rejects an invalid one', (model, first, second, subject) => {
   expect(check(model, [first])).toMatchObject({ verdict: 'valid' })
   const { verdict, anomalies } = check(model, [first, second])
   expect(verdict).toBe('invalid')
   expect(anomalies[0]?.sentence).toContain(`${subject}: the model ${model} `)
 })
 
-it('says what it cannot read', () => {
-  const reason = (model: string, ...said: readonly Said[]) => check(model, said).reason
+it('the reason of an unknown verdict says which operation the model cannot read, and why', () => {
+  const reason = (model: string, ...calls: readonly Call[]) => check(model, calls).reason
   expect(reason('counter', ['add', '5', null])).toMatch(`cannot read op 0: add of "5", not of an integer`)
   expect(reason('counter', ['read', null, '5'])).toMatch(`ok read with "5", not an integer`)
   expect(reason('counter', ['inc', 1, null])).toMatch(`the model knows no function 'inc'`)

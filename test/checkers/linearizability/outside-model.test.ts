@@ -6,7 +6,7 @@ import type { OpSchema } from '../../../harness/core/history/op-schema.ts'
 import type { Json } from '../../../harness/core/json.ts'
 import { DIRECTED_SCHEMA } from '../../../harness/workloads/directed.ts'
 
-/** Operations one after the other: f, argument, what came back. */
+/** Checks a history of sequential operations, each given as its function, argument and result. */
 function judged(operations: readonly (readonly [f: string, argument: Json, seen: Json])[], schema: OpSchema) {
   const builder = new HistoryBuilder()
   for (const [process, [f, value, seen]] of operations.entries()) {
@@ -29,34 +29,34 @@ const WRITES = [
 ] as const
 const STALE: Json = [1, 1]
 
-describe('functions outside the model', () => {
-  it('are left out, and counted: a local read may be old', () => {
+describe('operations whose function is marked as outside the model', () => {
+  it('are skipped and counted, so a local read may be stale', () => {
     const operations = [...WRITES, ['read-local', null, STALE], ['read', null, [2, 2]]] as const
     expect(judged(operations, DIRECTED_SCHEMA)).toEqual({ verdict: 'valid', leftOut: 1 })
   })
 
-  it('hide nothing else: a read that is old is still found', () => {
+  it('do not hide an ordinary read that is stale', () => {
     const operations = [...WRITES, ['read-local', null, STALE], ['read', null, STALE]] as const
     expect(judged(operations, DIRECTED_SCHEMA)).toEqual({ verdict: 'invalid', leftOut: 1 })
   })
 
-  it('are not counted where there are none', () => {
+  it('are not listed in the statistics if there are none', () => {
     expect(judged(WRITES, DIRECTED_SCHEMA)).toEqual({ verdict: 'valid', leftOut: undefined })
   })
 
-  it('are those the schema names: the same function inside the model is unknown to it', () => {
+  it('are only those that the schema marks, so without the mark the same function gives the verdict unknown', () => {
     const inside = { ...DIRECTED_SCHEMA, 'read-local': { invoke: v.null(), ok: v.any(), keyed: true } }
     expect(judged([...WRITES, ['read-local', null, STALE]], inside).verdict).toBe('unknown')
   })
 })
 
-describe('a write after a range that is gone', () => {
-  it('is judged as the write it is: what it wrote may be read', () => {
+describe('a write-after-range operation', () => {
+  it('counts as a write, so its value may be read', () => {
     const operations = [WRITES[0], ['write-after-range', 2, [2, 2]], ['read', null, [2, 2]]] as const
     expect(judged(operations, DIRECTED_SCHEMA).verdict).toBe('valid')
   })
 
-  it('is judged as the write it is: it must not be lost', () => {
+  it('counts as a write, so a later read must not miss it', () => {
     const operations = [WRITES[0], ['write-after-range', 2, [2, 2]], ['read', null, STALE]] as const
     expect(judged(operations, DIRECTED_SCHEMA).verdict).toBe('invalid')
   })

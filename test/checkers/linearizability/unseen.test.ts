@@ -11,12 +11,15 @@ import { Random } from '../../../harness/core/random.ts'
 const MODEL = modelNamed('versioned-register')
 const BUDGET = { steps: 1_000_000, bytes: 1 << 28 }
 
-type Said = { readonly f: string; readonly value: Json; readonly ok?: Json }
+type Call = { readonly f: string; readonly value: Json; readonly ok?: Json }
 
-/** Operations one after another, each by a process of its own; those without `ok` stay open forever. */
-function keyHistory(said: readonly Said[]) {
+/**
+ * Builds a history of sequential operations, each of which has its own process. Those without `ok` have an unknown
+ * outcome.
+ */
+function keyHistory(calls: readonly Call[]) {
   const builder = new HistoryBuilder()
-  said.forEach(({ f, value, ok }, process) => {
+  calls.forEach(({ f, value, ok }, process) => {
     const common = { time: 0, process, f, key: 'k' }
     builder.add({ ...common, index: builder.length, type: 'invoke', value })
     builder.add({ ...common, index: builder.length, type: ok === undefined ? 'info' : 'ok', value: ok ?? value })
@@ -26,11 +29,11 @@ function keyHistory(said: readonly Said[]) {
   return split.keys[0]
 }
 
-const left = (said: readonly Said[]) =>
-  withoutUnseen(keyHistory(said), MODEL).operations.map(({ input }) => input.value)
+const left = (calls: readonly Call[]) =>
+  withoutUnseen(keyHistory(calls), MODEL).operations.map(({ input }) => input.value)
 
-describe('operations of unknown outcome that nobody saw', () => {
-  it('are left out: reads, writes, compare-and-sets', () => {
+describe('operations of unknown outcome', () => {
+  it('are left out if nobody saw them, whether they are reads, writes or compare-and-sets', () => {
     expect(
       left([
         { f: 'write', value: 1, ok: [1, 1] },
@@ -42,7 +45,7 @@ describe('operations of unknown outcome that nobody saw', () => {
     ).toEqual([1, null])
   })
 
-  it('stay where they were seen, and where one that was seen may have seen them', () => {
+  it('are kept if their value was read, or was expected by another compare-and-set that is kept', () => {
     expect(
       left([
         { f: 'write', value: 1 },
@@ -54,7 +57,7 @@ describe('operations of unknown outcome that nobody saw', () => {
     ).toEqual([1, [1, 2], [2, 3], null])
   })
 
-  it('stay where they were asked for and found', () => {
+  it('are kept if a completed compare-and-set saw their value', () => {
     expect(
       left([
         { f: 'write', value: 1 },
@@ -65,7 +68,7 @@ describe('operations of unknown outcome that nobody saw', () => {
     ).toEqual([1, [1, 2], 4, [7, 8]])
   })
 
-  it('change no verdict', () => {
+  it('can be left out when nobody saw them without changing the verdict of any random history', () => {
     const verdicts = new Set<string>()
     const sameVerdict = property(integer({ min: 0, max: 2 ** 31 }), (seed) => {
       const history = keyHistory(randomOperations(Random.stream(seed, 'unseen')))
@@ -79,10 +82,10 @@ describe('operations of unknown outcome that nobody saw', () => {
   })
 })
 
-/** Few values and revisions, so that some histories can be explained and some cannot. */
-function randomOperations(random: Random): readonly Said[] {
+/** Draws operations with few values and revisions, so that some histories are linearizable and some are not. */
+function randomOperations(random: Random): readonly Call[] {
   let written = 0
-  return Array.from({ length: random.integer(2, 7) }, (): Said => {
+  return Array.from({ length: random.integer(2, 7) }, (): Call => {
     const seen = random.integer(0, Math.max(1, written))
     const version = seen === 0 ? [0, null] : [random.integer(seen, seen + 1), seen]
     const isOk = random.integer(0, 2) > 0

@@ -1,5 +1,5 @@
 /**
- * Witnesses are sound (no step may make an innocent history guilty), illegal by themselves, and minimal.
+ * Tests that witnesses are sound (no shrinking step makes a legal history illegal), illegal by themselves, and minimal.
  */
 import { type Asked, checkOperations, type Operation, type RegisterInput } from 'porcupine-ts'
 import { describe, expect, it } from 'vitest'
@@ -35,7 +35,10 @@ function witnessOf(historyModel: RegisterModel, operations: Operations): Operati
   return minimize(historyModel, cutAfter(operations, end), DEFAULT_BUDGET)
 }
 
-/** What `minimize` may drop, said once more and without its code: read-only, or a change whose value nobody mentions. */
+/**
+ * An independent statement of what `minimize` may drop: a read-only operation, or a change whose value no operation saw
+ * or expected.
+ */
 function maySoundlyDrop({ model, effect }: RegisterModel, operations: Operations, i: number): boolean {
   const operation = operations[i] as Operations[number]
   if (model.isReadOnly?.(operation.input, operation.output) === true) return true
@@ -46,8 +49,8 @@ function maySoundlyDrop({ model, effect }: RegisterModel, operations: Operations
   })
 }
 
-describe.each(MODELS)('for $historyModel.name', ({ historyModel, functions, translate }) => {
-  it('a witness is illegal, and no sound step makes it smaller', () => {
+describe.each(MODELS)('for the model $historyModel.name', ({ historyModel, functions, translate }) => {
+  it('the witness of a violation is not linearizable, and no sound shrinking step keeps it so', () => {
     const random = Random.stream(3, historyModel.name)
     let violations = 0
     for (let i = 0; i < HISTORIES; i++) {
@@ -66,7 +69,7 @@ describe.each(MODELS)('for $historyModel.name', ({ historyModel, functions, tran
     expect(violations).toBeGreaterThan(HISTORIES / 6)
   })
 
-  it('each step keeps an innocent history innocent', () => {
+  it('each step of witness shrinking keeps a linearizable history linearizable', () => {
     const random = Random.stream(4, historyModel.name)
     let steps = 0
     for (let i = 0; i < HISTORIES; i++) {
@@ -88,7 +91,7 @@ describe.each(MODELS)('for $historyModel.name', ({ historyModel, functions, tran
   })
 })
 
-it('keeps the two writes and the read that contradict each other, and nothing of the rest', () => {
+it('a witness keeps only the two writes and the read that contradict each other', () => {
   const operations = versionedTimeline(`
     A: |-w1@3-| |-r1@3-| |-w2@5-| |-w3@7-|          |-w6@9-|
     B:  |-r1@3-|      |-w4@4-|               |-r2@5-|
@@ -98,7 +101,7 @@ it('keeps the two writes and the read that contradict each other, and nothing of
   expect(described).toEqual(['write 2 -> revision 5', 'write 3 -> revision 7', 'read -> 2 at revision 5'])
 })
 
-it('never blames a refusal that only an unseen write explains', () => {
+it('a witness never blames a refused compare-and-set that an unseen write explains', () => {
   const operations = registerTimeline(`
     A: |-w1-|
     B:         |-r1-|
@@ -110,7 +113,7 @@ it('never blames a refusal that only an unseen write explains', () => {
   expect(described).toEqual(['read -> 7'])
 })
 
-it('cuts what was called after the failing return, and keeps answers of what was pending at it', () => {
+it('cutAfter drops operations called after the failing return, and keeps the answers of those still pending', () => {
   const operations = versionedTimeline(`
     A: |-w1@3-|
     B:     |------w2@5------|

@@ -1,6 +1,6 @@
 /**
- * The checker against its naive twin on small random histories: the definitions written down once more, each over all pairs of
- * operations, offsets and values.
+ * Compares the checker with a naive implementation on small random histories. That implementation applies each
+ * definition to all pairs of operations, offsets and values.
  */
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
@@ -15,7 +15,10 @@ import { logHistory } from '../support/log-history.ts'
 
 const RUN: RunFacts = { schema: LOG_SCHEMA, requestedFaults: [], expectsFinalPhase: false }
 
-/** Clients of a real log; now and then a poll leaves a record out, shows one twice, or another; a client leaps; an offset is false. */
+/**
+ * Generates clients of a log with occasional defects: a poll omits a record, repeats one or returns a wrong one, a
+ * client skips ahead, or an acknowledged offset is wrong.
+ */
 function randomHistory(seed: number): History {
   const random = Random.stream(seed, 'history')
   const present: number[] = []
@@ -27,17 +30,17 @@ function randomHistory(seed: number): History {
     if (random.fraction() < 0.5) {
       const value = step + 1
       const end = random.pick(['ok', 'ok', 'ok', 'info', 'fail'])
-      // An acknowledgement may tell no offset, and such a record may be lost without a trace.
-      const isUntold = end === 'ok' && random.fraction() < 0.3
-      const isLost = isUntold && random.fraction() < 0.1
+      // An acknowledgement may have no offset, and such a record may be lost without leaving a hole.
+      const hasNoOffset = end === 'ok' && random.fraction() < 0.3
+      const isLost = hasNoOffset && random.fraction() < 0.1
       if (
         (end === 'ok' && !isLost) ||
         (end === 'info' && random.fraction() < 0.5) ||
         (end === 'fail' && random.fraction() < 0.1)
       )
         present.push(value)
-      const told = random.fraction() < 0.06 ? Math.max(0, present.length - 2) : present.length - 1
-      lines.push(`${sender} send ${value} ${end === 'ok' ? `@${isUntold ? '?' : told}` : end}`)
+      const reported = random.fraction() < 0.06 ? Math.max(0, present.length - 2) : present.length - 1
+      lines.push(`${sender} send ${value} ${end === 'ok' ? `@${hasNoOffset ? '?' : reported}` : end}`)
       if (end === 'info') sender++
       continue
     }
@@ -46,14 +49,14 @@ function randomHistory(seed: number): History {
     const leap = random.fraction() < 0.05 ? 1 : 0
     const from = (isSeek ? 0 : (position[client] as number)) + leap
     const next = Math.max(from, random.integer(from, Math.max(from, present.length)))
-    const words = present.slice(from, next).map((value, i) => bent(`${value}@${from + i}`, steps, random))
+    const words = present.slice(from, next).map((value, i) => corrupted(`${value}@${from + i}`, steps, random))
     position[client] = next
     lines.push(`${client} ${isSeek ? 'seek' : 'poll'} ${from}-${next} ${words.join(' ')}`)
   }
   return logHistory(lines.join('\n'))
 }
 
-function bent(word: string, steps: number, random: Random): string {
+function corrupted(word: string, steps: number, random: Random): string {
   const chance = random.fraction()
   const [value = '', offset = ''] = word.split('@')
   if (chance < 0.04) return '_'
@@ -62,9 +65,9 @@ function bent(word: string, steps: number, random: Random): string {
   return word
 }
 
-type Told = { readonly offset: number; readonly value: number; readonly index: number }
+type Claim = { readonly offset: number; readonly value: number; readonly index: number }
 
-/** Which anomalies there are, by name. */
+/** Returns the names of all anomalies in the history. */
 function bruteForce(history: History): ReadonlySet<string> {
   const operations = [...history.operations()].map(({ invocation, completion, outcome }) => {
     const call = history.op(invocation) as ClientOp
@@ -85,7 +88,7 @@ function bruteForce(history: History): ReadonlySet<string> {
       return { ...seen, asked: call.value, index: call.index, ends: end.index, process: call.process }
     })
   const shows = (value: number) => polls.some(({ records }) => records.some(([, shown]) => shown === value))
-  const told: Told[] = [
+  const claims: Claim[] = [
     ...sends.flatMap(({ offset, value, index }) => (offset === undefined ? [] : [{ offset, value, index }])),
     ...polls.flatMap(({ records, index }) => records.map(([offset, value]) => ({ offset, value, index }))),
   ]
@@ -93,8 +96,8 @@ function bruteForce(history: History): ReadonlySet<string> {
   const also = (name: string, isSo: boolean) => {
     if (isSo) names.add(name)
   }
-  for (const one of told) {
-    for (const other of told) {
+  for (const one of claims) {
+    for (const other of claims) {
       also('inconsistent-offsets', one.offset === other.offset && one.value !== other.value)
       also('duplicate', one.offset !== other.offset && one.value === other.value)
     }
@@ -115,22 +118,22 @@ function bruteForce(history: History): ReadonlySet<string> {
     })
     for (let offset = from; offset < next; offset++) {
       if (records.some(([shown]) => shown === offset)) continue
-      // What was told first stands at the offset; who sent is heard before who polled.
-      const there = told.find((each) => each.offset === offset)
+      // The first claim about an offset wins, and the claims of sends come before those of polls.
+      const there = claims.find((each) => each.offset === offset)
       if (there === undefined) continue
       also(shows(there.value) ? 'poll-skip' : 'lost-write', true)
     }
   }
   const isPassed = (offset: number) => polls.some(({ from, next }) => from <= offset && offset < next)
-  const placeOf = (value: number) => told.find((each) => each.value === value)?.offset
-  /** Where an acknowledged record is, by its acknowledgement or by what polls show. */
+  const placeOf = (value: number) => claims.find((each) => each.value === value)?.offset
+  /** Returns the offset of an acknowledged record, from its acknowledgement or else from the polls. */
   const place = ({ value, offset, ends }: (typeof sends)[number]) =>
     ends === undefined ? undefined : (offset ?? placeOf(value))
   for (const send of sends) {
     const { value, offset, process, index, ends } = send
     const isOverwritten = polls.some(({ records }) => records.some(([at, shown]) => at === offset && shown !== value))
     also('lost-write', isOverwritten && !shows(value))
-    const isPassedUntold = sends.some((later) => {
+    const isPassedByLater = sends.some((later) => {
       const at = placeOf(later.value)
       return (
         ends !== undefined &&
@@ -140,7 +143,7 @@ function bruteForce(history: History): ReadonlySet<string> {
         Array.from({ length: at + 1 }, (_, i) => i).every(isPassed)
       )
     })
-    also('lost-write', offset === undefined && !shows(value) && isPassedUntold)
+    also('lost-write', offset === undefined && !shows(value) && isPassedByLater)
     const mine = place(send)
     const before = sends.findLast((each) => each.process === process && each.index < index && place(each) !== undefined)
     const theirs = before === undefined ? undefined : place(before)
@@ -149,26 +152,26 @@ function bruteForce(history: History): ReadonlySet<string> {
   return names
 }
 
-it('the log checker and its twin say the same of 3 000 small histories, and meet every case', () => {
+it('the log checker, its recheck and brute force agree on 3 000 small histories, which cover every anomaly', () => {
   const met = new Map<string, number>()
   fc.assert(
     fc.property(fc.nat(1e9), (seed) => {
       const history = randomHistory(seed)
       const { verdict, stats } = logChecker.check(history, RUN, DEFAULT_BUDGET)
-      const twin = bruteForce(history)
-      if (twin.size > 0) {
+      const naive = bruteForce(history)
+      if (naive.size > 0) {
         const counts = stats['anomalies'] as { readonly [name: string]: number }
         const names = Object.entries(counts).flatMap(([name, count]) => (count > 0 ? [name] : []))
-        expect(names.sort()).toEqual([...twin].sort())
+        expect(names.sort()).toEqual([...naive].sort())
       }
-      expect(verdict === 'invalid').toBe(twin.size > 0)
-      // The twin that runs ask is a third.
+      expect(verdict === 'invalid').toBe(naive.size > 0)
+      // The recheck is a third implementation, and must agree too.
       expect(
         recheckLog(history)
           .map(({ name }) => name)
           .sort(),
-      ).toEqual([...twin].sort())
-      for (const name of twin.size > 0 ? twin : [verdict]) met.set(name, (met.get(name) ?? 0) + 1)
+      ).toEqual([...naive].sort())
+      for (const name of naive.size > 0 ? naive : [verdict]) met.set(name, (met.get(name) ?? 0) + 1)
     }),
     { numRuns: 3_000 },
   )

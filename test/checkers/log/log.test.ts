@@ -1,4 +1,7 @@
-/** Each anomaly planted, beside near misses that are none; what is too little to be called valid; figures. */
+/**
+ * Tests each anomaly of logs next to similar valid histories, the cases in which too little was observed for a verdict,
+ * and the statistics.
+ */
 import { describe, expect, it } from 'vitest'
 import { logChecker } from '../../../checkers/log/log.ts'
 import { DEFAULT_BUDGET, type RunFacts } from '../../../harness/contracts/checker.ts'
@@ -18,11 +21,11 @@ const SENT = `
   0 send 2 @1
   0 send 3 @2`
 
-describe('a planted anomaly', () => {
+describe('the log checker', () => {
   it.each([
     ['lost-write 2,3,6,7', `${SENT}\n1 poll 0-3 1 _ 3`],
     ['poll-skip 2,3,6,7,8,9', `${SENT}\n1 poll 0-3 1 2 3\n2 poll 0-3 1 _ 3`],
-    // Of unknown outcome, but one poll has shown it.
+    // The send has an unknown outcome, but one poll has returned its value.
     ['poll-skip 2,3,4,5,6,7', '0 send 1 @0\n0 send 2 info\n1 poll 0-2 1 2\n2 poll 0-2 1'],
     ['poll-skip 6,7,8,9', `${SENT}\n1 poll 0-1 1\n1 poll 2-3 3`],
     ['duplicate 0,1,2,3', '0 send 1 @0\n1 poll 0-2 1 1'],
@@ -31,16 +34,16 @@ describe('a planted anomaly', () => {
     ['garbage-read 2,3,4,5', '0 send 1 @0\n1 poll 0-2 1 2\n0 send 2 @1'],
     ['nonmonotonic-poll 6,7', `${SENT}\n1 poll 0-3 1 3@2 2@1`],
     ['nonmonotonic-poll 6,7,8,9', `${SENT}\n1 poll 0-3 1 2 3\n1 poll 0-3 1 2 3`],
-    // Nobody was told where 2 is, but 3 was sent after it was acknowledged, so it is before 3.
+    // The offset of 2 was never reported, but 3 was sent after 2 was acknowledged, so 2 must come before 3.
     ['lost-write 2,3,4,5,6,7', '0 send 1 @?\n0 send 2 @?\n4 send 3 @?\n1 poll 0-2 1 3'],
     ['lost-write 0,1,2,3,4,5', '0 send 1 @?\n4 send 2 info\n1 poll 0-1 2'],
     ['nonmonotonic-send 0,1,2,3', '0 send 1 @?\n0 send 2 @?\n1 poll 0-2 2 1'],
     ['nonmonotonic-send 0,1,2,3', '0 send 1 @5\n0 send 2 @4\n1 seek 0-6 2@4 1@5'],
-  ])('is %s', (anomaly, text) => {
+  ])('reports a planted anomaly with the right name and ops: %s', (anomaly, text) => {
     expect(found(text)).toEqual(['invalid', anomaly])
   })
 
-  it('is inconsistent-offsets, beside what was lost by it', () => {
+  it('reports inconsistent-offsets for two values at one offset, together with the write that was lost', () => {
     expect(found('0 send 1 @0\n2 send 9 @0\n1 poll 0-1 9')).toEqual([
       'invalid',
       'lost-write 0,1,4,5',
@@ -48,7 +51,7 @@ describe('a planted anomaly', () => {
     ])
   })
 
-  it('is garbage-read and aborted-read of one value that was shown before its send and after that failed', () => {
+  it('reports both garbage-read and aborted-read for a value that was polled before its send and after that send failed', () => {
     expect(found('1 poll 0-1 7\n0 send 7 fail\n2 poll 0-1 7')).toEqual([
       'invalid',
       'aborted-read 2,3,4,5',
@@ -56,14 +59,14 @@ describe('a planted anomaly', () => {
     ])
   })
 
-  it('is told in a sentence', () => {
+  it('describes a lost write in a sentence that names the log, the poll and the offset', () => {
     expect(check(`${SENT}\n1 poll 0-3 1 _ 3`).anomalies[0]?.sentence).toBe(
       "log 'k0': a poll from 0 to 3 does not show 2 at offset 1, which was acknowledged, and no poll ever does",
     )
   })
 })
 
-describe('a near miss is none:', () => {
+describe('the log checker finds no anomaly in', () => {
   it.each([
     ['a poll that ends before the record', `${SENT}\n1 poll 0-1 1\n2 poll 0-3 1 2 3`],
     ['an offset at which nothing is known to be', `0 send 1 @0\n0 send 3 @2\n1 poll 0-3 1 _ 3`],
@@ -71,46 +74,46 @@ describe('a near miss is none:', () => {
     ['a record of unknown outcome that was shown', '0 send 1 @0\n0 send 2 info\n1 poll 0-2 1 2'],
     ['a record polled before its acknowledgement', '0 send 1 info\n1 poll 0-1 1\n2 send 2 @1\n1 poll 1-2 2'],
     ['a replay by the same client', `${SENT}\n1 poll 0-3 1 2 3\n1 seek 0-3 1 2 3`],
-    ['a client that sought in vain', `${SENT}\n1 poll 0-3 1 2 3\n1 seek fail\n1 poll 0-3 1 2 3`],
+    ['a client whose seek to the beginning failed', `${SENT}\n1 poll 0-3 1 2 3\n1 seek fail\n1 poll 0-3 1 2 3`],
     ["others' records between two sends", '0 send 1 @0\n1 send 2 @1\n0 send 3 @2\n1 poll 0-3 1 2 3'],
     ['a poll that brings nothing', `${SENT}\n1 poll 0-3 1 2 3\n1 poll 3-3`],
     ['a failed send that nobody was shown', '0 send 1 @0\n0 send 2 fail\n1 poll 0-1 1'],
-    ['records whose offsets polls alone tell', '0 send 1 @?\n0 send 2 @?\n1 poll 0-1 1\n2 poll 0-2 1 2'],
+    ['records whose offsets only polls report', '0 send 1 @?\n0 send 2 @?\n1 poll 0-1 1\n2 poll 0-2 1 2'],
     ['the order of two processes', '0 send 1 @?\n1 send 2 @?\n2 poll 0-2 2 1'],
   ])('%s', (_, text) => {
     expect(found(text)).toEqual(['valid'])
   })
 })
 
-describe('unknown', () => {
+describe('the verdict of the log checker', () => {
   const run: RunFacts = { ...RUN, expectsFinalPhase: true }
   it.each([
     ['1 acknowledged records were never reached by the final polls', `${SENT}\nfinal\n1 seek 0-2 1 2`],
     ['3 acknowledged records were never reached by the final polls', `${SENT}\n1 seek 0-3 1 2 3\nfinal`],
-    // Nothing that was sent after 2 was acknowledged is shown: 2 may come after all that is.
+    // No poll returns a record that was sent after 2 was acknowledged, so 2 may lie beyond what the polls reached.
     ['1 acknowledged records were never reached by the final polls', '0 send 1 @?\n0 send 2 @?\nfinal\n1 seek 0-1 1'],
     ['no record is known to have been acknowledged and polled', '0 send 1 info\nfinal\n1 seek 0-1 1'],
-  ])('is a log of which %s', (reason, text) => {
+  ])('is unknown with the reason: %s', (reason, text) => {
     expect(check(text, run)).toMatchObject({ verdict: 'unknown', reason })
   })
 
-  it('is not one that was read to its end', () => {
+  it('is valid if the final polls read the log to its end', () => {
     expect(check(`${SENT}\nfinal\n1 seek 0-2 1 2\n1 poll 2-3 3`, run).verdict).toBe('valid')
   })
 
-  it('is what a budget does not suffice for', () => {
+  it('is unknown if the budget of steps or bytes is too small', () => {
     const history = logHistory(`${SENT}\n1 poll 0-3 1 2 3`)
     expect(logChecker.check(history, RUN, { steps: 5, bytes: 1e9 }).verdict).toBe('unknown')
     expect(logChecker.check(history, RUN, { steps: 100, bytes: 100 }).verdict).toBe('unknown')
   })
 
-  it('is not one that is read again and again: a record that was shown before takes little room', () => {
+  it('is valid within a small memory budget for a log that is replayed many times', () => {
     const history = logHistory([SENT, ...Array(100).fill('1 seek 0-3 1 2 3')].join('\n'))
     expect(logChecker.check(history, RUN, { steps: 1e6, bytes: 20_000 }).verdict).toBe('valid')
   })
 })
 
-it('counts', () => {
+it('the log checker counts sends, acknowledgements, polls and records in its statistics', () => {
   expect(check('0 send 1 @0\n0 send 2 info\n2 send 3 fail\n1 poll 0-2 1 2').stats).toMatchObject({
     logs: 1,
     sends: 3,

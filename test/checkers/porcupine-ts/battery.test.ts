@@ -1,13 +1,18 @@
-/** The search against the plain search, on random histories of many objects, wide ones among them. */
+/**
+ * Compares the optimized search with a plain reference search on random histories of many objects, some with many
+ * concurrent operations.
+ */
 import * as porcupine from 'porcupine-ts'
 import { describe, expect, it } from 'vitest'
 import { type Checker, disagreement, failing, OBJECTS } from '../support/search-battery.ts'
 
-/** For each object; `npm run test:nightly` asks for more. */
+/** The number of histories for each object. `npm run test:nightly` sets a higher one. */
 const HISTORIES = Number(process.env['SEARCH_HISTORIES'] ?? 1200)
 
-describe.each(OBJECTS)('$model.name', (object) => {
-  it('agrees with the plain search', { timeout: 60_000 + 200 * HISTORIES }, () => {
+describe.each(OBJECTS)('for the model $model.name', (object) => {
+  it('the optimized search agrees with a plain reference search on random histories', {
+    timeout: 60_000 + 200 * HISTORIES,
+  }, () => {
     const tally = { linearizable: 0, violation: 0, undecided: 0, crashed: 0, wide: 0, widest: 0 }
     expect(disagreement(porcupine as unknown as Checker, object, 8, HISTORIES, tally)).toBe(undefined)
     expect(tally.linearizable).toBeGreaterThan(HISTORIES / 4)
@@ -19,6 +24,6 @@ describe.each(OBJECTS)('$model.name', (object) => {
   })
 })
 
-it('keeps to the steps that its rules allow', () => {
+it('the search stays within the number of steps that its pruning rules should need', () => {
   expect(failing(porcupine as unknown as Checker, 1)).toBe(undefined)
 })

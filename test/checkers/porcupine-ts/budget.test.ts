@@ -1,4 +1,4 @@
-/** Budgets as they are typed, and what is said when one is spent. */
+/** Tests the parsing of budget options, and the message that is printed when a budget runs out. */
 import { checkText, historyOptions, WrongValue } from 'porcupine-ts'
 import { expect, it } from 'vitest'
 
@@ -9,7 +9,9 @@ it.each([
   [{ memory: '4 GiB' }, { bytes: 4 * 2 ** 30 }],
   [{ timeLimit: '30s' }, { deadline: 30_000 }],
   [{ timeLimit: '2m' }, { deadline: 120_000 }],
-])('%j', (words, budget) => expect(historyOptions(words)).toEqual({ validate: true, ...budget }))
+])('parses the budget option %j', (options, budget) =>
+  expect(historyOptions(options)).toEqual({ validate: true, ...budget }),
+)
 
 it.each([
   { steps: '0' },
@@ -19,9 +21,12 @@ it.each([
   { memory: '4 apples' },
   { timeLimit: '30' },
   { timeLimit: '' },
-])('refuses %j', (words) => expect(() => historyOptions(words)).toThrow(WrongValue))
+])('rejects the invalid budget option %j', (options) => expect(() => historyOptions(options)).toThrow(WrongValue))
 
-/** Ten writes at once and a refusal, so no decider can help, and no order fits the last read. */
+/**
+ * This history has ten concurrent writes with repeated values, so no decider can help, and no order explains the last
+ * read.
+ */
 const HARD = [
   ...Array.from({ length: 10 }, (_, i) => `${i}\t:invoke\t:write\t${i % 3}`),
   '20\t:invoke\t:write\t7',
@@ -37,8 +42,11 @@ it.each([
   [{ steps: '60' }, 'its steps ran out; --steps gives it more'],
   [{ memory: '1KB' }, 'its memory ran out; --memory gives it more'],
   [{ timeLimit: '0.000001ms' }, undefined],
-])('ends with 5 and says why when %j is spent', (words, reason) => {
-  const check = () => checkText('h', HARD, { model: 'cas-register', ...words })
-  if (reason === undefined) expect(check).toThrow(WrongValue)
-  else expect(check()).toMatchObject({ exitCode: 5, output: expect.stringContaining(reason) })
-})
+])(
+  'with the tiny budget %j, the command exits with 5 and says what ran out, or rejects a limit that rounds to zero',
+  (options, reason) => {
+    const check = () => checkText('h', HARD, { model: 'cas-register', ...options })
+    if (reason === undefined) expect(check).toThrow(WrongValue)
+    else expect(check()).toMatchObject({ exitCode: 5, output: expect.stringContaining(reason) })
+  },
+)

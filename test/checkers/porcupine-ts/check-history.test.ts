@@ -1,5 +1,6 @@
 /**
- * Recorded histories as a whole: pairing, keys beside and around values, transactions, and refusals with their line.
+ * Tests the checking of whole recorded histories: pairing of events, key fields and key tuples, transactions, and
+ * errors with their line.
  */
 import { checkHistory, checkText, MalformedHistory, modelOf, WrongOption } from 'porcupine-ts'
 import { describe, expect, it } from 'vitest'
@@ -31,8 +32,8 @@ const STALE: readonly Line[] = [
   [1, 'ok', 'read', null],
 ]
 
-describe('a history', () => {
-  it('is told by lines: what fails, and what was legal before', () => {
+describe('checkHistory', () => {
+  it('reports a violation with line numbers, naming the failing operation and the legal order before it', () => {
     expect(check('register', STALE)).toEqual({
       model: 'register',
       format: 'jsonl',
@@ -51,7 +52,7 @@ describe('a history', () => {
     })
   })
 
-  it('leaves out what failed, and takes what is unknown only where it helps', () => {
+  it('ignores failed operations, and linearizes an operation of unknown outcome only if that is needed', () => {
     const lines: readonly Line[] = [
       [0, 'invoke', 'write', 1],
       [0, 'fail', 'write', 1],
@@ -69,7 +70,7 @@ describe('a history', () => {
     expect(check('register', lines.with(7, [2, 'ok', 'read', 1])).verdict).toBe('violation')
   })
 
-  it('tells a dequeue that found nothing (ok null) from one that did not happen (fail)', () => {
+  it('distinguishes a dequeue that found the queue empty (ok null) from one that did not happen (fail)', () => {
     const enqueued: readonly Line[] = [
       [0, 'invoke', 'enqueue', 1],
       [0, 'ok', 'enqueue', 1],
@@ -79,7 +80,7 @@ describe('a history', () => {
     expect(check('fifo-queue', [...enqueued, [0, 'fail', 'dequeue', null]]).verdict).toBe('linearizable')
   })
 
-  it('takes the process for the owner of a lock, and a refusal in an old log for an observation', () => {
+  it('treats the process as the owner of a lock, and a failed cas in a 2014 Jepsen log as an observed refusal', () => {
     const lock: readonly Line[] = [
       [0, 'invoke', 'acquire', null],
       [0, 'ok', 'acquire', null],
@@ -96,7 +97,7 @@ describe('a history', () => {
 })
 
 it.each(['mutex', 'owner-mutex', 'reentrant-mutex', 'fenced-mutex', 'semaphore:1'])(
-  'takes an acquire of a %s that is ok with false for a refusal',
+  'for the model %s, an acquire that is ok with the value false counts as refused',
   (model) => {
     const refused: readonly Line[] = [
       [1, 'invoke', 'acquire', null],
@@ -114,8 +115,8 @@ it.each(['mutex', 'owner-mutex', 'reentrant-mutex', 'fenced-mutex', 'semaphore:1
   },
 )
 
-describe('proofs', () => {
-  it('name the lines of operations', () => {
+describe('the proof of a violation', () => {
+  it('names operations by their line numbers', () => {
     const keyed = (key: string) => STALE.map(([process, type, f, value]): Line => [process, type, f, value, key])
     const lines = [...keyed('x').slice(0, 2), ...keyed('y')]
     const { proof } = check('register', lines) as { readonly proof?: { readonly sentence: string } }
@@ -132,7 +133,7 @@ describe('proofs', () => {
       '"9007199254740993"',
       'the text 9007199254740993 was seen, but the number 9007199254740993 was put there (line 1)',
     ],
-  ])('tell %s from %s', (written, seen, sentence) => {
+  ])('points out that the written value %s and the read value %s differ only in type', (written, seen, sentence) => {
     const text = jsonl(STALE)
       .replaceAll('"value":1', `"value":${written}`)
       .replace(/null(?=[^n]*$)/, seen)
@@ -140,8 +141,8 @@ describe('proofs', () => {
   })
 })
 
-describe('keys', () => {
-  it('stand beside the value, or around it', () => {
+describe('the keys of a history', () => {
+  it('may be given in a key field or as a [key, value] tuple', () => {
     const beside = check('register', [
       ...STALE.slice(0, 2).map(([process, type, f, value]): Line => [process, type, f, value, 'x']),
       ...STALE.slice(2).map(([process, type, f, value]): Line => [process, type, f, value, 'y']),
@@ -155,7 +156,7 @@ describe('keys', () => {
     expect(check('register', same)).toMatchObject({ verdict: 'violation', key: 'x' })
   })
 
-  it('are not seen in a pair that is a value', () => {
+  it('are not mistakenly read from the [from, to] pair of a compare-and-set', () => {
     const lines: readonly Line[] = [
       [0, 'invoke', 'cas', [1, 2]],
       [0, 'info', 'cas', [1, 2]],
@@ -165,7 +166,7 @@ describe('keys', () => {
     expect(check('cas-register', keyed)).toMatchObject({ keys: 1 })
   })
 
-  it('split transactions on one key, never those on several', () => {
+  it('split a history of single-key transactions, but never one with transactions on several keys', () => {
     const txn = (process: number, steps: unknown, seen: unknown): readonly Line[] => [
       [process, 'invoke', 'txn', steps],
       [process, 'ok', 'txn', seen],
@@ -174,7 +175,7 @@ describe('keys', () => {
     expect(check('multi-register', [...single, ...txn(0, [['r', 'y', null]], [['r', 'y', null]])])).toMatchObject({
       keys: 2,
     })
-    // Two transactions that each saw the other's write undone: legal key by key, not as a whole.
+    // Two readers saw two writes in opposite orders. That is legal for each key alone, but not as a whole.
     const both = [
       ...txn(0, [['w', 'x', 1]], [['w', 'x', 1]]).slice(0, 1),
       ...txn(1, [['w', 'y', 1]], [['w', 'y', 1]]).slice(0, 1),
@@ -316,12 +317,12 @@ it.each<readonly [string, string, readonly Line[], number, string]>([
     2,
     'answered with',
   ],
-])('refuses %s', (_, model, lines, line, reason) => {
+])('rejects a malformed history, naming the line and the reason: %s', (_, model, lines, line, reason) => {
   expect(refusal(model, lines)).toEqual([line, expect.stringContaining(reason)])
 })
 
-describe('the command', () => {
-  it('ends with 0, 1 or 5, in words or as JSON', () => {
+describe('the check command', () => {
+  it('exits with 1 for a violation and 0 for a linearizable history, and prints text or JSON', () => {
     const { exitCode, output } = checkText('h.jsonl', jsonl(STALE), { model: 'register' })
     expect(exitCode).toBe(1)
     expect(output).toContain('✗ VIOLATION  h.jsonl: 2 operations (0 of unknown outcome), against register')
@@ -333,7 +334,7 @@ describe('the command', () => {
     ])
   })
 
-  it('knows its options', () => {
+  it('rejects a missing or unknown model, and an unknown format', () => {
     expect(() => checkText('h', '', {})).toThrow('--model is missing')
     expect(() => checkText('h', '', { model: 'registre' })).toThrow(WrongOption)
     expect(() => checkText('h', '', { model: 'semaphore' })).toThrow("unknown model 'semaphore'")

@@ -12,7 +12,9 @@ import { registerTimeline } from '../support/register-notation.ts'
 
 type Keyed = { readonly key: string; readonly write?: number }
 
-/** A map of registers, split by key; states are objects, compared structurally and without a hash. */
+/**
+ * A model of registers that is split by key. Its states are objects, which are compared structurally and have no hash.
+ */
 const registers: Model<{ readonly value: number }, Keyed, number> = {
   name: 'registers',
   init: { value: 0 },
@@ -36,7 +38,10 @@ function sequence(...steps: readonly (readonly [key: string, write: number | und
   )
 }
 
-/** Writes that all overlap, then a read of a value that none wrote: nothing can be decided early. */
+/**
+ * Builds overlapping writes followed by a read of a value that none of them wrote, so that the search cannot finish
+ * early.
+ */
 function hopeless(writes: number): Operation<{ f: 'write'; value: number } | { f: 'read'; value: null }, number>[] {
   const overlapping = Array.from({ length: writes }, (_, i) => ({
     input: { f: 'write' as const, value: i },
@@ -47,14 +52,14 @@ function hopeless(writes: number): Operation<{ f: 'write'; value: number } | { f
   return [...overlapping, { input: { f: 'read', value: null }, output: -1, call: 5000, return: 5001 }]
 }
 
-describe('parts', () => {
-  it('are checked one by one, and their orders are merged into one that keeps real time', () => {
+describe('the independent parts of a history', () => {
+  it('are checked separately, and their orders are merged into one that respects real time', () => {
     const operations = sequence(['a', 1, 0], ['b', 2, 0], ['a', undefined, 1], ['b', undefined, 2], ['a', 3, 0])
     const outcome = checkOperations(registers, operations)
     expect(outcome).toMatchObject({ type: 'linearizable', order: [0, 1, 2, 3, 4] })
   })
 
-  it('are named in a violation, with indices into all operations', () => {
+  it('are named in a violation, whose indices refer to the whole history', () => {
     const operations = sequence(['a', 1, 0], ['b', 2, 0], ['a', undefined, 1], ['b', undefined, 1])
     expect(checkOperations(registers, operations)).toMatchObject({
       type: 'violation',
@@ -64,22 +69,22 @@ describe('parts', () => {
     })
   })
 
-  it('let a violation stand though another part is undecided', () => {
+  it('give a violation if one part has one, even if another part is undecided', () => {
     const operations = sequence(['a', 1, 0], ['a', undefined, 2], ['b', 1, 0], ['b', undefined, 1], ['b', undefined, 1])
     expect(checkOperations(registers, operations, { steps: 4 })).toMatchObject({ type: 'violation', part: 'a' })
   })
 })
 
-/** What budgets limit is the search. */
+/** These options turn the deciders off, because the tests of budgets are about the search. */
 const SEARCH = { decide: false } as const
 
-describe('budgets', () => {
-  it('of steps ends the search with its name, and never spends more', () => {
+describe('the budget of a check', () => {
+  it('stops the search exactly at the step limit, and reports that the steps ran out', () => {
     const outcome = checkOperations(register, hopeless(16), { ...SEARCH, steps: 1000 })
     expect(outcome).toEqual({ type: 'undecided', budget: 'steps', steps: 1000 })
   })
 
-  it('of bytes ends the search with its name, sooner the fewer there are', () => {
+  it('stops the search at the memory limit, sooner for a lower limit, and reports that the bytes ran out', () => {
     const few = checkOperations(register, hopeless(16), { ...SEARCH, bytes: 40_000 })
     const more = checkOperations(register, hopeless(16), { ...SEARCH, bytes: 400_000 })
     expect(few).toMatchObject({ type: 'undecided', budget: 'bytes' })
@@ -87,7 +92,7 @@ describe('budgets', () => {
     expect(more.steps).toBeGreaterThan(few.steps)
   })
 
-  it('too small for the history itself are spent at once', () => {
+  it('gives undecided at once if it is too small even to hold the history', () => {
     expect(checkOperations(register, hopeless(16), { ...SEARCH, bytes: 100 })).toMatchObject({
       type: 'undecided',
       budget: 'bytes',
@@ -99,11 +104,11 @@ describe('budgets', () => {
     })
   })
 
-  it('give the same answer and the same number of steps every time', () => {
+  it('is counted deterministically, so the same check gives the same result and step count', () => {
     expect(checkOperations(register, hopeless(9), SEARCH)).toEqual(checkOperations(register, hopeless(9), SEARCH))
   })
 
-  it('of a signal, asked again and again, ends the search with its name', () => {
+  it('includes an abort signal that is polled repeatedly, and the result says that the search was aborted', () => {
     let asked = 0
     const signal = {
       get aborted() {
@@ -115,13 +120,13 @@ describe('budgets', () => {
     expect(asked).toBe(4)
   })
 
-  it('too small for a decider as well are spent', () => {
+  it('gives undecided if it is too small even for the model’s fast decider', () => {
     expect(checkOperations(register, hopeless(16), { steps: 3 }).type).toBe('undecided')
     expect(checkOperations(register, hopeless(16), { bytes: 100 }).type).toBe('undecided')
     expect(checkOperations(register, hopeless(16)).type).toBe('violation')
   })
 
-  it('suffice when exactly as many steps are given as are needed', () => {
+  it('suffices if it has exactly the steps that are needed, but not with one step less', () => {
     const operations = hopeless(8)
     const { steps } = checkOperations(register, operations, SEARCH)
     expect(checkOperations(register, operations, { ...SEARCH, steps }).type).toBe('violation')
@@ -130,20 +135,20 @@ describe('budgets', () => {
 })
 
 describe('crashed operations', () => {
-  it('that are never seen cost no power set: forty of them under a violation', () => {
+  it('cause no exponential search if nobody saw them, even with forty of them before a violation', () => {
     const writes = Array.from({ length: 40 }, (_, i) => ({ input: { f: 'write' as const, value: i }, call: i }))
     const read = { input: { f: 'read' as const, value: null }, output: -1, call: 100, return: 101 }
     const outcome = checkOperations(register, [...writes, read], { steps: 5000, decide: false })
     expect(outcome.type).toBe('violation')
   })
 
-  it('with a known answer may not have happened, but not otherwise', () => {
+  it('may be left out of the order even if they have a known answer', () => {
     const pendingRead = { input: { f: 'read' as const, value: null }, output: 7, call: 0 }
     expect(checkOperations(register, [pendingRead]).type).toBe('linearizable')
   })
 })
 
-describe('events', () => {
+describe('lists of call and return events', () => {
   const call = (id: number) => ({ type: 'call', id, input: { f: 'write', value: id } }) as const
   const end = (id: number) => ({ type: 'return', id, output: id }) as const
 
@@ -161,36 +166,36 @@ describe('events', () => {
     ['an id called twice', [call(1), end(1), call(1)], /called twice/],
     ['a return of what was never called', [end(1)], /not open/],
     ['a second return', [call(1), end(1), end(1)], /not open/],
-  ])('that are none are refused: %s', (_, events, message) => {
+  ])('are rejected if they contain %s', (_, events, message) => {
     expect(() => checkEvents(register, events)).toThrow(message)
   })
 })
 
-describe('claims of a model', () => {
-  it('that a write is read-only are refused', () => {
+describe('a check throws if the model', () => {
+  it('falsely claims that a write is read-only', () => {
     const model = { ...register, isReadOnly: () => true }
     const write = { input: { f: 'write', value: 1 } as const, output: 1, call: 0, return: 1 }
     expect(() => checkOperations(model, [write], { decide: false })).toThrow(/claims that 'write 1' is read-only/)
   })
 
-  it('that an operation is of no part are refused', () => {
+  it('assigns an operation to no part when it splits the history', () => {
     const model = { ...registers, split: () => undefined as unknown as string }
     expect(() => checkOperations(model, sequence(['a', 1, 0]))).toThrow(/splits 'a 1' off to undefined/)
   })
 })
 
-describe('operations that are none', () => {
+describe('a malformed operation', () => {
   it.each([
     ['returns before its call', { call: 2, return: 1, output: 1 }, /not after its call/],
     ['returns with its call', { call: 2, return: 2, output: 1 }, /not after its call/],
     ['is called at no number', { call: Number.NaN }, /not a number/],
     ['returns without an output', { call: 1, return: 2 }, /no output/],
-  ])('are refused: one that %s', (_, interval, message) => {
+  ])('is rejected if it %s', (_, interval, message) => {
     expect(() => checkOperations(register, [{ input: { f: 'read', value: null }, ...interval }])).toThrow(message)
   })
 })
 
-describe('the replayer', () => {
+describe('the replay of a claimed linearization', () => {
   const operations = registerTimeline(`
     A: |-w1-| |-w2-|
     B:          |-r1-|

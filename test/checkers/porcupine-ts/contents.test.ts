@@ -1,5 +1,6 @@
 /**
- * Violations that one look at the answers shows: found before any search, and never where the search finds an order.
+ * Tests the one-pass check for impossible answers. It must find violations before any search, and never one in a
+ * history that the search finds legal.
  */
 import { checkHistory, checkOperations, type Model, modelOf, type Operation, register } from 'porcupine-ts'
 import { describe, expect, it } from 'vitest'
@@ -83,10 +84,10 @@ function history(random: Random, draws: readonly Draw[]): readonly Operation<nev
   })
 }
 
-describe.each(Object.entries(OBJECTS))('%s', (name, draws) => {
+describe.each(Object.entries(OBJECTS))('for the model %s', (name, draws) => {
   const model: Model<unknown, never, unknown> = modelOf(name).model
 
-  it('is never called illegal where an order exists, and often where none does', () => {
+  it('the one-pass check for impossible answers never rejects a linearizable history, and rejects many others', () => {
     const random = Random.stream(7, name)
     let found = 0
     for (let i = 0; i < 1500; i++) {
@@ -101,7 +102,10 @@ describe.each(Object.entries(OBJECTS))('%s', (name, draws) => {
   })
 })
 
-/** Writes that all overlap, and reads between them that no decider can place; the search takes hours. */
+/**
+ * Builds overlapping writes and compare-and-sets with repeated values. No decider can handle them, and the search would
+ * take hours.
+ */
 function hard(size: number): readonly Operation<never, unknown>[] {
   const writes = Array.from({ length: size }, (_, i) => ({
     input: { f: 'write', value: i % 5 } as never,
@@ -118,7 +122,7 @@ function hard(size: number): readonly Operation<never, unknown>[] {
   return [...writes, ...cas]
 }
 
-it('finds a value that was never written at once, however hard the rest is', () => {
+it('a read of a value that was never written is found at once, however hard the rest of the history is', () => {
   const model = modelOf('cas-register').model as Model<unknown, never, unknown>
   const read = { input: { f: 'read', value: null } as never, output: 99, call: 2000, return: 2001 }
   const outcome = checkOperations(model, [...hard(100), read], { steps: 50_000 })
@@ -129,7 +133,7 @@ it('finds a value that was never written at once, however hard the rest is', () 
   })
 })
 
-it('finds it in one key though another is hard, and a value that left a queue twice', () => {
+it('a value that is dequeued twice but was enqueued once is reported with a proof', () => {
   const lines = ['enqueue 7', 'dequeue 7', 'dequeue 7'].flatMap((words, process) => {
     const [f, taken] = words.split(' ')
     return [`${process}\t:invoke\t:${f}\t${f === 'enqueue' ? taken : 'nil'}`, `${process}\t:ok\t:${f}\t${taken}`]
@@ -141,7 +145,7 @@ it('finds it in one key though another is hard, and a value that left a queue tw
   })
 })
 
-it('leaves models alone that were made of a shipped one', () => {
+it('the one-pass check is skipped for a model that was derived from a shipped one with another initial state', () => {
   const read: readonly Operation<{ readonly f: 'read'; readonly value: null }, number>[] = [
     { input: { f: 'read', value: null }, output: 5, call: 0, return: 1 },
   ]

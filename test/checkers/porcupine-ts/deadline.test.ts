@@ -1,8 +1,8 @@
-/** A deadline on top of the budgets, by a clock that the test holds; and the replay of legal orders, which may be left out. */
+/** Tests deadlines with a fake clock, and the option that skips the replay of a linearization. */
 import { checkHistory, checkOperations, historyText, ILLEGAL, type Model, modelOf, type Operation } from 'porcupine-ts'
 import { expect, it } from 'vitest'
 
-/** Every order leads to a state of its own, and none lets the last one return. */
+/** In this model every order leads to a different state, and no order makes the last operation legal. */
 const hard: Model<string, number, string> = {
   name: 'orders',
   init: '',
@@ -16,14 +16,14 @@ const operations: readonly Operation<number, string>[] = Array.from({ length: 9 
   return: 100 + i,
 }))
 
-it('gives up at the deadline, and says that it was that', () => {
+it('the search gives up at the deadline, and reports the deadline as the reason', () => {
   let now = 0
   const outcome = checkOperations(hard, operations, { deadline: 3, clock: () => now++ })
   expect(outcome).toMatchObject({ type: 'undecided', budget: 'deadline' })
-  expect(outcome.steps).toBe(400) // two turns: the clock is asked before each
+  expect(outcome.steps).toBe(400) // The search gets two turns, and the clock is read before each.
 })
 
-it('changes nothing while the clock stands still, and a budget that runs out first is the one that is told', () => {
+it('a deadline has no effect while the clock stands still, and a step limit that is reached first is reported', () => {
   const decided = checkOperations(hard, operations)
   expect(decided.type).toBe('violation')
   expect(checkOperations(hard, operations, { deadline: 1, clock: () => 7 })).toEqual(decided)
@@ -32,12 +32,12 @@ it('changes nothing while the clock stands still, and a budget that runs out fir
   })
 })
 
-it('goes by a clock of its own where none is given, and refuses a deadline that is none', () => {
+it('a deadline uses the real clock by default, and a deadline of NaN is rejected', () => {
   expect(checkOperations(hard, operations, { deadline: 0 })).toMatchObject({ type: 'undecided', budget: 'deadline' })
   expect(() => checkOperations(hard, operations, { deadline: Number.NaN })).toThrow('a deadline of NaN ms')
 })
 
-it('replays a legal order unless told not to, and says which', () => {
+it('a linearization is replayed unless validation is turned off, and the output says whether it was', () => {
   const lines = ['invoke', 'ok'].map((type) => `{"process":0,"type":"${type}","f":"write","value":1}`).join('\n')
   const [validated, bare] = [true, false].map((validate) => checkHistory(lines, modelOf('register'), { validate }))
   expect([validated, bare]).toMatchObject([{ validated: true }, { validated: false }])

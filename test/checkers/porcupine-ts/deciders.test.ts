@@ -1,7 +1,7 @@
 /**
- * Each decider against the search, which knows nothing of it, on random histories that meet its preconditions: crashed
- * operations, answers falsified. Every legal order is replayed, every shortest prefix compared. And an error planted in each
- * of its rules is found by the same.
+ * Compares each decider with the general search on random histories that meet its preconditions, with crashed
+ * operations and falsified answers. Every legal order is replayed, and every shortest illegal prefix is compared. The
+ * same comparison must also catch an error planted in each rule of a decider.
  */
 import { checkOperations } from 'porcupine-ts'
 import { describe, expect, it } from 'vitest'
@@ -12,11 +12,11 @@ import { LAYER_PLANTS } from '../support/layer-plants.ts'
 import { withPlanted } from '../support/planted.ts'
 import { TAKER_PLANTS } from '../support/taker-plants.ts'
 
-/** `npm run test:nightly` asks for a million. */
+/** The number of random histories for each decider. `npm run test:nightly` sets it to a million. */
 const HISTORIES = Number(process.env['DECIDER_HISTORIES'] ?? 10_000)
 
-describe.each(DECIDERS)('$name', (decider: DeciderUnderTest) => {
-  it('agrees with the search', { timeout: 60_000 + HISTORIES * 20 }, () => {
+describe.each(DECIDERS)('the fast decider for $name', (decider: DeciderUnderTest) => {
+  it('agrees with the general search on random histories', { timeout: 60_000 + HISTORIES * 20 }, () => {
     const tally = { linearizable: 0, violation: 0, declined: 0, crashed: 0, unsearched: 0 }
     expect(deciderDisagreement(decider, decider.decide, HISTORIES, tally)).toBe(undefined)
     if (decider.isPartial === undefined) {
@@ -30,7 +30,7 @@ describe.each(DECIDERS)('$name', (decider: DeciderUnderTest) => {
 })
 
 it.each([...DECIDER_PLANTS, ...HELD_VALUE_PLANTS, ...LAYER_PLANTS, ...TAKER_PLANTS])(
-  '$decider: $name',
+  'the random comparison catches an error planted in the decider for $decider: $name',
   async (plant) => {
     const decider = DECIDERS.find(({ name }) => name === plant.decider) as DeciderUnderTest
     const found = await withPlanted(
@@ -49,8 +49,8 @@ it.each([...DECIDER_PLANTS, ...HELD_VALUE_PLANTS, ...LAYER_PLANTS, ...TAKER_PLAN
   },
 )
 
-describe('through checkOperations', () => {
-  it.each(DECIDERS)('$name: the shortest prefix is that of the search', (decider) => {
+describe('checkOperations', () => {
+  it.each(DECIDERS)('blames the same operation with the decider for $name as with the general search', (decider) => {
     for (const history of decider.histories(200)) {
       const model = { ...decider.model, decide: decider.decide }
       const decided = checkOperations(model, history)

@@ -1,4 +1,7 @@
-/** Cores of violations: sound by an independent account of what was weakened, illegal and minimal by the plain search. */
+/**
+ * Tests the cores of violations. An independent check confirms that each weakening is sound, and a plain search that
+ * the core is illegal and minimal.
+ */
 import { casRegister, checkOperations, explainViolation, type Model, modelOf, type Operation } from 'porcupine-ts'
 import { describe, expect, it } from 'vitest'
 import { justInTime } from '../../../checkers/linearizability/just-in-time.ts'
@@ -38,15 +41,15 @@ function firstProblem(explain: Explain, count: number): string | undefined {
   return undefined
 }
 
-describe('a core', () => {
-  it('leaves what does not matter', () => {
+describe('the core of a violation', () => {
+  it('leaves out the operations that do not matter', () => {
     const operations = registerTimeline(`
       A: |-w1-| |-w2-|        |-w4-|
       B:                 |-r1-|
       C: |-----w3-----|`)
     const outcome = checkOperations(casRegister, operations)
     if (outcome.type !== 'violation') throw new Error('it is legal')
-    // The read, and the two writes that lie before it; the third may have happened before them.
+    // The core is the read and the two writes that precede it. The concurrent write of 3 is not needed.
     const explanation = explainViolation(casRegister, operations, outcome)
     expect(explanation).toMatchObject({ core: [0, 2, 3], answers: [], isMinimal: true })
   })
@@ -55,22 +58,25 @@ describe('a core', () => {
     expect(firstProblem(explainViolation, 400)).toBe(undefined)
   })
 
-  it('says that it may not be minimal when the steps run out', () => {
+  it('is marked as possibly not minimal if the steps run out', () => {
     const operations = registerTimeline('A: |-w1-| |-w2-| |-r1-|')
     const { isMinimal, core } = explainViolation(casRegister, operations, { failed: 2 }, { steps: 0 })
     expect([isMinimal, core]).toEqual([false, [0, 1, 2]])
   })
 })
 
-it.each(EXPLAIN_PLANTS)('an error planted in it is found: $name', async (plant) => {
-  const found = await withPlanted(plant, (copy) => {
-    // The copy knows only its own ILLEGAL.
-    const explain = (model: AnyModel, ...rest: [AnyOperations, { failed: number }]) =>
-      (copy['explainViolation'] as Explain)(translated(model, copy['ILLEGAL']), ...rest)
-    return firstProblem(explain as unknown as Explain, 400)
-  })
-  expect(found).not.toBe(undefined)
-})
+it.each(EXPLAIN_PLANTS)(
+  'the random test of cores catches an error planted in explainViolation: $name',
+  async (plant) => {
+    const found = await withPlanted(plant, (copy) => {
+      // The modified copy of the package has its own ILLEGAL symbol, so the model is adapted to return that one.
+      const explain = (model: AnyModel, ...rest: [AnyOperations, { failed: number }]) =>
+        (copy['explainViolation'] as Explain)(translated(model, copy['ILLEGAL']), ...rest)
+      return firstProblem(explain as unknown as Explain, 400)
+    })
+    expect(found).not.toBe(undefined)
+  },
+)
 
 function translated(model: AnyModel, illegal: unknown): AnyModel {
   const isIllegal = (next: unknown) => typeof next === 'symbol'
@@ -83,8 +89,8 @@ function translated(model: AnyModel, illegal: unknown): AnyModel {
   }
 }
 
-describe.skipIf(!HAS_PORCUPINE)('the illegal logs of etcd', () => {
-  it('have minimal cores, half of them of at most six operations', () => {
+describe.skipIf(!HAS_PORCUPINE)('the non-linearizable etcd logs in Porcupine’s test data', () => {
+  it('have minimal violation cores, half of which have at most six operations', () => {
     const verdicts = etcdVerdicts()
     const sizes: number[] = []
     for (const { name, text } of porcupineFiles('jepsen')) {

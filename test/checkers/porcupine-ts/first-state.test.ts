@@ -1,8 +1,8 @@
-/** The first state of an object that was not fresh, for each shipped model: its example is read and makes a difference. */
+/** Tests the initial state of each shipped model. The model's example must be accepted, and must change the verdict. */
 import { checkHistory, checkText, modelOf, SHIPPED_MODELS, shippedModel, WrongValue } from 'porcupine-ts'
 import { describe, expect, it } from 'vitest'
 
-/** What is seen first if the object begins as the model's example says. */
+/** For each model, a first operation that is legal only if the object starts in the model's example state. */
 const SEEN: { readonly [model: string]: readonly [f: string, asked: string, answered: string] } = {
   register: ['read', 'nil', '0'],
   'cas-register': ['cas', '[0 1]', '[0 1]'],
@@ -26,28 +26,28 @@ const SEEN: { readonly [model: string]: readonly [f: string, asked: string, answ
 const historyOf = ([f, asked, answered]: readonly [string, string, string]) =>
   `{:process 0, :type :invoke, :f :${f}, :value ${asked}}\n{:process 0, :type :ok, :f :${f}, :value ${answered}}`
 
-describe.each(Object.entries(SEEN))('%s', (model, seen) => {
-  it('begins as its example says', () => {
+describe.each(Object.entries(SEEN))('the model %s', (model, seen) => {
+  it('starts in its example state if that is given as the initial state', () => {
     const initial = shippedModel(model)?.initial?.example
     expect(checkText('h', historyOf(seen), { model }).exitCode).toBe(1)
     const { exitCode, output } = checkText('h', historyOf(seen), { model, initial, json: true })
     expect(exitCode).toBe(0)
-    // What made the state is no operation of the file.
+    // The synthetic operations that set up the state are not counted or listed.
     expect(JSON.parse(output)).toMatchObject({ operations: 1, order: [{ invoked: 1 }] })
   })
 })
 
-it('covers every model that has one', () => {
+it('every shipped model accepts an initial state, and these tests cover each of them', () => {
   const names = SHIPPED_MODELS.map(({ name }) => name.replace('N', '2'))
   expect(names.filter((name) => shippedModel(name)?.initial === undefined)).toEqual([])
-  // A fence says nothing by itself: any that is greater may come first.
+  // Any fence is legal on a fresh lock, so for this model the initial state makes a history illegal instead of legal.
   expect(names.filter((name) => !(name in SEEN))).toEqual(['fenced-mutex'])
   const fence = historyOf(['acquire', 'nil', '33'])
   expect(checkText('h', fence, { model: 'fenced-mutex' }).exitCode).toBe(0)
   expect(checkText('h', fence, { model: 'fenced-mutex', initial: '33' }).exitCode).toBe(1)
 })
 
-it('holds for each key, and for keys that are numbers', () => {
+it('an initial state applies to each key of the history, including numeric keys', () => {
   const reads = [1, 2].map((key) => historyOf(['read', `[${key} nil]`, `[${key} 5]`])).join('\n')
   expect(checkHistory(reads, modelOf('register'), { initial: 5 })).toMatchObject({ verdict: 'linearizable', keys: 2 })
   expect(checkHistory(reads, modelOf('register'), { initial: 6 }).verdict).toBe('violation')
@@ -56,7 +56,7 @@ it('holds for each key, and for keys that are numbers', () => {
     expect(checkText('h', txn, { model: 'multi-register', initial }).exitCode).toBe(0)
 })
 
-it('is shown in a violation that it takes part in, and refused if the model has no such state', () => {
+it('an initial state is shown in a violation that involves it, and is rejected if it does not fit the model', () => {
   const { output } = checkText('h', historyOf(['read', 'nil', 'nil']), { model: 'register', initial: '5' })
   expect(output).toContain('write 5  (before the history, by the first state)')
   expect(() => checkText('h', historyOf(['read', 'nil', 'nil']), { model: 'register', initial: '[1]' })).toThrow(

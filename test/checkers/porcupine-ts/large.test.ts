@@ -1,6 +1,6 @@
 /**
- * Histories too large for brute force, with a verdict known by construction: what a real register did is linearizable;
- * with one read falsified to a value that was never written it is not.
+ * Tests histories that are too large for brute force, whose verdict is known by construction. The history of a correct
+ * register is linearizable, and stops being so if one read is changed to a value that was never written.
  */
 import {
   casRegister,
@@ -32,8 +32,8 @@ function verify<State, Input, Output>(
 
 const GARBAGE = 9999
 
-describe.each(SHAPES)('with up to $operationsMax operations of $clients clients', (shape) => {
-  it('accepts what registers did, and rejects one read of garbage in it', () => {
+describe.each(SHAPES)('with up to $operationsMax operations by $clients clients', (shape) => {
+  it('the checker accepts histories of a correct register, and rejects them once one read returns garbage', () => {
     const random = Random.stream(6, JSON.stringify(shape))
     for (let i = 0; i < 30; i++) {
       const history = executedHistory(random, ['read', 'write', 'cas'], shape)
@@ -52,7 +52,7 @@ describe.each(SHAPES)('with up to $operationsMax operations of $clients clients'
     }
   })
 
-  it('accepts what a register without compare-and-set did', () => {
+  it('the checker accepts histories of a correct register without compare-and-set', () => {
     const random = Random.stream(7, JSON.stringify(shape))
     for (let i = 0; i < 30; i++) {
       expect(verify(register, executedHistory(random, ['read', 'write'], shape).map(unversioned))).toBe('linearizable')

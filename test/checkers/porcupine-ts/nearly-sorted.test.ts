@@ -1,4 +1,6 @@
-/** The deciders' sort against the plain one: keys in order, nearly so, and in none; equal and infinite ones. */
+/**
+ * Compares the deciders' sort with the built-in one, on keys that are sorted, nearly sorted, random, equal or infinite.
+ */
 import { describe, expect, it } from 'vitest'
 import { sortedBy } from '../../../checkers/porcupine-ts/src/nearly-sorted.ts'
 import { Random } from '../../../harness/core/random.ts'
@@ -14,17 +16,17 @@ const ORDERS: Readonly<Record<string, (random: Random, i: number) => number>> = 
   'in order but for infinite ones': (random, i) => (random.integer(0, 2) === 0 ? Number.POSITIVE_INFINITY : i),
 }
 
-describe.each(Object.entries(ORDERS))('keys %s', (name, key) => {
+describe.each(Object.entries(ORDERS))('with keys that are %s', (name, key) => {
   const random = Random.stream(1, name)
   const keys = Float64Array.from({ length: SIZE }, (_, i) => key(random, i))
   const plain = (tie: (a: number, b: number) => number) =>
     Array.from(keys, (_, i) => i).sort((a, b) => Math.sign((keys[a] ?? 0) - (keys[b] ?? 0)) || tie(a, b) || a - b)
 
-  it('are sorted by key and index', () => {
+  it('sortedBy orders by key and then by index', () => {
     expect([...sortedBy(keys)]).toEqual(plain(() => 0))
   })
 
-  it('are sorted by key, what is to decide between equal ones, and index', () => {
+  it('sortedBy orders by key, then by the given tie-breaker, and then by index', () => {
     const lastDigit = (a: number, b: number) => (b % 10) - (a % 10)
     expect([...sortedBy(keys, lastDigit)]).toEqual(plain(lastDigit))
   })

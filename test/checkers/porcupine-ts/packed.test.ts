@@ -1,6 +1,6 @@
 /**
- * The package by itself: built and packed, installed by npm in an empty folder without any registry, used as its README
- * says. It is built in a copy, so that nobody else's build is in the way.
+ * Tests the package on its own: it is built, packed, installed by npm into an empty folder without a registry, and used
+ * as its README says. It is built in a copy, so that other builds cannot interfere.
  */
 import { execFileSync } from 'node:child_process'
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -16,8 +16,8 @@ const APP = join(FOLDER, 'app')
 const INSTALLED = join(APP, 'node_modules/porcupine-ts')
 const TSC = join(ROOT, 'node_modules/typescript/bin/tsc')
 
-function run(command: string, words: readonly string[], cwd: string): string {
-  return execFileSync(command, words, { cwd, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] })
+function run(command: string, args: readonly string[], cwd: string): string {
+  return execFileSync(command, args, { cwd, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] })
 }
 
 beforeAll(() => {
@@ -32,13 +32,13 @@ beforeAll(() => {
 
 afterAll(() => rmSync(FOLDER, { recursive: true, force: true }))
 
-it('brings nothing else with it', () => {
+it('the installed package has no dependencies', () => {
   expect(readdirSync(join(APP, 'node_modules')).filter((name) => !name.startsWith('.'))).toEqual(['porcupine-ts'])
   const { dependencies, peerDependencies } = JSON.parse(readFileSync(join(INSTALLED, 'package.json'), 'utf8'))
   expect([dependencies, peerDependencies]).toEqual([undefined, undefined])
 })
 
-it('checks a history in the first five lines of code of its README, and their types resolve', () => {
+it('the five-line example in the installed package’s README type-checks and finds its violation', () => {
   const [, first = ''] = /```ts\n([\s\S]*?)```/.exec(readFileSync(join(INSTALLED, 'README.md'), 'utf8')) ?? []
   expect(first.trim().split('\n')).toHaveLength(5)
   writeFileSync(join(APP, 'first.ts'), `${first}console.log(outcome.type)\n`)
@@ -47,7 +47,7 @@ it('checks a history in the first five lines of code of its README, and their ty
   expect(run(process.execPath, [join(APP, 'first.js')], APP)).toBe('violation\n')
 })
 
-it('decides parts in threads, as built, whose types resolve, and ends by itself', () => {
+it('the installed package checks a history in worker threads, with working types, and the process then exits', () => {
   const source = `import { checkOperationsInWorkers } from 'porcupine-ts/workers'
 const operation = { input: { f: 'write', value: 1, key: 'a' }, output: 1, call: 0, return: 1 }
 const source = { shipped: 'register', keyed: true }
@@ -60,7 +60,7 @@ process.stdout.write(outcome.type)
   expect(run(process.execPath, [join(APP, 'threads.js')], APP)).toBe('linearizable')
 })
 
-it('has the command', () => {
+it('the installed package provides a working porcupine-ts command', () => {
   const lines = ['invoke', 'ok'].map((type) => `INFO  jepsen.util - 0 :${type} :write 2`)
   writeFileSync(join(APP, 'old.log'), lines.join('\n'))
   expect(run('npx', ['--no-install', 'porcupine-ts', 'check', 'old.log', '--model', 'register'], APP)).toContain(

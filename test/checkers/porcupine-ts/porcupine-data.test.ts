@@ -1,17 +1,17 @@
 /**
- * Every history that Porcupine ships with its tests, through our readers, with the verdict that its tests state.
+ * Checks every history in Porcupine's test data with our readers, and expects the verdict that Porcupine's tests state.
  */
 import { checkHistory, modelOf } from 'porcupine-ts'
 import { describe, expect, it } from 'vitest'
 import { etcdVerdicts, HAS_PORCUPINE, porcupineFiles } from './porcupine-data.ts'
 
-/** Without 095, which is empty: that cluster did not start. */
+/** Returns the etcd logs except number 095, which is empty because that cluster did not start. */
 function etcdLogs() {
   return porcupineFiles('jepsen').filter(({ text }) => text !== '')
 }
 
-describe.skipIf(!HAS_PORCUPINE)('the histories of Porcupine', () => {
-  it('reads the logs of etcd: 23 are legal, 79 are not', () => {
+describe.skipIf(!HAS_PORCUPINE)('the histories in Porcupine’s test data', () => {
+  it('get Porcupine’s verdicts for the etcd logs: 23 are linearizable and 79 are not', () => {
     const expected = etcdVerdicts()
     const wrong: string[] = []
     const counts = { linearizable: 0, violation: 0, undecided: 0 }
@@ -25,7 +25,7 @@ describe.skipIf(!HAS_PORCUPINE)('the histories of Porcupine', () => {
     expect(counts).toEqual({ linearizable: 23, violation: 79, undecided: 0 })
   })
 
-  it('reads the histories of the key-value store: ok is legal, bad is not', () => {
+  it('get the verdicts that their file names state for the key-value store', () => {
     for (const { name, text } of porcupineFiles('kv')) {
       const { verdict, format } = checkHistory(text, modelOf('kv'))
       expect([name, format, verdict]).toEqual([

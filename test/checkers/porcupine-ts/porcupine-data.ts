@@ -1,6 +1,7 @@
 /**
- * Porcupine's own test data, read where Go keeps the module's sources; the data states no licence, so none of it is here.
- * The Go client fetches it if it is not there yet. Without one the tests are skipped, but fail where nothing may be: in CI.
+ * Reads Porcupine's own test data from Go's module cache. The data states no licence, so none of it is in this
+ * repository. The `go` command downloads it if necessary. If that fails, the tests are skipped, except in CI, where
+ * they fail.
  */
 import { spawnSync } from 'node:child_process'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
@@ -19,7 +20,7 @@ export const HAS_PORCUPINE: boolean = hasData()
 
 function hasData(): boolean {
   if (existsSync(join(FOLDER, 'test_data'))) return true
-  // In a folder without a go.mod, which would be held to it.
+  // The command runs in a folder without a go.mod, whose requirements it would otherwise have to follow.
   const options = {
     cwd: tmpdir(),
     encoding: 'utf8',
@@ -34,7 +35,7 @@ function hasData(): boolean {
   return false
 }
 
-/** Name and text of every file in a folder of the test data. */
+/** Returns the name and text of every file in one folder of the test data. */
 export function porcupineFiles(folder: 'jepsen' | 'kv'): readonly { readonly name: string; readonly text: string }[] {
   const path = join(FOLDER, 'test_data', folder)
   return readdirSync(path)
@@ -42,7 +43,7 @@ export function porcupineFiles(folder: 'jepsen' | 'kv'): readonly { readonly nam
     .map((name) => ({ name, text: readFileSync(join(path, name), 'utf8') }))
 }
 
-/** By the number of an etcd log: whether Porcupine's tests say that it is linearizable. */
+/** Maps the number of each etcd log to true if Porcupine's tests say that it is linearizable. */
 export function etcdVerdicts(): ReadonlyMap<number, boolean> {
   const tests = readFileSync(join(FOLDER, 'porcupine_test.go'), 'utf8')
   const found = tests.matchAll(/checkJepsen\(t, (\d+), (true|false)\)/g)

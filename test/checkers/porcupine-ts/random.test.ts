@@ -1,5 +1,5 @@
 /**
- * The search against its naive twins. Each verdict is right in both directions, and both directions are frequent.
+ * Compares the search with brute-force implementations. Both verdicts must always be right, and both must be frequent.
  */
 import {
   casRegister,
@@ -36,7 +36,7 @@ function compare<State, Input, Output>(
   if (outcome.type !== wanted) expect.fail(`${outcome.type}, not ${wanted}: ${JSON.stringify(operations)}`)
   if (outcome.type === 'linearizable') expect(replayProblem(model, operations, outcome.order)).toBe(undefined)
   if (outcome.type === 'violation') {
-    // The failed return is exact: up to just before it, the same operations are linearizable; with it, they are not.
+    // The failing return must be exact: the history is linearizable up to just before it, and not linearizable with it.
     const end = operations[outcome.failed]?.return as number
     expect(isLinearizableByBruteForce(model, cutAt(operations, end - 0.5))).toBe(true)
     expect(isLinearizableByBruteForce(model, cutAt(operations, end))).toBe(false)
@@ -48,7 +48,7 @@ function compare<State, Input, Output>(
   if (operations.some((operation) => operation.return === undefined)) counts.crashed++
 }
 
-/** Operations called by `end`; those that return later are pending, with their answers known. */
+/** Returns the operations that were called by `end`. Those that return later become pending, but keep their answers. */
 function cutAt<Input, Output>(operations: readonly Operation<Input, Output>[], end: number) {
   return operations
     .filter(({ call }) => call <= end)
@@ -74,7 +74,7 @@ describe('the search agrees with brute force on random small histories with cras
   it.each([
     { model: register, functions: ['read', 'write'] as const },
     { model: casRegister, functions: ALL },
-  ])('$model.name', ({ model, functions }) => {
+  ])('for the model $model.name', ({ model, functions }) => {
     const random = Random.stream(1, model.name)
     const counts = { linearizable: 0, violation: 0, crashed: 0 }
     for (let i = 0; i < HISTORIES; i++) {
@@ -84,7 +84,7 @@ describe('the search agrees with brute force on random small histories with cras
     frequent(counts)
   })
 
-  it('versioned-register, and its model agrees with a register of concrete revisions', () => {
+  it('for the model versioned-register, which also agrees with trying all concrete revisions', () => {
     const random = Random.stream(2, 'versioned-register')
     const counts = { linearizable: 0, violation: 0, crashed: 0 }
     for (let i = 0; i < HISTORIES; i++) {

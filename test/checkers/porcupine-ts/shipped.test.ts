@@ -1,17 +1,18 @@
 /**
- * Every shipped model on random histories with crashed operations, refusals and empty answers: small ones against plain
- * enumeration, long ones that are legal or illegal by construction. test/acceptance/porcupine/measure-shipped.ts does it at length.
+ * Tests every shipped model on random histories with crashed operations, refusals and empty answers. Small histories
+ * are compared with plain enumeration, and long ones are legal or illegal by construction.
+ * test/acceptance/porcupine/measure-shipped.ts does the same with many more histories.
  */
 import { SHIPPED_MODELS } from 'porcupine-ts'
 import { describe, expect, it } from 'vitest'
 import { type Case, judged, longCases, smallCases } from '../support/shipped-battery.ts'
 import { SHIPPED } from '../support/shipped-objects.ts'
 
-/** Of each model; `npm run test:nightly` asks for more. */
+/** The number of small histories for each model. `npm run test:nightly` sets a higher one. */
 const SMALL = Number(process.env['SHIPPED_HISTORIES'] ?? 200)
 const LONG = SMALL / 20
 
-/** A few tenths of a second. Where values are used once, no more than these may be needed. */
+/** The step limit, which takes a few tenths of a second. A history whose values are unique must not need more. */
 const STEPS = 200_000
 
 function verdictsOf(cases: Iterable<Case>) {
@@ -24,20 +25,22 @@ function verdictsOf(cases: Iterable<Case>) {
   return verdicts
 }
 
-it('has an object for every model', () => {
+it('the random tests have a history generator for every shipped model', () => {
   const names = SHIPPED.map(({ name }) => name.replace(/:\d+$/, ':N'))
   expect(new Set(names)).toEqual(new Set(SHIPPED_MODELS.map(({ name }) => name)))
 })
 
-describe.each(SHIPPED)('$name', ({ name, objects }) => {
-  it('agrees with enumeration', { timeout: 30_000 + 100 * SMALL }, () => {
+describe.each(SHIPPED)('for the model $name', ({ name, objects }) => {
+  it('the checker agrees with brute-force enumeration on small histories', { timeout: 30_000 + 100 * SMALL }, () => {
     const { linearizable, violation, undecided } = verdictsOf(smallCases(name, SMALL))
     expect(undecided).toBe(0)
     expect(linearizable).toBeGreaterThan(SMALL / 2)
     expect(violation).toBeGreaterThan(0)
   })
 
-  it('decides long histories', { timeout: 30_000 + 1000 * LONG }, () => {
+  it('the checker decides long histories with unique values correctly within the step limit', {
+    timeout: 30_000 + 1000 * LONG,
+  }, () => {
     expect(verdictsOf(longCases(name, false, LONG))).toEqual({
       linearizable: Math.ceil(LONG / 2),
       violation: Math.floor(LONG / 2),
@@ -46,7 +49,7 @@ describe.each(SHIPPED)('$name', ({ name, objects }) => {
   })
 
   it.runIf(objects.some(({ values }) => values > 0))(
-    'is never wrong where values are repeated',
+    'the checker never gives a wrong verdict on long histories with repeated values',
     { timeout: 30_000 + 2000 * LONG },
     () => {
       const { linearizable, violation } = verdictsOf(longCases(name, true, LONG))
@@ -55,7 +58,7 @@ describe.each(SHIPPED)('$name', ({ name, objects }) => {
   )
 })
 
-it('a fifo-queue needs no search for dequeues of unknown outcome beside empty answers', () => {
+it('a fifo-queue history with both crashed dequeues and empty answers is decided without a search', () => {
   let mixed = 0
   for (const each of longCases('fifo-queue', false, 120, 2)) {
     const dequeues = each.history.filter(({ input }) => input.f === 'dequeue')

@@ -1,6 +1,4 @@
-/**
- * Known histories, each beside its near miss: the smallest change that turns the verdict.
- */
+/** Tests histories with known verdicts, each next to the smallest change that reverses its verdict. */
 import { casRegister, checkOperations, register, versionedRegister } from 'porcupine-ts'
 import { describe, expect, it } from 'vitest'
 import { registerTimeline, versionedTimeline } from '../support/register-notation.ts'
@@ -254,19 +252,19 @@ const VERSIONED: readonly Case[] = [
   ],
 ]
 
-describe('register', () => {
+describe('the model register', () => {
   it.each(REGISTER)('%s', (_, expected, picture) => {
     expect(checkOperations(register, registerTimeline(picture)).type).toBe(expected)
   })
 })
 
-describe('cas-register', () => {
+describe('the model cas-register', () => {
   it.each([...REGISTER, ...CAS])('%s', (_, expected, picture) => {
     expect(checkOperations(casRegister, registerTimeline(picture)).type).toBe(expected)
   })
 })
 
-describe('versioned-register', () => {
+describe('the model versioned-register', () => {
   it.each(VERSIONED)('%s', (_, expected, picture) => {
     expect(checkOperations(versionedRegister, versionedTimeline(picture)).type).toBe(expected)
   })

@@ -1,4 +1,4 @@
-/** The memo of configurations, apart from the search. */
+/** Tests the table of visited configurations on its own, without the search. */
 import { describe, expect, it } from 'vitest'
 import { Memory } from '../../../checkers/porcupine-ts/src/search/memory.ts'
 import { FULL, SEEN, Visited } from '../../../checkers/porcupine-ts/src/search/visited.ts'
@@ -13,8 +13,8 @@ function memo(bytesMax = 1 << 20) {
   return { visited, visit }
 }
 
-describe('a configuration is seen', () => {
-  it('only with all words of its mask, its layer and its state', () => {
+describe('a search configuration counts as already visited', () => {
+  it('only if its layer, its state and every word of its mask match a stored one', () => {
     const { visit } = memo()
     expect(visit([1, 0])).toBe(0)
     expect(visit([1, 0])).toBe(SEEN)
@@ -23,7 +23,7 @@ describe('a configuration is seen', () => {
     ])
   })
 
-  it('with more crashed operations in it, in whichever word, and not with fewer or others', () => {
+  it('if it differs from a stored one only by more crashed operations, but not by fewer or other ones', () => {
     const { visit } = memo()
     const crashed = Int32Array.of(0b100, 0b11)
     expect(visit([0b1, 0b1], crashed)).toBe(0)
@@ -33,7 +33,7 @@ describe('a configuration is seen', () => {
   })
 })
 
-it('does not grow beyond its bytes, copies included', () => {
+it('the table of visited configurations never exceeds its memory limit, even while it grows', () => {
   const { visited, visit } = memo(8000)
   let last = 0
   for (let state = 0; last !== FULL; state++) {

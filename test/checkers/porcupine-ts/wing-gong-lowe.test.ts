@@ -1,4 +1,7 @@
-/** The plain search takes exactly Porcupine's steps on Porcupine's own data, so that it can stand in for it. */
+/**
+ * Tests that the plain reference search takes exactly Porcupine's steps on Porcupine's own data, so that it can stand
+ * in for Porcupine.
+ */
 import { ILLEGAL, type Operation, type RegisterInput } from 'porcupine-ts'
 import { describe, expect, it } from 'vitest'
 import { wingGongLowe } from '../support/wing-gong-lowe.ts'
@@ -6,7 +9,7 @@ import { etcdVerdicts, HAS_PORCUPINE, porcupineFiles } from './porcupine-data.ts
 
 type Output = { readonly unknown: true } | { readonly value: number | null } | { readonly applied: boolean }
 
-/** Porcupine's model of etcd: of unknown outcome, a compare-and-set may have been refused as well. */
+/** Porcupine's model of etcd, in which a compare-and-set of unknown outcome may also have been refused. */
 const etcd = {
   init: null as number | null,
   step(state: number | null, input: RegisterInput, output: Output | undefined) {
@@ -19,7 +22,7 @@ const etcd = {
   },
 }
 
-/** Every operation returns, as Porcupine's reader has it: those of unknown outcome at the end. */
+/** Parses a log as Porcupine does: every operation returns, and those of unknown outcome return at the very end. */
 function operationsOf(text: string): readonly Operation<RegisterInput, Output>[] {
   const operations: Operation<RegisterInput, Output>[] = []
   const open = new Map<string, number>()
@@ -47,8 +50,8 @@ function operationsOf(text: string): readonly Operation<RegisterInput, Output>[]
   return operations
 }
 
-describe.skipIf(!HAS_PORCUPINE)('on the logs of etcd', () => {
-  it('takes 1 177 310 steps for log 002, and gives the right verdict', () => {
+describe.skipIf(!HAS_PORCUPINE)('the reference implementation of Porcupine’s search', () => {
+  it('takes exactly 1 177 310 steps on the etcd log 002, and gives the right verdict', () => {
     const { text } = porcupineFiles('jepsen').find(({ name }) => name.includes('002')) ?? { text: '' }
     const { isLinearizable, steps } = wingGongLowe(etcd, operationsOf(text), String)
     expect({ isLinearizable, steps }).toEqual({ isLinearizable: etcdVerdicts().get(2), steps: 1_177_310 })

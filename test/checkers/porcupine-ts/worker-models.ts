@@ -1,9 +1,12 @@
-/** Models that threads import. */
+/** Models for the worker threads of the tests to import. */
 import { ILLEGAL, type Model } from '../../../checkers/porcupine-ts/src/model.ts'
 
 type Input = { readonly key: string; readonly value: number }
 
-/** Every order leads to a state of its own, and 0 is never legal: so many steps that no test could wait for them. */
+/**
+ * In this model every order leads to a different state and the value 0 is never legal, so the search never ends within
+ * a test.
+ */
 export const endless: Model<string, Input, null> = {
   name: 'endless',
   init: '',
@@ -12,7 +15,7 @@ export const endless: Model<string, Input, null> = {
   describe: ({ value }) => String(value),
 }
 
-/** Of the key `false` it claims what is not so. */
+/** This model falsely claims that the operations on the key `false` are read-only. */
 export const lying: Model<number, Input, null> = {
   name: 'lying',
   init: 0,

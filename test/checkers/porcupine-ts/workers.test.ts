@@ -1,5 +1,6 @@
 /**
- * Parts in threads: the same answers in the same order as one after the other, errors that arrive, an end when asked for.
+ * Tests checking in worker threads. The results must equal those of a sequential check, errors must reach the caller,
+ * and an abort must end the check.
  */
 import { checkParts, type Model, mergedOutcome, modelOf, type Operation } from 'porcupine-ts'
 import { checkOperationsInWorkers, checkPartsInWorkers, checkTextInWorkers } from 'porcupine-ts/workers'
@@ -14,7 +15,10 @@ const MODULE = new URL('./worker-models.ts', import.meta.url).href
 const SHIPPED = { shipped: 'cas-register', keyed: true }
 const keyed: Model<unknown, never, unknown> = { ...modelOf('cas-register').model, split: ({ key }) => key }
 
-/** Keys of different lengths: legal ones, false ones, and such as take more than a few steps. */
+/**
+ * Builds histories of different lengths on many keys. Some are legal, some illegal, and some need more than a few
+ * steps.
+ */
 function histories(): Deeds {
   const random = Random.stream(1, 'workers')
   return Array.from({ length: 24 }, (_, i) => {
@@ -32,34 +36,37 @@ const adds = (key: string, count: number): Deeds =>
     return: 100 - value,
   }))
 
-describe('whatever the number of workers', () => {
+describe('checking in worker threads', () => {
   const operations = histories()
 
-  it.each([1, 3])('%i: each part is answered as by one thread, violations and undecided ones too', async (workers) => {
-    const options = { decide: false, steps: 20 }
-    const expected = checkParts(keyed, operations as never, options)
-    expect(new Set(expected.map(({ type }) => type))).toEqual(new Set(['linearizable', 'violation', 'undecided']))
-    expect(await checkPartsInWorkers(SHIPPED, operations, { workers, ...options })).toEqual(expected)
-    expect(await checkOperationsInWorkers(SHIPPED, operations, { workers, ...options })).toEqual(
-      mergedOutcome(operations, expected),
-    )
-  })
+  it.each([1, 3])(
+    'with %i workers gives each part the same outcome as a sequential check, including violations and undecided parts',
+    async (workers) => {
+      const options = { decide: false, steps: 20 }
+      const expected = checkParts(keyed, operations as never, options)
+      expect(new Set(expected.map(({ type }) => type))).toEqual(new Set(['linearizable', 'violation', 'undecided']))
+      expect(await checkPartsInWorkers(SHIPPED, operations, { workers, ...options })).toEqual(expected)
+      expect(await checkOperationsInWorkers(SHIPPED, operations, { workers, ...options })).toEqual(
+        mergedOutcome(operations, expected),
+      )
+    },
+  )
 
-  it('none of them is wanted for no parts, and less than one is refused', async () => {
+  it('returns no outcomes for an empty history, and rejects fewer than one worker', async () => {
     expect(await checkPartsInWorkers(SHIPPED, [], { workers: 2 })).toEqual([])
     await expect(checkPartsInWorkers(SHIPPED, operations, { workers: 0 })).rejects.toThrow(RangeError)
   })
 })
 
-describe('what goes wrong', () => {
-  it('in a thread: its error arrives', async () => {
+describe('checking in worker threads rejects', () => {
+  it('with the error that a thread throws', async () => {
     const operations = [...adds('true', 3), ...adds('false', 3)]
     const checking = checkPartsInWorkers({ module: MODULE, name: 'lying' }, operations, { workers: 2 })
     await expect(checking).rejects.toThrow(TypeError)
     await expect(checking).rejects.toThrow(/claims that 'add \d' is read-only/)
   })
 
-  it('before one was begun: no such model, or an interval that is none', async () => {
+  it('before starting a thread if the model does not exist or an operation’s interval is invalid', async () => {
     await expect(checkPartsInWorkers({ shipped: 'nothing' }, [], { workers: 1 })).rejects.toThrow("model 'nothing'")
     await expect(checkPartsInWorkers({ module: MODULE, name: 'none' }, [], { workers: 1 })).rejects.toThrow(TypeError)
     const backwards = [{ input: {}, output: 1, call: 2, return: 1 }]
@@ -67,7 +74,7 @@ describe('what goes wrong', () => {
   })
 })
 
-it('gives up when aborted: what was not decided by then is undecided', async () => {
+it('aborting a check in worker threads makes every unfinished part undecided', async () => {
   const controller = new AbortController()
   const operations = [...adds('a', 14), ...adds('b', 15), ...adds('c', 16)]
   const options = { workers: 2, signal: controller.signal, steps: 1e12, bytes: 1e12 }
@@ -77,7 +84,7 @@ it('gives up when aborted: what was not decided by then is undecided', async () 
   expect(await checking).toMatchObject(expected)
 })
 
-it('the command answers in the words of checkText', async () => {
+it('the check command prints its usual report when it runs in worker threads', async () => {
   const lines = ['a', 'b'].flatMap((key, process) =>
     ['invoke', 'ok'].map((type) => JSON.stringify({ process, type, f: 'write', value: 1, key })),
   )

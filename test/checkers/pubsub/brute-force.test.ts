@@ -1,4 +1,7 @@
-/** The checker against a naive twin on small random histories: the definition written down once more, by regular expressions. */
+/**
+ * Compares the checker with a naive implementation of its definition, which uses regular expressions, on small random
+ * histories.
+ */
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { pubsub } from '../../../checkers/pubsub/pubsub.ts'
@@ -16,7 +19,10 @@ const QUEUES = ['q', 'r']
 const PATTERNS = ['fanout', 'a.*', '#.z', '#']
 const ROUTES = ['fanout', 'a.b', 'a.z', 'z', 'b.b']
 
-/** Mostly a broker that does right: now and then an event is lost, goes astray, or to whom was bound too late. */
+/**
+ * Generates the history of a mostly correct broker. Occasionally an event is lost, misrouted, or delivered to a queue
+ * that was bound too late.
+ */
 function randomRows(seed: number): readonly string[] {
   const random = Random.stream(seed, 'history')
   const rows: string[] = []
@@ -71,7 +77,7 @@ const kindsOf = (found: readonly RecheckFinding[]) =>
 
 type Seen = { readonly call: ClientOp; readonly end: ClientOp }
 
-function twin(history: History, mayLag: boolean): string {
+function bruteForce(history: History, mayLag: boolean): string {
   const operations: readonly Seen[] = [...history.operations()].map(({ invocation, completion }) => ({
     call: history.op(invocation) as ClientOp,
     end: history.op(completion ?? invocation) as ClientOp,
@@ -94,9 +100,9 @@ function twin(history: History, mayLag: boolean): string {
     const received = consumers.flatMap(({ end }) =>
       (end.value as unknown as { deliveries: number[][] }).deliveries.map(([event = 0]) => ({ event, by: end.index })),
     )
-    const isUnheard = of('consume', queue).some(({ end }) => end.type !== 'ok')
+    const isUnaccounted = of('consume', queue).some(({ end }) => end.type !== 'ok')
     const last = of('drain', queue).at(-1)?.end.value as unknown as { ready: number; held: number }
-    /** Ops that show that a node has a binding of this pattern. */
+    /** The ops that show that a node has a binding, each with the binding's pattern. */
     const shown = [
       ...binds
         .filter(({ end }) => end.type === 'ok')
@@ -124,7 +130,7 @@ function twin(history: History, mayLag: boolean): string {
       if (end.type !== 'ok' || !isBound) continue
       due++
       if (received.some((each) => each.event === event)) continue
-      if (isUnheard || last.ready + last.held > 0) unsure++
+      if (isUnaccounted || last.ready + last.held > 0) unsure++
       else wrong++
     }
     for (const { event, by } of received) {
@@ -144,15 +150,15 @@ it.each([
   ['at once', RUN],
   ['at a majority first', { ...RUN, bindingsMayLag: true } as const],
 ])(
-  'says the same as its twin of 5 000 small histories, bindings being there %s, and meets every case often',
+  'pubsub agrees with brute force on 5 000 small histories that cover every anomaly, with bindings in force %s',
   (_, run) => {
     const met = new Map<string, number>()
     fc.assert(
       fc.property(fc.nat(1e9), (seed) => {
         const history = pubsubHistory(randomRows(seed))
         const { verdict, anomalies } = pubsub.check(history, run, DEFAULT_BUDGET)
-        expect(verdict).toBe(twin(history, run.bindingsMayLag === true))
-        // The twin that runs ask tells kinds apart, too.
+        expect(verdict).toBe(bruteForce(history, run.bindingsMayLag === true))
+        // The recheck must also find the same kinds of anomaly.
         expect(kindsOf(recheckPubsub(history, run))).toEqual(kindsOf(anomalies))
         for (const each of new Set([verdict, ...anomalies.map(({ name }) => name)]))
           met.set(each, (met.get(each) ?? 0) + 1)

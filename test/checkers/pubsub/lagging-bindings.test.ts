@@ -1,6 +1,6 @@
 /**
- * Where a binding is confirmed once a majority of nodes has it, an event published through another node may not be routed. Which
- * missing events are violations all the same, beside near misses that are none.
+ * If a binding is confirmed once a majority of nodes has it, an event published through another node may not be routed.
+ * These tests show which missing events are still violations, and which are not.
  */
 import { describe, expect, it } from 'vitest'
 import { compose } from '../../../checkers/compose.ts'
@@ -13,7 +13,7 @@ import { pubsubHistory } from '../support/pubsub-history.ts'
 const AT_ONCE: RunFacts = { schema: PUBSUB_SCHEMA, requestedFaults: [], expectsFinalPhase: false }
 const BY_MAJORITY: RunFacts = { ...AT_ONCE, bindingsMayLag: true }
 
-/** What the checker finds, having made sure that its cross-check finds the same. */
+/** Returns the verdict and the anomalies, after asserting that the recheck finds the same ones. */
 function found(run: RunFacts, rows: readonly string[]): readonly string[] {
   const history = pubsubHistory(rows)
   const { verdict, anomalies } = pubsub.check(history, run, DEFAULT_BUDGET)
@@ -23,8 +23,8 @@ function found(run: RunFacts, rows: readonly string[]): readonly string[] {
   return [verdict, ...names]
 }
 
-/** Event 9 is missed in each. */
-describe('an event that never came out of a queue is a violation', () => {
+/** In each of these cases, event 9 is the one that is missing. */
+describe('with lagging bindings, an event that was never delivered is a violation', () => {
   it.each<[string, readonly string[]]>([
     ['the binding was made through the node that it was published through', ['0@n1 s q fanout', '0@n1 e9 fanout']],
     ['it was made there again', ['0@n2 s q fanout', '0@n1 s q fanout', '0@n1 e9 fanout']],
@@ -37,7 +37,7 @@ describe('an event that never came out of a queue is a violation', () => {
       'an earlier event reached it that no other binding takes',
       ['0@n2 s q #.z', '0@n2 s q a.*', '0@n1 e1 a.b', '0@n1 e9 a.z'],
     ],
-  ])('where %s', (_, rows) => {
+  ])('if %s', (_, rows) => {
     const received = rows.some((row) => row.includes(' e1 ')) ? '1' : ''
     expect(found(BY_MAJORITY, [...rows, `0@n1 d q ${received} / 0 0`, '0@n2 d q / 0 0'])).toEqual([
       'invalid',
@@ -46,7 +46,7 @@ describe('an event that never came out of a queue is a violation', () => {
   })
 })
 
-describe('it is none where the node may not have had the binding yet', () => {
+describe('an undelivered event whose publishing node may not have had the binding yet', () => {
   it.each<[string, readonly string[], string]>([
     ['the binding was made through another node', ['0@n2 s q fanout', '0@n1 e9 fanout', '0@n2 e1 fanout'], '1'],
     [
@@ -74,7 +74,7 @@ describe('it is none where the node may not have had the binding yet', () => {
       ['0@n2 s q fanout', '0@n1 s q fanout info', '0@n1 e9 fanout', '0@n2 e1 fanout'],
       '1',
     ],
-  ])('as where %s', (_, rows, received) => {
+  ])('is no violation with lagging bindings if %s', (_, rows, received) => {
     const drained = [
       ...rows,
       ...['n1', 'n2', 'n3'].map((node) => `0@${node} d q ${node === 'n1' ? received : ''} / 0 0`),
@@ -83,7 +83,7 @@ describe('it is none where the node may not have had the binding yet', () => {
     expect(found(AT_ONCE, drained)).toEqual(['invalid', 'missed q'])
   })
 
-  it('is counted, and nothing is valid where no other event had to arrive', () => {
+  it('is counted in the statistics, and the verdict is unknown if no other event had to arrive', () => {
     const history = pubsubHistory(['0@n2 s q fanout', '0@n1 e9 fanout', '0@n1 d q / 0 0', '0@n2 d q / 0 0'])
     expect(pubsub.check(history, BY_MAJORITY, DEFAULT_BUDGET)).toMatchObject({
       verdict: 'unknown',
@@ -93,7 +93,7 @@ describe('it is none where the node may not have had the binding yet', () => {
   })
 })
 
-it('the sentence says since when the node had the binding', () => {
+it('the sentence for a missed event says by when the publishing node had the binding', () => {
   const history = pubsubHistory(['0@n2 s q fanout', '0@n1 e1 fanout', '0@n1 e9 fanout', '0@n1 d q 1 / 0 0'])
   expect(pubsub.check(history, BY_MAJORITY, DEFAULT_BUDGET).anomalies[0]?.sentence).toBe(
     "event 9 (fanout x) was confirmed to process 0 on n1 (4.000 s to 5.000 s) when queue 'q' was bound to it (n1 had " +

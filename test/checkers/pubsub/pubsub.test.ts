@@ -1,4 +1,7 @@
-/** Each anomaly of subscribers planted, beside near misses that are none; what is too little to be called valid. */
+/**
+ * Tests each pubsub anomaly next to similar valid histories, and the cases in which too little was observed for a
+ * verdict.
+ */
 import { describe, expect, it } from 'vitest'
 import { pubsub } from '../../../checkers/pubsub/pubsub.ts'
 import { recheckPubsub } from '../../../checkers/pubsub/recheck.ts'
@@ -15,8 +18,8 @@ const found = (...rows: readonly string[]) => {
   return [verdict, ...anomalies.map(({ name, key, ops }) => `${name} ${key} ${ops}`)]
 }
 
-describe('an event that was missed', () => {
-  it('is one that was confirmed to a queue bound before, and that never came out', () => {
+describe('an event', () => {
+  it('is reported as missed if it was confirmed after a queue was bound, but never came out of that queue', () => {
     const rows = ['0 s q fanout', '0 e1 fanout', '0 e2 fanout', '1 c q 1', '0 d q / 0 0']
     expect(found(...rows)).toEqual(['invalid', 'missed q 4,5,8,9'])
     expect(check(...rows).anomalies[0]?.sentence).toBe(
@@ -25,7 +28,7 @@ describe('an event that was missed', () => {
     )
   })
 
-  it('is one that reached some subscribers and not all', () => {
+  it('is reported as missed if it reached only some of its subscribers', () => {
     const rows = ['0 s q fanout', '0 s r #', '0 s r fanout', '0 e1 fanout', '0 d q 1 / 0 0', '0 d r / 0 0']
     expect(found(...rows)).toEqual(['invalid', 'missed r 6,7,10,11'])
   })
@@ -44,7 +47,7 @@ describe('an event that was missed', () => {
     ['nobody knows whether the queue was bound', ['0 s q fanout', '0 s r fanout info', '0 e1 fanout', '0 d q 1 / 0 0']],
     ['its outcome is unknown', ['0 s q fanout', '0 e1 fanout', '0 e2 fanout info', '0 d q 1 / 0 0']],
     ['it failed', ['0 s q fanout', '0 e1 fanout', '0 e2 fanout fail', '0 d q 1 / 0 0']],
-  ])('is none where %s', (_, rows) => {
+  ])('is not reported as missed if %s', (_, rows) => {
     expect(found(...rows)).toEqual(['valid'])
   })
 
@@ -57,7 +60,7 @@ describe('an event that was missed', () => {
       ['0 s q fanout', '0 e1 fanout', '1 c q deadline', '0 d q / 0 0'],
       'of 1 consumes nobody knows what they took',
     ],
-  ])('is unknown where %s', (_, rows, reason) => {
+  ])('that was not delivered gives the verdict unknown if %s', (_, rows, reason) => {
     expect(check(...rows)).toMatchObject({
       verdict: 'unknown',
       anomalies: [],
@@ -66,27 +69,27 @@ describe('an event that was missed', () => {
   })
 })
 
-describe('an event that had no business there', () => {
-  it('is one that was confirmed before the queue was bound', () => {
+describe('a delivered event', () => {
+  it('is reported as before-bind if it was confirmed before the queue was bound', () => {
     expect(found('0 s q fanout', '0 e1 fanout', '0 s r fanout', '0 d q 1 / 0 0', '0 d r 1 / 0 0')).toEqual([
       'invalid',
       'before-bind r 2,3,8,9',
     ])
   })
 
-  it('is one that no binding takes', () => {
+  it('is reported as misrouted if no binding of the queue matches it', () => {
     expect(found('0 s q a.*', '0 s r #', '0 e1 b.a', '0 d q 1 / 0 0', '0 d r 1 / 0 0')).toEqual([
       'invalid',
       'misrouted q 4,5,6,7',
     ])
   })
 
-  it('is one of a binding that definitely failed and was never tried again', () => {
+  it('is reported as misrouted even if the queue also received an event that does match', () => {
     const rows = ['0 s q a.*', '0 e1 a.b', '0 d q 1 / 0 0', '0 e2 b.b', '0 c q 2']
     expect(found(...rows)).toEqual(['invalid', 'misrouted q 6,7,8,9'])
   })
 
-  it('is one that nobody emitted, or only later', () => {
+  it('is reported as unexpected if nobody emitted it, or only after its delivery', () => {
     expect(found('0 s q fanout', '0 e1 fanout', '0 c q 7 2', '0 e2 fanout', '0 d q 1 / 0 0')).toEqual([
       'invalid',
       'unexpected q 4,5',
@@ -94,14 +97,14 @@ describe('an event that had no business there', () => {
     ])
   })
 
-  it('is one of an emit that definitely failed', () => {
+  it('is reported as delivered-though-failed if its emit definitely failed', () => {
     expect(found('0 s q fanout', '0 e1 fanout', '0 e2 fanout fail', '0 d q 1 2 / 0 0')).toEqual([
       'invalid',
       'delivered-though-failed q 4,5,6,7',
     ])
   })
 
-  it('is said by the cross-check, too, where it also came before it was emitted', () => {
+  it('gets both anomalies from checker and recheck if it arrived before its emit, which then failed', () => {
     const rows = ['0 s q fanout', '0 c q 1', '0 e1 fanout fail', '0 d q 1 / 0 0']
     const names = ['delivered-though-failed', 'unexpected']
     expect(
@@ -131,19 +134,19 @@ describe('an event that had no business there', () => {
       ['0 s q fanout', '(1 e1 fanout', '0 s r fanout', ')1', '0 e2 fanout', '0 d q 1 2 / 0 0', '0 d r 1 2 / 0 0'],
     ],
     ['by its second binding', ['0 s q a.*', '0 s q #.z', '0 e1 b.z', '0 e2 a.b', '0 d q 1 2 / 0 0']],
-  ])('is none that came %s', (_, rows) => {
+  ])('is no anomaly if it came %s', (_, rows) => {
     expect(found(...rows)).toEqual(['valid'])
   })
 })
 
-it('is unknown where nothing was confirmed that anybody had subscribed to', () => {
+it('pubsub gives unknown if no confirmed event had a subscriber', () => {
   expect(check('0 s q a.*', '0 e1 b', '0 d q / 0 0')).toMatchObject({
     verdict: 'unknown',
     reason: 'no event was confirmed after anybody had subscribed to it',
   })
 })
 
-it('is unknown where the budget is too small', () => {
+it('pubsub gives unknown if the budget is too small', () => {
   const history = pubsubHistory(['0 s q fanout', '0 e1 fanout', '0 d q 1 / 0 0'])
   expect(pubsub.check(history, RUN, { steps: 1, bytes: 1 << 20 })).toMatchObject({ verdict: 'unknown' })
 })
@@ -163,6 +166,6 @@ it.each([
   ['#.a.#', 'b.a.c.a', true],
   ['*.#.*', 'a', false],
   ['*.#.*', 'a.b', true],
-])('the pattern %s and the route %s: %s', (pattern, route, isFit) => {
+])('matching the topic pattern %s against the route %s gives %s', (pattern, route, isFit) => {
   expect(fits(pattern, route)).toBe(isFit)
 })

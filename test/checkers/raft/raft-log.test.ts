@@ -34,7 +34,7 @@ const write = (value: number, type: ForgedOp['type'] = 'ok'): ForgedOp => ({
 const LEGAL = { n1: 'E1:1=5 H1,1 E1:2=6 H1,2', n2: 'E1:1=5 H1,1 E1:2=6', n3: 'E1:1=5 E2:2=9 E1:2=6' }
 
 describe('raft-log', () => {
-  it('is valid where logs match and have every acknowledged write, though a tail was overwritten', () => {
+  it('is valid if the logs match and have every acknowledged write', () => {
     const result = judge({ ...LEGAL, n3: 'E1:1=5 H1,1' }, [write(5), write(6), write(7, 'fail'), write(8, 'info')])
     expect(result).toMatchObject({ verdict: 'valid', anomalies: [], stats: { members: 3 } })
   })
@@ -131,12 +131,12 @@ describe('raft-log', () => {
       { n1: 'E1:1=5 E1:2=6 H1,1 E2:2=7 H2,1', n2: 'E1:1=5 E2:2=7', n3: '' },
       [],
     ],
-  ])('takes for legal: %s', (_what, logs, ops) => {
+  ])('finds no anomaly in %s', (_what, logs, ops) => {
     expect(names(judge(logs, ops)).filter((name) => name !== 'lost-write')).toEqual([])
     expect(names(judge(logs, ops))).toEqual([])
   })
 
-  it('says what can still be said where a log cannot be read, and else that it does not apply', () => {
+  it('still reports violations in the other logs if one log is incomplete, and otherwise does not apply', () => {
     expect(judge({ n1: 'S4,1 E1:5=5', n2: 'E1:1=5', n3: '' }, [write(9)])).toMatchObject({
       verdict: 'not-applicable',
       reason: expect.stringMatching(/begins at index 5/),
@@ -154,14 +154,14 @@ describe('settled-linearizability', () => {
   }
   const read: ForgedOp = { name: 'r', node: 'n1', f: 'read', value: null, seen: [1, 5] }
 
-  it('finds a read of what the logs show never happened, and labels it white-box', () => {
+  it('reports a read of a write that the logs show never happened, and labels the anomaly white-box', () => {
     const result = check({ n1: 'E1:1=6 H1,1', n2: 'E1:1=6' }, [write(5, 'info'), read])
     expect(result.verdict).toBe('invalid')
     expect(result.anomalies[0]?.whiteBox).toBe(true)
     expect(result.stats).toMatchObject({ unknownWrites: 1, neverLogged: 1 })
   })
 
-  it('takes the same read for legal where the logs show the write committed', () => {
+  it('accepts a read of a write of unknown outcome if the logs show that write committed', () => {
     expect(check({ n1: 'E1:1=5 H1,1', n2: 'E1:1=5' }, [write(5, 'info'), read])).toMatchObject({
       verdict: 'valid',
       stats: { committed: 1 },
@@ -184,7 +184,7 @@ describe('state-hash', () => {
     return { applies: stateHash.applies(run), ...stateHash.check(evidence.history, run, DEFAULT_BUDGET) }
   }
 
-  it('is valid where all are equal, invalid where one differs', () => {
+  it('is valid if all members have the same digest, and invalid if one differs', () => {
     expect(check(state('n1', 'a'), state('n2', 'a')).verdict).toBe('valid')
     expect(check(state('n1', 'a'), state('n2', 'b'))).toMatchObject({
       verdict: 'invalid',
@@ -192,15 +192,15 @@ describe('state-hash', () => {
     })
   })
 
-  it('finds members at different revisions at rest', () => {
+  it('is invalid if members at rest are at different revisions', () => {
     expect(check(state('n1', 'a'), state('n2', 'a', { latestRevision: 8 })).verdict).toBe('invalid')
   })
 
-  it('compares nothing across different compactions', () => {
+  it('does not compare digests that were taken after different compactions', () => {
     expect(check(state('n1', 'a'), state('n2', 'b', { compactRevision: 3 })).verdict).toBe('not-applicable')
   })
 
-  it('does not apply to one digest, or none', () => {
+  it('does not apply if there are fewer than two digests', () => {
     expect(check(state('n1', 'a')).applies).not.toBe(true)
     expect(check().applies).not.toBe(true)
   })

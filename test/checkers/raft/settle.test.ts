@@ -14,8 +14,8 @@ function settled(logs: Forgery['logs'], ops: readonly ForgedOp[], atRest = true)
   return { ...result, fateOf, history: evidence.history, after: result.history }
 }
 
-describe('the fate of an unknown write', () => {
-  it('is committed where a log proves it, with the place that does', () => {
+describe('the fate of a write of unknown outcome', () => {
+  it('is committed if a log proves that, and includes the place of the proof', () => {
     const { fateOf } = settled({ n1: 'E1:1=5 H1,1', n2: 'E1:1=5' }, [unknownWrite('w', 5)])
     expect(fateOf('w')).toEqual({
       fate: 'committed',
@@ -27,12 +27,12 @@ describe('the fate of an unknown write', () => {
     })
   })
 
-  it('is committed and no more than that where a comparison decides', () => {
+  it('is committed but marked as conditional for a compare-and-set', () => {
     const ops: readonly ForgedOp[] = [{ name: 'c', node: 'n1', f: 'cas', value: [1, 5], type: 'info' }]
     expect(settled({ n1: 'E1:1=?5 H1,1' }, ops).fateOf('c')).toMatchObject({ fate: 'committed', conditional: true })
   })
 
-  it('is superseded where another entry is committed at its index', () => {
+  it('is superseded if another entry is committed at its index', () => {
     const logs = { n1: 'E1:1=5 H2,0 E2:1=6 H2,1', n2: 'H2,0 E2:1=6' }
     expect(settled(logs, [unknownWrite('w', 5), unknownWrite('x', 6)]).fateOf('w')).toEqual({
       fate: 'superseded',
@@ -40,11 +40,11 @@ describe('the fate of an unknown write', () => {
     })
   })
 
-  it('cannot be told while its entry is on a tail that nothing proves', () => {
+  it('is cannot-tell while its entry is in a log but no log proves anything committed at its index', () => {
     expect(settled({ n1: 'E1:1=5', n2: '' }, [unknownWrite('w', 5)]).fateOf('w')).toMatchObject({ fate: 'cannot-tell' })
   })
 
-  it('is never-logged only where every log is whole and nothing could come any more', () => {
+  it('is never-logged only if every log is complete and the cluster was at rest', () => {
     const ops = [unknownWrite('w', 5)]
     const logs = { n1: 'E1:1=6 H1,1', n2: 'E1:1=6' }
     expect(settled(logs, ops).fateOf('w')).toEqual({ fate: 'never-logged' })
@@ -55,12 +55,12 @@ describe('the fate of an unknown write', () => {
     expect(settled({ ...logs, n2: 'S4,1 E1:5=6' }, ops).fateOf('w')).toMatchObject({ fate: 'cannot-tell' })
   })
 
-  it('cannot be told where two operations write the same', () => {
+  it('is cannot-tell if two operations write the same value', () => {
     const ops = [unknownWrite('w', 5), unknownWrite('x', 5)]
     expect(settled({ n1: 'E1:1=5 H1,1' }, ops).fateOf('w')).toMatchObject({ fate: 'cannot-tell' })
   })
 
-  it('is not asked of reads, nor of what ended ok or failed', () => {
+  it('is not determined for reads, or for writes that ended ok or failed', () => {
     const ops: readonly ForgedOp[] = [
       { name: 'r', node: 'n1', f: 'read', value: null, type: 'info' },
       { name: 'w', node: 'n1', f: 'write', value: 5 },
@@ -70,8 +70,8 @@ describe('the fate of an unknown write', () => {
   })
 })
 
-describe('the settled history', () => {
-  it('has failures where nothing happened, and everything else as it was', () => {
+describe('the history after the Raft logs have settled unknown outcomes', () => {
+  it('marks the writes that never happened as failed, and leaves all other ops unchanged', () => {
     const ops = [
       unknownWrite('gone', 5),
       unknownWrite('kept', 6),
@@ -86,17 +86,17 @@ describe('the settled history', () => {
     expect(countFates(fates)).toEqual({ unknownWrites: 3, committed: 1, superseded: 0, neverLogged: 2, cannotTell: 0 })
   })
 
-  it('is the same history where nothing was settled so', () => {
+  it('is the very same object if no write turned out to have failed', () => {
     const { history, after } = settled({ n1: 'E1:1=6 H1,1' }, [unknownWrite('kept', 6)])
     expect(after).toBe(history)
   })
 })
 
 /**
- * Truth known by construction: a committed log, members that hold prefixes of it and tails of their own that are not
- * committed, and commit indexes written late. Whatever is settled must be true.
+ * The truth is known by construction. There is one committed log, and the members hold prefixes of it, uncommitted
+ * tails of their own, and commit indexes that were written late. Every fate that is settled must agree with that truth.
  */
-describe('what is settled', () => {
+describe('a fate that is settled from random Raft logs', () => {
   const plan = fc.record({
     committed: fc.uniqueArray(fc.integer({ min: 1, max: 30 }), { maxLength: 8 }),
     members: fc.array(
@@ -110,10 +110,10 @@ describe('what is settled', () => {
     atRest: fc.boolean(),
   })
 
-  it('is never false', () => {
+  it('always agrees with the log that was really committed', () => {
     fc.assert(
       fc.property(plan, ({ committed, members, atRest }) => {
-        // A tail of one member alone is on no majority; the next leader, which has all that is committed, may overwrite it.
+        // Only one member gets its own tail, so that tail is on no majority, and the next leader may overwrite it.
         const logs = Object.fromEntries(
           members.map(({ late, tail, behind }, n) => {
             const mine = n === 0 ? committed : committed.slice(0, Math.max(0, committed.length - behind))

@@ -14,7 +14,7 @@ function summary(f: 'read' | 'write', value: number) {
 }
 
 describe('the summary of Raft logs', () => {
-  it.each(['write', 'read'] as const)('says who kept and who overwrote the entry behind a %s', (f) => {
+  it.each(['write', 'read'] as const)('names the members that kept and that overwrote the entry behind a %s', (f) => {
     const { writes, logs } = summary(f, 7)
     expect(writes).toMatchObject([{ entry: { term: 1, index: 2 }, keptBy: ['n2'], overwrittenBy: ['n1'] }])
     expect(logs).toMatchObject([
@@ -23,7 +23,7 @@ describe('the summary of Raft logs', () => {
     ])
   })
 
-  it('shows the ends of the logs if none has the write', () => {
+  it('shows the last entries of the logs if no log has the write in question', () => {
     const { writes, indexes } = summary('write', 9)
     expect([writes.map(({ entry }) => entry), indexes]).toEqual([[undefined], [1, 2]])
   })

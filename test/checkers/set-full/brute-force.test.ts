@@ -1,6 +1,6 @@
 /**
- * The checker against its naive twin on small random histories: the definitions written down once more, element by element
- * and read by read, over plain ops.
+ * Compares the checker with a naive implementation on small random histories. That implementation applies the
+ * definitions to each element and each read.
  */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
@@ -16,8 +16,8 @@ const RUN: RunFacts = { schema: SET_SCHEMA, requestedFaults: [], expectsFinalPha
 const PROCESSES = 4
 
 /**
- * Clients of a real set, a few elements tried again and again; reads see the set of some moment within them, and now and
- * then something else: one element less, one more, or one twice.
+ * Generates clients of a set who add a few elements repeatedly. A read returns the set as it was at some moment during
+ * the read, but occasionally lacks an element, has an extra one, or has one twice.
  */
 function randomHistory(seed: number): History {
   const random = Random.stream(seed, 'history')
@@ -43,7 +43,7 @@ function randomHistory(seed: number): History {
       running.seen = [...new Set(present)]
     } else {
       const type = running.took ? random.pick(['ok', 'ok', 'ok', 'info']) : random.pick(['fail', 'info'])
-      const value = running.value ?? bent(running.seen, random)
+      const value = running.value ?? corrupted(running.seen, random)
       const done = type === 'ok' ? [1, value] : running.value
       builder.add({ ...common, type, f: running.f, value: done } as ClientOp)
       open.delete(slot)
@@ -53,7 +53,7 @@ function randomHistory(seed: number): History {
   return builder.finish()
 }
 
-function bent(seen: readonly number[], random: Random): number[] {
+function corrupted(seen: readonly number[], random: Random): number[] {
   const chance = random.fraction()
   if (chance < 0.1 && seen.length > 0) return seen.slice(1)
   if (chance < 0.15) return [...seen, random.integer(1, 6)]
@@ -103,21 +103,21 @@ function bruteForce(history: History): Verdicts {
   return { lost, stale, odd, enough: stable > 0 && unread === 0 }
 }
 
-describe('set-full and its twin', () => {
-  it('say the same of 10 000 small histories, and meet every case often', () => {
+describe('set-full and a brute-force check', () => {
+  it('agree on 10 000 small histories, which cover every outcome many times', () => {
     const met = { valid: 0, unknown: 0, lost: 0, stale: 0, odd: 0 }
     fc.assert(
       fc.property(fc.nat(1e9), (seed) => {
         const history = randomHistory(seed)
         const { verdict, stats } = setFull.check(history, RUN, DEFAULT_BUDGET)
-        const twin = bruteForce(history)
-        const isBroken = twin.lost.length + twin.stale.length + twin.odd.length > 0
-        expect(verdict).toBe(isBroken ? 'invalid' : twin.enough ? 'valid' : 'unknown')
-        expect([stats['lost'], stats['stale']]).toEqual([twin.lost.length, twin.stale.length])
+        const naive = bruteForce(history)
+        const isBroken = naive.lost.length + naive.stale.length + naive.odd.length > 0
+        expect(verdict).toBe(isBroken ? 'invalid' : naive.enough ? 'valid' : 'unknown')
+        expect([stats['lost'], stats['stale']]).toEqual([naive.lost.length, naive.stale.length])
         if (verdict === 'valid' || verdict === 'unknown') met[verdict] += 1
-        if (twin.lost.length > 0) met.lost += 1
-        if (twin.stale.length > 0) met.stale += 1
-        if (twin.odd.length > 0) met.odd += 1
+        if (naive.lost.length > 0) met.lost += 1
+        if (naive.stale.length > 0) met.stale += 1
+        if (naive.odd.length > 0) met.odd += 1
       }),
       { numRuns: 10_000 },
     )

@@ -1,4 +1,7 @@
-/** Each anomaly planted, beside near misses that are none; what is too little to be called valid; figures. */
+/**
+ * Tests each anomaly of sets next to similar valid histories, the cases in which too little was observed for a verdict,
+ * and the statistics.
+ */
 import { describe, expect, it } from 'vitest'
 import { setFull } from '../../../checkers/set-full/set-full.ts'
 import { DEFAULT_BUDGET, type RunFacts } from '../../../harness/contracts/checker.ts'
@@ -13,8 +16,8 @@ const found = (picture: string) => {
   return [verdict, ...anomalies.map(({ name, ops }) => `${name} ${ops}`)]
 }
 
-describe('an element that was lost', () => {
-  it('is one whose add was acknowledged before a read began that does not show it, and none that began later does', () => {
+describe('an element of a set', () => {
+  it('is reported as lost if it was acknowledged, and the reads that began after that do not return it', () => {
     const picture = `
       A: |-a1-| |-a2-|
       B:                |-r1-| |-r1-|`
@@ -25,7 +28,7 @@ describe('an element that was lost', () => {
     )
   })
 
-  it('is one of unknown outcome too, if a read had shown it', () => {
+  it('is reported as lost even if its add had an unknown outcome, once a read has returned it', () => {
     const picture = `
       A: |-a1-| |-a2~
       B:               |-r1,2-| |-r1-|`
@@ -33,7 +36,7 @@ describe('an element that was lost', () => {
     expect(check(picture).anomalies[0]?.sentence).toContain('2 was read by process 1 on n1')
   })
 
-  it('is told by its own set alone', () => {
+  it('is reported as lost only for the set that lost it', () => {
     const picture = `
       A: |-x/a1-| |-y/a1-|
       B:                   |-x/r1-| |-y/r_-|`
@@ -51,13 +54,13 @@ describe('an element that was lost', () => {
       'A: |-a1-| |-a2~\nB:           |-r1,2-|\nC:           |--r1---|',
     ],
     ['the add failed', 'A: |-a1-| |-a2x-|\nB:                |-r1-|'],
-  ])('is none where %s', (_, picture) => {
+  ])('is not reported as lost if %s', (_, picture) => {
     expect(found(picture)).toEqual(['valid'])
   })
 })
 
-describe('an element that was stale', () => {
-  it('is one that a read missed which began when it was known, and that is shown again', () => {
+describe('an element of a set', () => {
+  it('is reported as stale if a read missed it after it was known, and a later read returns it', () => {
     const picture = `
       A: |-a1-|
       B:        |-r1-| |-r_-| |-r1-|`
@@ -70,23 +73,23 @@ describe('an element that was stale', () => {
     })
   })
 
-  it('is none where the read that missed it had begun before it was known', () => {
+  it('is not reported as stale if the read that missed it began before it was known', () => {
     expect(found('A: |-a1-|\nB:      |----r_---|\nC:        |-r1-|')).toEqual(['valid'])
   })
 })
 
-describe('a duplicate', () => {
-  it('is an element that one read shows more often than it was added', () => {
+describe('a duplicate element', () => {
+  it('is reported if one read returns an element more often than it was added', () => {
     const picture = 'A: |-a1-| |-a2-|\nB:                |-r1,2,1-| |-r1,2,1,1-|'
     expect(found(picture)).toEqual(['invalid', 'duplicate-element 0,1,6,7'])
     expect(check(picture).stats).toMatchObject({ duplicated: 1 })
   })
 
-  it('is none if it was added so often', () => {
+  it('is not reported if the element was added that many times', () => {
     expect(found('A: |-a1-| |-a1-|\nB:                |-r1,1-|')).toEqual(['valid'])
   })
 
-  it('is one again if one of two adds definitely failed', () => {
+  it('is reported if the second add definitely failed, or began only after the read', () => {
     expect(found('A: |-a1-| |-a1x-|\nB:                 |-r1,1-|')[1]).toMatch(/^duplicate-element/)
     expect(found('A: |-a1-|           |-a1-|\nB:          |-r1,1-|       |-r1,1-|')[1]).toBe(
       'duplicate-element 0,1,2,3',
@@ -94,12 +97,12 @@ describe('a duplicate', () => {
   })
 })
 
-describe('an element that nobody added', () => {
+describe('a read of an element that nobody added', () => {
   it.each([
     ['was never tried', 'A: |-a1-|\nB:         |-r1,9-|', 'garbage-read 2,3'],
     ['was tried only when the read was over', 'A: |-a1-|           |-a2-|\nB:         |-r1,2-|', 'garbage-read 2,3'],
     ['definitely failed', 'A: |-a1-| |-a2x-|\nB:                 |-r1,2-|', 'aborted-read 2,3,4,5'],
-  ])('is one that %s', (_, picture, anomaly) => {
+  ])('is reported if an add of that element %s', (_, picture, anomaly) => {
     expect(found(picture)).toEqual(['invalid', anomaly])
   })
 
@@ -107,12 +110,12 @@ describe('an element that nobody added', () => {
     ['an add of it had begun', 'A: |-a1-|    |-a2--|\nB:         |-r1,2-|    |-r1,2-|'],
     ['an add of it is of unknown outcome', 'A: |-a1-| |-a2~\nB:                |-r1,2-|'],
     ['one of its adds failed and another did not', 'A: |-a1-| |-a2x-| |-a2-|\nB:                          |-r1,2-|'],
-  ])('is none where %s', (_, picture) => {
+  ])('is not reported if %s', (_, picture) => {
     expect(found(picture)).toEqual(['valid'])
   })
 })
 
-describe('too little to be called valid', () => {
+describe('the verdict of set-full', () => {
   const FINAL: RunFacts = { ...RUN, expectsFinalPhase: true }
   it.each<readonly [string, string, RunFacts, RegExp]>([
     ['no read', 'A: |-a1-|', RUN, /no set was ever read/],
@@ -127,23 +130,23 @@ describe('too little to be called valid', () => {
       FINAL,
       /1 of 2 sets/,
     ],
-  ])('is %s', (_, picture, run, reason) => {
+  ])('is unknown for a history with %s', (_, picture, run, reason) => {
     expect(check(picture, run)).toMatchObject({ verdict: 'unknown', reason: expect.stringMatching(reason) })
   })
 
-  it('is none of that when every set was read at last', () => {
+  it('is valid if every set was read in the final phase', () => {
     const picture = 'A: |-x/a1-|\nB:               |-x/r1-|\nC:           |-F-|'
     expect(check(picture, FINAL).verdict).toBe('valid')
   })
 
-  it('is a budget smaller than what reads show; and an op that is of no set is told', () => {
+  it('is unknown if the budget is too small, or an op has a malformed value, which the reason names', () => {
     const history = setHistory('A: |-a1-|\nB:        |-r1-|')
     expect(setFull.check(history, RUN, { ...DEFAULT_BUDGET, steps: 1 })).toMatchObject({ verdict: 'unknown' })
     expect(setFull.check(setHistory('A: |-afoo-|'), RUN, DEFAULT_BUDGET).reason).toMatch(/op 0: append of null|NaN/)
   })
 })
 
-it('counts every element under one fate', () => {
+it('set-full counts every element under exactly one fate', () => {
   const picture = `
     A: |-a1-| |-a2x-| |-a3~
     B:                   |-a4-| |-a5-|        |-a7-|
@@ -162,7 +165,7 @@ it('counts every element under one fate', () => {
   })
 })
 
-it('applies only to workloads with sets, whose reads are to be current', () => {
+it('set-full applies only to workloads with sets whose reads must be up to date', () => {
   expect(setFull.applies(RUN)).toBe(true)
   expect(setFull.applies({ ...RUN, schema: {} })).toMatch(/no sets/)
   expect(setFull.applies({ ...RUN, readsMayBeOld: true })).toMatch(/may be old/)

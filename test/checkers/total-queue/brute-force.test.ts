@@ -1,6 +1,6 @@
 /**
- * The checkers against naive twins on small random histories: the definitions written down once more, message by message,
- * over plain operations.
+ * Compares the queue checkers with naive implementations on small random histories. Those apply the definitions to each
+ * message.
  */
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
@@ -16,7 +16,9 @@ import { queueHistory } from '../support/queue-history.ts'
 
 const RUN: RunFacts = { schema: QUEUE_SCHEMA, requestedFaults: [], expectsFinalPhase: false }
 
-/** A real queue, mostly: what is published is kept and given out, but now and then lost, invented or out of order. */
+/**
+ * Generates the history of a mostly correct queue. Occasionally a message is lost, invented or delivered out of order.
+ */
 function randomRows(seed: number): readonly string[] {
   const random = Random.stream(seed, 'history')
   const rows: string[] = []
@@ -68,7 +70,7 @@ function receivedIn(operations: readonly Seen[]): readonly Received[] {
   )
 }
 
-function totalTwin(history: History): string {
+function totalByBruteForce(history: History): string {
   const operations = operationsOf(history)
   const received = receivedIn(operations)
   const publishes = operations.filter(({ call }) => call.f === 'publish')
@@ -85,15 +87,15 @@ function totalTwin(history: History): string {
     const last = drains.at(-1)?.end.value as { ready?: number; held?: number } | undefined
     return last?.ready === 0 && last.held === 0
   })
-  // The first drain, on n0, is always there, and counts though n0 published nothing.
+  // The first drain is always on n0, and counts even if nothing was published through n0.
   const first = operations.find(({ call }) => call.f === 'drain')?.end.value as { ready?: number; held?: number }
-  const isUnheard = operations.some(({ end }) => end.error?.code === 'deadline')
-  const isSettled = isEmpty && first.ready === 0 && first.held === 0 && !isUnheard
+  const isUnaccounted = operations.some(({ end }) => end.error?.code === 'deadline')
+  const isSettled = isEmpty && first.ready === 0 && first.held === 0 && !isUnaccounted
   if (isOdd || (missing.length > 0 && isSettled)) return 'invalid'
   return missing.length > 0 || claimed.length === 0 ? 'unknown' : 'valid'
 }
 
-function orderTwin(history: History): string {
+function orderByBruteForce(history: History): string {
   const operations = operationsOf(history)
   const received = receivedIn(operations).filter(({ flag }) => flag === 0)
   const publishes = operations.filter(({ call }) => call.f === 'publish')
@@ -110,15 +112,15 @@ function orderTwin(history: History): string {
   return inverted > 0 ? 'invalid' : pairs === 0 ? 'unknown' : 'valid'
 }
 
-it('total-queue and queue-order say the same as their twins of 5 000 small histories, and meet every case often', () => {
+it('total-queue and queue-order agree with brute force on 5 000 small histories, which cover every outcome many times', () => {
   const met = new Map<string, number>()
   fc.assert(
     fc.property(fc.nat(1e9), (seed) => {
       const history = queueHistory(randomRows(seed))
       const total = totalQueue.check(history, RUN, DEFAULT_BUDGET)
       const order = queueOrder.check(history, RUN, DEFAULT_BUDGET)
-      expect([total.verdict, order.verdict]).toEqual([totalTwin(history), orderTwin(history)])
-      // The twin that runs ask tells kinds apart, too.
+      expect([total.verdict, order.verdict]).toEqual([totalByBruteForce(history), orderByBruteForce(history)])
+      // The recheck must also find the same kinds of anomaly.
       expect(kindsOf(recheckQueue(history))).toEqual(kindsOf(total.anomalies))
       const cases = [`total ${total.verdict}`, `order ${order.verdict}`, ...total.anomalies.map(({ name }) => name)]
       for (const each of new Set(cases)) met.set(each, (met.get(each) ?? 0) + 1)

@@ -1,4 +1,4 @@
-/** Deliveries out of order, beside near misses. */
+/** Tests deliveries that are out of order, next to similar ones that are valid. */
 import { expect, it } from 'vitest'
 import { queueOrder } from '../../../checkers/total-queue/queue-order.ts'
 import { DEFAULT_BUDGET, type RunFacts } from '../../../harness/contracts/checker.ts'
@@ -9,7 +9,7 @@ const RUN: RunFacts = { schema: QUEUE_SCHEMA, requestedFaults: [], expectsFinalP
 
 const check = (...rows: readonly string[]) => queueOrder.check(queueHistory(rows), RUN, DEFAULT_BUDGET)
 
-it('finds a message that came after a later one of the same publisher', () => {
+it('queue-order reports a message that arrived after a later one of the same publisher', () => {
   const { verdict, anomalies } = check('0 p1', '0 p2', '1 c 2 1')
   expect([verdict, anomalies.map(({ name, ops }) => `${name} ${ops}`)]).toEqual([
     'invalid',
@@ -20,7 +20,7 @@ it('finds a message that came after a later one of the same publisher', () => {
   )
 })
 
-it('looks past a message of another publisher that came between', () => {
+it('queue-order finds a reordering even if another publisher’s message arrived in between', () => {
   expect(check('0 p1', '0 p2', '1 p3', '1 c 2 3 1').verdict).toBe('invalid')
 })
 
@@ -31,10 +31,10 @@ it.each([
   ['a gap', ['0 p1', '0 p2', '0 p3', '1 c 1 3']],
   ['a dead letter, which went by another queue', ['0 p1', '0 p2', '0 p3', '1 c 1 3', '1 d 3 2d / 0 0']],
   ['the same message again', ['0 p1', '0 p2', '1 c 1 1 2 2']],
-])('lets pass: %s', (_, rows) => {
+])('queue-order accepts an apparent reordering that is explained by %s', (_, rows) => {
   expect(check(...rows).verdict).toBe('valid')
 })
 
-it('is unknown where there was nothing to compare', () => {
+it('queue-order gives unknown if no consumer received two messages of one publisher', () => {
   expect(check('0 p1', '0 c 1').verdict).toBe('unknown')
 })

@@ -1,4 +1,7 @@
-/** Each anomaly planted, beside near misses that are none; what is too little to be called valid; figures. */
+/**
+ * Tests each anomaly of queues next to similar valid histories, the cases in which too little was observed for a
+ * verdict, and the statistics.
+ */
 import { describe, expect, it } from 'vitest'
 import { totalQueue } from '../../../checkers/total-queue/total-queue.ts'
 import { DEFAULT_BUDGET, type RunFacts } from '../../../harness/contracts/checker.ts'
@@ -13,8 +16,8 @@ const found = (...rows: readonly string[]) => {
   return [verdict, ...anomalies.map(({ name, ops }) => `${name} ${ops}`)]
 }
 
-describe('a message that was lost', () => {
-  it('is one that was confirmed and that nobody received, when the queue is empty', () => {
+describe('a published message', () => {
+  it('is reported as lost if it was confirmed, nobody received it, and the queue is empty at the end', () => {
     const rows = ['0 p1', '0 p2', '0 c 1', '0 d / 0 0']
     expect(found(...rows)).toEqual(['invalid', 'lost 2,3,6,7'])
     expect(check(...rows).anomalies[0]?.sentence).toBe(
@@ -23,12 +26,12 @@ describe('a message that was lost', () => {
     )
   })
 
-  it('is placed among the messages of its own publisher', () => {
+  it('that is lost is classified as prefix, middle or postfix within its publisher’s sequence', () => {
     const rows = ['0 p1', '0 p2', '0 p3', '0 p4', '0 p5', '2 p6', '0 c 2 4', '0 d / 0 0']
     expect(check(...rows).stats).toMatchObject({ 'lost prefix': 2, 'lost middle': 1, 'lost postfix': 1 })
   })
 
-  it('is told apart where it was only sent, without a confirm', () => {
+  it('is reported as lost-sent instead of lost if it was sent without asking for a confirm', () => {
     expect(found('0 p1', '0 p2 sent', '0 d 1 / 0 0')).toEqual(['invalid', 'lost-sent 2,3,4,5'])
   })
 
@@ -38,7 +41,7 @@ describe('a message that was lost', () => {
     ['it failed', ['0 p1', '0 p2 fail', '0 d 1 / 0 0']],
     ['it came out flagged only', ['0 p1', '0 d 1r / 0 0']],
     ['it is a dead letter', ['0 p1', '0 c', '0 d 1d / 0 0']],
-  ])('is none where %s', (_, rows) => {
+  ])('is not reported as lost if %s', (_, rows) => {
     expect(found(...rows)).toEqual(['valid'])
   })
 
@@ -50,7 +53,7 @@ describe('a message that was lost', () => {
     ['another node was not asked', ['0 p1', '1 p2', '0 d 1 / 0 0'], 'n1 was not asked at the end what is left'],
     ['it was published after the drain', ['0 d / 0 0', '0 p1'], 'nobody drained the queue at the end'],
     ['a consume was given up', ['0 p1', '0 c deadline', '0 d / 0 0'], 'of 1 consumes nobody knows what they took'],
-  ])('is unknown where %s', (_, rows, reason) => {
+  ])('that was not delivered gives the verdict unknown if %s', (_, rows, reason) => {
     expect(check(...rows)).toMatchObject({
       verdict: 'unknown',
       anomalies: [],
@@ -58,53 +61,53 @@ describe('a message that was lost', () => {
     })
   })
 
-  it('is none, whatever is still held, where everything came out', () => {
+  it('that was delivered gives the verdict valid, even if consumers still hold messages at the end', () => {
     expect(found('0 p1', '0 c 1', '0 c deadline', '0 d / ? 1')).toEqual(['valid'])
   })
 })
 
 describe('a dead letter', () => {
-  it('counts as delivered, and no second time as a duplicate', () => {
+  it('counts as delivered, but not as an unflagged duplicate of an earlier delivery', () => {
     const { stats } = check('0 p1', '0 p2', '0 c 1', '0 d 2 1d / 0 0')
     expect(stats).toMatchObject({ deliveries: 3, 'dead letters': 1, 'duplicated without the flag': 0 })
   })
 
-  it('is as unexpected as any other delivery', () => {
+  it('is reported as unexpected if nobody published it, like any other delivery', () => {
     expect(found('0 p1', '0 d 1 7d / 0 0')).toEqual(['invalid', 'unexpected 2,3'])
   })
 })
 
-describe('a message that was not expected', () => {
-  it('is one that nobody published', () => {
+describe('a delivered message', () => {
+  it('is reported as unexpected if nobody published it', () => {
     expect(found('0 p1', '0 d 1 7 / 0 0')).toEqual(['invalid', 'unexpected 2,3'])
   })
 
-  it('is one that was published only later', () => {
+  it('is reported as unexpected if it was published only after its delivery', () => {
     expect(found('0 p1', '0 c 2', '0 p2', '0 d 1 / 0 0')).toEqual(['invalid', 'unexpected 2,3,4,5'])
   })
 
-  it('is one of a publish that definitely failed', () => {
+  it('is reported as delivered-though-failed if its publish definitely failed', () => {
     expect(found('0 p1', '0 p2 fail', '0 d 1 2 / 0 0')).toEqual(['invalid', 'delivered-though-failed 2,3,4,5'])
   })
 
-  it('is none of a publish of unknown outcome: that is recovered', () => {
+  it('is valid and counts as recovered if its publish had an unknown outcome', () => {
     const result = check('0 p1', '0 p2 info', '0 d 1 2 / 0 0')
     expect(result).toMatchObject({ verdict: 'valid', stats: { recovered: 1 } })
   })
 })
 
-it('tells deliveries that call themselves redelivered from duplicates that do not, and calls neither an anomaly', () => {
+it('total-queue counts flagged redeliveries and unflagged duplicates separately, and treats neither as an anomaly', () => {
   expect(check('0 p1', '0 p2', '0 c 1 2', '0 d 1r 2 / 0 0')).toMatchObject({
     verdict: 'valid',
     stats: { redelivered: 1, 'delivered more than once': 2, 'duplicated without the flag': 1 },
   })
 })
 
-it('is unknown where nothing was published', () => {
+it('total-queue gives unknown if nothing was published', () => {
   expect(check('0 d / 0 0')).toMatchObject({ verdict: 'unknown', reason: 'no message is known to have been published' })
 })
 
-it('is unknown where the budget is too small', () => {
+it('total-queue gives unknown if the budget is too small', () => {
   const history = queueHistory(['0 p1', '0 d 1 / 0 0'])
   expect(totalQueue.check(history, RUN, { steps: 1, bytes: 1 << 20 })).toMatchObject({ verdict: 'unknown' })
 })

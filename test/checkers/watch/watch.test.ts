@@ -24,7 +24,7 @@ const BARE3: WatchEvent = [3, 'a', null, null]
 const D4: WatchEvent = [4, 'd', 4, null]
 const COMPACT: SampleOperation = { f: 'compact', key: null, value: 3, process: 9 }
 
-describe('after a put at revision 2', () => {
+describe('the watch checker, after a put at revision 2,', () => {
   it.each<[string, string, SampleHistory]>([
     ['an unknown change may be absent', 'valid', [ended('info', B3), changeOf(D4), streamOf({}, got(A2, D4))]],
     ['an unknown change may be present', 'valid', [ended('info', B3), streamOf({}, got(A2, B3))]],
@@ -110,7 +110,7 @@ describe('after a put at revision 2', () => {
     ['no event proves nothing', 'unknown', [streamOf({})]],
     ['a final watch must catch up', 'unknown', [changeOf(D4), 'final', streamOf({}, got(A2))]],
     ['a final watch caught up', 'valid', [changeOf(D4), 'final', streamOf({}, got(A2, D4))]],
-  ])('%s: %s', (_, expected, rest) => {
+  ])('applies the rule that %s, with the result %s', (_, expected, rest) => {
     const sample = [changeOf(A2), ...rest]
     const { verdict, anomalies } = check(sample)
     expect(anomalies[0]?.name ?? verdict).toBe(expected)
@@ -118,14 +118,14 @@ describe('after a put at revision 2', () => {
   })
 })
 
-it('names a malformed op', () => {
+it('the watch checker gives unknown for a malformed op, and names that op', () => {
   expect(check([{ ...changeOf(A2), returns: 2 }])).toMatchObject({
     verdict: 'unknown',
     reason: expect.stringContaining('op 1'),
   })
 })
 
-it('has only the stream and the missed change in the witness', () => {
+it('the witness of a missing event has only the watch stream and the missed change', () => {
   const [anomaly] = check([changeOf(A2), changeOf(B3), changeOf(D4), streamOf({}, got(A2, D4))]).anomalies
   expect(anomaly?.ops).toEqual([2, 3, 6, 7])
   expect(anomaly?.watch?.rows.map(Object.values)).toEqual([
@@ -135,7 +135,7 @@ it('has only the stream and the missed change in the witness', () => {
   ])
 })
 
-it('accepts random correct watches, and agrees with the cross-check on damaged ones', () => {
+it('the watch checker accepts random correct watches, and agrees with its recheck on damaged ones', () => {
   const names = new Set<string>()
   for (let seed = 0; seed < 2_000; seed++) {
     const random = Random.stream(seed, 'watch')

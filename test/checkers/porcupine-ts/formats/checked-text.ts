@@ -1,4 +1,4 @@
-/** The answer to a text, or why it was refused. */
+/** Helpers that check the text of a history, or return the error with which it was rejected. */
 import { type CheckedHistory, checkHistory, MalformedHistory, modelOf } from 'porcupine-ts'
 
 export function check(text: string, model = 'register'): CheckedHistory {

@@ -1,4 +1,4 @@
-/** The bytes of a file, in the encodings that editors and PowerShell write. */
+/** Tests the decoding of history files in the encodings that editors and PowerShell write. */
 import { mkdtempSync, truncateSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -23,13 +23,13 @@ describe.each([
   ['UTF-16 BE', utf16be],
   ['UTF-32 LE', utf32le],
   ['UTF-32 BE', utf32be],
-])('%s', (_, encode) => {
-  it.each(['', BOM])('is read with the mark %j', (mark) => {
+])('a history file in %s', (_, encode) => {
+  it.each(['', BOM])('is decoded when it begins with the byte order mark %j, which may be empty', (mark) => {
     expect(decodeHistory(encode(mark + TEXT)).replace(BOM, '')).toBe(TEXT)
   })
 })
 
-it('takes the line ends of any system, and a mark that a program left in the text', () => {
+it('a history may have CRLF or CR line endings, and a leftover byte order mark', () => {
   for (const end of ['\r\n', '\r']) {
     const text = BOM + TEXT.replaceAll('\n', end)
     expect(checkHistory(text, modelOf('register'))).toMatchObject({
@@ -39,21 +39,21 @@ it('takes the line ends of any system, and a mark that a program left in the tex
   }
 })
 
-it('names the line that is in no encoding it knows', () => {
+it('a file in an unsupported encoding is rejected, with the line number where that is possible', () => {
   const codePage = Buffer.from(TEXT.replaceAll('𝄞', '').replace('é', 'e'), 'latin1')
   expect(() => decodeHistory(codePage)).toThrow(/^line 2: not UTF-8; save/)
   expect(() => decodeHistory(Buffer.concat([utf32le(BOM), Buffer.alloc(4, 0xff)]))).toThrow(MalformedHistory)
   expect(() => decodeHistory(Buffer.concat([utf16le(BOM), Buffer.of(0x00, 0xd8)]))).toThrow(MalformedHistory)
 })
 
-it('refuses at once what is larger than a text can be', () => {
+it('a file larger than 500 MB is rejected without being read', () => {
   const path = join(mkdtempSync(join(tmpdir(), 'history-')), 'history.edn')
   writeFileSync(path, '')
-  truncateSync(path, 600 * 2 ** 20) // takes no space
+  truncateSync(path, 600 * 2 ** 20) // The file is sparse, so it takes no disk space.
   expect(() => readHistoryText(path)).toThrow('the file has 600 MB or more; up to 500 MB are read')
 })
 
-it('unpacks gzip, and says if it is broken', () => {
+it('a gzipped history is unpacked, and a truncated one is reported as broken', () => {
   const path = join(mkdtempSync(join(tmpdir(), 'history-')), 'history.edn.gz')
   const packed = gzipSync(utf16le(BOM + TEXT))
   writeFileSync(path, packed)

@@ -1,6 +1,6 @@
 /**
- * One sample of each format, edited as people and programs edit files: a stale read stays a violation or is refused with the cause,
- * and a valid history is never a violation.
+ * Edits a sample of each format as people and programs edit files. Afterwards a stale read must still be a violation,
+ * or be rejected with the cause, and a valid history must never become a violation.
  */
 import { checkHistory, MalformedHistory, modelOf } from 'porcupine-ts'
 import { describe, expect, it } from 'vitest'
@@ -14,7 +14,7 @@ type Event = {
   readonly index?: number
 }
 
-/** `seen`: what is read after the write of "10". The last operation matters to nobody. */
+/** Builds a history in which `seen` is read after a write of "10". The last operation does not affect the verdict. */
 function sample(seen: string | null): readonly Event[] {
   const events = [
     { process: 0, type: 'invoke', f: 'write', value: '10' },
@@ -36,7 +36,7 @@ const edn = ({ process, type, f, value, ...rest }: Event, names = { f, more: '' 
 const printed = ({ process, type, f, value }: Event) => `${process}\t:${type}\t:${f}\t${value ?? 'nil'}\n`
 const logged = (event: Event) => `2020-03-09 17:50:31,${event.time}{GMT}\tINFO\t[w] jepsen.util: ${printed(event)}`
 
-/** As they stand between the operations of any log. */
+/** Unrelated lines of the kind that appear between the operations of any Jepsen log. */
 const OTHER_LINES = `2020-03-09 17:50:31,101{GMT}\tINFO\t[jepsen nemesis] jepsen.util: :nemesis\t:info\t:start\tnil
 2020-03-09 17:50:31,101{GMT}\tWARN\t[jepsen worker 1] jepsen.core: Process 1 crashed
 java.net.SocketTimeoutException: Read timed out
@@ -75,13 +75,13 @@ const FORMATS: readonly Format[] = [
 
 type Edit = {
   readonly name: string
-  /** What a refusal says. */
+  /** The pattern that the error message must match if the edited file is rejected. */
   readonly cause: RegExp
-  /** Every way to make this edit. */
+  /** Returns the file's text for every way of making this edit. */
   readonly edits: (events: readonly Event[], format: Format) => readonly string[]
 }
 
-/** The logs of two clients, one behind the other. */
+/** Reorders the events as if the logs of two clients had been concatenated. */
 const joined = (events: readonly Event[]) => events.toSorted((a, b) => b.process - a.process)
 const inEach = (events: readonly Event[], edit: (event: Event) => Event) =>
   events.map((event, at) => events.with(at, edit(event)))
@@ -165,8 +165,8 @@ function verdictOf(text: string, { model = 'register' }: Format): string {
   }
 }
 
-describe.each(FORMATS)('$name', (format) => {
-  it.each(EDITS)('with $name', ({ cause, edits }) => {
+describe.each(FORMATS)('a history in the format $name', (format) => {
+  it.each(EDITS)('keeps its verdict or is rejected with the cause after this edit: $name', ({ cause, edits }) => {
     for (const text of edits(sample(null), format)) {
       const verdict = verdictOf(text, format)
       if (verdict !== 'violation') expect([text, verdict]).toEqual([text, expect.stringMatching(cause)])

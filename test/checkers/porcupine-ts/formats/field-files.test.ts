@@ -1,6 +1,6 @@
 /**
- * Histories as people in the field have them. Each shows the same stale read, or a near miss of it, so a file that is read
- * wrongly gives another verdict.
+ * Tests history files as they occur in practice. Each has the same stale read, or a valid variant of it, so a file that
+ * is misread gives another verdict.
  */
 import { detectFormat } from 'porcupine-ts'
 import { describe, expect, it } from 'vitest'
@@ -21,7 +21,7 @@ const maps = (process: (name: string) => string, rest = '') =>
   STALE.map(([name, type, f, value]) => `{:process ${process(name)}, :type :${type}, :f :${f}, :value ${value}${rest}}`)
 const plain = (name: string) => name
 
-describe('what Jepsen prints', () => {
+describe('the reader of Jepsen’s text logs', () => {
   it.each<readonly [string, (line: string, at: number) => string]>([
     ['history.txt', (line) => line],
     ['logs of 2014', (line) => `INFO  jepsen.util - ${line}`],
@@ -35,14 +35,14 @@ describe('what Jepsen prints', () => {
       'logs in JSON',
       (line) => JSON.stringify({ '@timestamp': '2024-01-01T00:00:00.000Z', message: line, logger_name: 'jepsen.util' }),
     ],
-  ])('%s', (name, logged) => {
+  ])('detects and reads the layout of %s', (name, logged) => {
     const text = `${name.startsWith('history') ? '' : `${logged('Everything looks good so far', 0).trim()}\n`}${printed.map(logged).join('\n')}\n`
     expect(detectFormat(text)).toBe('jepsen-log')
     expect(check(text)).toMatchObject({ verdict: 'violation', operations: 3 })
     expect(check(text.replace(/1(?=[^1]*$)/, '2'))).toMatchObject({ verdict: 'linearizable', operations: 3 })
   })
 
-  it('passes over the error behind a value, and takes `fail` for what did not happen', () => {
+  it('skips the error text after a value, and treats a failed operation as not having happened', () => {
     const lines = [
       '0\t:invoke\t:cas\t[1 2]',
       '0\t:fail\t:cas\t[1 2]\t[:unavailable "n1 is (not) there"]',
@@ -67,7 +67,7 @@ describe('what Jepsen prints', () => {
     ['another logger', (line: string) => line.replace('jepsen.util', 'my.company.client')],
     ['an interpreter', (line: string) => line.replace('jepsen.util', 'jepsen.generator.interpreter')],
     ['spaces for tabs', (line: string) => line.replace('jepsen.util', 'my.client').replaceAll('\t', ' ')],
-  ])('finds the ops of %s in a log', (_, edit) => {
+  ])('still finds the ops in a log with %s', (_, edit) => {
     const lines = printed.map(
       (line, at) => `2020-03-09 17:50:31,88${at}{GMT}\tINFO\t[jepsen worker 0] jepsen.util: ${line}`,
     )
@@ -77,7 +77,7 @@ describe('what Jepsen prints', () => {
     if (unknown.includes('\t')) expect(refusal([...lines.slice(0, 6), unknown].join('\n'))).toMatchObject({ line: 7 })
   })
 
-  it('reads every line of history.txt, but for the rest of an error', () => {
+  it('rejects any line of history.txt that is not an op, except the continuation of an error message', () => {
     for (const line of ['1\t:return\t:read\t1', 'alice\tok\tread\tnil', 'alice ok read nil', 'Everything looks good'])
       expect(refusal([...printed.slice(0, 6), line].join('\n'))).toMatchObject({ line: 7 })
     const error = '1\t:info\t:read\tnil\tERROR: could not serialize access\n  Hint: try again'
@@ -85,7 +85,7 @@ describe('what Jepsen prints', () => {
     expect(refusal([...printed.slice(0, 6), error, '1\t:return\t:read\t1'].join('\n'))).toMatchObject({ line: 9 })
   })
 
-  it('orders logs that were joined, however little they are apart', () => {
+  it('orders concatenated logs by their timestamps, even if they are only milliseconds apart', () => {
     const logged = (clock: string, lines: readonly string[]) =>
       lines.map((line, at) => `2020-03-09 ${clock}${at}0{GMT}\tINFO\t[w] jepsen.util: ${line}`)
     const [write, read] = [printed.slice(3, 5), printed.slice(5)]
@@ -100,7 +100,7 @@ describe('what Jepsen prints', () => {
   })
 })
 
-describe('a last line without a line end', () => {
+describe('a last line without a newline', () => {
   const txt = ['0\t:invoke\t:write\t12', '0\t:ok\t:write\t12', '1\t:invoke\t:read\tnil', '1\t:ok\t:read\t12'].join('\n')
   const json = (process: (number: number) => unknown) =>
     [
@@ -116,7 +116,7 @@ describe('a last line without a line end', () => {
     ['history.txt', txt],
     ['jsonl', json((number) => number)],
     ['jsonl of clients with names', json((number) => `c${number}`)],
-  ])('may be cut anywhere in %s, which is never a violation', (_, text) => {
+  ])('may be truncated anywhere in %s without causing a false violation', (_, text) => {
     expect(check(text).verdict).toBe('linearizable')
     for (let end = text.lastIndexOf('\n') + 2; end < text.length; end++) {
       const { verdict, tornLine } = check(text.slice(0, end))
@@ -124,7 +124,7 @@ describe('a last line without a line end', () => {
     }
   })
 
-  it('is an ordinary line if it is whole', () => {
+  it('is read like any other line if it is complete', () => {
     for (const text of [txt, json((number) => `c${number}`)])
       expect(check(text.replace(/12(?=\D*$)/, '7')).verdict).toBe('violation')
     expect(refusal(`${txt.slice(0, -3)}\n`)).toMatchObject({
@@ -136,7 +136,7 @@ describe('a last line without a line end', () => {
   })
 })
 
-describe('EDN', () => {
+describe('the EDN reader', () => {
   it.each([
     ['a comment before the vector', `; cut from a longer one\n#_ {:not this}, [${maps(plain).join('\n ')}]`],
     ['records', maps(plain).join('\n').replaceAll('{', '#jepsen.history.Op{')],
@@ -155,9 +155,11 @@ describe('EDN', () => {
       ).join('\n'),
     ],
     ['all on one line', `[${maps(plain).join(' ')}]`],
-  ])('%s', (_, text) => expect(check(text)).toMatchObject({ verdict: 'violation', operations: 3 }))
+  ])('finds the stale read in a file with %s', (_, text) =>
+    expect(check(text)).toMatchObject({ verdict: 'violation', operations: 3 }),
+  )
 
-  it('has the answers in the invocations, if Knossos completed it', () => {
+  it('accepts invocations that repeat their answers, as in histories completed by Knossos', () => {
     const completed = (read: string, ok: string) => [
       '{:process 0, :type :invoke, :f :write, :value [:x 2]}',
       '{:process 0, :type :ok, :f :write, :value [:x 2]}',
@@ -173,7 +175,7 @@ describe('EDN', () => {
   })
 })
 
-it('has keys around its values, though no answer says more than that', () => {
+it('[key, value] tuples are recognized even if the answers are mere acknowledgements', () => {
   const lines = [
     '0\t:invoke\t:acquire\t[:a nil]',
     '0\t:ok\t:acquire\t[:a nil]',
@@ -183,7 +185,7 @@ it('has keys around its values, though no answer says more than that', () => {
   expect(check(lines.join('\n'), 'mutex')).toMatchObject({ verdict: 'linearizable', keys: 2 })
 })
 
-it('has keys around its values, though the first read crashed', () => {
+it('[key, value] tuples are recognized even if the first read crashed', () => {
   const lines = [
     '0\t:invoke\t:read\t[7 nil]',
     '0\t:info\t:read\t[7 nil]',
@@ -193,18 +195,18 @@ it('has keys around its values, though the first read crashed', () => {
   expect(check(lines.join('\n'))).toMatchObject({ verdict: 'linearizable', keys: 1 })
 })
 
-describe('processes', () => {
+describe('the processes of a history', () => {
   it.each([
     ['names', (name: string) => `"client-${name}"`],
     ['names with spaces', (name: string) => `"worker ${name}"`],
     ['keywords', (name: string) => `:client/${name}`],
     ['numbers as text', (name: string) => `"${name}"`],
-  ])('may be %s', (_, process) => {
+  ])('may be identified by %s', (_, process) => {
     const text = maps((name) => (name === ':nemesis' ? name : process(name))).join('\n')
     expect(check(text)).toMatchObject({ verdict: 'violation', operations: 3 })
   })
 
-  it('may continue after an unknown outcome, and the operation stays open', () => {
+  it('may continue after an unknown outcome, while that operation stays open', () => {
     const lines = [
       '0\t:invoke\t:write\t1',
       '0\t:info\t:write\t1',
@@ -218,7 +220,7 @@ describe('processes', () => {
   })
 })
 
-describe('numbers that no double holds', () => {
+describe('numbers that a double cannot hold exactly', () => {
   const written = (write: string, read: string, key = '') =>
     [
       `{"process":0,"type":"invoke","f":"write","value":${write}${key}}`,
@@ -238,13 +240,13 @@ describe('numbers that no double holds', () => {
     ['0.1000000000000000000001', '0.1'],
     ['1e400', '1e401'],
     ['1e-400', '0'],
-  ])('%s is not %s', (write, read) => {
+  ])('are not rounded, so %s differs from %s', (write, read) => {
     for (const text of [written(write, read), edn(written(write, read))]) expect(check(text).verdict).toBe('violation')
     for (const text of [written(write, write), edn(written(write, write))])
       expect(check(text).verdict).toBe('linearizable')
   })
 
-  it('are the same, however they are written', () => {
+  it('are equal if they have the same value in different notations', () => {
     const pairs = [
       ['12345678901234567890N', '12345678901234567890'],
       ['0x20000000000001', '9007199254740993'],
@@ -255,7 +257,7 @@ describe('numbers that no double holds', () => {
     for (const [write, read] of pairs) expect(check(edn(written(write, read))).verdict).toBe('linearizable')
   })
 
-  it('are told apart as keys, and refused where the model counts', () => {
+  it('are distinguished as keys, and are rejected by a model that does arithmetic', () => {
     const lines = written('1', 'null').split('\n')
     const keyed = lines.map((line, at) =>
       line.replace('}', `,"key":${at < 2 ? '9007199254740993' : '9007199254740992'}}`),
@@ -267,13 +269,13 @@ describe('numbers that no double holds', () => {
   })
 })
 
-it('refuses an answer without a value where there must be one', () => {
+it('an ok read without a value is rejected, whereas an ok acquire needs none', () => {
   const lines = ['{:process 0, :type :invoke, :f :read}', '{:process 0, :type :ok, :f :read}']
   expect(refusal(lines.join('\n'))).toMatchObject({ line: 2, reason: expect.stringContaining('without a value') })
   expect(check(lines.join('\n').replaceAll('read', 'acquire'), 'mutex').verdict).toBe('linearizable')
 })
 
-describe('JSON', () => {
+describe('a JSON history', () => {
   const ops = STALE.map(([process, type, f, value]) => ({
     process: process === ':nemesis' ? 'nemesis' : Number(process),
     type,
@@ -281,7 +283,7 @@ describe('JSON', () => {
     value: value === 'nil' ? null : Number(value) || value,
   }))
 
-  it('may be an array, on one line or many, or objects over several lines', () => {
+  it('may be an array on one line or many, or objects that span several lines', () => {
     for (const text of [
       JSON.stringify(ops),
       JSON.stringify(ops, null, 2),
@@ -290,7 +292,7 @@ describe('JSON', () => {
       expect(check(text)).toMatchObject({ verdict: 'violation', operations: 3 })
   })
 
-  it('on one line has its operations told apart', () => {
+  it('on a single line has its operations identified by column', () => {
     const checked = check(JSON.stringify(ops))
     if (checked.verdict !== 'violation') throw new Error('the read was stale')
     const [from, to] = checked.failed.columns ?? []
@@ -301,7 +303,7 @@ describe('JSON', () => {
   })
 })
 
-describe('nothing judged is undecided', () => {
+describe('a history without any answered operation', () => {
   it.each([
     ['[]', 'no operation of a client'],
     ['{:process :nemesis, :type :info, :f :start, :value nil}', 'no operation of a client'],
@@ -311,12 +313,12 @@ describe('nothing judged is undecided', () => {
     ],
     ['0\t:invoke\t:write\t1\n0\t:info\t:write\t1', 'no operation was answered'],
     ['INFO jepsen.util - Everything is fine', 'no operation of a client'],
-  ])('%j', (text, reason) => {
+  ])('is undecided, with the reason: %j', (text, reason) => {
     expect(check(text)).toMatchObject({ verdict: 'undecided', budget: 'none', reason: expect.stringContaining(reason) })
   })
 })
 
-it('says of a value that was seen that its only write failed', () => {
+it('the proof says so if a read saw a value whose only write failed', () => {
   const lines = [
     '0\t:invoke\t:write\t638',
     '0\t:fail\t:write\t638\t:timeout',

@@ -1,16 +1,14 @@
-/**
- * In which order events happened, by the lines, the times and the indexes of a file.
- */
+/** Tests how the order of events is derived from the lines, timestamps and indexes of a file. */
 import { describe, expect, it } from 'vitest'
 import { check, refusal } from './checked-text.ts'
 
-describe('times', () => {
+describe('the timestamps in a history', () => {
   const at = (times: readonly (number | string)[], lines: readonly string[]) =>
     lines.map((line, i) => line.replace('}', `, :time ${times[i]}}`)).join('\n')
   const write = ['{:process 0, :type :invoke, :f :write, :value 1}', '{:process 0, :type :ok, :f :write, :value 1}']
   const read = ['{:process 1, :type :invoke, :f :read, :value nil}', '{:process 1, :type :ok, :f :read, :value nil}']
 
-  it('order logs that were joined, whatever they count in', () => {
+  it('order concatenated logs, whether they are small numbers, nanoseconds or dates', () => {
     const joined = [...read, ...write]
     expect(check(at([5, 6, 1, 2], joined))).toMatchObject({ verdict: 'violation', orderedByTime: true })
     expect(check(at([1, 2, 0, 3], joined)).verdict).toBe('linearizable')
@@ -25,12 +23,12 @@ describe('times', () => {
     ['dates with slashes', ['03', '04', '01', '02'].map((seconds) => `"2020/01/01 10:00:${seconds}"`)],
     ['hours', ['03', '04', '01', '02'].map((seconds) => `"10:00:${seconds},123"`)],
     ['long decimals', ['2', '3', '0', '1'].map((digit) => `1700000000.12345678${digit}`)],
-  ])('may be %s', (_, times) => {
+  ])('may be given as %s', (_, times) => {
     expect(check(at(times, [...read, ...write]))).toMatchObject({ verdict: 'violation', orderedByTime: true })
     expect(check(at(times.toSorted(), [...read, ...write]))).toMatchObject({ verdict: 'linearizable' })
   })
 
-  it('are refused if they are not understood, or if only some operations have one', () => {
+  it('are rejected if they cannot be parsed, or if only some operations have one', () => {
     const joined = [...read, ...write]
     expect(refusal(at([5, 6, '"yesterday"', 2], joined))).toMatchObject({
       line: 3,
@@ -39,37 +37,38 @@ describe('times', () => {
     expect(refusal(at([5, 'nil', 1, 2], joined))).toMatchObject({ line: 2, reason: expect.stringContaining('no time') })
   })
 
-  it('leave each process its own order within an instant', () => {
+  it('keep the events of one process in line order if they are equal', () => {
     const own = [...write, ...read.map((line) => line.replace('process 1', 'process 0'))]
     const other = ['{:process 1, :type :invoke, :f :read, :value nil}', '{:process 1, :type :ok, :f :read, :value nil}']
     expect(check(at([5, 5, 5, 5, 4, 5], [...own, ...other])).verdict).toBe('violation')
-    // What another process did in that instant may have come before or after any of it.
+    // An operation of another process at the same timestamp may have come before or after any of these.
     const legal = [...own.with(3, own[3]?.replace('nil', '1') ?? ''), ...other]
     for (const seen of ['nil', '1'])
       expect(check(at([5, 5, 5, 5, 4, 5], legal).replace(/nil(?=[^n]*$)/, seen)).verdict).toBe('linearizable')
   })
 
-  it('are no proof where two processes ended one operation and began the next in the same instant', () => {
+  it('give undecided if a violation depends on two processes that each ended and began an operation at the same time', () => {
     const own = read.map((line) =>
       line.replace('process 1', 'process 0').replace('ok, :f :read, :value nil', 'ok, :f :read, :value 1'),
     )
-    // The last read saw nothing: it may have begun before the write returned, which times so coarse do not tell.
+    // The last read saw nothing. It may have begun before the write returned, which these coarse timestamps do not
+    // show.
     const lines = at([2, 5, 5, 6, 1, 5, 5, 6], [...write, ...own, ...read, ...read])
     expect(check(lines)).toMatchObject({ verdict: 'undecided', reason: expect.stringContaining('same time') })
-    // Nobody wrote 3, whatever the order.
+    // Nobody wrote 3, so this read is a violation in every order.
     expect(check(lines.replace(/nil(?=[^n]*$)/, '3')).verdict).toBe('violation')
   })
 
-  it('say nothing of what happened at the same time in two processes', () => {
+  it('do not order the events of two processes if they are equal', () => {
     expect(check(at([2, 3, 1, 2], [...read, ...write])).verdict).toBe('linearizable')
-    // One process does one thing after the other.
+    // The operations of one process are still sequential, even at the same timestamp.
     const own = [...write, ...read.map((line) => line.replace('process 1', 'process 0'))]
     expect(check(at([2, 2, 2, 2, 1], [...own, '{:process 7, :type :invoke, :f :read, :value nil}'])).verdict).toBe(
       'violation',
     )
   })
 
-  it('of one process cannot go back', () => {
+  it('are rejected if they go backwards within one process', () => {
     expect(refusal(at([5, 6, 3, 4], [...write, ...write]))).toMatchObject({
       line: 3,
       reason: expect.stringContaining('process 0'),
@@ -86,16 +85,16 @@ const STALE = [
   '{:process 1, :type :ok, :f :read, :value 1}',
 ]
 
-describe('indexes', () => {
+describe('the indexes in a history', () => {
   const indexed = (indexes: readonly number[], rest: readonly string[] = []) =>
     STALE.map((line, i) => line.replace('}', `, :index ${indexes[i]}${rest[i] ?? ''}}`)).join('\n')
 
-  it('must not contradict the order of lines', () => {
+  it('are rejected if they contradict the order of lines', () => {
     expect(check(indexed([0, 1, 3, 4, 7, 9])).verdict).toBe('violation')
     expect(refusal(indexed([2, 3, 4, 5, 0, 1]))).toMatchObject({ line: 5, reason: expect.stringContaining('index') })
   })
 
-  it('may count operations, or begin again in each of several logs whose times tell the order', () => {
+  it('may number operations instead of events, or restart in concatenated logs whose timestamps give the order', () => {
     expect(check(indexed([0, 0, 1, 1, 2, 2])).verdict).toBe('violation')
     const times = [1, 2, 3, 4, 5, 6].map((time) => `, :time ${time}`)
     expect(check(indexed([0, 1, 2, 3, 0, 1], times)).verdict).toBe('violation')

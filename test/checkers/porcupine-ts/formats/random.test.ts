@@ -1,5 +1,6 @@
 /**
- * Random values written as EDN and JSON are read as they were; random text is read or refused, never anything else.
+ * Tests that random values survive a round trip through EDN and JSON, and that random text is either read or cleanly
+ * rejected.
  */
 import fc from 'fast-check'
 import { checkHistory, FORMATS, MalformedHistory, modelOf } from 'porcupine-ts'
@@ -31,7 +32,7 @@ function edn(of: Value): string {
     .join(', ')}}`
 }
 
-it('reads what was written as EDN, and as JSON', () => {
+it('random values that are written as EDN or JSON are read back unchanged', () => {
   fc.assert(
     fc.property(fc.array(value, { maxLength: 4 }), (values) => {
       const reader = new EdnReader(values.map(edn).join('\n'))
@@ -44,7 +45,7 @@ it('reads what was written as EDN, and as JSON', () => {
   )
 })
 
-it('refuses with a reason whatever it cannot read', () => {
+it('random text is either read or rejected with a reason, and causes no other error', () => {
   const pieces = fc.constantFrom(
     ...'[]{}()":,#;_\\ \n'.split(''),
     ':process 0',
@@ -77,7 +78,7 @@ it('refuses with a reason whatever it cannot read', () => {
   )
 })
 
-/** Each would overflow the stack, or take minutes, if reading it were not linear. */
+/** Each of these inputs would overflow the stack, or take minutes, if reading it were not linear. */
 it.each([
   ['[', ''],
   ['{"a":', ''],
@@ -92,7 +93,7 @@ it.each([
   ['1', ''],
   ['0\t', ':ok'],
   ['jepsen.util ', ':ok'],
-])('refuses %j a million times at once, and does not recurse', (piece, end) => {
+])('a file of %j repeated a million times is handled quickly, without a stack overflow', (piece, end) => {
   const text = piece.repeat(1_000_000) + end
   for (const format of [undefined, ...FORMATS]) {
     const check = () => checkHistory(text, modelOf('register'), format === undefined ? {} : { format })

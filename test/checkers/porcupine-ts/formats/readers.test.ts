@@ -1,6 +1,4 @@
-/**
- * What each format is read into, and how it refuses what is not of it.
- */
+/** Tests the events that each format is parsed into, and the errors for malformed input. */
 import { detectFormat, MalformedHistory } from 'porcupine-ts'
 import { describe, expect, it } from 'vitest'
 import { readEvents } from '../../../../checkers/porcupine-ts/src/formats/index.ts'
@@ -17,8 +15,8 @@ function refusal(read: () => unknown): MalformedHistory {
 
 const WRITE = { process: 0, type: 'invoke', f: 'write', value: 1 } as const
 
-describe('jsonl', () => {
-  it('reads an op a line, with a key, past blank lines and the nemesis', () => {
+describe('the jsonl reader', () => {
+  it('reads one op per line with its key, and skips blank lines and the nemesis', () => {
     const text =
       '{"process":0,"type":":invoke","f":":write","value":1,"key":"x","time":5}\n\n{"process":"nemesis","type":"info","f":"kill","value":null}\n{"process":0,"type":"ok","f":"write","value":1}'
     expect(readEvents(text, 'jsonl')).toEqual([
@@ -34,19 +32,19 @@ describe('jsonl', () => {
     ['{"process":0,"type":"invoked","f":"write","value":1}', 1, "field 'type'"],
     ['{"process":0,"type":"invoke","value":1}', 1, "field 'f'"],
     ['{"process":0,"type":"invoke","f":"write","value":1,"key":[1]}', 1, "field 'key'"],
-  ])('refuses %j', (text, line, reason) => {
+  ])('rejects %j, naming the line and the reason', (text, line, reason) => {
     const { line: at, reason: why } = refusal(() => readEvents(text, 'jsonl'))
     expect([at, why]).toEqual([line, expect.stringContaining(reason)])
   })
 })
 
-describe('jepsen-edn', () => {
+describe('the jepsen-edn reader', () => {
   const events = [
     { ...WRITE, line: 1 },
     { ...WRITE, line: 2, type: 'ok' },
   ]
 
-  it('reads ops one behind the other, and all in one vector', () => {
+  it('reads ops that follow one another, and ops that are all in one vector', () => {
     const ops = '{:type :invoke, :f :write, :value 1, :process 0}\n{:type :ok, :f :write, :value 1, :process 0}'
     expect(readEvents(ops, 'jepsen-edn')).toEqual(events)
     expect(readEvents(`[${ops}]\n`, 'jepsen-edn')).toEqual(events)
@@ -67,7 +65,7 @@ describe('jepsen-edn', () => {
     ])
   })
 
-  it('passes over the nemesis', () => {
+  it('skips the ops of the nemesis', () => {
     expect(readEvents('{:process :nemesis :type :info :f :start :value nil}', 'jepsen-edn')).toEqual([])
   })
 
@@ -81,14 +79,14 @@ describe('jepsen-edn', () => {
     ['{:process 0 :f "open', 1, 'without an end'],
     ['\n{:value (1 ]', 2, "']'"],
     [`${'['.repeat(1_000)}`, 1, 'nested deeper'],
-  ])('refuses %j', (text, line, reason) => {
+  ])('rejects %j, naming the line and the reason', (text, line, reason) => {
     const { line: at, reason: why } = refusal(() => readEvents(text, 'jepsen-edn'))
     expect([at, why]).toEqual([line, expect.stringContaining(reason)])
   })
 })
 
-describe('jepsen-json', () => {
-  it('reads an array over many lines', () => {
+describe('the jepsen-json reader', () => {
+  it('reads an array that spans many lines', () => {
     const text =
       '[\n  {"process": 0, "type": "invoke",\n   "f": "write", "value": 1},\n {"process":0,"type":"ok","f":"write","value":1}\n]'
     expect(readEvents(text, 'jepsen-json')).toEqual([
@@ -104,14 +102,14 @@ describe('jepsen-json', () => {
     ['[{"process":0,"type":"invoke","f":"w","value":1}\n{}]', 2, "']' is missing"],
     ['[]\n[]', 2, 'behind the end'],
     ['[nil]', 1, 'not JSON'],
-  ])('refuses %j', (text, line, reason) => {
+  ])('rejects %j, naming the line and the reason', (text, line, reason) => {
     const { line: at, reason: why } = refusal(() => readEvents(text, 'jepsen-json'))
     expect([at, why]).toEqual([line, expect.stringContaining(reason)])
   })
 })
 
-describe('jepsen-log', () => {
-  it('takes a failed compare-and-set for a refusal, a failed read for one of unknown outcome', () => {
+describe('the jepsen-log reader', () => {
+  it('treats a failed compare-and-set as an observed refusal, and a failed read as of unknown outcome, in a 2014 log', () => {
     const text = [
       'INFO  jepsen.core - Running test',
       'INFO  jepsen.util - 0\t:invoke\t:cas\t[0 1]',
@@ -134,13 +132,13 @@ describe('jepsen-log', () => {
     ['INFO jepsen.util - 1 :invoked :read nil', 'none of :invoke'],
     ['INFO jepsen.util - 1 :invoke :cas [1 2', 'ends in the middle'],
     ['INFO jepsen.util - 1 :invoke :write 1 2', 'more than one value'],
-  ])('refuses %j', (text, reason) => {
+  ])('rejects %j, naming the line and the reason', (text, reason) => {
     const { line, reason: why } = refusal(() => readEvents(`first\n${text}`, 'jepsen-log'))
     expect([line, why]).toEqual([2, expect.stringContaining(reason)])
   })
 })
 
-it('wants a key in every op of porcupine-kv', () => {
+it('the porcupine-kv reader requires a key in every op', () => {
   const keyed = '{:process 0, :type :invoke, :f :get, :key "a", :value nil}'
   expect(readEvents(keyed, 'porcupine-kv')[0]?.key).toBe('a')
   const bare = '{:process 1, :type :invoke, :f :get, :value nil}'
@@ -156,11 +154,11 @@ it.each([
   ['#jepsen.history.Op{:index 0}', 'jepsen-edn'],
   ['{:process 0, :type :invoke, :f :get, :key "0", :value nil}', 'porcupine-kv'],
   ['INFO  jepsen.util - 0\t:invoke\t:read\tnil', 'jepsen-log'],
-])('finds out that %j is %s', (text, format) => {
+])('detects that %j is in the format %s', (text, format) => {
   expect(detectFormat(text)).toBe(format)
 })
 
-it('refuses to guess, and an empty file', () => {
+it('format detection rejects an unrecognized or empty file instead of guessing', () => {
   expect(refusal(() => detectFormat('hello')).reason).toContain('no format')
   expect(refusal(() => detectFormat('time,process,type\n1,0,ok')).reason).toContain('"time,process,type" (jsonl, ')
   expect(refusal(() => detectFormat('# mine\n{"process":0}')).reason).toContain('comment')

@@ -1,7 +1,7 @@
 /**
- * What Model promises the search (checkers/porcupine-ts/src/model.ts), held against every shipped model on random
- * sequences: unknown outcomes allow at least as much as known ones, read-only operations change nothing that matters, equal
- * states have equal hashes, and states are never changed.
+ * Tests every shipped model against the laws of Model (checkers/porcupine-ts/src/model.ts) on random sequences. Unknown
+ * outcomes allow at least as much as known ones, read-only operations change nothing that matters, equal states have
+ * equal hashes, and states are never mutated.
  */
 import fc from 'fast-check'
 import { checkOperations, ILLEGAL, SHIPPED_MODELS, shippedModel } from 'porcupine-ts'
@@ -21,7 +21,10 @@ const VERSIONED_CHANGE = fc.oneof(
 )
 const NOTHING = fc.constant(null)
 
-/** Of an operation's value when invoked, and when ok; drawn apart, so many are impossible. */
+/**
+ * For each function, generators of its invocation value and its ok value. The two are drawn independently, so many
+ * pairs are impossible.
+ */
 type Values = { readonly [f: string]: readonly [fc.Arbitrary<unknown>, fc.Arbitrary<unknown>] }
 const READ_WRITE: Values = { read: [NOTHING, OR_NULL], write: [SMALL, NOTHING] }
 const QUEUE: Values = { enqueue: [SMALL, NOTHING], dequeue: [NOTHING, OR_NULL] }
@@ -56,7 +59,7 @@ const VALUES: { readonly [model: string]: Values } = {
   'append-log': { append: [SMALL, SMALL], read: [SMALL, LIST] },
 }
 
-/** Reads and writes of a transaction, with what its reads saw. */
+/** Generates a transaction of reads and writes, together with the values that its reads saw. */
 function transactions(f: string, seen: fc.Arbitrary<unknown>): fc.Arbitrary<Drawn> {
   const step = fc.record({ writes: fc.boolean(), key: NAME, value: SMALL, seen })
   return fc.array(step, { minLength: 1, maxLength: 3 }).map((steps) => ({
@@ -75,11 +78,11 @@ function drawn(model: string): fc.Arbitrary<Drawn> {
     fc.record({ f: fc.constant(f), asked, answered, process }) as fc.Arbitrary<Drawn>
   const any = fc.oneof(...Object.entries(VALUES[model] ?? {}).map(one))
   if (model !== 'versioned-register') return any
-  // The reply of a write repeats its value.
+  // The reply to a write must repeat the written value.
   return any.map((each) => (each.f === 'write' ? { ...each, answered: [each.answered, each.asked] } : each))
 }
 
-describe.each(SHIPPED_MODELS.map(({ name }) => name))('%s', (name) => {
+describe.each(SHIPPED_MODELS.map(({ name }) => name))('the model %s', (name) => {
   const shipped = shippedModel(name.replace(':N', ':2'))
   if (shipped === undefined) throw new Error(`no model ${name}`)
   const { model } = shipped
@@ -95,7 +98,7 @@ describe.each(SHIPPED_MODELS.map(({ name }) => name))('%s', (name) => {
   }
   const operations = fc.array(drawn(name), { maxLength: 7 })
 
-  /** The state after those of the operations that are legal in their place. */
+  /** Applies the operations that are legal at their position, skips the others, and returns the resulting state. */
   const after = (sequence: readonly Drawn[], state: unknown = model.init) =>
     sequence.reduce((before, each) => {
       const { input: asked, output } = input(each, each.answered)
@@ -103,13 +106,13 @@ describe.each(SHIPPED_MODELS.map(({ name }) => name))('%s', (name) => {
       return next === ILLEGAL ? before : next
     }, state)
 
-  it('allows with an unknown outcome whatever it allows with a known one, and as much later on', () => {
+  it('allows an operation with an unknown outcome wherever it allows a known one, and at least as much afterwards', () => {
     fc.assert(
       fc.property(operations, drawn(name), operations, (before, one, later) => {
         const state = after(before)
         const known = input(one, one.answered)
         const next: unknown = model.step(state, known.input, known.output)
-        // What turned out to be read-only, such as a refusal, is as if it had not been taken at all.
+        // An operation that turned out to be read-only, such as a refusal, is equivalent to leaving it out.
         if (next === ILLEGAL || model.isReadOnly?.(known.input, known.output) === true) return
         let unknown: unknown = model.step(state, input(one, undefined).input, undefined)
         expect(unknown).not.toBe(ILLEGAL)
@@ -128,12 +131,12 @@ describe.each(SHIPPED_MODELS.map(({ name }) => name))('%s', (name) => {
   })
 
   if (model.decide !== undefined)
-    it('is decided as it is searched', () => {
+    it('gets the same verdict from its fast decider as from the general search', () => {
       const interval = fc.record({ call: fc.nat(9), length: fc.integer({ min: 1, max: 6 }), crashed: fc.nat(4) })
       fc.assert(
         fc.property(fc.array(fc.tuple(drawn(name), interval), { maxLength: 6 }), (drawings) => {
           const history = drawings.map(([one, { call, length, crashed }], at) => {
-            // No two events at the same moment; an owner of a lock mostly does one thing at a time.
+            // No two events get the same time, and the owner of a lock mostly runs one operation at a time.
             const start = 2 * (name === 'owner-mutex' ? 10 * at + call : 20 * call) + at / 8
             if (crashed === 0) return { ...input({ ...one, process: at + 2 }, undefined), call: start }
             return { ...input(one, one.answered), call: start, return: start + 20 * length + 0.01 }
@@ -146,7 +149,7 @@ describe.each(SHIPPED_MODELS.map(({ name }) => name))('%s', (name) => {
     })
 
   if (model.enables !== undefined)
-    it('says of everything that makes an illegal operation legal that it does', () => {
+    it('has an enables() that is true for every operation that makes an illegal operation legal', () => {
       let made = 0
       fc.assert(
         fc.property(operations, drawn(name), fc.boolean(), drawn(name), (before, one, isKnown, other) => {
@@ -164,7 +167,7 @@ describe.each(SHIPPED_MODELS.map(({ name }) => name))('%s', (name) => {
       expect(made).toBeGreaterThan(50)
     })
 
-  it('is left as it was, or refined, by what it calls read-only', () => {
+  it('keeps or only refines its state in an operation that it calls read-only', () => {
     fc.assert(
       fc.property(operations, drawn(name), (before, one) => {
         const { input: asked, output } = input(one, one.answered)
@@ -177,7 +180,7 @@ describe.each(SHIPPED_MODELS.map(({ name }) => name))('%s', (name) => {
     )
   })
 
-  it('gives equal states equal hashes, and changes none', () => {
+  it('gives equal states equal hashes, and never mutates a state', () => {
     fc.assert(
       fc.property(operations, operations, (one, other) => {
         const state = after(one)

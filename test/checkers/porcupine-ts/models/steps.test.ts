@@ -1,6 +1,6 @@
 /**
- * Every shipped model, operation by operation in the order given, as a history writes them: what it allows, and beside it
- * the near miss that it does not. `?` is an operation of unknown outcome that did happen.
+ * Steps every shipped model through sequences of recorded operations, both legal ones and similar illegal ones. `?`
+ * marks an operation of unknown outcome that did happen.
  */
 import { ILLEGAL, shippedModel } from 'porcupine-ts'
 import { describe, expect, it } from 'vitest'
@@ -8,7 +8,7 @@ import type { Value } from '../../../../checkers/porcupine-ts/src/value.ts'
 
 type Step = readonly [f: string, asked: Value, answered: Value | '?', process?: number]
 
-/** How far the sequence is legal; all of it if that is its length. */
+/** Returns the number of leading steps that are legal, which is the sequence's length if all are. */
 function legalSteps(model: string, steps: readonly Step[]): number {
   const shipped = shippedModel(model)
   if (shipped === undefined) throw new Error(`no model ${model}`)
@@ -38,7 +38,7 @@ const pop = (value: Value): Step => ['pop', null, value]
 const ACQUIRE: Step = ['acquire', null, null]
 const RELEASE: Step = ['release', null, null]
 
-/** By model: sequences of which all is legal. */
+/** For each model, sequences in which every step is legal. */
 const LEGAL: { readonly [model: string]: readonly (readonly Step[])[] } = {
   register: [[r(null), w(1), r(1), w(2), r(2), ['write', 3, '?'], r(3), r('?')]],
   'cas-register': [
@@ -173,7 +173,7 @@ const LEGAL: { readonly [model: string]: readonly (readonly Step[])[] } = {
   ],
 }
 
-/** By model: sequences of which only the last step is illegal. */
+/** For each model, sequences in which only the last step is illegal. */
 const ILLEGAL_LAST: { readonly [model: string]: readonly (readonly Step[])[] } = {
   register: [[r(1)], [w(1), r(null)], [w(1), w(2), r(1)], [w(1), r('1')]],
   'cas-register': [
@@ -344,12 +344,15 @@ const ILLEGAL_LAST: { readonly [model: string]: readonly (readonly Step[])[] } =
   ],
 }
 
-describe.each(Object.entries(LEGAL))('%s', (model, sequences) => {
-  it.each(sequences.map((sequence) => [sequence]))('allows %j', (sequence) => {
+describe.each(Object.entries(LEGAL))('the model %s', (model, sequences) => {
+  it.each(sequences.map((sequence) => [sequence]))('allows the sequence %j', (sequence) => {
     expect(legalSteps(model, sequence)).toBe(sequence.length)
   })
 
-  it.each((ILLEGAL_LAST[model] ?? []).map((sequence) => [sequence]))('refuses the last of %j', (sequence) => {
-    expect(legalSteps(model, sequence)).toBe(sequence.length - 1)
-  })
+  it.each((ILLEGAL_LAST[model] ?? []).map((sequence) => [sequence]))(
+    'rejects only the last step of the sequence %j',
+    (sequence) => {
+      expect(legalSteps(model, sequence)).toBe(sequence.length - 1)
+    },
+  )
 })

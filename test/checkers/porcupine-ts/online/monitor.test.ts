@@ -1,6 +1,4 @@
-/**
- * The monitor's answers, what it holds, and what it refuses.
- */
+/** Tests the online monitor's verdicts, its memory use, and the input that it rejects. */
 import { casRegister, counter, createMonitor, kv, type MonitorEvent, type RegisterInput, register } from 'porcupine-ts'
 import { describe, expect, it } from 'vitest'
 
@@ -12,26 +10,26 @@ const answer = (id: string, output: number | null | { readonly applied: boolean 
   ({ type: 'return', id, output }) as const
 const LEGAL = { type: 'linearizable' }
 
-describe('a violation is told at the event that completes it', () => {
-  it('a stale read, with the states that were possible', () => {
+describe('the online monitor', () => {
+  it('reports a stale read at the event that completes it, with the states that were possible', () => {
     const monitor = createMonitor(register)
     const events = [write('a', 1), answer('a', 1), write('b', 2), read('c'), answer('b', 2), read('d')]
     for (const event of events) expect(monitor.feed(event)).toEqual(LEGAL)
     const violation = { type: 'violation', event: 6, id: 'd', states: ['2'] }
     expect(monitor.feed(answer('d', 1))).toEqual(violation)
-    // Nothing that comes later makes it legal again.
+    // No later event makes the history legal again.
     expect(monitor.feed(answer('c', 1))).toEqual(violation)
     expect(monitor.verdict).toEqual(violation)
   })
 
-  it('an answer that comes late is held against all that was seen meanwhile', () => {
+  it('checks an answer that arrives late against everything that was read in the meantime', () => {
     const monitor = createMonitor(casRegister)
     const events = [write('a', 1), answer('a', 1), cas('b', 1, 2), read('c'), answer('c', 2), read('d'), answer('d', 2)]
     for (const event of events) expect(monitor.feed(event)).toEqual(LEGAL)
     expect(monitor.feed(answer('b', { applied: false }))).toMatchObject({ type: 'violation', id: 'b' })
   })
 
-  it('what failed cannot have been seen; what crashed can', () => {
+  it('reports a violation when a write that was read fails, but not when it crashes', () => {
     for (const type of ['fail', 'crash'] as const) {
       const monitor = createMonitor(register)
       for (const event of [write('a', 1), read('b'), answer('b', 1)]) expect(monitor.feed(event)).toEqual(LEGAL)
@@ -40,7 +38,7 @@ describe('a violation is told at the event that completes it', () => {
     }
   })
 
-  it('of two crashed operations that lead to one state, either may be the one that is left', () => {
+  it('keeps both options open if either of two crashed operations can explain a read', () => {
     const crashed = [write('x', 2), cas('y', 1, 2)]
     for (const [first, second] of [crashed, crashed.toReversed()] as [MonitorEvent<never, never>, never][]) {
       const monitor = createMonitor(casRegister)
@@ -50,7 +48,7 @@ describe('a violation is told at the event that completes it', () => {
     }
   })
 
-  it('in one part of several', () => {
+  it('names the part that has the violation if the model is split', () => {
     const monitor = createMonitor({ ...register, split: ({ value }: RegisterInput) => (value === null ? 'r' : 'w') })
     monitor.feed(write('a', 1))
     monitor.feed(read('b'))
@@ -58,8 +56,8 @@ describe('a violation is told at the event that completes it', () => {
   })
 })
 
-describe('what is held depends on what is open, not on how long the history is', () => {
-  it('after a cut only the states are left', () => {
+describe('the memory of the online monitor', () => {
+  it('stays small in a long history that regularly has no open operation', () => {
     const monitor = createMonitor(register)
     for (let i = 0; i < 2000; i++) {
       for (const event of [write('a', i), write('b', -i), answer('b', -i), read('b'), answer('a', i), answer('b', i)])
@@ -69,7 +67,7 @@ describe('what is held depends on what is open, not on how long the history is',
     expect(monitor.steps).toBeLessThan(2000 * 20)
   })
 
-  it('without any cut, too: only what came since the call of the oldest open operation', () => {
+  it('stays small even if some operation is always open, because older frontiers are discarded', () => {
     const monitor = createMonitor(register)
     let most = 0
     monitor.feed(write('0', 0))
@@ -81,7 +79,7 @@ describe('what is held depends on what is open, not on how long the history is',
     expect(most).toBeLessThan(10_000)
   })
 
-  it('crashed operations stay, and those that do the same cost no more than one of them', () => {
+  it('stays small with many crashed operations if they all write the same value', () => {
     const monitor = createMonitor(register)
     for (let i = 0; i < 60; i++) {
       const id = `crashed ${i}`
@@ -94,8 +92,8 @@ describe('what is held depends on what is open, not on how long the history is',
   })
 })
 
-describe('budgets', () => {
-  it('out of steps: undecided, and never a verdict again', () => {
+describe('the online monitor', () => {
+  it('stays undecided for good once its steps have run out', () => {
     const monitor = createMonitor(register, { steps: 3 })
     const undecided = { type: 'undecided', budget: 'steps' }
     for (let i = 0; i < 5; i++) for (const event of [write('a', i), answer('a', i)]) monitor.feed(event)
@@ -105,7 +103,7 @@ describe('budgets', () => {
     expect(monitor.steps).toBe(3)
   })
 
-  it('out of bytes: that part is given up, a violation in another is told all the same', () => {
+  it('gives up a part that runs out of memory, but still reports a violation in another part', () => {
     const monitor = createMonitor(
       { ...kv, split: (input) => (input as unknown as { readonly key: string }).key },
       { bytes: 50_000 },
@@ -123,8 +121,8 @@ describe('budgets', () => {
   })
 })
 
-describe('refuses', () => {
-  it('a second call under an id that is open, and an end of what is not', () => {
+describe('the online monitor throws for', () => {
+  it('a second call with an id that is still open, and the end of an operation that is not open', () => {
     const monitor = createMonitor(register)
     monitor.feed(write('a', 1))
     expect(() => monitor.feed(write('a', 2))).toThrow(RangeError)
@@ -133,7 +131,7 @@ describe('refuses', () => {
     expect(monitor.feed(write('a', 2))).toEqual(LEGAL)
   })
 
-  it('a false claim of being read-only', () => {
+  it('a model that falsely claims that an operation is read-only', () => {
     const monitor = createMonitor({ ...counter, isReadOnly: () => true })
     monitor.feed({ type: 'call', id: 1, input: { f: 'add', value: 1 } })
     expect(() => monitor.feed({ type: 'return', id: 1, output: 0 })).toThrow(/claims that 'add 1.*' is read-only/)

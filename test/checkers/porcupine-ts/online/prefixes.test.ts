@@ -1,5 +1,6 @@
 /**
- * The law of online checking: after every event the verdict of the monitor is that of a check of all events so far.
+ * Tests the law of online checking: after every event, the monitor's verdict equals that of a check of all events so
+ * far.
  */
 import { checkOperations, createMonitor, type Model, type MonitorEvent, type Operation } from 'porcupine-ts'
 import { describe, expect, it } from 'vitest'
@@ -36,7 +37,10 @@ const OBJECTS: readonly (readonly [string, unknown])[] = [
 type Placed = { readonly at: number; readonly event: MonitorEvent<unknown, unknown> }
 type Deeds = readonly Operation<unknown, unknown>[]
 
-/** Some that do not return are told of as crashed, some as failed, some never. Ids are indices. */
+/**
+ * Turns operations into events, with indices as ids. An operation without a return is randomly reported as crashed, as
+ * failed, or not at all.
+ */
 function eventsOf(random: Random, operations: Deeds): readonly MonitorEvent<unknown, unknown>[] {
   const last = Math.max(...operations.map(({ call, return: end }) => end ?? call))
   const placed = operations.flatMap(({ input, output, call, return: end }, id): Placed[] => {
@@ -49,7 +53,7 @@ function eventsOf(random: Random, operations: Deeds): readonly MonitorEvent<unkn
   return placed.sort((a, b) => a.at - b.at).map(({ event }) => event)
 }
 
-/** The operations as they are known after so many events; the failed ones are left out. */
+/** Returns the operations as they are known after these events, without the failed ones. */
 function known(events: readonly MonitorEvent<unknown, unknown>[]): Deeds {
   const byId = new Map<string | number, Operation<unknown, unknown>>()
   for (const [at, event] of events.entries()) {
@@ -78,8 +82,8 @@ function compare(model: Model<unknown, unknown, unknown>, events: readonly Monit
   return false
 }
 
-describe('after every event of a random history the monitor says what a check of the prefix says', () => {
-  it.each(OBJECTS)('%s', (name, object) => {
+describe('after every event of a random history, the online monitor gives the same verdict as a check of that prefix', () => {
+  it.each(OBJECTS)('for the model %s', (name, object) => {
     const random = Random.stream(1, `online ${name}`)
     let violations = 0
     for (let i = 0; i < HISTORIES; i++) {
@@ -90,7 +94,7 @@ describe('after every event of a random history the monitor says what a check of
     expect(violations).toBeLessThan(HISTORIES * 0.9)
   })
 
-  it('several keys', () => {
+  it('for a model with several keys', () => {
     const random = Random.stream(2, 'online keys')
     const { model: inner } = registerObject as unknown as AnyObject
     type Keyed = { readonly key: string; readonly inner: unknown }

@@ -2,10 +2,13 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { MonitorName } from '../../../../checkers/raft/monitor/monitor.ts'
 import { commitsAgree, firstBroken, record } from './support/brute-force.ts'
-import { LAWFUL_MOVES, type Move, play, UNLAWFUL_MOVES } from './support/toy-cluster.ts'
-import { tell } from './support/views.ts'
+import { eventsOfMoves, LAWFUL_MOVES, type Move, UNLAWFUL_MOVES } from './support/toy-cluster.ts'
+import { feed } from './support/views.ts'
 
-/** Of unlawful moves there are few, or nothing but noise would be seen. */
+/**
+ * Generates random moves of a toy cluster. Moves that break Raft's rules are rare, or every execution would fail at
+ * once.
+ */
 const moves: fc.Arbitrary<readonly Move[]> = fc.array(
   fc.record({
     what: fc.oneof(
@@ -21,24 +24,24 @@ const moves: fc.Arbitrary<readonly Move[]> = fc.array(
 
 const RUNS = 1200
 
-/** When the monitor and its twin first see the property broken. */
-function both(property: MonitorName, played: readonly Move[]) {
-  const told = play(played)
-  const execution = record(told)
-  const [first] = tell(told).findings.filter(({ checker }) => checker === property)
-  return { monitor: first?.timeUs, twin: firstBroken(execution, property), execution }
+/** Returns the times at which the monitor and the brute-force check first see the property violated. */
+function both(property: MonitorName, drawn: readonly Move[]) {
+  const events = eventsOfMoves(drawn)
+  const execution = record(events)
+  const [first] = feed(events).findings.filter(({ checker }) => checker === property)
+  return { monitor: first?.timeUs, bruteForce: firstBroken(execution, property), execution }
 }
 
-describe('monitors and brute force', () => {
+describe('the Raft monitors and a brute-force check', () => {
   it.each<MonitorName>(['election-safety', 'log-matching', 'state-machine-safety', 'commit-monotone'])(
-    'see %s broken at the same moment',
+    'detect a violation of %s at the same moment',
     (property) => {
       const verdicts = { broken: 0, kept: 0 }
       fc.assert(
-        fc.property(moves, (played) => {
-          const { monitor, twin } = both(property, played)
-          verdicts[twin === undefined ? 'kept' : 'broken']++
-          expect(monitor).toBe(twin)
+        fc.property(moves, (drawn) => {
+          const { monitor, bruteForce } = both(property, drawn)
+          verdicts[bruteForce === undefined ? 'kept' : 'broken']++
+          expect(monitor).toBe(bruteForce)
         }),
         { numRuns: RUNS, seed: 20 },
       )
@@ -46,29 +49,29 @@ describe('monitors and brute force', () => {
     },
   )
 
-  it('see an acknowledgement or a vote broken at the same moment, where logs match', () => {
+  it('detect a forgotten acknowledgement or vote at the same moment, if the logs match', () => {
     const verdicts = { broken: 0, kept: 0 }
     fc.assert(
-      fc.property(moves, (played) => {
-        const { monitor, twin, execution } = both('durability', played)
+      fc.property(moves, (drawn) => {
+        const { monitor, bruteForce, execution } = both('durability', drawn)
         if (firstBroken(execution, 'log-matching') !== undefined) return
-        verdicts[twin === undefined ? 'kept' : 'broken']++
-        expect(monitor).toBe(twin)
+        verdicts[bruteForce === undefined ? 'kept' : 'broken']++
+        expect(monitor).toBe(bruteForce)
       }),
       { numRuns: RUNS, seed: 20 },
     )
     expect(Math.min(verdicts.broken, verdicts.kept)).toBeGreaterThan(RUNS / 50)
   })
 
-  it('see a leader lack what was committed at the same moment, where logs match and commits agree', () => {
+  it('detect a leader without a committed entry at the same moment, if the logs match and the commits agree', () => {
     const verdicts = { broken: 0, kept: 0 }
     fc.assert(
-      fc.property(moves, (played) => {
-        const { monitor, twin, execution } = both('leader-completeness', played)
-        if (monitor !== undefined) expect(monitor).toBeGreaterThanOrEqual(twin ?? Number.POSITIVE_INFINITY)
+      fc.property(moves, (drawn) => {
+        const { monitor, bruteForce, execution } = both('leader-completeness', drawn)
+        if (monitor !== undefined) expect(monitor).toBeGreaterThanOrEqual(bruteForce ?? Number.POSITIVE_INFINITY)
         if (firstBroken(execution, 'log-matching') !== undefined || !commitsAgree(execution)) return
-        verdicts[twin === undefined ? 'kept' : 'broken']++
-        expect(monitor).toBe(twin)
+        verdicts[bruteForce === undefined ? 'kept' : 'broken']++
+        expect(monitor).toBe(bruteForce)
       }),
       { numRuns: RUNS, seed: 20 },
     )

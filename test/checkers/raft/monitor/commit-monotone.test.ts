@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { found, restart, step, tell } from './support/views.ts'
+import { feed, found, restart, step } from './support/views.ts'
 
-describe('commit monotone', () => {
+describe('the monitor of commit and applied indexes', () => {
   it.each([
     [
       'commit-went-back',
@@ -29,14 +29,14 @@ describe('commit monotone', () => {
       [step('n1 F1 1a 1b; c2'), step('n1 F2 1a; c1')],
       'n1 had committed (1, 2) "b", and its log now ends at 1 (term 2, at 0.002000 s)',
     ],
-  ])('finds %s', (anomaly, told, sentence) => {
-    const findings = tell(told).findings.filter(({ checker }) => checker === 'commit-monotone')
+  ])('reports and describes %s', (anomaly, events, sentence) => {
+    const findings = feed(events).findings.filter(({ checker }) => checker === 'commit-monotone')
     expect(findings.find((finding) => finding.anomaly === anomaly)?.sentence).toBe(sentence)
   })
 
-  it('says once that something is out of order, while it lasts', () => {
-    const told = [step('n1 F1 1a; c2'), step('n1 F2 1a; c2'), step('n1 F2 1a 1b; c2'), step('n1 F2 1a 1b; c3')]
-    expect(found(tell(told))).toEqual(['commit-monotone commit-beyond-log', 'commit-monotone commit-beyond-log'])
+  it('reports a commit index beyond the log once when it begins, not at every step while it lasts', () => {
+    const events = [step('n1 F1 1a; c2'), step('n1 F2 1a; c2'), step('n1 F2 1a 1b; c2'), step('n1 F2 1a 1b; c3')]
+    expect(found(feed(events))).toEqual(['commit-monotone commit-beyond-log', 'commit-monotone commit-beyond-log'])
   })
 
   it.each([
@@ -45,7 +45,7 @@ describe('commit monotone', () => {
     ['compaction of what is committed', [step('n1 F1 1a 1b; c2 a2'), step('n1 F1 s2:1; c2 a2')]],
     ['a snapshot beyond the log', [step('n1 F1 1a; c1 a1'), step('n1 F1 s7:1; c7 a7')]],
     ['applied up to the commit', [step('n1 F1 1a 1b; c2 a1'), step('n1 F1 1a 1b; c2 a2')]],
-  ])('lets pass %s', (_, told) => {
-    expect(found(tell(told))).toEqual([])
+  ])('reports nothing for %s', (_, events) => {
+    expect(found(feed(events))).toEqual([])
   })
 })

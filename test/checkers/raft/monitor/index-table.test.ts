@@ -2,8 +2,8 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { IndexTable } from '../../../../checkers/raft/monitor/index-table.ts'
 
-describe('a table by index', () => {
-  it('gives back what a map would, and nothing below what is forgotten', () => {
+describe('IndexTable', () => {
+  it('returns the same values as a Map, and nothing below the forgotten index', () => {
     const call = fc.record({ forget: fc.boolean(), index: fc.integer({ min: 0, max: 5000 }) })
     fc.assert(
       fc.property(fc.array(call), (calls) => {
@@ -25,7 +25,7 @@ describe('a table by index', () => {
     )
   })
 
-  it('takes up room for what is not forgotten alone', () => {
+  it('uses memory only for the indexes that are not forgotten', () => {
     const table = new IndexTable<number>()
     let most = 0
     for (let index = 1; index <= 1_000_000; index++) {
@@ -37,7 +37,7 @@ describe('a table by index', () => {
     expect(table.at(999_950)).toBe(999_950)
   })
 
-  it('begins far up without room for what is below', () => {
+  it('can start at a high index without allocating room for the lower ones', () => {
     const table = new IndexTable<number>()
     table.forgetBelow(1_000_000)
     table.set(1_000_001, 1)

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import { found, step, tell } from './support/views.ts'
+import { feed, found, step } from './support/views.ts'
 
 const LACKS = 'leader-completeness leader-lacks-committed-entry'
-const completeness = (told: Parameters<typeof tell>[0]) => found(tell(told)).filter((each) => each === LACKS)
+const completeness = (events: Parameters<typeof feed>[0]) => found(feed(events)).filter((each) => each === LACKS)
 
-describe('leader completeness', () => {
-  it('finds a leader without an entry that was committed in an earlier term, and names both', () => {
-    const monitor = tell([step('n1 L2 1a 2b; c2 a2'), step('n2 F3 1a'), step('n2 L3 1a 3c')])
+describe('the leader completeness monitor', () => {
+  it('reports a leader that lacks an entry committed in an earlier term, and names both', () => {
+    const monitor = feed([step('n1 L2 1a 2b; c2 a2'), step('n2 F3 1a'), step('n2 L3 1a 3c')])
     expect(monitor.findings).toMatchObject([
       {
         checker: 'leader-completeness',
@@ -22,16 +22,16 @@ describe('leader completeness', () => {
     ])
   })
 
-  it('finds Figure 8 (d): what a leader committed by counting copies of an earlier term is lost with the next', () => {
-    const told = [step('n1 L4 1a 2b 4d; c2 a2'), step('n5 C5 1a 3c'), step('n5 L5 1a 3c 5e')]
-    expect(completeness(told)).toEqual([LACKS])
+  it('reports Raft’s Figure 8 (d), where an old term’s entry is committed by counting replicas and the next leader lacks it', () => {
+    const events = [step('n1 L4 1a 2b 4d; c2 a2'), step('n5 C5 1a 3c'), step('n5 L5 1a 3c 5e')]
+    expect(completeness(events)).toEqual([LACKS])
   })
 
-  it('finds a commit of an old leader that a newer one lacks', () => {
+  it('reports an entry that an old leader commits while a newer leader lacks it', () => {
     expect(completeness([step('n2 L3 1a 3c'), step('n1 L2 1a 2b'), step('n1 L2 1a 2b; c2')])).toEqual([LACKS])
   })
 
-  it('finds an entry of the right index and the wrong term', () => {
+  it('reports a leader whose entry at a committed index has the wrong term', () => {
     expect(completeness([step('n1 L2 1a 2b; c2'), step('n2 L3 1a 1x 3c')])).toEqual([LACKS])
   })
 
@@ -43,21 +43,21 @@ describe('leader completeness', () => {
     ['a leader of the same term that continues', [step('n1 L2 2a; c1'), step('n1 L2 2a 2b; c2')]],
     ['a follower that lacks it', [step('n1 L2 1a 2b; c2 a2'), step('n2 F3 1a 1x')]],
     ['a commit that a newer leader has', [step('n2 L3 1a 2b 3c'), step('n1 L2 1a 2b; c2')]],
-  ])('lets pass %s', (_, told) => {
-    expect(completeness(told)).toEqual([])
+  ])('reports nothing for %s', (_, events) => {
+    expect(completeness(events)).toEqual([])
   })
 
-  it('holds a late leader against what was committed before its term alone', () => {
-    const told = [step('n1 L1 1a; c1'), step('n2 L4 1a 4b; c2'), step('n3 L3 1a 3x'), step('n4 L2 2y')]
-    expect(completeness(told)).toEqual([LACKS])
-    expect(tell(told).findings.find(({ checker }) => checker === 'leader-completeness')?.sentence).toContain(
+  it('checks a leader that is seen late only against the entries committed before its term', () => {
+    const events = [step('n1 L1 1a; c1'), step('n2 L4 1a 4b; c2'), step('n3 L3 1a 3x'), step('n4 L2 2y')]
+    expect(completeness(events)).toEqual([LACKS])
+    expect(feed(events).findings.find(({ checker }) => checker === 'leader-completeness')?.sentence).toContain(
       'n4 led term 2',
     )
   })
 
-  it('remembers of each term how far it committed, when an old leader commits late', () => {
-    const told = [step('n2 L4 1a 1b 4c; c3'), step('n1 L3 1a 1b; c2'), step('n3 L3 1a 3x')]
-    expect(completeness(told)).toEqual([])
-    expect(completeness([...told, step('n5 L4 1a 4y')])).toEqual([LACKS])
+  it('tracks the commits of each term separately, even if an old leader commits late', () => {
+    const events = [step('n2 L4 1a 1b 4c; c3'), step('n1 L3 1a 1b; c2'), step('n3 L3 1a 3x')]
+    expect(completeness(events)).toEqual([])
+    expect(completeness([...events, step('n5 L4 1a 4y')])).toEqual([LACKS])
   })
 })

@@ -1,6 +1,7 @@
 /**
- * The derivation in liveness-bounds.ts against elections simulated alone: whatever the settings, the quorum and the logs,
- * campaigns fail no more often than it says. Messages are far slower here than in a run, or hardly one would fail.
+ * Tests the derivation in liveness-bounds.ts against simulated elections. For any settings, quorum and logs, campaigns
+ * must fail no more often than derived. Messages are far slower here than in a run, because otherwise hardly any
+ * campaign would fail.
  */
 import { describe, expect, it } from 'vitest'
 import { livenessBounds } from '../../../../checkers/raft/monitor/liveness-bounds.ts'
@@ -9,7 +10,7 @@ import { elect, type Outcome } from './support/election-model.ts'
 
 const T = 1_000_000
 const ELECTIONS = 1000
-/** What the derivation says of a round, by the choice of latencies. */
+/** The latencies are chosen so that the derived probability of a split vote in one round has this value. */
 const SPLIT_VOTE = 0.85
 
 const GROUPS = [
@@ -38,19 +39,19 @@ function simulate(which: (typeof CASES)[number]) {
   }
 }
 
-/** Of the campaigns that count, how many were in vain. */
+/** Returns the share of the counted campaigns that elected no leader. */
 function failing(outcomes: readonly Outcome[]): number {
   const counted = outcomes.filter(({ campaigns }) => campaigns > 0)
   const campaigns = counted.reduce((sum, outcome) => sum + outcome.campaigns, 0)
   return (campaigns - counted.length) / campaigns
 }
 
-/** Three standard deviations of a relative frequency. */
+/** Returns three standard deviations of the observed frequency of an event with this probability. */
 const slack = (chance: number) => 3 * Math.sqrt((chance * (1 - chance)) / ELECTIONS)
 
-describe('elections of a healed core', () => {
+describe('simulated elections after a heal', () => {
   it.each(CASES)(
-    'among $coreNodes, $quorum votes needed, pre-vote $preVote, check-quorum $checkQuorum, logs $ranks',
+    'stay within the derived bounds with $coreNodes nodes, quorum $quorum, pre-vote $preVote, check-quorum $checkQuorum, $ranks kinds of log',
     (which) => {
       const { outcomes, bounds } = simulate(which)
       expect(failing(outcomes)).toBeLessThan(bounds.splitVote)
@@ -63,7 +64,7 @@ describe('elections of a healed core', () => {
     },
   )
 
-  it('fail now and then, no less than a tenth as often as the bound allows', () => {
+  it('fail at least a tenth as often as the derived bound allows, so the bound is not vacuous', () => {
     const worst = Math.max(...CASES.map((which) => failing(simulate(which).outcomes)))
     expect(worst).toBeGreaterThan(SPLIT_VOTE / 10)
   })
@@ -74,7 +75,7 @@ describe('elections of a healed core', () => {
     { m: 5, x: 0.02 },
     { m: 7, x: 0.11 },
   ])(
-    'among $m timers alone: the second follows the first within $x T as often as derived, less if set at times apart',
+    'have the first two of $m timers fire within $x of a timeout as often as derived, and no more often if they start apart',
     ({ m, x }) => {
       const tries = 20_000
       const random = Random.stream(1, 'timers')

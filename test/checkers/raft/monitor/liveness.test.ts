@@ -26,7 +26,7 @@ const LIVE: LivenessRecord = {
   logsEqualAtUs: HEALED + 2_400_000,
 }
 
-/** Watched to the end, without what is named. */
+/** Returns a record of a full observation in which the named events never happened. */
 function without(...conditions: readonly ('leaderAtUs' | 'logsEqualAtUs' | 'writeOkAtUs' | 'readOkAtUs')[]) {
   const drop = <Value extends object>(value: Value): Value =>
     Object.fromEntries(
@@ -37,8 +37,8 @@ function without(...conditions: readonly ('leaderAtUs' | 'logsEqualAtUs' | 'writ
   return { ...drop(LIVE), clients, endedAtUs: HEALED + BOUNDS.equalLogsUs } as LivenessRecord
 }
 
-describe('liveness', () => {
-  it('is valid when all came in time, and says how soon', () => {
+describe('the liveness check', () => {
+  it('is valid if every event came within its bound, and reports how long they took', () => {
     expect(judgeLiveness(LIVE, BOUNDS)).toMatchObject({
       checker: 'liveness',
       verdict: 'valid',
@@ -52,13 +52,13 @@ describe('liveness', () => {
     ['no-write-served', without('writeOkAtUs'), /no write of client 0 succeeded within/],
     ['no-read-served', without('readOkAtUs'), /no read of client 0 succeeded within/],
     ['logs-stay-different', without('logsEqualAtUs'), /their logs did not become equal within/],
-  ] as const)('says %s when that never came, and nothing else', (name, record, sentence) => {
+  ] as const)('reports only %s if that is the only condition that was never met', (name, record, sentence) => {
     const { verdict, anomalies } = judgeLiveness(record, BOUNDS)
     expect({ verdict, names: anomalies.map((anomaly) => anomaly.name) }).toEqual({ verdict: 'invalid', names: [name] })
     expect(anomalies[0]?.sentence).toMatch(sentence)
   })
 
-  it('says all that never came', () => {
+  it('reports every condition that was never met', () => {
     const { anomalies } = judgeLiveness(without('leaderAtUs', 'writeOkAtUs', 'readOkAtUs', 'logsEqualAtUs'), BOUNDS)
     expect(anomalies.map(({ name }) => name)).toEqual([
       'no-leader',
@@ -68,7 +68,7 @@ describe('liveness', () => {
     ])
   })
 
-  it('holds what came late against its bound, which is still in time', () => {
+  it('accepts a leader that appears exactly at its bound, but not one microsecond later', () => {
     const atUs = HEALED + BOUNDS.leaderUs
     expect(judgeLiveness({ ...LIVE, leaderAtUs: atUs }, BOUNDS).verdict).toBe('valid')
     expect(judgeLiveness({ ...LIVE, leaderAtUs: atUs + 1 }, BOUNDS)).toMatchObject({
@@ -77,14 +77,14 @@ describe('liveness', () => {
     })
   })
 
-  it('does not know when it was not watched for long enough', () => {
+  it('gives unknown if the observation ended before the bound of a missing event', () => {
     const record = { ...without('logsEqualAtUs'), endedAtUs: HEALED + BOUNDS.equalLogsUs - 1 }
     expect(judgeLiveness(record, BOUNDS)).toMatchObject({ verdict: 'unknown', anomalies: [] })
   })
 })
 
-describe('bounds of liveness', () => {
-  it('are those of the example in their derivation', () => {
+describe('the liveness bounds', () => {
+  it('match the worked example in their derivation', () => {
     const bounds = livenessBounds({ ...TIMING, coreNodes: 5 })
     expect(bounds.splitVote).toBeCloseTo(1 - 0.958 ** 4, 12)
     expect(bounds.rounds).toBe(13)
@@ -92,22 +92,22 @@ describe('bounds of liveness', () => {
     expect(bounds.splitVote ** 12).toBeGreaterThan(1e-10)
   })
 
-  it('need one round where nobody else can stand for election', () => {
+  it('allow for only one election round if the core has a single node', () => {
     expect(livenessBounds({ ...TIMING, coreNodes: 1 })).toMatchObject({ splitVote: 0, rounds: 1 })
   })
 
-  it('follow one another', () => {
+  it('increase from electing a leader, to serving clients, to having equal logs', () => {
     expect(BOUNDS.leaderUs).toBeLessThan(BOUNDS.servedUs)
     expect(BOUNDS.servedUs).toBeLessThan(BOUNDS.equalLogsUs)
   })
 
-  it('give a node time for every entry that it lacks', () => {
+  it('give a lagging node extra time for every entry that it lacks', () => {
     const more = livenessBounds({ ...TIMING, entriesBehindMax: 1100 })
     expect(more.leaderUs).toBe(BOUNDS.leaderUs)
     expect(more.servedUs - BOUNDS.servedUs).toBe(1000 * (2 * 3000 + 2000))
   })
 
-  it('are refused where messages are too slow for elections', () => {
+  it('cannot be computed, and throw, if messages are too slow compared with the election timeout', () => {
     expect(() => livenessBounds({ ...TIMING, messageUs: 100_000 })).toThrow(
       expect.objectContaining({ code: 'LIVENESS_TIMING' }),
     )

@@ -10,7 +10,10 @@ import { found, message, view } from './support/views.ts'
 
 const { raft } = raftKv
 
-/** Writes while nodes lose power one after the other, by turns leaders and others, and come back. */
+/**
+ * Monitors a simulated cluster that takes writes while its nodes lose power and restart one after another, alternating
+ * leaders and other nodes.
+ */
 function watch(settings: Settings): RaftMonitor {
   const monitor = createRaftMonitor()
   const cluster = startSimCluster(raftKv, {
@@ -36,8 +39,8 @@ function watch(settings: Settings): RaftMonitor {
   return monitor
 }
 
-describe('a watched cluster', () => {
-  it('that is healthy is found so by every property, each of which had something to look at', () => {
+describe('monitoring a simulated cluster', () => {
+  it('finds every property valid for a correct system, and each monitor has something to check', () => {
     const monitor = watch({})
     expect(monitor.findings).toEqual([])
     expect(monitor.rows().map(({ verdict }) => verdict)).toEqual(Array.from({ length: 6 }, () => 'valid'))
@@ -48,17 +51,17 @@ describe('a watched cluster', () => {
     expect(stats.promises).toBeGreaterThan(300)
   })
 
-  it('that acknowledges before it is durable is found not to be so', () => {
+  it('finds a lost acknowledged entry if nodes acknowledge before they sync', () => {
     expect(found(watch({ bug: 'log-before-fsync' }))).toContain('durability acknowledged-entry-lost')
   })
 
-  it('that applies what is not committed is found to do so', () => {
+  it('finds an applied index beyond the commit index if nodes apply uncommitted entries', () => {
     expect(found(watch({ bug: 'apply-uncommitted' }))).toContain('commit-monotone applied-beyond-commit')
   })
 
-  it('has those messages described alone that promise something', () => {
+  it('passes on only votes, vote replies and append replies, and decodes no other message', () => {
     const described: MessageType[] = []
-    const told: string[] = []
+    const events: string[] = []
     const types: RaftWindow = {
       view: () => view('L1'),
       typeOf: (type) => type as MessageType,
@@ -68,10 +71,10 @@ describe('a watched cluster', () => {
       },
     }
     const observer = watchCluster(types, {
-      stepped: (node) => told.push(`stepped ${node}`),
-      sent: ({ type }) => told.push(`sent ${type}`),
-      started: (node) => told.push(`started ${node}`),
-      stopped: (node, how) => told.push(`stopped ${node} ${how}`),
+      stepped: (node) => events.push(`stepped ${node}`),
+      sent: ({ type }) => events.push(`sent ${type}`),
+      started: (node) => events.push(`started ${node}`),
+      stopped: (node, how) => events.push(`stopped ${node} ${how}`),
       findings: [],
       foundCount: 0,
       rows: () => [],
@@ -82,7 +85,7 @@ describe('a watched cluster', () => {
       observer.sent('n1', 'n2', type, 3)
     observer.ended('n1', 4, 'power')
     expect(described).toEqual(['vote', 'vote-reply', 'append-reply'])
-    expect(told).toEqual([
+    expect(events).toEqual([
       'started n1',
       'stepped n1',
       ...['sent vote', 'sent vote-reply', 'sent append-reply'],

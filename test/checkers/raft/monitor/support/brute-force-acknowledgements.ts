@@ -1,10 +1,10 @@
 /**
- * Every acknowledgement ever made, each followed by itself through all later steps of its node. The twin of the monitor of
- * durability, which keeps as few as say the same.
+ * Follows every acknowledgement separately through all later steps of its node. This is the brute-force counterpart of
+ * the durability monitor, which keeps only the acknowledgements that imply the rest.
  */
 import { type Execution, has, type Step } from './brute-force.ts'
 
-/** How far it still binds, and the term of the entry there. */
+/** An acknowledgement, with the index up to which it still binds the node, and the term of the entry at that index. */
 type Promise = { readonly node: string; readonly inTerm: number; index: number; term: number }
 
 export function acknowledgementsBroken({ steps, sent }: Execution): readonly number[] {
@@ -26,7 +26,10 @@ export function acknowledgementsBroken({ steps, sent }: Execution): readonly num
   return broken
 }
 
-/** Shortens the promise where the leader of a higher term put something else in its place. */
+/**
+ * Returns true if the step keeps the promise. If the leader of a higher term replaced some of the entries, the promise
+ * is shortened.
+ */
 function isKept(promise: Promise, { view: { log, term }, before }: Step): boolean {
   if (has(log, promise.index, promise.term)) return true
   if (before === undefined || term <= promise.inTerm) return false

@@ -1,14 +1,18 @@
 /**
- * Raft's properties recomputed over a whole recorded execution, each by looking at all pairs of what was ever seen. Slow and
- * plain; the twin of the monitors. Each says when it is broken first, in microseconds; undefined if it never is.
+ * Recomputes Raft's properties over a whole recorded execution by comparing all pairs of observations. This is the slow
+ * and simple counterpart of the monitors. For each property it gives the time of the first violation in microseconds,
+ * or undefined.
  */
 import type { MonitorName } from '../../../../../checkers/raft/monitor/monitor.ts'
 import type { RaftMessage } from '../../../../../harness/core/raft/message.ts'
 import type { LogView, RaftView } from '../../../../../harness/core/raft/view.ts'
 import { acknowledgementsBroken } from './brute-force-acknowledgements.ts'
-import type { Told } from './views.ts'
+import type { MonitorEvent } from './views.ts'
 
-/** A step; `before`: the step of the same life before it; `last`: of any life. */
+/**
+ * One step of a node. `before` is its previous view since its last start, and `last` is its previous view even across a
+ * restart.
+ */
 export type Step = {
   readonly node: string
   readonly timeUs: number
@@ -19,12 +23,12 @@ export type Step = {
 export type Sent = { readonly message: RaftMessage; readonly timeUs: number; readonly sender: RaftView | undefined }
 export type Execution = { readonly steps: readonly Step[]; readonly sent: readonly Sent[] }
 
-export function record(told: readonly Told[]): Execution {
+export function record(events: readonly MonitorEvent[]): Execution {
   const now = new Map<string, RaftView>()
   const fresh = new Set<string>()
   const steps: Step[] = []
   const sent: Sent[] = []
-  for (const [at, one] of told.entries()) {
+  for (const [at, one] of events.entries()) {
     const timeUs = (at + 1) * 1000
     if ('started' in one) fresh.add(one.started)
     else if ('sent' in one) sent.push({ message: one.sent, timeUs, sender: now.get(one.sent.from) })
@@ -40,7 +44,7 @@ export function record(told: readonly Told[]): Execution {
 
 type Times = readonly number[]
 
-/** Of those that contradict one another, when the later one came. */
+/** Returns for each contradicting pair the time of its later item. */
 function pairs<Item extends { readonly timeUs: number }>(
   items: readonly Item[],
   contradict: (a: Item, b: Item) => boolean,
@@ -113,13 +117,19 @@ export function firstBroken(execution: Execution, property: MonitorName): number
   return times.length === 0 ? undefined : Math.min(...times)
 }
 
-/** Whether all that was ever taken for committed fits into one log, so that its highest entry stands for all before it. */
+/**
+ * Returns true if all entries that were ever considered committed fit into one log, so that the highest stands for all
+ * before it.
+ */
 export function commitsAgree({ steps }: Execution): boolean {
   const all = commits(steps)
   return all.every(({ log }) => all.every(({ index, term }) => index > log.lastIndex || has(log, index, term)))
 }
 
-/** Where a node takes more for committed than it did; its term is one that this was committed in, or a later one. */
+/**
+ * Returns the steps in which a node raised its commit index. The entry was committed in that node's term or an earlier
+ * one.
+ */
 function commits(steps: readonly Step[]) {
   return steps.flatMap(({ timeUs, view: { log, commitIndex: index, term: inTerm }, last }) => {
     const term = log.termAt(index)

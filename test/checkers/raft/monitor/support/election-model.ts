@@ -1,20 +1,20 @@
 /**
- * Raft's elections alone: nodes that are healed at time 0, with timers, terms, logs and disks as they happen to be. Election
- * timeouts, pre-votes (dissertation 9.6), votes, protection of a leader (4.2.3), heartbeats; a log is its rank, since
- * nothing else of it matters here. The rest of the cluster does not answer.
+ * Simulates only Raft's elections, among nodes that are healed at time 0 with arbitrary timers, terms, logs and disks.
+ * It models election timeouts, pre-votes (dissertation 9.6), votes, protection of a leader (4.2.3) and heartbeats. A
+ * log is reduced to a rank that says how up to date it is. The rest of the cluster does not answer.
  */
 import { Random } from '../../../../../harness/core/random.ts'
 
 export type Election = {
   readonly coreNodes: number
-  /** Votes needed, of all members of the cluster. */
+  /** The number of votes needed, which is a majority of the whole cluster. */
   readonly quorum: number
   readonly electionTimeoutUs: number
   readonly messageUs: number
   readonly syncUs: number
   readonly preVote: boolean
   readonly checkQuorum: boolean
-  /** How many different logs there are at most: 1, and anybody may win. */
+  /** The greatest number of different logs. With 1, all logs are equal and any node may win. */
   readonly ranks: number
   readonly seed: number
 }
@@ -41,15 +41,21 @@ type Node = {
   votes: Set<number>
   generation: number
   protectedUntilUs: number
-  /** Until when its disk is at work: what it says waits. */
+  /** The time until which the node's disk is busy. Its messages wait until then. */
   busyUntilUs: number
   followed: Set<number>
 }
 
 export type Outcome = {
-  /** Microseconds until a leader has reached all others, and heard of no higher term; `longestUs` if not before then. */
+  /**
+   * The microseconds until a leader has reached all other nodes without meeting a higher term, or `longestUs` if that
+   * did not happen.
+   */
   readonly us: number
-  /** Timeouts until then of nodes with the best log, those drawn since the healing and when nobody is protected any more. */
+  /**
+   * The number of election timeouts of nodes with the best log. Only timers that were set after the healing, and fired
+   * when no leader was protected any more, count.
+   */
   readonly campaigns: number
 }
 
@@ -221,7 +227,7 @@ class Model {
     return this.#nodes[n] as Node
   }
 
-  /** Few are queued at once. */
+  /** Queues an event by insertion, which is fast enough because few are queued at once. */
   #push(event: Event): void {
     let at = this.#events.length
     while (at > 0 && (this.#events[at - 1] as Event).atUs < event.atUs) at--

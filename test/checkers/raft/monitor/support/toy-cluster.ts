@@ -1,9 +1,9 @@
 /**
- * Small executions of something like Raft, from lists of random moves: mostly lawful, now and then not. What monitors are
- * told of them is held against brute force.
+ * Builds small Raft-like executions from lists of random moves, most of which follow Raft's rules. The monitors'
+ * findings on them are compared with brute force.
  */
 import type { RaftView } from '../../../../../harness/core/raft/view.ts'
-import { accept, grant, logOf, message, type Told, vote } from './views.ts'
+import { accept, grant, logOf, type MonitorEvent, message, vote } from './views.ts'
 
 const NODES = ['n1', 'n2', 'n3'] as const
 const INDEX_MAX = 5
@@ -17,7 +17,7 @@ type Node = {
   vote: string | undefined
   commit: number
   applied: number
-  /** The whole log from index 1, what is compacted away too. */
+  /** The whole log from index 1, including the entries that have been compacted away. */
   entries: readonly Entry[]
   snapshotIndex: number
   digest: number
@@ -32,21 +32,21 @@ export const UNLAWFUL_MOVES = [
 ] as const
 type MoveName = (typeof LAWFUL_MOVES)[number] | (typeof UNLAWFUL_MOVES)[number]
 
-/** What, who, to whom, how much. */
+/** One random move: its kind, the acting node `a`, the other node `b`, and an amount `n`. */
 export type Move = { readonly what: MoveName; readonly a: number; readonly b: number; readonly n: number }
 
-export function play(moves: readonly Move[]): readonly Told[] {
+export function eventsOfMoves(moves: readonly Move[]): readonly MonitorEvent[] {
   const nodes = NODES.map(newNode)
-  const told: Told[] = nodes.map(stepOf)
+  const events: MonitorEvent[] = nodes.map(stepOf)
   for (const { what, a, b, n } of moves) {
     const one = nodes[a % nodes.length] as Node
     const other = nodes[b % nodes.length] as Node
-    told.push(...MOVE[what](one, other, n))
+    events.push(...MOVE[what](one, other, n))
   }
-  return told
+  return events
 }
 
-const MOVE: Readonly<Record<MoveName, (one: Node, other: Node, n: number) => readonly Told[]>> = {
+const MOVE: Readonly<Record<MoveName, (one: Node, other: Node, n: number) => readonly MonitorEvent[]>> = {
   campaign: (one, other) => {
     Object.assign(one, { role: 'candidate', term: one.term + 1, vote: one.name })
     return [stepOf(one), vote(one.name, other.name, one.term)]
@@ -55,15 +55,15 @@ const MOVE: Readonly<Record<MoveName, (one: Node, other: Node, n: number) => rea
   elect: (one, other) => {
     if (one === other) return []
     Object.assign(one, { role: 'candidate', term: Math.max(one.term, other.term) + 1, vote: one.name })
-    const told = [stepOf(one), vote(one.name, other.name, one.term), ...granted(other, one)]
+    const events = [stepOf(one), vote(one.name, other.name, one.term), ...granted(other, one)]
     one.role = 'leader'
-    return [...told, appended(one, [...one.entries, newEntry(one)])]
+    return [...events, appended(one, [...one.entries, newEntry(one)])]
   },
   propose: (one) => (one.role === 'leader' ? [appended(one, [...one.entries, newEntry(one)])] : []),
   replicate: (one, other) => {
     if (one === other || other.term > one.term) return []
     Object.assign(other, { role: 'follower', term: one.term, vote: other.term < one.term ? undefined : other.vote })
-    const sent: Told = { sent: message(one.name, other.name, 'append', { term: one.term }) }
+    const sent: MonitorEvent = { sent: message(one.name, other.name, 'append', { term: one.term }) }
     return [sent, appended(other, one.entries), accept(other.name, other.term, other.entries.length)]
   },
   commit: (one, _, n) => committed(one, Math.min(one.entries.length, Math.max(one.commit, n))),
@@ -106,22 +106,22 @@ function newEntry({ name, term, entries }: Node): Entry {
   return { term, command: `${name}.${entries.length}` }
 }
 
-function granted(one: Node, other: Node): readonly Told[] {
+function granted(one: Node, other: Node): readonly MonitorEvent[] {
   Object.assign(one, { role: 'follower', term: other.term, vote: other.name })
   return [stepOf(one), grant(one.name, other.name, one.term)]
 }
 
-function appended(node: Node, entries: readonly Entry[]): Told {
+function appended(node: Node, entries: readonly Entry[]): MonitorEvent {
   node.entries = entries.slice(0, Math.max(node.snapshotIndex, INDEX_MAX))
   return stepOf(node)
 }
 
-function committed(node: Node, index: number): readonly Told[] {
+function committed(node: Node, index: number): readonly MonitorEvent[] {
   node.commit = Math.max(node.snapshotIndex, index)
   return [stepOf(node)]
 }
 
-function applied(node: Node, index: number): readonly Told[] {
+function applied(node: Node, index: number): readonly MonitorEvent[] {
   const to = Math.max(node.snapshotIndex, index)
   for (let at = node.applied + 1; at <= to; at++) {
     const { term = 0, command = '' } = node.entries[at - 1] ?? {}
@@ -131,11 +131,11 @@ function applied(node: Node, index: number): readonly Told[] {
   return [stepOf(node)]
 }
 
-/** What is applied begins anew with the snapshot. */
-function restarted(node: Node): readonly Told[] {
+/** Restarts a node, which rebuilds its applied state from its snapshot. */
+function restarted(node: Node): readonly MonitorEvent[] {
   const { snapshotIndex } = node
   Object.assign(node, { role: 'follower', commit: snapshotIndex, applied: 0, digest: 0 })
-  const [after] = applied(node, snapshotIndex) as [Told]
+  const [after] = applied(node, snapshotIndex) as [MonitorEvent]
   return [{ stopped: node.name, how: 'power' }, { started: node.name }, after]
 }
 
@@ -145,7 +145,17 @@ function digestOf(text: string): number {
   return digest
 }
 
-function stepOf({ name, role, term, vote, commit, applied: appliedIndex, entries, snapshotIndex, digest }: Node): Told {
+function stepOf({
+  name,
+  role,
+  term,
+  vote,
+  commit,
+  applied: appliedIndex,
+  entries,
+  snapshotIndex,
+  digest,
+}: Node): MonitorEvent {
   const snapshot = { index: snapshotIndex, term: entries[snapshotIndex - 1]?.term ?? 0 }
   const log = logOf(entries.slice(snapshotIndex), snapshot)
   return { node: name, view: { role, term, vote, commitIndex: commit, appliedIndex, log, digest, voters: [NODES] } }

@@ -1,11 +1,11 @@
 /**
- * Views made by hand, in a short notation, to hold monitors against what a cluster never did.
+ * Builds node views from a short notation, to test the monitors on situations that no cluster produced.
  *
  *     L3 1a 1b 3c; c2 a1    leader of term 3; entries of terms 1, 1, 3 with commands a, b, c; commit 2, applied 1
  *     F, P, C, L            follower, pre-candidate, candidate, leader
- *     s4:2                  a snapshot up to index 4 of term 2 stands before the entries
- *     v:n2                  it voted for n2
- *     d7                    the state's digest; without one, equal where as much is applied
+ *     s4:2                  a snapshot up to index 4 of term 2 precedes the entries
+ *     v:n2                  the node voted for n2
+ *     d7                    the digest of the state, which defaults to the applied index
  */
 
 import type { Ending, RaftMonitor } from '../../../../../checkers/raft/monitor/monitor.ts'
@@ -15,7 +15,7 @@ import type { LogView, RaftView } from '../../../../../harness/core/raft/view.ts
 
 type PlainEntry = { readonly term: number; readonly command: unknown }
 
-/** The log of these entries after a snapshot. */
+/** Builds a log view of these entries, which follow the given snapshot. */
 export function logOf(entries: readonly PlainEntry[], snapshot = { term: 0, index: 0 }): LogView {
   const lastIndex = snapshot.index + entries.length
   return {
@@ -59,15 +59,15 @@ export function message(from: string, to: string, type: MessageType, facts: Part
   return { from, to, type, term: 0, index: 0, logTerm: 0, commit: 0, reject: false, entries: [], ...facts }
 }
 
-/** One thing that a monitor is told; it happens at its place in the list, in milliseconds. */
-export type Told =
+/** One event that is fed to a monitor. The n-th event of a list happens at n milliseconds. */
+export type MonitorEvent =
   | { readonly node: string; readonly view: RaftView }
   | { readonly sent: RaftMessage }
   | { readonly stopped: string; readonly how: Ending }
   | { readonly started: string }
 
-export function tell(told: readonly Told[], monitor: RaftMonitor = createRaftMonitor()): RaftMonitor {
-  for (const [at, one] of told.entries()) {
+export function feed(events: readonly MonitorEvent[], monitor: RaftMonitor = createRaftMonitor()): RaftMonitor {
+  for (const [at, one] of events.entries()) {
     const timeUs = (at + 1) * 1000
     if ('view' in one) monitor.stepped(one.node, one.view, timeUs)
     else if ('sent' in one) monitor.sent(one.sent, timeUs)
@@ -77,25 +77,27 @@ export function tell(told: readonly Told[], monitor: RaftMonitor = createRaftMon
   return monitor
 }
 
-/** 'n1 L1 1a; c1' is a step of n1; further words for a restart and for messages. */
-export function step(line: string): Told {
+/** Builds a step from a node's name followed by its view, such as 'n1 L1 1a; c1'. */
+export function step(line: string): MonitorEvent {
   const at = line.indexOf(' ')
   return { node: line.slice(0, at), view: view(line.slice(at + 1)) }
 }
 
-export const vote = (from: string, to: string, term: number): Told => ({ sent: message(from, to, 'vote', { term }) })
-export const grant = (from: string, to: string, term: number, reject = false): Told => ({
+export const vote = (from: string, to: string, term: number): MonitorEvent => ({
+  sent: message(from, to, 'vote', { term }),
+})
+export const grant = (from: string, to: string, term: number, reject = false): MonitorEvent => ({
   sent: message(from, to, 'vote-reply', { term, reject }),
 })
-export const accept = (from: string, term: number, index: number, reject = false): Told => ({
+export const accept = (from: string, term: number, index: number, reject = false): MonitorEvent => ({
   sent: message(from, 'leader', 'append-reply', { term, index, reject }),
 })
-export const restart = (node: string, how: Ending = 'power'): readonly Told[] => [
+export const restart = (node: string, how: Ending = 'power'): readonly MonitorEvent[] => [
   { stopped: node, how },
   { started: node },
 ]
 
-/** Findings as 'checker anomaly'. */
+/** Returns the monitor's findings, each formatted as 'checker anomaly'. */
 export function found(monitor: RaftMonitor): readonly string[] {
   return monitor.findings.map(({ checker, anomaly }) => `${checker} ${anomaly}`)
 }

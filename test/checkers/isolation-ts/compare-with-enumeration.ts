@@ -1,4 +1,4 @@
-/** Compares the checker with enumeration on one history, at every level. */
+/** Compares the checker with brute-force enumeration on one random history, at every isolation level. */
 import assert from 'node:assert/strict'
 import { type Anomaly, allowsRealTime, checkIsolation, type Guarantee, type History, LEVELS } from 'isolation-ts'
 import { partOf } from '../../../checkers/isolation-ts/src/explain/shrink.ts'
@@ -6,11 +6,18 @@ import { IndexedHistory } from '../../../checkers/isolation-ts/src/indexed/index
 import { keptByEnumeration } from './enumerate.ts'
 import { type ObjectKind, randomHistory } from './random-history.ts'
 
-/** Throws where they differ. Returns the anomaly at each level; none if the history has no read to judge. */
-export function crossCheck(seed: number, object: ObjectKind, most?: number): readonly (Anomaly | undefined)[] {
+/**
+ * Throws if the two disagree. Returns the anomaly found at each level, or an empty list if the history has no read to
+ * check.
+ */
+export function compareWithEnumeration(
+  seed: number,
+  object: ObjectKind,
+  most?: number,
+): readonly (Anomaly | undefined)[] {
   const timed = randomHistory(seed, object, most)
   const history = seed % 3 === 0 ? timed.map(({ start: _, end: __, ...rest }) => rest) : timed
-  /** Once enumeration refutes a level it refutes the stronger ones, which would take it long again. */
+  /** Once enumeration refutes a level, the stronger levels are taken as refuted too, which saves slow enumerations. */
   let isKept = true
   return LEVELS.flatMap((level) => {
     const guarantee = { level, sessionOrder: seed % 2 === 0, realTime: seed % 3 === 1 && allowsRealTime(level) }
