@@ -1,7 +1,7 @@
 /**
- * An observer that measures time from an origin that is known only later: what happens before it is known is kept, and told
- * as soon as it is.
- * Keeps what happens while a cluster starts, which ends within a minute of simulated time.
+ * Buffers the events of a starting cluster until the real observer exists, and then passes them on. The real observer
+ * needs the start time of the run, which is known only once the cluster is up. Startup ends within a minute of
+ * simulated time, which bounds the buffer.
  */
 import type { Ending } from '../../checkers/raft/monitor/monitor.ts'
 import type { ClusterObserver } from '../../checkers/raft/monitor/watch.ts'
@@ -10,7 +10,7 @@ export class BufferedObserver implements ClusterObserver {
   #observer: ClusterObserver | undefined
   #kept: ((observer: ClusterObserver) => void)[] = []
 
-  /** From now on everything is told at once. */
+  /** Passes the buffered events to `observer`. Later events go to it directly. */
   tell(observer: ClusterObserver): void {
     this.#observer = observer
     for (const told of this.#kept) told(observer)
@@ -37,7 +37,10 @@ export class BufferedObserver implements ClusterObserver {
     else this.#observer.ended(node, timeUs, how)
   }
 
-  /** Apart, since a function that makes a closure over what it is told allocates for it at every call, made or not. */
+  /**
+   * This is a separate method because a function that captures its arguments in a closure allocates on every call, even
+   * if it skips the closure.
+   */
   #keep<Hook extends keyof ClusterObserver>(hook: Hook, ...told: Parameters<ClusterObserver[Hook]>): void {
     this.#kept.push((observer) => (observer[hook] as (...told: unknown[]) => void)(...told))
   }

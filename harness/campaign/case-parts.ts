@@ -1,4 +1,4 @@
-/** What a case is run with, beside what it says itself. */
+/** The code that is needed to run a case, which is itself only data. */
 import type { RunFacts } from '../contracts/checker.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'
 import type { SimSystem } from '../contracts/sim-system.ts'
@@ -12,10 +12,10 @@ export type CaseParts = {
   readonly system: SimSystem
   readonly families: readonly FaultFamily[]
   readonly workload: Workload
-  /** Judges the history by checkers of these names. */
+  /** Checks the history with the named checkers. */
   readonly check: (names: readonly string[], history: History, facts: RunFacts) => readonly CheckResult[]
-  /** Looks on too; changes nothing. */
+  /** An additional observer of the cluster. It must not affect the run. */
   readonly observe?: SimObserver
-  /** Called after every event with the hash of all events so far: for replays that must find where two runs differ. */
+  /** Called after every event. A replay uses it to compare event hashes and find where two runs diverge. */
   readonly onEvent?: (cluster: ObservableSimCluster) => void
 }

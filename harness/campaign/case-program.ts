@@ -1,10 +1,10 @@
 /**
- * A case as a program of the conductor, in four phases:
- *   main      planned operations and planned faults
- *   liveness  all is healed, the nodes outside the core cut off; every client of the core writes and reads
- *   recovery  all is healed, and the system waited for
- *   final     every register that was touched is read
- * Pure.
+ * Turns a case into a program for the conductor, with four phases:
+ *
+ *   main      The planned operations and faults run.
+ *   liveness  Faults are healed, and nodes outside the core are cut off. Each client of the core writes and reads.
+ *   recovery  All faults are healed, and the run waits for the system to recover.
+ *   final     Every register that was used is read.
  */
 import { nemesisGenerator } from '../../nemesis/nemesis-generator.ts'
 import type { Program } from '../conductor/protocol.ts'
@@ -21,8 +21,8 @@ import { mainPhase } from './main-phase.ts'
 import { plannedOperations } from './planned-operations.ts'
 
 /**
- * Nodes outside the core are cut off by this fault, whatever state they are in; there is none where the core is everybody, or
- * nobody.
+ * Returns the partition that cuts off the nodes outside the core (the majority that is tested for liveness). Returns
+ * undefined if the core is empty or contains all nodes.
  */
 export function isolation({
   nodes,
@@ -36,7 +36,7 @@ export function isolation({
   return { planned: { id, atNs: 0, durationNs: 0, fault }, hit }
 }
 
-/** `livenessNs`: how long the core is given to serve its clients. */
+/** `livenessNs` is the time within which the healed majority must serve its clients. */
 export function caseProgram(planned: Case, workload: Workload, livenessNs: number): Program {
   const { operations, faults, timeNs } = planned
   const concurrency = planned.clients.length
@@ -78,7 +78,7 @@ function liveness(planned: Case, livenessNs: number): Generator {
   )
 }
 
-/** Hears nothing before it is asked for the first time, which spares it all of the main phase. */
+/** Ignores all events until the first call of `next`, which saves updating `inner` throughout the main phase. */
 function ignoreUpdates(inner: Generator): Generator {
   return {
     next: (context) => inner.next(context),
@@ -102,10 +102,9 @@ function nemesisOp(f: 'heal-all' | 'recover' | 'apply', value: number | null = n
 const READERS = 2
 
 /**
- * The last reads of a case: every register that was touched is read by two clients, dealt out among them in turn. That every
- * node holds the same is told by digests of their states.
- * A read that fails is not repeated: all is healed.
- * Hears of all events from the run's start.
+ * The final reads of a case. The generator collects the keys of all events since the start of the run, and then has
+ * each key read by two clients in rotation. State hashes, not reads, show whether all nodes agree. A failed read is not
+ * retried, because all faults are healed by then.
  */
 function finalReads(workers: number, touched: ReadonlySet<string> = new Set()): Generator {
   return {

@@ -1,6 +1,6 @@
 /**
- * A case that was run, as reports know runs: its scenario and its record. Pure.
- * The scenario is for reading: its operations and faults are those of the case, not what its seed would draw.
+ * Converts a finished case into the scenario and record that reports need. The scenario is only descriptive: running it
+ * with its seed would not reproduce the operations and faults of the case.
  */
 import type { Case } from '../core/case.ts'
 import type { RunRecord } from '../core/results/record.ts'
@@ -10,7 +10,7 @@ import type { CaseRun } from './run-case.ts'
 
 const NS_PER_MS = 1_000_000
 
-/** `name`: of the folder of the run's files. */
+/** `name` is the name of the folder that holds the run's files. */
 export function scenarioOf(planned: Case, name: string): Scenario {
   const { system, settings, nodes, workload, faults, clients, operations, timeNs, deadlineMs, seed } = planned
   const families = [...new Set(faults.map(({ fault }) => fault.type))].sort()
@@ -30,7 +30,7 @@ export function scenarioOf(planned: Case, name: string): Scenario {
   }
 }
 
-/** 'raft-kv-campaign', or with a bug 'raft-kv-BUG'. */
+/** Returns a name such as 'raft-kv-campaign', or 'raft-kv-BUG' if a deliberate bug is enabled. */
 export function campaignName({ system, settings }: Pick<Case, 'system' | 'settings'>): string {
   const bug = settings['bug'] ?? 'none'
   return `${system}-${bug === 'none' ? 'campaign' : bug}`

@@ -1,6 +1,6 @@
 /**
- * What the clients of a healed majority do to see that it serves them: each writes once and then reads, again and again
- * until it is answered or the time is over. Refusals cost nothing; an unknown outcome is a failure of its try alone.
+ * The operations that test whether a healed majority (the core) serves its clients. Each client writes and then reads,
+ * and retries each operation until it succeeds or the time is up. A failure or an unknown outcome only causes a retry.
  */
 import { DONE, type Generator, type GeneratorEvent } from '../contracts/generator.ts'
 import { pending } from '../generator/steps.ts'
@@ -8,12 +8,12 @@ import { pending } from '../generator/steps.ts'
 const REST_NS = 100_000_000
 
 export type CorePlan = {
-  /** Workers whose nodes are in the core. */
+  /** The workers whose nodes are in the healed majority. */
   readonly workers: readonly number[]
-  /** A register that nobody used before, and the first of so many values as are ever needed. */
+  /** `key` is a register that has not been used yet. Written values count up from `firstValue`. */
   readonly key: string
   readonly firstValue: number
-  /** From the phase's beginning. */
+  /** The time limit, measured from the start of the phase. */
   readonly timeNs: number
 }
 
@@ -31,7 +31,7 @@ export function coreOperations(plan: CorePlan): Generator {
   }
 }
 
-/** A worker that is done has no stage. */
+/** The stage of a worker is undefined once it has written and read successfully. */
 function running(plan: CorePlan, untilNs: number, stages: readonly (Stage | undefined)[], value: number): Generator {
   return {
     next({ timeNs, free }) {

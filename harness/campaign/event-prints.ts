@@ -1,7 +1,6 @@
 /**
- * The prints of a run's events: of each event 32 bits of the hash of all events up to it. Two runs of a case part at the
- * first event whose prints differ, and no earlier.
- * 4 bytes an event; kept as base64.
+ * Records a fingerprint for each event of a run: 32 bits of the hash of all events up to it. Two runs of a case diverge
+ * at the first event whose fingerprints differ. The fingerprints are stored as base64.
  */
 import type { SimCluster } from '../contracts/cluster.ts'
 
@@ -9,7 +8,7 @@ export class EventPrints {
   #prints = new Int32Array(4096)
   #count = 0
 
-  /** After an event. */
+  /** Records the fingerprint of the event that has just happened. */
   note(cluster: Pick<SimCluster, 'eventHash'>): void {
     if (this.#count === this.#prints.length) {
       const grown = new Int32Array(2 * this.#count)
@@ -28,7 +27,7 @@ export function printOf(cluster: Pick<SimCluster, 'eventHash'>): number {
   return Number.parseInt(cluster.eventHash().slice(-8), 16) | 0
 }
 
-/** Little-endian, whatever the machine. */
+/** Encodes the fingerprints as little-endian on every machine. */
 export function encodePrints(prints: Int32Array): string {
   const bytes = Buffer.alloc(4 * prints.length)
   prints.forEach((print, i) => {

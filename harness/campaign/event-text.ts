@@ -1,4 +1,4 @@
-/** An observer that puts the event under way into words, for the one at which two runs part. */
+/** An observer that describes the current event as text. It is used to show the event at which two runs diverge. */
 import type { Completion } from '../contracts/client.ts'
 import type { SimEvent, SimRaft } from '../contracts/sim-system.ts'
 import type { SimObserver } from '../runtime/sim/observer.ts'
@@ -11,7 +11,7 @@ export class EventWords implements SimObserver {
     this.#raft = raft
   }
 
-  /** All that was told since the last call, in order; times are the world's. */
+  /** Returns the lines collected since the last call, in order. Their times are on the simulator's clock. */
   take(): readonly string[] {
     const words = this.#words
     this.#words = []

@@ -1,6 +1,6 @@
 /**
- * What a case came to: the checkers of its workload over what clients saw, whether all members end alike, and the counts.
- * Pure.
+ * Computes the result of a case: it runs the workload's checkers on the history, compares the members' final states,
+ * and counts operations and faults.
  */
 
 import { overallVerdict } from '../../checkers/compose.ts'
@@ -17,8 +17,9 @@ import type { ObservableSimCluster } from '../runtime/sim/cluster.ts'
 import type { CaseParts } from './case-parts.ts'
 
 /**
- * Vacuity is judged over a campaign, not a case: many cases have but one function, or no fault that could take hold. And
- * what acknowledged-writes finds in a case, linearizability finds.
+ * The checkers that are skipped for a single case. `stats` only makes sense for a whole campaign, because many cases
+ * use only one function or have no effective fault. Anything that `acknowledged-writes` finds, `linearizability` finds
+ * too.
  */
 const NOT_OF_A_CASE: readonly string[] = ['stats', 'acknowledged-writes']
 
@@ -41,7 +42,7 @@ export function judgeCase(
   return check(stateHashes.length === 0 ? names : [...names, 'state-hash'], history, facts)
 }
 
-/** Of those who vote by the configuration of the leader; others need not have the log. */
+/** Returns the state hashes of the voters in the leader's configuration. Other nodes need not have the whole log. */
 function hashesOfMembers(cluster: ObservableSimCluster, { raft }: SimSystem): readonly StateHash[] {
   const states = cluster.states()
   const leading = states.get(cluster.leader?.() ?? '')

@@ -1,6 +1,6 @@
 /**
- * Who leads since when, seen at every step of a simulated Raft cluster; and whoever waits for the next election is told.
- * O(1) a step.
+ * Tracks which nodes of a simulated Raft cluster lead and since when, and notifies callers that wait for the next
+ * election. Each step costs O(1).
  */
 import type { SimRaft } from '../contracts/sim-system.ts'
 
@@ -8,26 +8,28 @@ type Leading = { readonly term: number; readonly sinceUs: number }
 
 export class LeaderWatch {
   readonly #raft: Pick<SimRaft, 'view'>
-  /** Those who take themselves for the leader. */
+  /** The nodes that currently consider themselves leader. */
   readonly #leading = new Map<string, Leading>()
   #highestTerm = 0
   #waiting: (() => void)[] = []
   #isOn: boolean
 
-  /** `isOn`: from the start; else nothing is looked at before `begin`. */
+  /** If `isOn` is false, all steps are ignored until `begin` is called. */
   constructor(raft: Pick<SimRaft, 'view'>, isOn: boolean) {
     this.#raft = raft
     this.#isOn = isOn
   }
 
-  /** Looks on from now on. `states`: of the running nodes; whoever leads then counts as leading since then. */
+  /**
+   * Starts tracking, given the states of the running nodes. A node that already leads counts as leader since `timeUs`.
+   */
   begin(states: ReadonlyMap<string, unknown>, timeUs: number): void {
     if (this.#isOn) return
     this.#isOn = true
     for (const [node, state] of states) this.step(node, state, timeUs)
   }
 
-  /** An observer's. */
+  /** Implements `SimObserver.step`. */
   step(node: string, state: unknown, timeUs: number): void {
     if (!this.#isOn) return
     const { role, term } = this.#raft.view(state)
@@ -40,17 +42,17 @@ export class LeaderWatch {
     }
   }
 
-  /** A process that ends leads no more. */
+  /** A node whose process has ended is no longer a leader. */
   ended(node: string): void {
     this.#leading.delete(node)
   }
 
-  /** Calls it once, at the next election in a term beyond all that were seen. */
+  /** Calls `elected` once, when a leader is next elected in a higher term than any seen so far. */
   onElection(elected: () => void): void {
     this.#waiting.push(elected)
   }
 
-  /** Of these nodes the one that leads in the highest term. */
+  /** Returns the leader with the highest term among these nodes. */
   leaderOf(nodes: readonly string[]): { readonly node: string; readonly sinceUs: number } | undefined {
     let found: (Leading & { readonly node: string }) | undefined
     for (const [node, leading] of this.#leading)

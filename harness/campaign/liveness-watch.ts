@@ -1,6 +1,6 @@
 /**
- * Watches the healed core of a simulated Raft cluster and makes the record that liveness is judged by: since when one leads,
- * when all logs are equal, when each client was served.
+ * Watches the healed majority (the core) of a simulated Raft cluster. It records what the liveness check needs: when a
+ * leader was elected, when the logs became equal, and when each client was served.
  */
 import type { LivenessRecord } from '../../checkers/raft/monitor/liveness.ts'
 import type { SimRaft } from '../contracts/sim-system.ts'
@@ -15,10 +15,12 @@ export class LivenessWatch {
   readonly #core: readonly string[]
   #healedAtUs: number | undefined
   #logsEqualAtUs: number | undefined
-  /** By the world's time, since when the leader led that was seen last in this phase. */
+  /** The time, on the simulator's clock, since which the last leader seen in this phase has led. */
   #leaderSinceUs: number | undefined
   #endedAtUs = 0
-  /** Those of the core who vote by the configuration of its leader; of the others nothing is demanded. */
+  /**
+   * The nodes of the core that are voters in the leader's configuration. Liveness requires nothing of the other nodes.
+   */
   #voters: readonly string[]
 
   constructor(raft: SimRaft, leaders: LeaderWatch, { core }: Case) {
@@ -28,12 +30,14 @@ export class LivenessWatch {
     this.#voters = core
   }
 
-  /** All of the core is healed, everything else cut off. */
+  /** Records the time at which the core was healed and all other nodes were cut off. */
   healed(timeUs: number): void {
     this.#healedAtUs = timeUs
   }
 
-  /** Whether the core's logs are equal now, all of them committed; noted once. */
+  /**
+   * Returns true if the logs of the core are equal and fully committed, and records the first time at which they were.
+   */
   atRest(states: ReadonlyMap<string, unknown>, timeUs: number): boolean {
     this.#endedAtUs = timeUs
     if (this.#logsEqualAtUs !== undefined) return true
@@ -51,7 +55,10 @@ export class LivenessWatch {
     return equal
   }
 
-  /** In the run's time. Undefined if the core was never healed. `startUs`: the world's, of the run's start; ops of the phase begin at `fromIndex`. */
+  /**
+   * Returns the record with times relative to the start of the run, or undefined if the core was never healed.
+   * `startUs` is the start of the run on the simulator's clock. `fromIndex` is the first op of the liveness phase.
+   */
   record(planned: Case, history: History, fromIndex: number, startUs: number): LivenessRecord | undefined {
     const healedAtUs = this.#healedAtUs
     if (healedAtUs === undefined) return undefined
@@ -82,7 +89,7 @@ function isEqual({ log, commitIndex }: RaftView, other: RaftView): boolean {
 
 type Served = { writeOkAtUs?: number; readOkAtUs?: number }
 
-/** By worker, when its first write and its first read of the phase succeeded. */
+/** Returns, for each worker, the times at which its first write and its first read of the phase succeeded. */
 function servedAtUs({ clients }: Case, history: History, fromIndex: number): ReadonlyMap<number, Served> {
   const served = new Map<number, Served>()
   const { f, functions, process, time } = history.columns

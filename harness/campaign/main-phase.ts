@@ -1,12 +1,12 @@
 /**
- * The main phase of a case as one generator: planned faults and planned operations, until its time is over. The same as
- * timeLimit(any(nemesis(nemesisGenerator(faults)), clients(plannedOperations(operations)))), which is asked several times
- * for each of thousands of operations; this is one step instead of six.
+ * The main phase of a case as a single generator, which runs the planned faults and operations until the time is up. It
+ * is a faster equivalent of timeLimit(any(nemesis(nemesisGenerator(faults)), clients(plannedOperations(operations)))):
+ * one call instead of six, several times for each of thousands of operations.
  */
 import { type Context, DONE, type Generator, type Step } from '../contracts/generator.ts'
 import { pending } from '../generator/steps.ts'
 
-/** Of the phase's beginning nothing is needed: a case begins with it, at time 0. */
+/** `untilNs` is both the duration and the deadline, because the main phase begins at time 0. */
 export function mainPhase(faults: Generator, operations: Generator, untilNs: number): Generator {
   return new MainPhase(faults, operations, untilNs)
 }
@@ -35,7 +35,7 @@ class MainPhase implements Generator {
     return pending(this, Math.min(wakeAtNs(ofFaults), wakeAtNs(ofOperations), untilNs))
   }
 
-  /** Both know everything beforehand. */
+  /** Both inner generators follow a fixed plan, so they need no events. */
   update(): Generator {
     return this
   }

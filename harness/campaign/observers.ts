@@ -1,10 +1,13 @@
-/** Several observers of one simulated cluster as one; what none of them asks for is not told at all. */
+/**
+ * Combines several observers of a simulated cluster. A hook that none of them implements stays undefined, so it costs
+ * nothing.
+ */
 import type { SimObserver } from '../runtime/sim/observer.ts'
 
 export function together(observers: readonly SimObserver[]): SimObserver {
   const [only] = observers
   if (only !== undefined && observers.length === 1) return only
-  // An object of one shape, whatever is asked for: it is looked at several times an event.
+  // The object always has the same shape, which keeps the several lookups per event fast.
   const told: { [hook in keyof SimObserver]-?: Hear | undefined } = {
     step: undefined,
     sent: undefined,
@@ -24,7 +27,10 @@ export function together(observers: readonly SimObserver[]): SimObserver {
   return told as SimObserver
 }
 
-/** Every hook is told five things at most; spelt out, since a list of them would be made at every event. */
+/**
+ * A hook takes at most five arguments. They are listed one by one, because a rest parameter would allocate an array per
+ * event.
+ */
 type Hear = (a: unknown, b: unknown, c: unknown, d: unknown, e: unknown) => void
 
 function hearersOf(observers: readonly SimObserver[], hook: keyof SimObserver): readonly Hear[] {

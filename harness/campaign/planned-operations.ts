@@ -1,13 +1,13 @@
 /**
- * Operations that were planned beforehand, as a generator: each begins at its time, or as soon after it as its worker is free;
- * a worker's operations keep their order. Done when all have begun.
+ * A generator for operations that were planned in advance. Each begins at its planned time, or as soon as its worker is
+ * free after that, and each worker keeps the order of its operations. The generator is done when all have begun.
  */
 
 import { type Context, DONE, type Generator, type Step } from '../contracts/generator.ts'
 import type { PlannedOperation } from '../core/case.ts'
 import { pending } from '../generator/steps.ts'
 
-/** `operations` in order of time. O(free workers) an ask. */
+/** `operations` must be sorted by time. Each call of `next` costs O(free workers). */
 export function plannedOperations(operations: readonly PlannedOperation[], workers: number): Generator {
   const queues = Array.from({ length: workers }, (): PlannedOperation[] => [])
   for (const operation of operations) queues[operation.worker]?.push(operation)
@@ -20,9 +20,9 @@ export function plannedOperations(operations: readonly PlannedOperation[], worke
 
 class Planned implements Generator {
   readonly #queues: readonly (readonly PlannedOperation[])[]
-  /** How many of its operations each worker has begun. */
+  /** The number of operations that each worker has begun. */
   readonly #positions: readonly number[]
-  /** How many nobody has. */
+  /** The number of operations that have not begun yet. */
   readonly #left: number
 
   constructor(queues: readonly (readonly PlannedOperation[])[], positions: readonly number[], left: number) {

@@ -1,10 +1,13 @@
-/** What worker threads of a pool answer, and how errors cross the border between threads with their class and code. */
+/**
+ * The replies of a pool's worker threads. Errors are converted to data so that they keep their class and code across
+ * threads.
+ */
 import { EnvironmentError, HarnessError, InternalError, PluginError, UsageError } from '../core/errors.ts'
 import type { Json } from '../core/json.ts'
 
 export type Answer = { readonly result: unknown } | { readonly error: ErrorData }
 
-/** An error as plain data. Of other errors than the harness's own, name, message and stack alone are kept. */
+/** An error as plain data. An error that is not a HarnessError keeps only its name, message and stack. */
 export type ErrorData = {
   readonly name: string
   readonly message: string

@@ -1,8 +1,10 @@
-/** The worker's side of a pool: tasks come one at a time and are answered one at a time. */
+/** The worker thread's side of a pool. It receives and answers one task at a time. */
 import { parentPort } from 'node:worker_threads'
 import { type Answer, dataOf } from './pool-message.ts'
 
-/** Called once by a worker's module. What `serve` throws is the outcome of that task alone; the next one comes all the same. */
+/**
+ * A worker's module calls this once. If `serve` throws, only that task fails, and the worker continues with the next.
+ */
 export function serveTasks<Task, Result>(serve: (task: Task) => Result | Promise<Result>): void {
   parentPort?.on('message', async (task: Task) => {
     parentPort?.postMessage(await answer(serve, task))

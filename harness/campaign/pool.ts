@@ -1,11 +1,10 @@
 /**
- * A pool of worker threads: a stream of tasks in, their results out in the order of the tasks, whatever the number of
- * workers. A task and its result are plain data (structured clone); what is done with a task is the worker's module's business.
+ * A pool of worker threads. It takes a stream of tasks and yields their results in the order of the tasks, for any
+ * number of workers. Tasks and results must be plain data (structured clone). The worker's module defines what a task
+ * does.
  *
- *
- *     tasks    0 1 2 3 4 5 ...     a free worker takes the next task, but none that lies `lookAhead` or more beyond
- *     workers  [0|3] [1] [2|4]     the result that is due next: so what waits for its turn is bounded
- *     results  0 1 2 3 4 5 ...
+ * A free worker takes the next task, unless that task is `lookAhead` or more places beyond the next result to be
+ * yielded. This bounds the number of buffered results.
  */
 
 import { Worker } from 'node:worker_threads'
@@ -13,25 +12,34 @@ import { EnvironmentError } from '../core/errors.ts'
 import { type Answer, dataOf, errorOf } from './pool-message.ts'
 
 export type PoolOptions = {
-  /** The worker's module: it calls `serveTasks` of pool-worker.ts. See `workerModule`. */
+  /** The module that each thread runs. It must call `serveTasks` from pool-worker.ts. See `workerModule`. */
   readonly module: URL
-  /** Threads, at least 1. */
+  /** The number of threads, at least 1. */
   readonly workers: number
-  /** Tasks begun and not yet handed out, at most; four for each worker unless given. */
+  /**
+   * The maximum number of tasks that were started but whose results were not yielded yet. The default is four per
+   * worker.
+   */
   readonly lookAhead?: number
-  /** Ends the stream with the signal's reason, and the workers in the middle of what they do. */
+  /** On abort, the stream throws the signal's reason, and the workers are terminated even in the middle of a task. */
   readonly signal?: AbortSignal
 }
 
-/** A module beside the caller's, in the form in which the caller runs: `workerModule(import.meta.url, './x')` is x.ts or x.js. */
+/**
+ * Resolves a path relative to the caller and adds the caller's extension: './x' becomes x.ts in the sources and x.js in
+ * a build.
+ */
 export function workerModule(callerUrl: string, path: string): URL {
   return new URL(`${path}${callerUrl.slice(callerUrl.lastIndexOf('.'))}`, callerUrl)
 }
 
 /**
- * One result for each task, in their order; there may be endlessly many. Leaving the loop ends all workers. Throws, when
- * its turn has come, what a worker threw for a task, with its class and code; EnvironmentError WORKER_ENDED where the thread
- * itself died (for lack of memory, or its module cannot be loaded); and at once the signal's reason.
+ * Yields one result for each task, in order. There may be infinitely many tasks. Leaving the loop terminates all
+ * workers.
+ *
+ * If a task throws, its error is rethrown in place of its result, with its class and code. If a thread dies (out of
+ * memory, or its module cannot be loaded), the error is EnvironmentError WORKER_ENDED. An abort throws the signal's
+ * reason at once.
  */
 export async function* inOrder<Task, Result>(
   tasks: Iterable<Task>,
@@ -60,7 +68,7 @@ export async function* inOrder<Task, Result>(
 
 type Waiting = { readonly task: unknown; readonly resolve: (answer: Answer) => void }
 
-/** Takes tasks in order, each to the thread that is free first. */
+/** Hands out tasks in order, each to the first thread that becomes free. */
 class Threads {
   readonly #free: Worker[] = []
   readonly #busy = new Map<Worker, Waiting>()
@@ -132,13 +140,13 @@ class Threads {
   }
 }
 
-/** A promise that rejects with the signal's reason; never, where there is none. */
+/** Returns a promise that rejects with the signal's reason on abort. Without a signal it never settles. */
 function abortion(signal: AbortSignal | undefined): { readonly promise: Promise<never>; readonly ignore: () => void } {
   let abort = () => {}
   const promise = new Promise<never>((_, reject) => {
     abort = () => reject(signal?.reason)
   })
-  // Nobody may be waiting at the moment of the signal; the next one who waits is told.
+  // Avoids an unhandled rejection if nothing awaits the promise at the time of the abort. A later await still rejects.
   promise.catch(() => {})
   signal?.addEventListener('abort', abort)
   return { promise, ignore: () => signal?.removeEventListener('abort', abort) }

@@ -1,4 +1,7 @@
-/** What happened inside, for the page of a run that is invalid: the case is run once more with a recorder looking on. */
+/**
+ * Records what happened inside the nodes, for the report of an invalid run. To do so, it repeats the case with a
+ * recorder attached.
+ */
 import type { Finding } from '../../checkers/raft/monitor/monitor.ts'
 import type { Case } from '../core/case.ts'
 import type { InsideRecord } from '../core/results/inside-record.ts'
@@ -9,7 +12,7 @@ import { InsideRecorder } from '../trace/inside-recorder.ts'
 import type { CaseParts } from './case-parts.ts'
 import { type CaseRun, runCase } from './run-case.ts'
 
-/** Undefined where nothing was found, and of a system that is not Raft. */
+/** Returns undefined if the run has no violation, or if the system does not use Raft. */
 export function recordInside(
   planned: Case,
   run: CaseRun,

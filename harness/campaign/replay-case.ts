@@ -1,7 +1,6 @@
 /**
- * Runs a stored case again and says whether it is the same run, bit for bit: every event, every op, the verdict with all
- * rows. Where it is not, it names the first event at which the two part.
- * Pure but for what a system does that is not deterministic, which is what it is there to find.
+ * Repeats a stored case and checks that every event, every op and every checker result is identical. If not, it names
+ * the first event at which the two runs diverge. This detects nondeterminism in a simulated system.
  */
 import type { Case } from '../core/case.ts'
 import type { History } from '../core/history/history.ts'
@@ -12,19 +11,19 @@ import { printOf } from './event-prints.ts'
 import { EventWords } from './event-text.ts'
 import { type CaseRun, runCase } from './run-case.ts'
 
-/** What was kept of the first run. */
+/** The data that was stored from the first run. */
 export type StoredRunOfCase = {
   readonly planned: Case
   readonly result: CaseResult
   readonly prints: Int32Array
-  /** As in history.jsonl. */
+  /** The history in the format of history.jsonl. */
   readonly historyText: string
 }
 
-/** `event` counts from 0 at the run's start. */
+/** The point at which two runs diverge. `event` counts from 0 at the start of the run. */
 export type Parting = {
   readonly event: number
-  /** What happened at this event now; empty if there was none any more. */
+  /** A description of this event in the replay. It is empty if the replay ended before this event. */
   readonly words: readonly string[]
 }
 
@@ -33,7 +32,7 @@ export type Replay = {
   readonly sameEvents: boolean
   readonly sameHistory: boolean
   readonly sameVerdict: boolean
-  /** Where the runs part; absent if all events are the same. */
+  /** The point at which the runs diverge. It is absent if all events are identical. */
   readonly parting?: Parting
 }
 

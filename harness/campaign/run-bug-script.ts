@@ -1,7 +1,6 @@
 /**
- * Plays the directed script of a deliberate defect, on a system with it and on one without, and tells which checkers named an
- * anomaly: the linearizability checker on what clients saw, and the monitors on every step.
- * Deterministic.
+ * Runs the directed script for a deliberate bug, once with the bug and once without, and reports which checks found an
+ * anomaly. The checks are the linearizability checker and the Raft monitors. The result is deterministic.
  */
 import { createRaftMonitor } from '../../checkers/raft/monitor/raft-monitor.ts'
 import { watchCluster } from '../../checkers/raft/monitor/watch.ts'
@@ -21,7 +20,7 @@ import { BUG_SETTING } from './draw/draw-options.ts'
 const SEED = 1
 const FORM = 'script'
 
-/** `healthy`: the system's settings, complete, without a defect. */
+/** `healthy` holds all settings of the system, with no bug enabled. */
 export function runBugScript(
   bug: Bug,
   system: SimSystem,

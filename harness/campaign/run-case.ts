@@ -1,7 +1,7 @@
 /**
- * Runs a case from its first event to its verdict, in memory and at once: the world, conductor and nemesis as any run has
- * them, monitors looking on at every step, then the checkers of the workload, liveness, and whether all nodes end alike.
- * Deterministic: the same case and system give the same result, bit for bit, on every machine.
+ * Runs a case synchronously and in memory, with the same simulator, conductor and nemesis as any other run. Monitors
+ * check every step. Afterwards the history, liveness and the nodes' final states are checked. The same case and system
+ * give an identical result on every machine.
  */
 
 import { judgeLiveness } from '../../checkers/raft/monitor/liveness.ts'
@@ -41,14 +41,16 @@ export type CaseRun = {
   readonly monitor: RaftMonitor
 }
 
-/** No healthy case comes near; with a defect nodes may send one another messages without end. */
+/** No healthy case comes near these limits, but nodes with a bug may send each other messages forever. */
 const EVENTS_MAX = 2_000_000
 const QUEUED_MAX = 1_000_000
 
-/** Simulated time for what the last operations left under way to come to rest before states are compared. */
+/**
+ * The simulated time that the cluster gets to finish its work after the last operations, before states are compared.
+ */
 const REST_NS = 1_000_000_000
 
-/** Throws what the parts throw: PluginError where system or generator break their contract, UsageError for a case that cannot be. */
+/** Throws PluginError if the system or a generator breaks its contract, and UsageError if the case is invalid. */
 export function runCase(planned: Case, parts: CaseParts): CaseRun {
   const { system, workload } = parts
   const monitor = createRaftMonitor(system.raft === undefined ? {} : { words: system.raft.words })
@@ -98,7 +100,7 @@ export function runCase(planned: Case, parts: CaseParts): CaseRun {
   const history = builder.finish()
   const liveness = endless === undefined ? watch?.record(planned, history, livenessFrom, cluster.startUs) : undefined
   const results = [
-    // First, since the other rows may tell of what followed from it.
+    // Node failures come first, because the other results may only be their consequences.
     ...failureRows(cluster.failures()),
     ...judgeCase(endless === undefined ? planned : { finalReads: false }, parts, history, cluster),
     ...(system.raft === undefined ? [] : monitor.rows()),
@@ -109,7 +111,9 @@ export function runCase(planned: Case, parts: CaseParts): CaseRun {
   return { result: resultOf(results, history, cluster), history, cluster, monitor }
 }
 
-/** Why the case did not come to its end, if it did not. */
+/**
+ * Runs `drive`. Returns the reason if the case hit a limit on events or disk space, and undefined if it ended normally.
+ */
 function whyEndless(drive: () => void): string | undefined {
   try {
     drive()
@@ -136,7 +140,7 @@ function startCase(
   const observers: SimObserver[] = []
   const monitored = new BufferedObserver()
   if (system.raft !== undefined) {
-    // Findings are told in the run's own time, which begins when the cluster answers.
+    // The monitors report times relative to the start of the run, which is known only once the cluster answers.
     observers.push(monitored)
   }
   if (leaders !== undefined) observers.push(leaders)
@@ -149,7 +153,7 @@ function startCase(
 function nemesisOf(planned: Case, { families }: CaseParts, nodes: readonly string[]): Nemesis {
   const cut = isolation(planned)
   const schedule = cut === undefined ? planned.faults : [...planned.faults, cut.planned]
-  // A stream for each fault: one that is taken out does not change whom the others hit.
+  // Each fault has its own random stream, so removing a fault does not change which nodes the others hit.
   const targets = Random.stream(planned.seed, 'targets')
   return new Nemesis(schedule, families, nodes, ({ target }, leader, id) =>
     id === cut?.planned.id ? cut.hit : resolveTarget(target, nodes, leader, targets.stream(String(id))),
@@ -161,15 +165,18 @@ function settle({ nowNs, advance }: Pick<ObservableSimCluster, 'nowNs' | 'advanc
   while (nowNs() < untilNs && advance());
 }
 
-/** Where a system tells no timing: that of a patient person. */
+/** Generous timeouts for a system that does not declare its own. */
 const UNTOLD: SimRaftTiming = { electionTimeoutUs: 1_000_000, heartbeatUs: 100_000, requestTimeoutUs: 5_000_000 }
 
-/** Entries of elections and of changes of members, beside those of operations, which may be sent to the log twice. */
+/**
+ * An allowance for the log entries of elections and membership changes. Operations are counted separately, at two
+ * entries each.
+ */
 const OTHER_ENTRIES = 200
 
 /**
- * Bounds of liveness for a case: from the system's own timeouts, and the longest that the case's world lets a message or a
- * sync take.
+ * Computes the time bounds for liveness from the system's timeouts and from the longest message and sync latencies of
+ * the case.
  */
 function boundsOf({ world, core, deadlineMs, operations }: Case, timing: SimRaftTiming = UNTOLD): LivenessBounds {
   const { electionTimeoutUs, heartbeatUs, requestTimeoutUs } = timing

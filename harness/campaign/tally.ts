@@ -1,4 +1,4 @@
-/** Adds up a campaign, case by case in the order of seeds. O(1) a case, whatever their number. */
+/** Sums up the results of a campaign, case by case in the order of the seeds. Each case costs O(1). */
 import { type CampaignRecord, FAILING_MAX, type FailingSeed } from '../core/results/campaign-record.ts'
 import { anomaliesOf, type CaseResult } from '../core/results/case-result.ts'
 import type { OpCounts } from '../core/results/record.ts'
@@ -6,7 +6,7 @@ import { mergeVerdicts, type Verdict } from '../core/verdict.ts'
 import { EventHash } from '../runtime/sim/event-hash.ts'
 
 export type CampaignStart = Pick<CampaignRecord, 'system' | 'settings' | 'firstSeed'> & {
-  /** All marks that the system can make. */
+  /** The names of all coverage marks that the system has. */
   readonly marks: readonly string[]
 }
 
@@ -27,7 +27,7 @@ export class Tally {
     this.#marks = new Map(start.marks.map((mark) => [mark, 0]))
   }
 
-  /** `folder`: where the run was kept. */
+  /** `folder` is the folder in which the run was stored, if it was. */
   add(seed: number, result: CaseResult, folder?: string, cause?: FailingSeed['cause']): void {
     this.#seeds += 1
     this.#verdicts[result.verdict] += 1

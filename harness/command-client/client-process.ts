@@ -1,28 +1,32 @@
 /**
- * The process of a client and all that it starts. They end together: when the program ends, when it is killed, and when this
- * process ends in any way, a SIGKILL included.
+ * Manages a client's process and all its descendants. They are killed together when the client ends or is killed, and
+ * when ordeal ends in any way, even by SIGKILL.
  *
- *     on every system   the program leads a process group, and the group is killed
- *     on Linux          also what has left the group: what a client starts inherits a mark in its environment
- *
- * Out of reach are processes of other users, and those that left the group with an environment that lacks the mark.
+ * On every system, the client leads a process group, and that group is killed. On Linux, descendants that left the
+ * group are killed too: they are found by a marker that they inherit in their environment. Only processes of other
+ * users, and those that left the group and dropped the marker, survive.
  */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import type { Socket } from 'node:net'
 
 export type ClientProcess = {
   readonly child: ChildProcessWithoutNullStreams
-  /** Ends the program and all that it started. Harmless when repeated. */
+  /** Kills the client and all its descendants. It is safe to call this more than once. */
   kill(): void
 }
 
-/** The variable in the environment of a client, as NAME=OWN.NUMBER. */
+/**
+ * The environment variable that marks a client and its descendants. Its value is `OWN`, followed by the client's
+ * number.
+ */
 const MARK = 'ORDEAL_CLIENT'
-/** This process among all that ever ran here. */
+/** Identifies this process among all that ever ran on this machine, even if process ids are reused. */
 const OWN = `${process.pid}-${Date.now()}`
 let started = 0
 
-/** Starts it, in this folder or where this process is. Where the program cannot be started, `child` emits 'error'. */
+/**
+ * Starts a client in `folder`, or in the current directory. If the program cannot be started, `child` emits 'error'.
+ */
 export function startClient(
   program: string,
   words: readonly string[],
@@ -43,7 +47,7 @@ export function startClient(
   })
   return {
     child,
-    // Later its number may be another's.
+    // After the client has ended, its process id may belong to another process.
     kill: () => {
       if (!hasEnded) killGroup(pid)
     },
@@ -54,13 +58,14 @@ function killGroup(leader: number): void {
   try {
     process.kill(-leader, 'SIGKILL')
   } catch {
-    // none is left
+    // No process is left in the group.
   }
 }
 
 /**
- * Ends what clients leave behind: a shell, one for all of them, since after a SIGKILL only another process can act. It learns
- * of the end of this one by the end of its input. Its argument is how the marks of all clients begin.
+ * A shell script that kills what clients leave behind. It runs as one separate process for all clients, because ordeal
+ * cannot clean up after its own SIGKILL. It detects that ordeal has ended when its input closes. Its argument is the
+ * prefix of all clients' markers.
  */
 const KEEPER = `
 end_marked() {
@@ -94,17 +99,17 @@ let keeper: Socket | undefined
 
 function startKeeper(path: string | undefined): Socket {
   const child = spawn('sh', ['-c', KEEPER, 'ordeal-clients', OWN], {
-    detached: true, // a signal to the whole group of this process does not end it, too
+    detached: true, // The keeper must survive a signal to ordeal's whole process group.
     env: path === undefined ? {} : { PATH: path },
     stdio: ['pipe', 'ignore', 'ignore'],
   })
-  child.on('error', () => {}) // where there is no shell, groups are ended as long as this process can
+  child.on('error', () => {}) // Without a shell there is no keeper, and only ordeal itself kills the groups.
   child.on('exit', () => {
     keeper = undefined
   })
   child.unref()
   const input = child.stdin as Socket
-  input.on('error', () => {}) // it was killed; the next client starts another
+  input.on('error', () => {}) // The keeper was killed. The next client starts a new one.
   input.unref()
   return input
 }

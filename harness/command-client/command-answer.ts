@@ -1,7 +1,4 @@
-/**
- * One line that a command answered, read strictly.
- * Pure.
- */
+/** Strictly parses one line of a command client's output. */
 import type { ClientRequest, Completion } from '../contracts/client.ts'
 import type { Json } from '../core/json.ts'
 
@@ -14,7 +11,7 @@ export type CommandAnswer = {
 
 const TYPES: readonly unknown[] = ['ok', 'fail', 'info']
 
-/** The answer, or what the client did wrong. */
+/** Returns the parsed answer, or a string that describes what the client did wrong. */
 export function commandAnswer(line: string): CommandAnswer | string {
   let answer: unknown
   try {
@@ -37,7 +34,7 @@ export function commandAnswer(line: string): CommandAnswer | string {
   }
 }
 
-/** What it says of the operation; an ok without a value is one with the value asked for. */
+/** Converts an answer to a completion. An ok without a value gets the value of the request. */
 export function completionOf({ type, value, error }: CommandAnswer, request: ClientRequest): Completion {
   if (type === 'ok') return { type, value: value ?? request.value }
   return { type, value: request.value, error: { code: 'CLIENT', message: error ?? '' } }

@@ -1,11 +1,12 @@
 /**
- * A client in any language: a command that reads operations from stdin and answers on stdout, one JSON object a line.
+ * A client in any language: a command that reads operations from stdin and answers on stdout, with one JSON object per
+ * line.
  *
  *     { "id": 1, "f": "write", "key": "k", "value": 7, "deadlineMs": 1000 }
- *     { "id": 1, "type": "ok", "value": 7 }              type is ok, fail or info; error is a text, with fail and info
+ *     { "id": 1, "type": "ok", "value": 7 }
  *
- * Each client is a process of its own, which ends with all that it started (client-process.ts). What it writes to stderr is
- * told if it dies.
+ * `type` is ok, fail or info. With fail and info, `error` may hold a message. Each client is a separate process, which
+ * is killed together with its descendants (client-process.ts). If it dies, the end of its stderr is reported.
  */
 import type { Readable } from 'node:stream'
 import { setImmediate as immediate, setTimeout as later } from 'node:timers/promises'
@@ -15,10 +16,16 @@ import { hideSecrets } from '../core/secrets.ts'
 import { type ClientProcess, startClient } from './client-process.ts'
 import { commandAnswer, completionOf } from './command-answer.ts'
 
-/** In the command's environment: the address with port of the server. In its arguments it replaces `{target}`. */
+/**
+ * The environment variable that gives the command the server's address and port. `{target}` in its arguments gets the
+ * same value.
+ */
 const TARGET_VARIABLE = 'ORDEAL_TARGET'
 
-/** For a client to end by itself when its input has ended. With the time to kill it, half a second at most. */
+/**
+ * The time that a client gets to exit after its input is closed. Including the kill, closing takes at most half a
+ * second.
+ */
 const EXIT_GRACE_MS = 250
 const STDERR_LINES = 20
 
@@ -29,8 +36,9 @@ type Waiting = {
 }
 
 /**
- * Opens clients by starting the command with this environment. From the second on, resolves only after as long as the first
- * took to start and answer: an operation asked of a program that still starts would have its time taken away.
+ * Returns a function that opens a client by starting the command. Later clients are returned only after as long as
+ * earlier ones took to start and answer, because otherwise their startup would count against the deadline of their
+ * first operation.
  */
 export function commandClients(
   command: readonly string[],
@@ -56,7 +64,7 @@ export class CommandClient implements AsyncClient {
   readonly #environment: NodeJS.ProcessEnv
   #asked = 0
   #answered = 0
-  /** Why nothing can be asked any more: it died, or it cannot be understood, which is for the user to put right. */
+  /** The reason why the client takes no more requests: it died, or it broke the protocol, which the user must fix. */
   #died: string | undefined
   #broken: UsageError | undefined
 
@@ -72,7 +80,7 @@ export class CommandClient implements AsyncClient {
     this.#environment = { ...environment, [TARGET_VARIABLE]: target }
     this.#process = startClient(program, words, this.#environment, folder)
     const { child } = this.#process
-    child.stdin.on('error', () => {}) // it died: 'close' tells
+    child.stdin.on('error', () => {}) // The client died, which the 'close' event reports.
     this.#closed = new Promise((resolve) => {
       child.on('error', (error) => {
         this.#break(
@@ -95,7 +103,7 @@ export class CommandClient implements AsyncClient {
     })
   }
 
-  /** Then the outcome of every further operation is unknown. */
+  /** True once the client's process has ended. Every further operation then has an unknown outcome. */
   get hasEnded(): boolean {
     return this.#died !== undefined
   }
@@ -110,7 +118,9 @@ export class CommandClient implements AsyncClient {
     })
   }
 
-  /** Ends its input, which a client takes as its end; kills it if it does not go. What it started is killed in any case. */
+  /**
+   * Closes the client's input, which asks it to exit, and kills it if it does not. Its descendants are always killed.
+   */
   async close(): Promise<void> {
     this.#process.child.stdin.end()
     const stays = new AbortController()
@@ -141,7 +151,7 @@ export class CommandClient implements AsyncClient {
     waiting.settle(this.#withoutSecrets(completionOf(answer, waiting.request)))
   }
 
-  /** An error may quote the address of the server with its password. */
+  /** An error message may quote the server's address, including a password. */
   #withoutSecrets(completion: Completion): Completion {
     const { error } = completion
     if (error === undefined) return completion
@@ -161,7 +171,9 @@ export class CommandClient implements AsyncClient {
   }
 }
 
-/** Not readline: that also ends a line at U+2028 and U+2029, which JSON allows within a text. */
+/**
+ * Splits a stream into lines. Node's readline would also split at U+2028 and U+2029, which JSON allows inside a string.
+ */
 function onLine(stream: Readable, hear: (line: string) => void): void {
   let rest = ''
   stream.setEncoding('utf8')
@@ -179,8 +191,9 @@ function onLine(stream: Readable, hear: (line: string) => void): void {
 }
 
 /**
- * A process that the client started, and that is out of our reach, may keep its output open forever; 'close' would wait for it.
- * What the client itself wrote is read by then: the event loop polls between a timer and setImmediate.
+ * Closes the pipes of a client that has exited. A descendant that cannot be killed may keep them open forever, and
+ * 'close' would never fire. The client's own output has been read by then, because the event loop polls between a timer
+ * and setImmediate.
  */
 async function closeOutput({ stdout, stderr }: ClientProcess['child']): Promise<void> {
   await later(EXIT_GRACE_MS, undefined, { ref: false })
@@ -191,7 +204,7 @@ async function closeOutput({ stdout, stderr }: ClientProcess['child']): Promise<
 
 const LOGS_HINT = 'one JSON object a line: { "id": 1, "type": "ok", "value": 7 }; logs belong on stderr'
 
-/** Of what was asked of a dead client nothing is known. */
+/** A request to a dead client has an unknown outcome. */
 function dead({ value }: ClientRequest, how: string): Completion {
   return { type: 'info', value, error: { code: CLIENT_DIED, message: how } }
 }

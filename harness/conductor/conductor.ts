@@ -1,8 +1,10 @@
 /**
- * The conductor: interprets generators. Decides who acts next and under which process number, stamps and numbers every op,
- * and validates every completion, so that a plugin's mistake never looks like an anomaly of the system.
- * A state machine without effects: event in, ops and commands out; time comes with the event, so the
- * same code runs on promises and on simulated time. After jepsen.generator.interpreter.
+ * The conductor interprets generators, like jepsen.generator.interpreter. It decides which worker acts next and under
+ * which process number, and gives every op its index and time. It validates every completion, so that a bug in a plugin
+ * never looks like an anomaly of the system.
+ *
+ * It is a state machine without side effects: it takes an event and returns ops and commands. The time comes with the
+ * event, so the same code runs in real and in simulated time.
  */
 import type { Completion } from '../contracts/client.ts'
 import type { Generator, GeneratorEvent, OpRequest, Step, Worker } from '../contracts/generator.ts'
@@ -12,7 +14,7 @@ import { schemaProblem } from '../core/history/op-schema.ts'
 import type { Json } from '../core/json.ts'
 import type { Command, ConductorEvent, NemesisAction, Program, Reaction } from './protocol.ts'
 
-/** Breaches beyond these are counted, not kept. */
+/** Only this many contract breaches are stored. Further ones are only counted. */
 const BREACHES_KEPT = 50
 
 const EXHAUSTED: Generator = { next: () => ({ type: 'done' }), update: () => EXHAUSTED }
@@ -22,7 +24,7 @@ type OpenInvocation = { readonly process: number; readonly request: OpRequest; r
 export class Conductor {
   readonly #program: Program
   readonly #workers: readonly Worker[]
-  /** Generators of the phases not yet ended; the first is the current one. */
+  /** The generators of the phases that have not ended yet. The first belongs to the current phase. */
   readonly #generators: Generator[]
   #begun = false
   #finished = false
@@ -51,7 +53,10 @@ export class Conductor {
     return this.#finished
   }
 
-  /** Takes one event. Throws PluginError GENERATOR_BREACH where a generator asks for what cannot be done, or GENERATOR_THREW. */
+  /**
+   * Handles one event. Throws PluginError GENERATOR_BREACH if a generator requests something impossible, and
+   * GENERATOR_THREW if a generator throws.
+   */
   handle(event: ConductorEvent): Reaction {
     invariant(event.timeNs >= this.#timeNs, 'time never goes back', { from: this.#timeNs, to: event.timeNs })
     this.#timeNs = event.timeNs
@@ -61,18 +66,19 @@ export class Conductor {
     else if (event.type === 'fault')
       this.#record<FaultOp>({ process: 'nemesis', type: 'info', f: event.family, value: event.value })
     else if (event.type === 'nemesis-done') this.#nemesisDone()
-    // A timer may fire early: whatever woke us, a generator that is still pending must be able to ask for it again.
+    // A timer may fire early, so forget the wake-up time: a generator that is still pending must be able to request it
+    // again.
     else this.#wakeAtNs = undefined
     if (!this.#finished) this.#proceed()
     return { ops: this.#ops, commands: this.#commands }
   }
 
-  /** The phase that continues starts nothing more, and ends as soon as every worker is free. */
+  /** The current phase starts no more operations, and ends as soon as every worker is free. */
   endPhase(): void {
     if (this.#begun && this.#generators.length > 0) this.#generators[0] = EXHAUSTED
   }
 
-  /** Throws PluginError CLIENT_BREACH that lists every breach of contract by a client, if there was any. */
+  /** Throws PluginError CLIENT_BREACH with the list of breaches if a client has broken its contract. */
   assertNoBreach(): void {
     if (this.#breachCount === 0) return
     const more = this.#breachCount - this.#breaches.length
@@ -86,7 +92,10 @@ export class Conductor {
     )
   }
 
-  /** Starts every operation that can start now, going on to the next phase when all workers are free. */
+  /**
+   * Starts every operation that can start now. Moves to the next phase when the generator is done and all workers are
+   * free.
+   */
   #proceed(): void {
     for (;;) {
       const generator = this.#generators[0]
@@ -175,13 +184,13 @@ export class Conductor {
         ? { index, time, process, type, f, value, node }
         : { index, time, process, type, f, value, node, key }
     this.#ops.push(error === undefined ? op : { ...op, error })
-    // After an unknown outcome the operation may still be under way: the process never acts again.
+    // After an unknown outcome the operation may still be in progress, so its process never acts again.
     if (type === 'info') this.#process[worker] = process + this.#program.concurrency
     this.#setFree(worker)
     this.#tell(type, request, value)
   }
 
-  /** The completion itself if it keeps the contract; else info, and the breach is noted. */
+  /** Returns the completion if it satisfies the contract. Otherwise it records the breach and returns an info. */
   #judge(open: OpenInvocation, completion: Completion): Completion {
     const { f, value } = open.request
     const problem =
@@ -202,12 +211,12 @@ export class Conductor {
 
   #setFree(worker: Worker): void {
     invariant(!this.#free.includes(worker), 'a worker is freed once', { worker })
-    // The nemesis comes last.
+    // The list of free workers stays sorted, with the nemesis last.
     const before = this.#free.findIndex((free) => free === 'nemesis' || (worker !== 'nemesis' && free > worker))
     this.#free = this.#free.toSpliced(before === -1 ? this.#free.length : before, 0, worker)
   }
 
-  /** Every generator still to come hears of everything, so that final reads know what was touched. */
+  /** The generators of later phases receive every event too, so that final reads know which keys were used. */
   #tell(type: GeneratorEvent['type'], { worker, f, key }: Omit<OpRequest, 'value'>, value: Json): void {
     const timeNs = this.#timeNs
     const event: GeneratorEvent =
@@ -244,7 +253,7 @@ export class Conductor {
   }
 }
 
-/** Whatever a generator throws, its author must act; as with clients that throw (drive-async.ts). */
+/** Reports an error thrown by a generator as a bug in that plugin, as drive-async.ts does for clients. */
 function generatorError(error: unknown): HarnessError {
   if (error instanceof HarnessError) return error
   const words = error instanceof Error ? `${error.name}: ${error.message}` : String(error)
@@ -255,8 +264,8 @@ function generatorError(error: unknown): HarnessError {
 }
 
 /**
- * The action that a generator asked of the nemesis, or undefined if it is none: { f: 'apply' | 'heal', value: fault id } or
- * { f: 'heal-all' | 'recover', value: null }.
+ * Returns the nemesis action for a request, or undefined if the request is invalid. Valid requests are { f: 'apply' |
+ * 'heal', value: fault id } and { f: 'heal-all' | 'recover', value: null }.
  */
 function nemesisAction(request: OpRequest): NemesisAction | undefined {
   const { f, value } = request

@@ -1,6 +1,7 @@
 /**
- * What the nemesis does about one action, as a script: a generator function that asks its driver for one thing at a time
- * and is resumed with the answer. Written once, run by promises on containers and at once in the simulator.
+ * Implements each action of the nemesis as a script: a generator function that yields one request at a time to its
+ * driver and is resumed with the answer. The same script runs asynchronously on containers and synchronously in the
+ * simulator.
  */
 import type { FaultFamily, FaultStep } from '../contracts/nemesis.ts'
 import type { Measurement, PortCheck, PortStep } from '../contracts/ports.ts'
@@ -13,32 +14,35 @@ import type { NemesisAction } from './protocol.ts'
 import { type Recovered, recoverySteps } from './recovery-script.ts'
 
 /**
- * What a script asks of its driver. Answers: leader -> Answer with `leader`; measure -> `measurement`; ready -> `failure`;
- * available -> `standing`.
+ * A request from a script to its driver. The driver answers 'leader' in the field `leader`, 'measure' in `measurement`,
+ * 'ready' in `failure`, and 'available' in `standing`.
  */
 export type Ask =
   | { readonly ask: 'leader' }
   | { readonly ask: 'perform'; readonly step: PortStep }
   | { readonly ask: 'measure'; readonly check: PortCheck }
   | { readonly ask: 'record'; readonly family: string; readonly value: FaultPhaseValue }
-  /** Wait until the system answers on every node, so long at most; absent: within the driver's bound. */
+  /** Waits until every node answers, for at most `withinMs`. The default is the driver's time limit. */
   | { readonly ask: 'ready'; readonly withinMs?: number }
-  /** Wait until no node keeps the system from being available, within the system's own bound. */
+  /** Waits until no node blocks the system's availability, for at most the system's own time limit. */
   | { readonly ask: 'available' }
   | { readonly ask: 'wait'; readonly ms: number }
-  /** Wait until so long after a node next comes to lead, within the driver's bound. */
+  /** Waits until `delayNs` after the next election, for at most the driver's time limit. */
   | { readonly ask: 'election'; readonly delayNs: number }
 
 export type Answer = {
   readonly leader?: string
   readonly measurement?: Measurement
-  /** Why the system is not ready; absent if it is. */
+  /** The reason why the system is not ready. It is absent if the system is ready. */
   readonly failure?: string
-  /** Absent where nobody can tell which node hangs. */
+  /** The result of waiting for availability. It is absent if the system cannot report which nodes are stuck. */
   readonly standing?: Standing
 }
 
-/** Who hung when the bound was over; nobody: available. Times in ns since the run's start. */
+/**
+ * The nodes that were stuck when the wait ended. If there are none, the system is available. Times count from the run's
+ * start.
+ */
 export type Standing = {
   readonly withinMs: number
   readonly askedNs: number
@@ -48,7 +52,7 @@ export type Standing = {
 
 export type NemesisScript = Generator<Ask, void, Answer>
 
-/** The nodes that the target of fault `id` means at this moment, or undefined if it means none that may be hit. */
+/** Returns the nodes that the target of fault `id` refers to right now, or undefined if none of them may be hit. */
 export type ResolveTarget = (
   fault: Fault,
   leader: string | undefined,
@@ -78,17 +82,21 @@ export class Nemesis {
     this.#resolve = resolve
   }
 
-  /** Faults in force now, as 'kill n1,n2', in the order in which they were applied. */
+  /** Describes the faults currently in force, such as 'kill n1,n2', in the order in which they were applied. */
   inForce(): readonly string[] {
     return [...this.#inForce.values()].map(({ planned, hit }) => `${planned.fault.type} ${hit.join(',')}`)
   }
 
-  /** Why the system did not come back after everything was healed, if it did not. */
+  /**
+   * The reason why the system did not recover after all faults were healed. It is undefined if the system recovered.
+   */
   get notRecovered(): string | undefined {
     return this.#recovered.failure
   }
 
-  /** Whether and how it came back; absent where nobody can tell which node hangs, or the run did not get so far. */
+  /**
+   * The record of the system's recovery. It is undefined before recovery, and if the system cannot report stuck nodes.
+   */
   get liveness(): Liveness | undefined {
     return this.#recovered.liveness
   }
@@ -121,7 +129,7 @@ export class Nemesis {
       return
     }
     const applied = { id, fault: planned.fault, hit, nodes: this.#nodes }
-    // Noted before the first step: if a step fails half-way, healing must undo what was done.
+    // Register the fault before its first step, so that healing undoes it even if a step fails halfway.
     this.#inForce.set(id, { planned, family, hit })
     const measured: (Measurement | undefined)[] = []
     for (const step of family.apply(applied)) measured.push(...(yield* doStep(step)))
@@ -147,14 +155,17 @@ export class Nemesis {
   }
 }
 
-/** Returns what was measured. Nodes that do not answer in time impugn no fault: who waits for them continues. */
+/**
+ * Performs a step and returns its measurements. If nodes do not become ready in time, the fault still counts as
+ * confirmed and the script continues.
+ */
 function* doStep(step: FaultStep): Generator<Ask, readonly (Measurement | undefined)[], Answer> {
   if ('port' in step) yield { ask: 'perform', step }
   else if (step.do === 'wait') yield { ask: 'wait', ms: step.ms }
   else if (step.do === 'measure') return [(yield { ask: 'measure', check: step.check }).measurement]
   else {
     const { failure } = yield { ask: 'ready', withinMs: step.withinMs }
-    // Its further lines are the log of who does not answer, which the run keeps anyway.
+    // The remaining lines are the log of the unresponsive node, which the run stores anyway.
     const [why] = failure?.split('\n', 1) ?? []
     return [{ holds: true, detail: why === undefined ? 'all answer' : `not all answer: ${why}` }]
   }

@@ -1,12 +1,14 @@
 /**
- * After the last heal: the system is given time to come back by itself. Where it does not, the nodes that hang are restarted, one
- * at a time and each at most once, and it is waited for again. A script of the nemesis, in the same form as its others.
- * After what operators do about a broker that hangs after a pause.
+ * The nemesis script for recovery after the last fault is healed. It first waits for the system to recover by itself.
+ * If that fails, it restarts the stuck nodes one at a time, each at most once, and waits again. Operators do the same
+ * with a broker that hangs after a pause.
  */
 import type { Liveness, RecoveryStep, StuckNode } from '../core/results/liveness.ts'
 import type { Answer, Ask } from './nemesis-script.ts'
 
-/** `failure`: why it did not come back. `liveness` is absent where nobody can tell who hangs. */
+/**
+ * `failure` is the reason why the system did not recover. `liveness` is absent if the system cannot report stuck nodes.
+ */
 export type Recovered = { readonly failure?: string; readonly liveness?: Liveness }
 
 export function* recoverySteps(): Generator<Ask, Recovered, Answer> {

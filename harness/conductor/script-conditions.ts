@@ -1,19 +1,21 @@
-/** Waits for the conditions of scripts: looks at the cluster until the condition holds or its deadline has passed. */
+/**
+ * Waits for a script's condition: it checks the cluster repeatedly until the condition holds or the deadline passes.
+ */
 
 import type { ClientRequest } from '../contracts/client.ts'
 import type { Condition, ScriptAnswer } from '../contracts/script.ts'
 import { type Awaitable, after, type ScriptRuntime, type Steps, settled } from '../contracts/script-runtime.ts'
 import type { NodeStatus } from '../core/raft/evidence.ts'
 
-/** `seen`: what the cluster looked like, if the condition does not hold. */
+/** If the condition does not hold, `seen` describes the state of the cluster. */
 type Look = Pick<ScriptAnswer, 'met' | 'seen'>
 
-/** For one call that asks a node whether it is ready. */
+/** The deadline of a single request that tests whether a node is ready. */
 const READY_CALL_MS = 1_000
-/** Between two looks, where looking again has its price. */
+/** The pause between two checks of a condition, when checking is expensive. */
 export const POLL_MS = 50
 
-/** `ready`: a node that answers it with ok is ready. Its answers are not part of the history. */
+/** `ready` is a probe request: a node is ready if it answers with ok. The probes are not recorded in the history. */
 export function* waitFor(
   condition: Condition,
   endNs: number,
@@ -29,7 +31,10 @@ export function* waitFor(
   return seen
 }
 
-/** One look at the cluster. The simulator takes one after each event, so it is no generator. */
+/**
+ * Returns a function that checks the condition once. It is not a generator function, because the simulator calls it
+ * after every event.
+ */
 function lookingFor(
   condition: Condition,
   endNs: number,
@@ -65,7 +70,7 @@ function lookingFor(
   }
 }
 
-/** Exported for its tests. Of two that claim to lead, the one of the higher term does. */
+/** If two nodes claim to lead, the one with the higher term counts. This function is exported only for tests. */
 export function leaderMet(among: readonly string[], termAbove: number, statuses: readonly NodeStatus[]): Look {
   const claims = statuses
     .filter(({ node, leader, term }) => leader === node && among.includes(node) && term > termAbove)
@@ -74,7 +79,7 @@ export function leaderMet(among: readonly string[], termAbove: number, statuses:
   return leader === undefined ? { seen: inWords(statuses) } : { met: { leader } }
 }
 
-/** Exported for its tests. */
+/** This function is exported only for tests. */
 export function caughtUp(nodes: readonly string[], indexAtLeast: number, statuses: readonly NodeStatus[]): Look {
   const applied = nodes.map((node) => statuses.find((status) => status.node === node)?.appliedIndex)
   const [first] = applied

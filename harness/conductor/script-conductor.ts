@@ -1,7 +1,7 @@
 /**
- * The conductor of scripts: resumes a directed scenario's script with what came of each command, numbers and stamps every op,
- * validates every completion, and keeps the deadline of the play. Its faults are script-faults.ts's. Every operation has a
- * process of its own, so that operations under way never hold up the script.
+ * Runs the script of a directed scenario. It executes each command and resumes the script with the result, gives every
+ * op its index and time, validates every completion, and enforces the attempt's deadline. script-faults.ts handles the
+ * faults. Every operation has its own process, so operations in progress never block the script.
  */
 
 import type { ClientRequest, Completion } from '../contracts/client.ts'
@@ -13,16 +13,16 @@ import { type OpSchema, schemaProblem } from '../core/history/op-schema.ts'
 import { waitFor } from './script-conditions.ts'
 import { ScriptFaults } from './script-faults.ts'
 
-/** A node is ready that answers it. */
+/** The default probe: a node is ready when it answers this request. */
 const READY_REQUEST: ClientRequest = { f: 'read', key: 'ready', value: null }
 
 export type ScriptSetting = {
   readonly runtime: ScriptRuntime
   readonly schema: OpSchema
   readonly record: (op: Op) => void
-  /** For all scripts of this conductor together: no script can hold up a play forever. */
+  /** The total time for all scripts of this conductor, so that no script can block an attempt forever. */
   readonly deadlineMs: number
-  /** A node that answers it is ready; absent: a read of the register. */
+  /** The request that a node must answer to count as ready. The default is a read of a register. */
   readonly ready?: ClientRequest
 }
 
@@ -36,7 +36,7 @@ export class ScriptConductor {
   readonly #setting: ScriptSetting
   readonly #endNs: number
   readonly faults: ScriptFaults
-  /** By the index of their invocation. */
+  /** The operations, keyed by the index of their invocation. */
   readonly #operations = new Map<number, Operation>()
   readonly #breaches: string[] = []
   #index = 0
@@ -50,7 +50,7 @@ export class ScriptConductor {
     )
   }
 
-  /** Every breach of contract by a client, in order. */
+  /** The descriptions of all contract breaches by clients, in order. */
   get breaches(): readonly string[] {
     return this.#breaches
   }
@@ -60,8 +60,9 @@ export class ScriptConductor {
   }
 
   /**
-   * Plays a script to its end. Throws NotReached where it stops short or the time is over, PluginError where the script or a
-   * client broke its contract, and what the script and the runtime throw. Several may follow one another.
+   * Runs a script to its end. Several scripts may run one after another. Throws NotReached if the script gives up or
+   * the time is up, and PluginError if the script or a client breaks its contract. Errors of the script and the runtime
+   * pass through.
    */
   *play(script: Script): Steps<void> {
     const { runtime, deadlineMs } = this.#setting
@@ -105,7 +106,7 @@ export class ScriptConductor {
     }
   }
 
-  /** Returns the index of its invocation. */
+  /** Starts an operation and returns the index of its invocation. */
   #begin(call: Call): number {
     const { f, value } = call.request
     const problem = schemaProblem(this.#setting.schema, f, 'invoke', value)
@@ -129,7 +130,7 @@ export class ScriptConductor {
     return completion
   }
 
-  /** A second completion of the same operation is a breach. */
+  /** A second completion of the same operation breaks the client's contract. */
   #complete(index: number, operation: Operation, completion: Completion): void {
     if (operation.completion !== undefined) {
       this.#breaches.push(`operation ${index}: completion (${completion.type}) of what is not open`)
@@ -165,7 +166,7 @@ export class ScriptConductor {
     })
   }
 
-  /** Returns its index. */
+  /** Records an op and returns its index in the history. */
   #write<Recorded extends Op>(op: Omit<Recorded, 'index' | 'time'>): number {
     const index = this.#index++
     this.#setting.record({ index, time: this.#setting.runtime.nowNs(), ...op } as unknown as Op)

@@ -1,6 +1,7 @@
 /**
- * The faults of scripts: translated to steps for the runtime's ports and checks of what came of them, each recorded with its
- * phases. Of cuts and of message rules there is never more than one, so that it can be replaced as a whole.
+ * Executes the fault commands of scripts. It translates each into a step for the runtime's ports, measures the effect,
+ * and records the fault's phases. There is at most one partition and one set of message rules, and each is replaced as
+ * a whole.
  */
 
 import type { PortCheck, PortStep } from '../contracts/ports.ts'
@@ -10,7 +11,7 @@ import type { Grudge } from '../core/faults/fault.ts'
 import type { FaultPhaseValue } from '../core/history/op.ts'
 import type { Json } from '../core/json.ts'
 
-/** The fault under which the one cut of a script is known to the ports. */
+/** The fault id under which the ports know the script's single partition. */
 const CUT = 0
 
 type FaultCommand = Extract<
@@ -20,7 +21,7 @@ type FaultCommand = Extract<
 
 type Fault = { readonly family: string; readonly number: number; readonly nodes: readonly string[] }
 
-/** What the measurement says against the fault, if anything. */
+/** `impugned` holds the measurement if it did not confirm the fault. */
 type Answer = Pick<ScriptAnswer, 'impugned'>
 
 export class ScriptFaults {
@@ -39,17 +40,17 @@ export class ScriptFaults {
     this.#record = record
   }
 
-  /** Nodes that were not removed. */
+  /** The nodes that have not been removed from the cluster. */
   get members(): readonly string[] {
     return this.#members
   }
 
-  /** Nodes that were killed, or lost power, and were not started since. */
+  /** The nodes that were killed or lost power, and have not been restarted. */
   get dead(): readonly string[] {
     return [...this.#dead.keys()]
   }
 
-  /** Nodes that were paused and not resumed since. */
+  /** The nodes that are currently paused. */
   get paused(): readonly string[] {
     return [...this.#paused.keys()]
   }
@@ -66,7 +67,7 @@ export class ScriptFaults {
       case 'resume':
         return yield* this.#continue('resume', command.nodes, this.#paused)
       case 'clock': {
-        // In force until the end of the play: a clock that was off stays off.
+        // A clock fault is never healed: it lasts until the end of the attempt.
         const { nodes, ratePpm } = command
         const step = { port: 'clock', do: 'set', nodes, ratePpm } as const
         return yield* this.#apply(this.#fault('clock', nodes), step, { port: 'clock', nodes, ratePpm }, { ratePpm })
@@ -122,7 +123,7 @@ export class ScriptFaults {
     return before === undefined ? {} : yield* this.#heal({ port: 'links', do: 'restore', fault: CUT }, before)
   }
 
-  /** The new fault is in force before the one that it replaces ends: in between both hold, never neither. */
+  /** The new fault takes effect before the one that it replaces ends, so there is no moment without either. */
   *#apply(fault: Fault, step: PortStep, check: PortCheck, detail: Json = null, replaced?: Fault): Steps<Answer> {
     yield* this.#heal(step, replaced)
     this.#write(fault, 'applied', detail)
@@ -131,7 +132,7 @@ export class ScriptFaults {
     return measured.holds ? {} : { impugned: JSON.stringify(measured.detail) }
   }
 
-  /** Performs a step that ends this fault. */
+  /** Performs the step, and records `fault` as healed if there is one. */
   *#heal(step: PortStep, fault: Fault | undefined): Steps<Answer> {
     yield* settled(this.#ports.perform(step))
     if (fault !== undefined) this.#write(fault, 'healed')

@@ -1,13 +1,11 @@
-/**
- * Several generators side by side: whichever has an operation now.
- * Jepsen: any. This is how clients and nemesis run at once.
- */
+/** Runs several generators side by side, for example those of the clients and the nemesis. Jepsen calls this `any`. */
 import { DONE, type Generator } from '../contracts/generator.ts'
 import { earliest, pending } from './steps.ts'
 
 /**
- * Earlier members go first, so members that share workers can starve later ones; mix.ts shares fairly. Done when all are.
- * All members hear of all events.
+ * Takes the next operation from the first member that has one. Earlier members can therefore starve later ones that use
+ * the same workers, whereas `mix` shares workers fairly. All members receive all events. The generator is done when all
+ * members are done.
  */
 export function any(...members: readonly Generator[]): Generator {
   return {

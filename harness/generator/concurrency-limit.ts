@@ -1,13 +1,10 @@
-/**
- * At most so many operations at once.
- * Jepsen: concurrency-limit.
- */
+/** Limits the number of operations that run at the same time. Jepsen calls this `concurrency-limit`. */
 import { DONE, type Generator } from '../contracts/generator.ts'
 import { pending } from './steps.ts'
 
 /**
- * Pending while `count` workers of its context, at least 1, are not free: operations of others on the same workers count
- * too. Done when `inner` is.
+ * Holds back the operations of `inner` while `count` workers of the context are busy. Workers that are busy with the
+ * operations of other generators count too. `count` must be at least 1.
  */
 export function concurrencyLimit(count: number, inner: Generator): Generator {
   return {

@@ -1,7 +1,7 @@
 /**
- * Many keys at once: the clients in groups of equal size, each group at one key at a time. So each key's history stays
- * short, which a search for a linearization needs, while the run as a whole is long.
- * Jepsen: independent/concurrent-generator.
+ * Works on many keys at once: the clients form groups of equal size, and each group works on one key at a time. The
+ * history of each key stays short enough for a linearizability check, even in a long run. Jepsen calls this
+ * `independent/concurrent-generator`.
  */
 
 import { type Context, DONE, type Generator } from '../contracts/generator.ts'
@@ -10,10 +10,11 @@ import { type ActiveKey, askKeys, type Keys, tellKey } from './keys.ts'
 import { earliest, isClient, pending } from './steps.ts'
 
 /**
- * Groups of `groupSize` clients in ascending order, made at the first ask; the nemesis is in none. A group takes the next
- * key of the row, which all share, when the generator of its key is done. Groups with something to do now take turns.
- * Done when the row and all groups are. O(groups) an ask and an event. The first ask throws PluginError GROUPS_UNEVEN
- * where the clients cannot be dealt out without remainder.
+ * Divides the clients, in ascending order, into groups of `groupSize`. When the generator of a group's key is done, the
+ * group takes the next unused key. Groups that have an operation take turns. The generator is done when the keys are
+ * used up and all groups have finished. Each call of `next` or `update` costs O(groups).
+ *
+ * The first call of `next` throws PluginError GROUPS_UNEVEN if the number of clients is not a multiple of `groupSize`.
  */
 export function concurrentKeys(groupSize: number, keys: Keys): Generator {
   return {
@@ -33,7 +34,7 @@ type State = {
   readonly keys: Keys
   readonly groups: readonly Group[]
   readonly nextKey: number
-  /** The position of the group that is asked first. */
+  /** The position of the group that is asked for an operation first. */
   readonly turn: number
 }
 

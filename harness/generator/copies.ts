@@ -1,13 +1,13 @@
 /**
- * Copies of a generator, one for each worker that is not done with its own; each sees a context of its worker alone.
- * For each-worker.ts and each-process.ts. O(workers) an ask and an event.
+ * Keeps one copy of a generator for each worker that has not finished yet, for `eachWorker` and `eachProcess`. Each
+ * copy sees a context that contains only its own worker. Asking or updating the copies costs O(workers).
  */
 import type { Context, Generator, GeneratorEvent, OpRequest, Worker } from '../contracts/generator.ts'
 import { earliest } from './steps.ts'
 
 export type Copies = ReadonlyMap<Worker, Generator>
 
-/** `begun`: the operation of the first copy that has one; else the earliest wake-up of all. */
+/** `begun` is the operation of the first copy that has one. If none has, `wakeAtNs` is their earliest wake-up time. */
 export type Asked = { readonly copies: Copies } & (
   | { readonly begun: { readonly worker: Worker; readonly op: OpRequest } }
   | { readonly begun: undefined; readonly wakeAtNs: number | undefined }

@@ -1,23 +1,23 @@
 /**
- * Generators on a rotating timetable: each has its slot of time, then the next one, then the first again.
- * Jepsen: cycle-times. Quiet times between faults are slots of a generator that only waits.
+ * Runs generators in rotation, each for its own slot of time. Jepsen calls this `cycle-times`. For a quiet period
+ * between faults, give a slot to a generator that only waits.
  */
 import { DONE, type Generator } from '../contracts/generator.ts'
 import { earliest, pending } from './steps.ts'
 
-/** `forNs`: the length of the slot, a positive integer. */
+/** `forNs` is the length of the slot, a positive integer. */
 export type Slot = { readonly forNs: number; readonly generator: Generator }
 
 /**
- * The first slot begins at the first ask. A member continues in its next slot where it stopped in the last; its waits, such
- * as those of sleep.ts, continue outside. Done as soon as one member is, in its slot or not. All members hear of all events.
- * O(slots) an ask.
+ * The first slot begins at the first call of `next`. In each of its slots, a member continues where it stopped, and its
+ * timers (such as `sleep`) keep running between its slots. All members receive all events. The generator is done as
+ * soon as any member is done, even outside that member's slot. Each call of `next` costs O(slots).
  */
 export function cycleTimes(...slots: readonly [Slot, ...Slot[]]): Generator {
   return rotating(slots, undefined)
 }
 
-/** `startedNs`: when the first slot began; undefined before the first ask. */
+/** `startedNs` is the time at which the first slot began. It is undefined before the first call of `next`. */
 function rotating(slots: readonly Slot[], startedNs: number | undefined): Generator {
   const periodNs = slots.reduce((sum, { forNs }) => sum + forNs, 0)
   return {
@@ -41,7 +41,7 @@ function rotating(slots: readonly Slot[], startedNs: number | undefined): Genera
   }
 }
 
-/** The slot at this moment of the period, and how long it still lasts. */
+/** Returns the slot that is active at this point of the period, and the time that remains in that slot. */
 function slotAt(slots: readonly Slot[], inPeriodNs: number): { readonly at: number; readonly endNs: number } {
   let untilNs = 0
   for (const [at, { forNs }] of slots.entries()) {

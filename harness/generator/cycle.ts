@@ -1,19 +1,16 @@
-/**
- * A generator that begins anew whenever it ends.
- * Jepsen: cycle.
- */
+/** Restarts a generator whenever it ends. Jepsen calls this `cycle`. */
 import { DONE, type Generator } from '../contracts/generator.ts'
 
 /**
- * Each round starts from `template` as it was given: random streams inside draw the same numbers again, and what the
- * rounds before heard is forgotten. Done after `rounds` of them, without end if absent; also when a round would end
- * before it did anything.
+ * Starts each round from the original `template`, so its random streams draw the same numbers again and the events of
+ * earlier rounds are forgotten. The generator is done after `rounds` rounds (by default, never), or when a new round is
+ * done at once.
  */
 export function cycle(template: Generator, rounds = Number.POSITIVE_INFINITY): Generator {
   return turning(template, rounds - 1, template)
 }
 
-/** `left`: rounds after this one. */
+/** `left` is the number of rounds that follow the current one. */
 function turning(template: Generator, left: number, round: Generator): Generator {
   return {
     next(context) {

@@ -1,7 +1,6 @@
 /**
- * An own copy of a generator for each process: as each-worker.ts, and a worker whose process ended with an unknown
- * outcome begins anew under its next process.
- * Jepsen: each-process.
+ * Gives each process its own copy of a generator. This is like `eachWorker`, except that a worker starts again with a
+ * fresh copy when an unknown outcome ends its process. Jepsen calls this `each-process`.
  */
 
 import { DONE, type Generator, type Worker } from '../contracts/generator.ts'
@@ -9,10 +8,10 @@ import { askCopies, type Copies, copiesFor, tellCopies } from './copies.ts'
 import { isClient, pending } from './steps.ts'
 
 /**
- * Until the first ask there is one copy that hears of all events; as it is by then, every process gets it, later ones too.
- * A copy sees a context of its worker alone. Only operations of its own end a process here: after an `info` of another
- * generator's operation the worker continues with its copy. Done when all copies are and none of their operations is under
- * way. O(workers) an ask and an event.
+ * The template receives all events until the first call of `next`. Every process, including later ones, starts from
+ * that state and sees a context that contains only its own worker. A worker gets a fresh copy only after an `info` for
+ * an operation of its own copy, not for that of another generator. The generator is done when all copies are done and
+ * none of their operations is in progress. Each call of `next` or `update` costs O(workers).
  */
 export function eachProcess(template: Generator): Generator {
   return {
@@ -23,9 +22,9 @@ export function eachProcess(template: Generator): Generator {
 
 type Processes = {
   readonly template: Generator
-  /** A worker without a copy is done with it. */
+  /** A worker that has no copy here has finished its copy. */
   readonly copies: Copies
-  /** The workers that carry out an operation of their copy now. */
+  /** The workers that are currently executing an operation of their copy. */
   readonly acting: ReadonlySet<Worker>
 }
 

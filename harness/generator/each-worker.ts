@@ -1,6 +1,6 @@
 /**
- * An own copy of a generator for each worker: every worker does the same work by itself.
- * Jepsen: each-thread.
+ * Gives each worker its own copy of a generator, so that all workers do the same work independently. Jepsen calls this
+ * `each-thread`.
  */
 
 import { DONE, type Generator } from '../contracts/generator.ts'
@@ -8,9 +8,9 @@ import { askCopies, type Copies, copiesFor, tellCopies } from './copies.ts'
 import { pending } from './steps.ts'
 
 /**
- * Until the first ask there is one copy that hears of all events; then each worker of the context gets it as it is by
- * then, and sees a context of itself alone. Random streams inside continue alike in all copies. Done when all are. O(workers)
- * an ask and an event.
+ * The template receives all events until the first call of `next`. Each worker then starts from that state and sees a
+ * context that contains only itself. Random streams draw the same numbers in all copies. The generator is done when all
+ * copies are done. Each call of `next` or `update` costs O(workers).
  */
 export function eachWorker(template: Generator): Generator {
   return {

@@ -1,18 +1,17 @@
-/**
- * Only such operations of a generator.
- * Jepsen: filter.
- */
+/** Keeps only the operations that satisfy a predicate. Jepsen calls this `filter`. */
 
 import { DONE, type Generator, type OpRequest } from '../contracts/generator.ts'
 import { PluginError } from '../core/errors.ts'
 
-/** So many in a row are left out; a generator that continues beyond would never answer. */
+/** The limit on consecutive rejected operations. Without it, a filter that rejects everything would loop forever. */
 const LEFT_OUT_MAX = 100_000
 
 /**
- * Operations that `keep` refuses are left out as if `inner` had never asked for them: nobody hears of them. Throws
- * PluginError FILTER_KEEPS_NOTHING when 100 000 in a row are refused. For generators whose requests do not depend on what
- * they hear: one that ended because all it had was refused could otherwise, told of more, have something after all.
+ * Skips the operations that `keep` rejects. They are never invoked and cause no events. Throws PluginError
+ * FILTER_KEEPS_NOTHING after 100 000 rejections in a row.
+ *
+ * Use it only on generators whose requests do not depend on events. Otherwise the filter could report that it is done
+ * because all remaining operations were rejected, and then have an operation after a later event.
  */
 export function filter(keep: (op: OpRequest) => boolean, inner: Generator): Generator {
   return {

@@ -1,12 +1,9 @@
-/**
- * Generators that take turns, one operation each: A, B, A, B, ...
- * Jepsen: flip-flop.
- */
+/** Lets generators take turns, with one operation each: A, B, A, B, ... Jepsen calls this `flip-flop`. */
 import { DONE, type Generator } from '../contracts/generator.ts'
 
 /**
- * While the one whose turn it is has nothing to do now, the others wait too. Done when a turn falls to one that is done.
- * All members hear of all events.
+ * If the member whose turn it is has no operation yet, the other members wait too. All members receive all events. The
+ * generator is done when the turn comes to a member that is done.
  */
 export function flipFlop(...members: readonly [Generator, ...Generator[]]): Generator {
   return turn(members, 0)

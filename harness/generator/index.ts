@@ -1,7 +1,4 @@
-/**
- * All generators by name; a table of them is in docs/extend/generators.md.
- * Holds no code.
- */
+/** Exports all generator combinators. docs/extend/generators.md describes them in a table. */
 export { any } from './any.ts'
 export { concurrencyLimit } from './concurrency-limit.ts'
 export { concurrentKeys } from './concurrent-keys.ts'

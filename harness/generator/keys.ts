@@ -1,26 +1,32 @@
 /**
- * What generators of many independent objects have in common: an endless or finite row of keys, a generator made for each.
- * After jepsen.independent, where a value becomes a pair [key, value]; here an operation has a key.
+ * The shared code of generators that work on many independent keys: a finite or endless sequence of keys, with one
+ * generator for each key. It follows jepsen.independent, but an operation has a `key` field instead of a [key, value]
+ * pair as its value.
  */
 
 import type { Context, Generator, GeneratorEvent, Step } from '../contracts/generator.ts'
 import { PluginError } from '../core/errors.ts'
 
-/** Both functions are pure. */
+/** A sequence of keys and the generator for each key. Both functions must be pure. */
 export type Keys = {
-  /** The n-th key, from 0; undefined from the end on. No key comes twice. */
+  /** Returns the n-th key, counted from 0, or undefined after the last key. No key may occur twice. */
   keyAt(n: number): string | undefined
-  /** Asks for operations without keys, and hears of those of its key alone, again without the key. */
+  /**
+   * Returns the generator for a key. Its operations have no key, and it receives only this key's events, with the key
+   * removed.
+   */
   generatorFor(key: string): Generator
 }
 
-/** A key at work. */
+/** A key that is in use, with the current state of its generator. */
 export type ActiveKey = { readonly key: string; readonly generator: Generator }
 
-/** So many keys in a row have nothing to do; a row of such keys without end would never answer. */
+/**
+ * The limit on consecutive keys without an operation. Without it, an endless sequence of such keys would loop forever.
+ */
 const IDLE_KEYS_MAX = 10_000
 
-/** An answer about a key, and where that leaves the row. */
+/** The next step of a key's generator, with the key that is active afterwards and the number of the next unused key. */
 export type KeyStep = {
   readonly step: Exclude<Step, { readonly type: 'done' }>
   readonly active: ActiveKey
@@ -28,8 +34,9 @@ export type KeyStep = {
 }
 
 /**
- * Asks the active key; when it is done, or there is none yet, the keys from `nextKey` on. Undefined when they are used up.
- * Throws PluginError KEYS_WITHOUT_OPERATIONS after 10 000 keys in a row that were done at once.
+ * Asks the generator of the active key for its next step. If that generator is done or there is no active key, it tries
+ * the keys from `nextKey` on. Returns undefined when the keys are used up. Throws PluginError KEYS_WITHOUT_OPERATIONS
+ * after 10 000 keys in a row whose generators were done at once.
  */
 export function askKeys(
   keys: Keys,
@@ -53,7 +60,7 @@ export function askKeys(
   })
 }
 
-/** The key after it heard of an event, if that is about it. */
+/** Passes an event to the generator of the active key, if the event concerns that key. */
 export function tellKey(active: ActiveKey, event: GeneratorEvent): ActiveKey {
   const { key, ...bare } = event
   if (key !== active.key) return active

@@ -1,10 +1,7 @@
-/**
- * At most so many operations of a generator.
- * Jepsen: limit, once.
- */
+/** Limits the number of operations of a generator. Jepsen calls these `limit` and `once`. */
 import { DONE, type Generator } from '../contracts/generator.ts'
 
-/** Done after `count` operations, or when `inner` is. */
+/** The generator is done after `count` operations, or earlier if `inner` is done. */
 export function limit(count: number, inner: Generator): Generator {
   return {
     next(context) {
@@ -20,7 +17,7 @@ export function limit(count: number, inner: Generator): Generator {
   }
 }
 
-/** One operation. */
+/** Takes only the first operation of `inner`. */
 export function once(inner: Generator): Generator {
   return limit(1, inner)
 }

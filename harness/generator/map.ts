@@ -1,13 +1,10 @@
-/**
- * The operations of a generator, changed on their way out.
- * Jepsen: map, f-map.
- */
+/** Transforms the operations of a generator. Jepsen calls these `map` and `f-map`. */
 import type { Generator, OpRequest } from '../contracts/generator.ts'
 import type { Request } from './source.ts'
 
 /**
- * `change` makes what is asked for; who does it stays. The generator inside hears of its operations as they were made,
- * changed ones among them. Pure.
+ * Replaces each request of `inner` with the result of `change`, which must be pure. The worker stays the same. The
+ * events that `inner` receives show the changed operations, not the original ones.
  */
 export function map(change: (op: OpRequest) => Request, inner: Generator): Generator {
   return {
@@ -26,7 +23,10 @@ export function map(change: (op: OpRequest) => Request, inner: Generator): Gener
   }
 }
 
-/** Functions renamed by this table; one that is not in it keeps its name. So one generator serves under several names. */
+/**
+ * Renames the function `f` of each operation according to a table. Functions that are not in the table keep their
+ * names.
+ */
 export function fMap(names: { readonly [f: string]: string }, inner: Generator): Generator {
   return map((op) => ({ ...op, f: Object.hasOwn(names, op.f) ? (names[op.f] as string) : op.f }), inner)
 }

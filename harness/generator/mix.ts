@@ -1,19 +1,18 @@
 /**
- * Each time a random one of several generators, by weight.
- * After Jepsen's mix, which waits for a pending member though another could continue; this one asks the
- * others.
+ * Picks one of several generators at random for each operation, by weight. Jepsen's `mix` waits if the chosen member is
+ * pending, whereas this one tries the other members.
  */
 
 import { DONE, type Generator, type OpRequest } from '../contracts/generator.ts'
 import type { Random } from '../core/random.ts'
 import { earliest, pending } from './steps.ts'
 
-/** `weight`: a positive integer; a member of weight 2 is asked first twice as often as one of weight 1. */
+/** `weight` is a positive integer. A member of weight 2 is tried first twice as often as a member of weight 1. */
 export type WeightedGenerator = { readonly weight: number; readonly generator: Generator }
 
 /**
- * Done when all members are; a member that is done is dropped. The stream moves on only with an operation, so asking in
- * vain shifts no numbers.
+ * Members that are done are dropped, and the generator is done when none is left. The random stream advances only when
+ * there is an operation, so calls of `next` that return pending do not change later draws.
  */
 export function mix(random: Random, members: readonly WeightedGenerator[]): Generator {
   return {
@@ -49,7 +48,7 @@ export function mix(random: Random, members: readonly WeightedGenerator[]): Gene
   }
 }
 
-/** One of the `untried` positions, which must not be empty. */
+/** Picks one of the positions in `untried`, which must not be empty. */
 function pickByWeight(random: Random, members: readonly WeightedGenerator[], untried: ReadonlySet<number>): number {
   const candidates = [...untried]
   const weightOf = (i: number): number => members[i]?.weight ?? 0

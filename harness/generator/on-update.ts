@@ -1,12 +1,10 @@
-/**
- * A generator that is replaced by what happens in the run.
- * Jepsen: on-update.
- */
+/** Lets the events of a run replace one generator with another. Jepsen calls this `on-update`. */
 import type { Generator, GeneratorEvent } from '../contracts/generator.ts'
 
 /**
- * After each event `react` is given `inner`, which has heard of it, and says what goes on in its place: `inner` itself
- * where nothing is to change. Pure; it must not give work to a generator that said done.
+ * After each event, `react` receives the updated `inner` and returns the generator to continue with, which is `inner`
+ * itself if nothing should change. `react` must be pure, and must not give new work to a generator that was already
+ * done.
  */
 export function onUpdate(react: (inner: Generator, event: GeneratorEvent) => Generator, inner: Generator): Generator {
   return {

@@ -1,25 +1,28 @@
 /**
- * The common part of stagger and delay: operations no sooner than their due times.
+ * The shared code of `stagger` and `delay`: it holds back each operation until it is due. Each due time is computed
+ * from the previous due time, not from when the operation was sent, so late wake-ups do not lower the rate.
  *
- *
- *     due    |----i1----|--i2--|------i3------|      due times follow from one another, not from when an
- *     sent   |          .  |   . |            .  |   operation was sent, so late wake-ups do not lower the rate
+ *     due    |----i1----|--i2--|------i3------|
+ *     sent   |          .  |   . |            .  |
  */
 import { DONE, type Generator } from '../contracts/generator.ts'
 import { pending } from './steps.ts'
 
-/** An endless list of intervals, drawn only as far as needed. */
+/** An endless list of intervals, which are drawn lazily. */
 export type Intervals = { readonly ns: number; rest(): Intervals }
 
 export type Pace = {
   readonly intervals: Intervals
-  /** How far behind its due times it may be and still catch up; what is later is given up, so no burst follows a stall. */
+  /**
+   * How far the generator may fall behind and still catch up. It skips any further backlog, to avoid a burst after a
+   * stall.
+   */
   readonly catchUpNs: number
-  /** When the next operation is due; absent: at the first ask. */
+  /** The time at which the next operation is due. If it is absent, the operation is due at the first call of `next`. */
   readonly dueNs?: number
 }
 
-/** `inner` is asked only when an operation is due, so its end is noticed no sooner than then. */
+/** `inner` is consulted only when an operation is due, so its end is not noticed before the next due time. */
 export function paced(pace: Pace, inner: Generator): Generator {
   return {
     next(context) {

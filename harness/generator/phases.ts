@@ -1,19 +1,22 @@
 /**
- * One generator after the other, with all workers free in between: nothing of a phase overlaps the next.
- * Jepsen: phases, synchronize.
+ * Runs generators one after another and waits for all workers in between, so that phases never overlap. Jepsen has
+ * `phases` and `synchronize` for this.
  */
 import { DONE, type Generator } from '../contracts/generator.ts'
 import { pending } from './steps.ts'
 
 /**
- * Every part hears of all events from the start, so final reads know which keys the main phase touched; O(parts) an
- * event. Within clients() only the clients are waited for.
+ * Every part receives all events from the start, so final reads know which keys the main phase touched. Each event
+ * costs O(parts). Inside `clients`, a phase waits only for the client workers.
  */
 export function phases(...parts: readonly Generator[]): Generator {
   return running('begun', parts)
 }
 
-/** `ended`: the part before has said done, and its last operations are waited for before the first of `parts` begins. */
+/**
+ * `previous` is 'ended' if the previous part is done and its operations must complete before the first of `parts`
+ * begins.
+ */
 function running(previous: 'begun' | 'ended', parts: readonly Generator[]): Generator {
   return {
     next(context) {

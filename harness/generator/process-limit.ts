@@ -1,14 +1,15 @@
 /**
- * Ends a generator when it has used up so many processes. Every unknown outcome costs one forever, and each is an
- * operation that a checker must try at every later place: this bounds the search.
- * Jepsen: process-limit.
+ * Ends a generator when it has used a given number of processes. Each unknown outcome uses up a process and leaves an
+ * operation that a checker must try at every later point, so this limit bounds the search. Jepsen calls this
+ * `process-limit`.
  */
 import { DONE, type Generator, type Worker } from '../contracts/generator.ts'
 import { isClient } from './steps.ts'
 
 /**
- * Counts the client workers of its context, and one more for each `info` of theirs from the first ask on, whoever asked for
- * that operation. Done before an operation that process `count + 1` could carry out, or when `inner` is.
+ * Counts one process for each client worker of the context, and one more for each `info` of these workers after the
+ * first call of `next`, even if another generator started that operation. The generator is done when that number
+ * exceeds `count`, or when `inner` is done.
  */
 export function processLimit(count: number, inner: Generator): Generator {
   return limited(count, undefined, inner)

@@ -1,13 +1,10 @@
-/**
- * The same operation again and again.
- * Jepsen: repeat.
- */
+/** Repeats the same operation. Jepsen calls this `repeat`. */
 import { DONE, type Generator } from '../contracts/generator.ts'
 
 /**
- * What `inner` asks for is done, but `inner` does not continue: its random streams stay where they are, so a source draws the
- * same request each time, while what it hears changes it as ever. Done after `count` operations, without end if absent,
- * or when `inner` is.
+ * Takes the next operation of `inner` without advancing `inner`. Its random streams do not move, so a source draws the
+ * same request each time, although events still update its state. The generator is done after `count` operations (by
+ * default, never), or when `inner` is done.
  */
 export function repeat(inner: Generator, count = Number.POSITIVE_INFINITY): Generator {
   return {

@@ -1,7 +1,6 @@
 /**
- * Workers set aside for each of several generators, so that none takes another's: 5 write, 10 read, the rest
- * compare-and-set.
- * Jepsen: reserve.
+ * Reserves workers for each of several generators, for example 5 for writes, 10 for reads and the rest for
+ * compare-and-sets. Jepsen calls this `reserve`.
  */
 
 import type { Generator, Worker } from '../contracts/generator.ts'
@@ -11,15 +10,16 @@ import { mix, type WeightedGenerator } from './mix.ts'
 import { onWorkers } from './route.ts'
 import { isClient } from './steps.ts'
 
-/** `workers`: how many clients, at least 1. */
+/** `workers` is the number of clients to reserve, at least 1. */
 export type Reserved = { readonly workers: number; readonly generator: Generator }
 
 /**
- * The clients of its context are dealt out in ascending order at the first ask; the remaining workers, with the nemesis if
- * it is in the context, are `rest`'s, or nobody's where that is absent. Each member sees its own workers alone and hears
- * of all events. When several could act now a random one does, by number of workers, so a rate around all of it is
- * shared fairly. Done when all members are. The first ask throws PluginError RESERVE_BEYOND_WORKERS where there are
- * fewer clients than are reserved.
+ * Assigns the clients to the ranges in ascending order. The remaining workers, including the nemesis if it is in the
+ * context, go to `rest`, or stay idle without it. Each member sees only its own workers, but receives all events. If
+ * several members have an operation, one is picked at random, weighted by its number of workers, so that they share an
+ * enclosing rate limit fairly. The generator is done when all members are done.
+ *
+ * The first call of `next` throws PluginError RESERVE_BEYOND_WORKERS if more clients are reserved than exist.
  */
 export function reserve(random: Random, ranges: readonly Reserved[], rest?: Generator): Generator {
   return {

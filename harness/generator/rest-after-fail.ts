@@ -1,16 +1,19 @@
 /**
- * A worker whose operation failed rests for a while. A dead node refuses at once, so its workers would always be the free
- * ones: they would take most of the run's rate, and the nodes that could answer would hardly be asked.
+ * Makes a worker rest for a while after a failed operation. A dead node refuses requests at once, so its workers would
+ * otherwise always be free. They would use up most of the run's rate, and healthy nodes would get few requests.
  */
 import type { Generator, Worker } from '../contracts/generator.ts'
 import { earliest, pending } from './steps.ts'
 
-/** `inner` is not offered a worker for `restNs` after a `fail` of its own. Unknown outcomes took their time already. */
+/**
+ * Hides a worker from `inner` for `restNs` after its operation failed. An unknown outcome has been slow already, and
+ * needs no rest.
+ */
 export function restAfterFail(restNs: number, inner: Generator): Generator {
   return resting(restNs, new Map(), inner)
 }
 
-/** `until`: when each resting worker may act again. */
+/** `until` holds the time at which each resting worker may act again. */
 function resting(restNs: number, until: ReadonlyMap<Worker, number>, inner: Generator): Generator {
   return {
     next(context) {

@@ -1,21 +1,21 @@
 /**
- * Who carries out a generator's operations: the clients, the nemesis, or some of the workers.
- * Jepsen: clients, nemesis, on-threads.
+ * Routes the operations of a generator to the clients, the nemesis or a subset of the workers. Jepsen calls these
+ * `clients`, `nemesis` and `on-threads`.
  */
 import type { Generator, Worker } from '../contracts/generator.ts'
 import { isClient, restrict } from './steps.ts'
 
-/** `inner` sees the client workers alone. Of events it hears all: what a client read may depend on a fault. */
+/** `inner` sees only the client workers. It receives all events, because what a client reads may depend on a fault. */
 export function clients(inner: Generator): Generator {
   return onWorkers(isClient, inner)
 }
 
-/** `inner` sees the nemesis worker alone, and hears of all events. */
+/** `inner` sees only the nemesis worker, but receives all events. */
 export function nemesis(inner: Generator): Generator {
   return onWorkers((worker) => !isClient(worker), inner)
 }
 
-/** `inner` sees these workers alone, and hears of all events. Jepsen: on-threads. */
+/** `inner` sees only the workers that `belongs` accepts, but receives all events. */
 export function onWorkers(belongs: (worker: Worker) => boolean, inner: Generator): Generator {
   return {
     next(context) {

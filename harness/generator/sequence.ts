@@ -1,10 +1,12 @@
 /**
- * One generator after the other. The next part begins as soon as the one before has no more to ask for, though its last
- * operations may still be under way; phases.ts waits for them.
+ * Runs generators one after another. A part begins as soon as the previous part is done, while the last operations of
+ * that part may still be in progress. Use `phases` to wait for them.
  */
 import { DONE, type Generator } from '../contracts/generator.ts'
 
-/** Every part hears of all events from the start, so a later one knows what earlier ones did; O(parts) an event. */
+/**
+ * Every part receives all events from the start, so later parts know what earlier ones did. Each event costs O(parts).
+ */
 export function sequence(...parts: readonly Generator[]): Generator {
   return {
     next(context) {

@@ -1,11 +1,10 @@
-/**
- * One key after the other, each with all workers.
- * Jepsen: independent/sequential-generator.
- */
+/** Works on one key after another, with all workers. Jepsen calls this `independent/sequential-generator`. */
 import { DONE, type Generator } from '../contracts/generator.ts'
 import { type ActiveKey, askKeys, type Keys, tellKey } from './keys.ts'
 
-/** The next key begins when the generator of the one before is done, while its last operations may be under way. */
+/**
+ * The next key begins when the previous key's generator is done, although its last operations may still be in progress.
+ */
 export function sequentialKeys(keys: Keys): Generator {
   return at(keys, undefined, 0)
 }

@@ -1,11 +1,11 @@
-/**
- * Several generators side by side, until one of them ends.
- * Jepsen: shortest-any.
- */
+/** Runs several generators side by side until one of them ends. Jepsen calls this `shortest-any`. */
 import { DONE, type Generator, type OpRequest } from '../contracts/generator.ts'
 import { earliest, pending } from './steps.ts'
 
-/** As any(): whichever has an operation now, earlier members first. Done as soon as one member is; O(members) an ask. */
+/**
+ * Takes the next operation from the first member that has one, like `any`, but is done as soon as any member is done.
+ * Each call of `next` costs O(members).
+ */
 export function shortestAny(...members: readonly Generator[]): Generator {
   return {
     next(context) {
@@ -15,7 +15,8 @@ export function shortestAny(...members: readonly Generator[]): Generator {
       for (const member of members) {
         const step = member.next(context)
         if (step.type === 'done') return DONE
-        // Of two with an operation now, the later one stays as it was.
+        // If an earlier member already has an operation, this member keeps its old state, so its own operation is not
+        // lost.
         after.push(step.type === 'op' && op !== undefined ? member : step.next)
         if (step.type === 'op') op ??= step.op
         else wakeAtNs = earliest(wakeAtNs, step.wakeAtNs)

@@ -1,11 +1,8 @@
-/**
- * No operation for a while; a part of a sequence or of phases.
- * Unlike Jepsen's sleep it occupies no worker.
- */
+/** Waits for a while, as a part of `sequence` or `phases`. Unlike Jepsen's `sleep`, it occupies no worker. */
 import { DONE, type Generator } from '../contracts/generator.ts'
 import { pending } from './steps.ts'
 
-/** Pending for `durationNs` from the first ask, then done. */
+/** The generator is pending for `durationNs` from the first call of `next`, and is then done. */
 export function sleep(durationNs: number): Generator {
   return {
     next: (context) => sleepTo(context.timeNs + durationNs).next(context),

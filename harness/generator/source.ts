@@ -1,7 +1,7 @@
 /**
- * The generator at the leaf of every tree: a state machine that draws one request after another, without end, and gives
- * each to a free client worker chosen at random. What it hears of the run can change its state, so that a
- * compare-and-set may expect the value last seen.
+ * A source is the leaf of a tree of generators. It is a state machine that draws requests endlessly, and gives each to
+ * a free client worker chosen at random. Events can change its state, for example so that a compare-and-set expects the
+ * last value seen.
  */
 
 import type { Generator, GeneratorEvent, OpRequest } from '../contracts/generator.ts'
@@ -10,22 +10,22 @@ import { refuseUnknown } from '../core/nearest.ts'
 import type { Random } from '../core/random.ts'
 import { isClient, pending } from './steps.ts'
 
-/** What is to be done, before it is known who does it. */
+/** An operation that has not been assigned to a worker yet. */
 export type Request = Omit<OpRequest, 'worker'>
 
 export type SourceDefinition<State> = {
   readonly random: Random
-  /** Never changed in place. */
+  /** The state of the source. It must never be mutated. */
   readonly state: State
-  /** The next request and the state after it. Draws from the copy of the stream that it is given, and from nothing else. */
+  /** Returns the next request and the state after it. It must take all its randomness from the `random` argument. */
   draw(state: State, random: Random, worker: number): { readonly request: Request; readonly state: State }
-  /** The state after an event of the run, its own or another's; absent where nothing is to be learnt. */
+  /** Returns the state after an event of the run, which may belong to another generator. Omit it to ignore events. */
   observe?(state: State, event: GeneratorEvent): State
 }
 
 /**
- * Never done. While no worker is free its stream stays where it is, so the n-th request of a seed is drawn by the same
- * numbers however often the generator was asked in vain.
+ * A source is never done. Its random stream does not advance while no worker is free, so the n-th request for a seed
+ * uses the same numbers, however many calls of `next` returned pending.
  */
 export function source<State>(definition: SourceDefinition<State>): Generator {
   refuseUnknown('source()', definition, { random: 1, state: 1, draw: 1, observe: 1 })

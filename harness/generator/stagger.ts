@@ -1,18 +1,19 @@
-/**
- * Spreads operations at random over time, so many a second over all workers together.
- * Jepsen: stagger.
- */
+/** Spreads operations randomly over time, at a mean rate for all workers together. Jepsen calls this `stagger`. */
 
 import type { Generator } from '../contracts/generator.ts'
 import type { Random } from '../core/random.ts'
 import { type Intervals, paced } from './paced.ts'
 
-/** Timers wake up to a millisecond or two late; below this a fast rate could not be held on containers. */
+/**
+ * Timers fire up to 2 ms late. With a smaller allowance for catching up, runs on containers could not sustain a high
+ * rate.
+ */
 const CATCH_UP_NS_MIN = 5_000_000
 
 /**
- * Intervals are uniform from 0 to twice `meanNs` (excluded), so two operations may come close together. The first is due
- * at the first ask. Late ones are caught up with while less than two mean intervals, or 5 ms, behind.
+ * Intervals are uniformly distributed from 0 to twice `meanNs` (exclusive), so two operations may come close together.
+ * The first operation is due at once. After a stall, the generator catches up by at most two mean intervals or 5 ms,
+ * whichever is more.
  */
 export function stagger(random: Random, meanNs: number, inner: Generator): Generator {
   const wholeNs = Math.max(1, Math.round(meanNs))
@@ -22,7 +23,7 @@ export function stagger(random: Random, meanNs: number, inner: Generator): Gener
   )
 }
 
-/** `perSecond` operations a second on average. */
+/** Staggers the operations of `inner` at a mean rate of `perSecond` operations per second. */
 export function rate(random: Random, perSecond: number, inner: Generator): Generator {
   return stagger(random, 1e9 / perSecond, inner)
 }

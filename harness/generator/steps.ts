@@ -1,18 +1,18 @@
-/** Small helpers that every combinator needs: answers, wake-ups, and contexts narrowed to some workers. */
+/** Helpers that the combinators share: pending steps, wake-up times, and contexts restricted to some workers. */
 import type { Context, Generator, Step, Worker } from '../contracts/generator.ts'
 
-/** A pending step; without `wakeAtNs` only an event can change the answer. */
+/** Returns a pending step. Without `wakeAtNs`, the generator waits for the next event rather than for a time. */
 export function pending(next: Generator, wakeAtNs: number | undefined): Step {
   return wakeAtNs === undefined ? { type: 'pending', next } : { type: 'pending', wakeAtNs, next }
 }
 
-/** The earlier of two wake-ups, where undefined is never. */
+/** Returns the earlier of two wake-up times. Undefined means never. */
 export function earliest(a: number | undefined, b: number | undefined): number | undefined {
   if (a === undefined) return b
   return b === undefined ? a : Math.min(a, b)
 }
 
-/** The same moment as seen by some of the workers alone. */
+/** Returns the context with only the workers that `belongs` accepts. */
 export function restrict(context: Context, belongs: (worker: Worker) => boolean): Context {
   return {
     timeNs: context.timeNs,

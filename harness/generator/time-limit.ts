@@ -1,12 +1,14 @@
 /**
- * Ends a generator at a deadline, whatever it is doing.
- * Jepsen's time-limit tests only operations, so a generator that stays pending outlives it; here a
- * pending answer wakes up at the deadline at the latest, and from then on the answer is done.
+ * Ends a generator at a deadline. Jepsen's `time-limit` checks only operations, so a generator that stays pending
+ * outlives it. This one also wakes a pending generator at the deadline and ends it.
  */
 import { DONE, type Generator } from '../contracts/generator.ts'
 import { earliest, pending } from './steps.ts'
 
-/** Operations begin before first ask + `durationNs` (excluded); those under way then are not cut short. */
+/**
+ * Operations begin only within `durationNs` of the first call of `next`. Those in progress at the deadline may still
+ * complete.
+ */
 export function timeLimit(durationNs: number, inner: Generator): Generator {
   return {
     next: (context) => limitedTo(context.timeNs + durationNs, inner).next(context),
@@ -14,7 +16,7 @@ export function timeLimit(durationNs: number, inner: Generator): Generator {
   }
 }
 
-/** The deadline is a number: a function made in `next` would keep every generator before it alive. */
+/** Takes the deadline as a number, because a closure created in `next` would keep all earlier generators in memory. */
 function limitedTo(deadlineNs: number, inner: Generator): Generator {
   return {
     next(context) {

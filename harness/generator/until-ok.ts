@@ -1,18 +1,15 @@
-/**
- * A generator that ends with its first success: try until it works.
- * Jepsen: until-ok.
- */
+/** Runs a generator until its first successful operation. Jepsen calls this `until-ok`. */
 import { DONE, type Generator, type Worker } from '../contracts/generator.ts'
 
 /**
- * Done once an operation of `inner` itself completed ok, or when `inner` is. Others of its operations may be under way
- * then; of the run's other operations none counts.
+ * The generator is done once an operation of `inner` completes ok, even if others are still in progress, or when
+ * `inner` is done. The operations of other generators do not count.
  */
 export function untilOk(inner: Generator): Generator {
   return trying(new Set(), inner)
 }
 
-/** `acting`: the workers that carry out an operation of `inner` now. */
+/** `acting` holds the workers that are currently executing an operation of `inner`. */
 function trying(acting: ReadonlySet<Worker>, inner: Generator): Generator {
   return {
     next(context) {

@@ -1,12 +1,18 @@
-/** Draws in whole numbers: a decision that hung on the last digit of a float could differ between engines. */
+/**
+ * Random choices that use only integers. A choice that depended on the last digit of a float could differ between
+ * JavaScript engines.
+ */
 import type { Random } from '../../core/random.ts'
 
-/** True `percent` times of a hundred. */
+/** Returns true with a probability of `percent` percent. */
 export function chance(random: Random, percent: number): boolean {
   return random.integer(0, 99) < percent
 }
 
-/** One of the choices, each as often as its weight says; weights are whole numbers, not all 0. */
+/**
+ * Picks a choice with a probability proportional to its weight. Weights are integers, and at least one must be
+ * positive.
+ */
 export function weighted<Choice>(
   random: Random,
   choices: readonly (readonly [weight: number, choice: Choice])[],
@@ -19,7 +25,7 @@ export function weighted<Choice>(
   throw new RangeError('no choice has a weight')
 }
 
-/** The items that a coin keeps, in their order; one of them at random where it keeps none. */
+/** Keeps each item with probability 1/2, in the original order. If that keeps none, it returns one random item. */
 export function someOf<Item>(random: Random, items: readonly Item[]): readonly Item[] {
   const kept = items.filter(() => chance(random, 50))
   return kept.length > 0 || items.length === 0 ? kept : [random.pick(items)]

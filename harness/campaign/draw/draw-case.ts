@@ -1,7 +1,6 @@
 /**
- * Draws a case from a seed: the same seed and wishes give the same case. Every aspect has a stream of its own, so that one
- * more draw for one leaves the others as they were.
- * Pure.
+ * Draws a case from a seed. The same seed and options always give the same case. Each aspect of the case has its own
+ * random stream, so adding a draw to one aspect does not change the others.
  */
 import type { Settings } from '../../contracts/options.ts'
 import { CASE_FORMAT, type Case } from '../../core/case.ts'
@@ -15,7 +14,10 @@ import { arePromised, BUG_SETTING, type CampaignSubject, type DrawOptions, promi
 
 const NS_PER_S = 1_000_000_000
 
-/** A whole case of the subject's system, within what it promises. `seed`: an integer from 0 to 2^32 - 1. */
+/**
+ * Draws a case with only settings and faults that the system promises to tolerate. `seed` is an integer from 0 to 2^32
+ * - 1.
+ */
 export function drawCase(seed: number, subject: CampaignSubject, wishes: DrawOptions): Case {
   const random = Random.stream(seed, 'case')
   const { system, families } = subject
@@ -63,7 +65,7 @@ export function drawCase(seed: number, subject: CampaignSubject, wishes: DrawOpt
   }
 }
 
-/** Mostly three to five, for what most bugs need; rarely the corners, where majorities are odd. */
+/** Picks mostly three to five nodes, which most bugs need, and rarely an edge case such as one, two or seven. */
 function drawNodes({ system }: CampaignSubject, random: Random): number {
   const choices = [
     [4, 1],
@@ -84,7 +86,10 @@ function drawSeconds(style: FaultStyle, random: Random): number {
   return style === 'swarm' ? random.pick([5, 10, 10, 20, 40]) : random.integer(8, 20)
 }
 
-/** From one to two for each node and two more; the first at the first node, which is always a member, the others anywhere. */
+/**
+ * Returns the node of each client. There are between 1 and 2n + 2 clients for n nodes. The first client uses the first
+ * node, which is always a member, and the others use random nodes.
+ */
 function drawClients(names: readonly string[], random: Random): readonly string[] {
   return Array.from({ length: random.integer(1, 2 * names.length + 2) }, (_, i) =>
     i === 0 ? (names[0] as string) : random.pick(names),
@@ -93,7 +98,8 @@ function drawClients(names: readonly string[], random: Random): readonly string[
 
 function drawLoad(style: FaultStyle, random: Random) {
   const writesOnly = style === 'storm' && chance(random, 50)
-  // What a fresh leader does wrong is seen within some milliseconds, on the register that the last one changed.
+  // A new leader's mistake shows only for a few milliseconds, on the register that the old leader changed last.
+  // Ambushes therefore need a high rate and few keys.
   const isAmbush = style === 'ambushes'
   return {
     rate: random.pick(isAmbush ? [50, 100, 200] : style === 'swarm' ? [5, 20, 50, 100] : [20, 50, 100]),
@@ -106,17 +112,23 @@ function drawLoad(style: FaultStyle, random: Random) {
   }
 }
 
-/** Whether nodes that were taken out may disturb those that are left (dissertation 4.2.3): no fault of the system's. */
+/**
+ * Returns true if the settings let removed nodes disrupt the remaining ones (Raft dissertation, 4.2.3), which is not a
+ * bug.
+ */
 function isDisturbed(settings: Settings): boolean {
   return settings['pre-vote'] === 'off' && settings['check-quorum'] === 'off'
 }
 
-/** Whether who votes is known only when it comes to it; then the core is everybody, as far as they vote. */
+/**
+ * Returns true if the set of voters is known only at run time. Liveness is then tested on all nodes that are voters by
+ * then.
+ */
 function changesVoters(settings: Settings, faults: readonly PlannedFault[]): boolean {
   return (settings['members'] ?? 'all') !== 'all' || faults.some(({ fault }) => fault.type === 'members')
 }
 
-/** A majority, at times a larger one; not always all, since those who are left out must not be needed. */
+/** Draws the nodes that are tested for liveness: usually a bare majority, which must work without the other nodes. */
 function drawCore(names: readonly string[], random: Random): readonly string[] {
   const majority = Math.floor(names.length / 2) + 1
   const size = chance(random, 70) ? majority : random.integer(majority, names.length)
@@ -125,8 +137,8 @@ function drawCore(names: readonly string[], random: Random): readonly string[] {
 }
 
 /**
- * Every setting of the system: its default half of the time, else any of its values with which the system promises
- * linearizability. Those `given` stay as they are, promised or not.
+ * Draws each setting: half of the time its default, otherwise any value with which the system promises linearizability.
+ * The settings in `given` are kept, whether or not the promise covers them.
  */
 function drawSettings({ system }: CampaignSubject, given: Settings, random: Random): Settings {
   const { options, promises } = system
@@ -134,7 +146,7 @@ function drawSettings({ system }: CampaignSubject, given: Settings, random: Rand
   for (const [name, { default: usual }] of Object.entries(options)) drawn[name] = given[name] ?? usual
   const held = arePromised(promises, drawn)
   for (const [name, { values, default: usual }] of Object.entries(options)) {
-    // A stream of its own: a setting that joins the table does not change what is drawn for the others.
+    // Each setting has its own random stream, so adding a setting does not change the draws for the others.
     const stream = random.stream(name)
     if (name in given || name === BUG_SETTING || chance(stream, 50)) continue
     const legal = values.filter((value) => !held || arePromised(promises, { ...drawn, [name]: value }))
@@ -143,15 +155,21 @@ function drawSettings({ system }: CampaignSubject, given: Settings, random: Rand
   return drawn
 }
 
-/** Means in us: broadcast time stays far below election timeouts, as Raft demands (section 5.6). */
+/**
+ * Mean network latencies in microseconds. They stay far below the election timeouts, as Raft requires (section 5.6).
+ */
 const MEANS_US = [300, 600, 2_000]
 
-/** Of syncs: a good disk, a busy one, one that turns. A leader whose own entry takes long to commit is fresh for long. */
+/**
+ * Mean sync latencies of a fast, a busy and a spinning disk. Slow syncs prolong the time before a new leader commits
+ * its first entry.
+ */
 const SYNC_MEANS_US = [500, 1_000, 1_500]
 
 /**
- * The simulator's options that are no faults: how far nodes and clients are apart, whether a link keeps the order of its messages,
- * how long a sync takes. Half of the cases have the simulator's own network, half its own disks.
+ * Draws the simulator's options other than faults: the latencies between nodes and to clients, whether links keep
+ * messages in order, and the duration of a sync. Half of the cases use the default network, and half use the default
+ * disks.
  */
 function drawWorld(random: Random): Case['world'] {
   return { ...drawNetwork(random), ...drawDisk(random.stream('disk')) }

@@ -1,17 +1,15 @@
 /**
- * Draws the faults of a case in one of five styles, since no single one finds every bug:
- * - swarm: a coin says of each family whether it exists at all in this case, and each that does has a pace and targets of its
- *   own (Groce et al., ISSTA 2012: leaving features out finds more than having them all).
- * - demotions: few faults at random moments, mostly of the leader and long enough to change who comes next; so that any bug
- *   that needs d such events in order has a chance that does not vanish with the length of the run (after PCT,
- *   Burckhardt et al., ASPLOS 2010, where the thread of highest priority is demoted at d random steps).
- * - relay: each leader falls soon after its election, as another comes back; so terms change hands with entries that got to
- *   some. No time drawn beforehand would hit such a moment.
- * - storm: leaders fall one after another, with quick restarts and small partitions around them, as in Figure 8 of the
- *   Raft paper.
- * - ambushes: the leader falls within milliseconds of a write's beginning, between two of its messages; at times
- *   while disks are slow, links bad or clocks wrong, so that what follows takes long enough to be seen. For bugs whose moment is that short.
- * Pure but for the stream.
+ * Draws the faults of a case in one of five styles, because no single style finds every bug:
+ * - swarm: each fault family is enabled with probability 1/2, with its own pace and targets. Omitting features finds
+ *   more bugs than enabling all of them (Groce et al., ISSTA 2012).
+ * - demotions: a few faults at random times, mostly on the leader and long enough to replace it. The chance of finding
+ *   a bug that needs d such events in order then does not vanish as runs get longer. This follows PCT (Burckhardt et
+ *   al., ASPLOS 2010), which demotes the thread of highest priority at d random steps.
+ * - relay: each leader fails soon after its election, while an earlier one comes back, so terms end with partly
+ *   replicated entries. Times drawn in advance would not hit these moments.
+ * - storm: leaders fail one after another, with quick restarts and small partitions, as in Figure 8 of the Raft paper.
+ * - ambushes: the leader fails within milliseconds of the start of a write, between two of its messages. Sometimes
+ *   disks are slow, links are bad or clocks are skewed too, so that the effects last long enough to be observed.
  */
 
 import { isPossibleTarget } from '../../../nemesis/targets.ts'
@@ -25,25 +23,30 @@ export type FaultStyle = (typeof FAULT_STYLES)[number]
 
 export type FaultPlan = {
   readonly style: FaultStyle
-  /** Faults begin within this time; one may last beyond its end, when everything is healed anyway. */
+  /**
+   * Faults begin within this time. A fault may be planned to last longer, but everything is healed at the end anyway.
+   */
   readonly timeNs: number
-  /** `hasLeader`: the system can be asked for its leader. */
+  /** `hasLeader` is true if the system can report its leader. */
   readonly cluster: { readonly nodes: number; readonly hasLeader: boolean }
   readonly families: readonly FaultFamily[]
-  /** When operations begin that change something. */
+  /** The start times of the operations that change a register. */
   readonly changesAtNs: readonly number[]
 }
 
 const MS = 1_000_000
-/** Upper bounds of what a family's faults and the quiet between them last; the lower is a tenth. */
+/**
+ * The upper bounds for the duration of a family's faults and of the gaps between them. Each lower bound is a tenth of
+ * that.
+ */
 const LENGTHS_MS = [100, 500, 2_000, 6_000]
 const QUIETS_MS = [500, 2_000, 5_000, 10_000]
-/** Leaders that fall in a relay. */
+/** The maximum number of faults in the relay style, which hits one leader after another. */
 const RELAY_MAX = 10
-/** Families that end a leadership. */
+/** The fault families that can depose a leader. */
 const ENDING = ['kill', 'power', 'partition', 'pause']
 
-/** In order of time, ids from 0. */
+/** Returns the faults in order of time, with ids counted from 0. */
 export function drawFaults(plan: FaultPlan, random: Random): readonly PlannedFault[] {
   const possible = plan.families.flatMap((family) => possibleTargets(family, plan))
   const faults = { swarm, demotions, relay, storm, ambushes }[plan.style](possible, plan, random)
@@ -59,7 +62,7 @@ function possibleTargets(family: FaultFamily, { cluster }: FaultPlan): readonly 
 }
 
 function swarm(possible: readonly Possible[], { timeNs }: FaultPlan, random: Random): Unnumbered[] {
-  // A stream for each family: one that joins the registry does not change what is drawn for the others.
+  // Each family has its own random stream, so adding a family does not change the draws for the others.
   return possible.flatMap(({ family, targets }) => {
     const stream = random.stream(family.type)
     if (!chance(stream, 50)) return []
@@ -100,8 +103,8 @@ function storm(possible: readonly Possible[], { timeNs }: FaultPlan, random: Ran
 }
 
 /**
- * One leader after another is hit, so long after its election as messages take, or as long as an election; the one before
- * is then healed, or the one before that.
+ * Hits one leader after another. The delay after each election ranges from a message latency to the length of an
+ * election. At that point the fault on the previous leader, or on the one before that, is healed.
  */
 function relay(possible: readonly Possible[], { timeNs }: FaultPlan, random: Random): Unnumbered[] {
   const ending = possible.filter(({ family }) => ENDING.includes(family.type))
@@ -112,7 +115,7 @@ function relay(possible: readonly Possible[], { timeNs }: FaultPlan, random: Ran
   const overlap = chance(random, 80) ? 1 : 2
   const faults = chance(random, 70) ? weather(possible, timeNs, random) : []
   let atNs = between(random, 1_000 * MS)
-  // The first leader is there already.
+  // The first leader already exists, so the first fault does not wait for an election.
   faults.push({ atNs, durationNs: gapNs + 1, fault: random.pick(chosen).family.plan(random, 'leader') })
   for (atNs += gapNs; atNs < timeNs && faults.length < RELAY_MAX; atNs += gapNs) {
     const fault = random.pick(chosen).family.plan(random, 'leader')
@@ -122,8 +125,8 @@ function relay(possible: readonly Possible[], { timeNs }: FaultPlan, random: Ran
 }
 
 /**
- * What is bad for the whole time: links, disks, clocks. Where messages and syncs take long, most faults find some of them
- * under way, so that an entry gets to few nodes before its leader falls.
+ * Draws background faults on links, disks or clocks that last for the whole case. When messages and syncs are slow,
+ * other faults are likely to interrupt them, so that an entry reaches only a few nodes before its leader fails.
  */
 function weather(possible: readonly Possible[], timeNs: number, random: Random): Unnumbered[] {
   const first = weighted(random, WEATHERS)
@@ -131,7 +134,7 @@ function weather(possible: readonly Possible[], timeNs: number, random: Random):
   return possible
     .filter(({ family }) => family.type === first || family.type === second)
     .map(({ family, targets }) => {
-      // A clock is wrong only beside others.
+      // Clock skew matters only relative to other clocks, so it does not target all nodes.
       const wide = targets.filter((target) => (family.type === 'clock' ? target !== 'all' : target === 'all'))
       const target = random.pick(wide.length > 0 ? wide : targets)
       return { atNs: 0, durationNs: timeNs, fault: (family.planLasting ?? family.plan)(random, target) }
@@ -144,18 +147,22 @@ const WEATHERS = [
   [3, 'clock'],
 ] as const
 
-/** One to three families, and none that would end with its faults what lasts. */
+/** Picks one to three families that have no background fault, because healing a short fault would also end that one. */
 function fewBeside(lasting: readonly Unnumbered[], possible: readonly Possible[], random: Random): readonly Possible[] {
   const others = possible.filter(({ family }) => !lasting.some(({ fault }) => fault.type === family.type))
   return random.shuffle(others).slice(0, random.pick([1, 1, 2, 2, 3]))
 }
 
-/** One after another, each long enough for another leader, with time between them to come to rest. */
+/**
+ * Hits the leader just after a write begins, repeatedly. Each fault lasts long enough for an election, and a quiet
+ * period follows.
+ */
 function ambushes(possible: readonly Possible[], { changesAtNs, timeNs }: FaultPlan, random: Random): Unnumbered[] {
   const ending = possible.filter(({ family }) => ENDING.includes(family.type))
   if (ending.length === 0) return []
   const faults = chance(random, 40) ? weather(possible, timeNs, random) : []
-  // Of a leader that is cut off its clients are answered still: what it acknowledged and told nobody is seen to be missing.
+  // Partitions get extra weight: an isolated leader still answers its clients, which exposes writes that it
+  // acknowledged but did not replicate.
   const cutting = ending.filter(({ family }) => family.type === 'partition')
   const chosen = chance(random, 70) ? [random.pick([...ending, ...cutting])] : ending
   const disks = faults.length > 0 ? undefined : possible.find(({ family }) => family.type === 'disk')
@@ -173,7 +180,7 @@ function ambushes(possible: readonly Possible[], { changesAtNs, timeNs }: FaultP
   return faults
 }
 
-/** All disks, where they can be hit together: then what is written after a fault takes long enough to be seen. */
+/** Slows down all disks if possible, so that writes after a fault take long enough for their effects to be observed. */
 function slow({ family, targets }: Possible, random: Random): PlannedFault['fault'] {
   const target = targets.includes('all') ? 'all' : random.pick(targets)
   return (family.planLasting ?? family.plan)(random, target)
@@ -182,7 +189,10 @@ function slow({ family, targets }: Possible, random: Random): PlannedFault['faul
 const AMBUSH_NS = 4_000 * MS
 const QUIET_NS = 3_000 * MS
 
-/** Of one of the families; at the leader `percent` times of a hundred where it can be hit, else at few nodes. */
+/**
+ * Draws a fault from one of the families. It targets the leader with a probability of `percent` percent if the family
+ * can, and otherwise preferably one node or a minority.
+ */
 function leaderFault(random: Random, possible: readonly Possible[], percent: number): PlannedFault['fault'] {
   const { family, targets } = random.pick(possible)
   const isLeader = targets.includes('leader') && chance(random, percent)
@@ -191,7 +201,10 @@ function leaderFault(random: Random, possible: readonly Possible[], percent: num
   return family.plan(random, target)
 }
 
-/** Style by weight: the swarm finds most, and keeps the others honest. */
+/**
+ * Draws a fault style by weight. The swarm style finds the most bugs, and covers the blind spots of the targeted
+ * styles.
+ */
 export function drawStyle(random: Random): FaultStyle {
   return weighted(random, [
     [30, 'swarm'],

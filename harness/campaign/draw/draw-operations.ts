@@ -1,7 +1,6 @@
 /**
- * Draws the operations of a case: when which client does what to which register. Values are written once in a case, and
- * compare-and-sets expect one of the last values given to the register, so that some of them are applied.
- * The ops of workloads/register.ts, all planned beforehand.
+ * Plans all operations of a case in advance, with the functions of workloads/register.ts. Each value is written only
+ * once. A compare-and-set expects one of the last values planned for its register, so that some of them succeed.
  */
 import type { PlannedOperation } from '../../core/case.ts'
 import type { Random } from '../../core/random.ts'
@@ -10,25 +9,28 @@ import { weighted } from './chances.ts'
 export type OperationPlan = {
   readonly timeNs: number
   readonly workers: number
-  /** So many workers, the last, only read: a write that nobody answers does not keep them from seeing what becomes of it. */
+  /**
+   * The last `readers` workers only read. They are never blocked by an unanswered write, so they can observe its
+   * effect.
+   */
   readonly readers: number
-  /** Operations a second of all workers. */
+  /** The number of operations per second, for all workers together. */
   readonly rate: number
-  /** Registers in use at once. */
+  /** The number of registers in use at the same time. */
   readonly keys: number
-  /** How often each is drawn, relative to the others. */
+  /** The relative weights of the three functions. */
   readonly mix: { readonly read: number; readonly write: number; readonly cas: number }
 }
 
-/** After so many operations a register is given up for a fresh one, which keeps the history of each short enough to search. */
+/** A register is replaced by a fresh one after this many operations, which keeps its history short enough to check. */
 const OPERATIONS_PER_KEY = 30
-/** A compare-and-set expects one of so many values last given to the register, most often the last. */
+/** A compare-and-set expects one of this many most recent values of the register, usually the latest. */
 const REMEMBERED_VALUES = 3
 const NS_PER_S = 1_000_000_000
 
 type Register = { readonly name: string; operations: number; readonly given: number[] }
 
-/** In order of time; about `rate` a second, with gaps from nothing to twice the mean. */
+/** Returns about `rate` operations per second, in order of time. The gaps range from almost zero to twice the mean. */
 export function drawOperations(plan: OperationPlan, random: Random): readonly PlannedOperation[] {
   const operations: PlannedOperation[] = []
   const registers = Array.from({ length: plan.keys }, (_, i) => fresh(i))

@@ -1,29 +1,32 @@
-/** What a campaign asks of the cases it draws, and what it may draw from. */
+/** The options that constrain the cases of a campaign, and the system and fault families that cases are drawn for. */
 import type { FaultFamily } from '../../contracts/nemesis.ts'
 import type { Settings } from '../../contracts/options.ts'
 import type { SimSystem } from '../../contracts/sim-system.ts'
 import type { PromiseRow } from '../../contracts/system-facts.ts'
 
 export type DrawOptions = {
-  /** Settings that every case has; the others are drawn. */
+  /** The settings that are fixed for every case. All other settings are drawn at random. */
   readonly settings: Settings
-  /** Of every case; drawn if absent. */
+  /** The number of nodes in every case. If it is absent, the number is drawn at random. */
   readonly nodes?: number
 }
 
-/** What cases are drawn for. */
+/** The system under test in a campaign, and the faults that may be used on it. */
 export type CampaignSubject = {
   readonly system: Pick<SimSystem, 'name' | 'options' | 'promises' | 'nodes' | 'leader'>
-  /** Families that the simulator can do. */
+  /** The fault families that the simulator supports. */
   readonly families: readonly FaultFamily[]
 }
 
-/** The guarantee that the register workload is judged by. */
+/** The guarantee that the register workload checks. */
 const GUARANTEE = 'linearizability'
-/** Switches a defect on; what is promised is promised of the healthy system, and holds a defect to it too. */
+/**
+ * The setting that enables a deliberate bug. It is ignored when promises are matched, so a buggy system is held to them
+ * too.
+ */
 export const BUG_SETTING = 'bug'
 
-/** Whether a row speaks of such settings; a setting that the row does not name may have any value. */
+/** Returns true if a promise applies to these settings. A setting that the promise does not name may have any value. */
 function speaksOf({ settings }: PromiseRow, drawn: Settings): boolean {
   return settings.every((text) => {
     const [name = '', value] = text.split('=')
@@ -31,13 +34,13 @@ function speaksOf({ settings }: PromiseRow, drawn: Settings): boolean {
   })
 }
 
-/** Whether these settings are promised to be linearizable under some faults, and nowhere said not to be. */
+/** Returns true if the system promises linearizability with these settings under some faults, and no row denies it. */
 export function arePromised(promises: readonly PromiseRow[], settings: Settings): boolean {
   const rows = promises.filter((row) => row.guarantee === GUARANTEE && speaksOf(row, settings))
   return rows.some(({ promised }) => promised === 'promised') && rows.every(({ promised }) => promised === 'promised')
 }
 
-/** Fault families under which the guarantee is promised with these settings. */
+/** Returns the fault families under which the system promises linearizability with these settings. */
 export function promisedFaults(promises: readonly PromiseRow[], settings: Settings): readonly string[] {
   const rows = promises.filter((row) => row.guarantee === GUARANTEE && speaksOf(row, settings))
   return [...new Set(rows.flatMap(({ promised, faults }) => (promised === 'promised' ? faults : [])))]

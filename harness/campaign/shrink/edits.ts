@@ -1,17 +1,16 @@
 /**
- * Ways to make a case smaller: each takes a case and gives a strictly smaller one, whole and consistent.
- * Pure. What is left keeps its times, numbers and values, so that it continues to meet the
- * same situation as far as the world allows.
+ * Edits that shrink a case. Each returns a smaller case that is still consistent. The remaining parts keep their times,
+ * ids and values, so that they reproduce the same situation as far as possible.
  */
 import type { Case, PlannedOperation } from '../../core/case.ts'
 import { nodeNames } from '../../core/node-names.ts'
 
-/** The list without `count` items from `at` on. */
+/** Returns the list without the `count` items that start at index `at`. */
 export function without<Item>(items: readonly Item[], at: number, count: number): readonly Item[] {
   return [...items.slice(0, at), ...items.slice(at + count)]
 }
 
-/** Ends at `timeNs`, without what would begin later. */
+/** Ends the case at `timeNs`, and drops the operations and faults that would begin later. */
 export function cutAt(planned: Case, timeNs: number): Case {
   return {
     ...planned,
@@ -23,12 +22,14 @@ export function cutAt(planned: Case, timeNs: number): Case {
   }
 }
 
-/** Its last operation or end of a fault, in ns from the start; at least 1. */
+/**
+ * Returns the time of the last operation or the end of the last fault, whichever is later. The result is at least 1.
+ */
 export function extentNs({ operations, faults }: Case): number {
   return Math.max(1, ...operations.map(({ atNs }) => atNs + 1), ...faults.map((each) => each.atNs + each.durationNs))
 }
 
-/** Without client `worker`; its operations are left out, or handed to `heir`. */
+/** Removes the client `worker`. Its operations go to the client `heir`, or are dropped if there is none. */
 export function withoutWorker(planned: Case, worker: number, heir?: number): Case {
   const renumbered = (old: number) => (old > worker ? old - 1 : old)
   const kept = planned.operations.flatMap((operation): PlannedOperation[] => {
@@ -38,7 +39,7 @@ export function withoutWorker(planned: Case, worker: number, heir?: number): Cas
   return { ...planned, clients: without(planned.clients, worker, 1), operations: kept }
 }
 
-/** Without the clients that do nothing; one is left in any case. */
+/** Removes the clients that have no operations, but always keeps one client. */
 export function withoutIdleWorkers(planned: Case): Case {
   let smaller = planned
   for (let worker = planned.clients.length - 1; worker >= 0 && smaller.clients.length > 1; worker--) {
@@ -47,7 +48,7 @@ export function withoutIdleWorkers(planned: Case): Case {
   return smaller
 }
 
-/** The first `nodes` nodes alone; clients of the others go to the nodes that are left, in turn. */
+/** Keeps only the first `nodes` nodes. The clients of removed nodes are spread over the remaining ones. */
 export function onNodes(planned: Case, nodes: number): Case {
   const names = nodeNames(nodes)
   const clients = planned.clients.map((node) => {
@@ -60,7 +61,7 @@ export function onNodes(planned: Case, nodes: number): Case {
   return { ...planned, nodes, clients, core }
 }
 
-/** Everything from `fromNs` on happens `byNs` earlier. */
+/** Moves all operations and faults that begin at or after `fromNs` earlier by `byNs`. */
 export function earlier(planned: Case, fromNs: number, byNs: number): Case {
   const moved = <Planned extends { readonly atNs: number }>(items: readonly Planned[]): readonly Planned[] =>
     items.map((item) => (item.atNs < fromNs ? item : { ...item, atNs: item.atNs - byNs }))
@@ -72,7 +73,7 @@ export function earlier(planned: Case, fromNs: number, byNs: number): Case {
   }
 }
 
-/** All times and lengths rounded down to multiples of `unitNs`: nothing grows, so shrinking comes to an end. */
+/** Rounds all times and durations down to multiples of `unitNs`. Nothing grows, so shrinking terminates. */
 export function rounded(planned: Case, unitNs: number): Case {
   const down = (ns: number) => Math.floor(ns / unitNs) * unitNs
   return {

@@ -1,7 +1,7 @@
 /**
- * The order in which a case is made smaller, the greatest savings first. A pass takes things out of a list, halves before
- * quarters before single ones (Zeller & Hildebrandt, TSE 2002, ddmin), or offers a few alternatives.
- * Pure.
+ * The passes that shrink a case, with the largest savings first. A pass either offers a few alternative cases, or
+ * removes chunks from a list: first halves, then quarters, down to single items (ddmin; Zeller & Hildebrandt, TSE
+ * 2002).
  */
 import type { Settings } from '../../contracts/options.ts'
 import type { Case } from '../../core/case.ts'
@@ -9,17 +9,17 @@ import { cutAt, earlier, extentNs, onNodes, rounded, without, withoutIdleWorkers
 
 export type Pass =
   | { readonly name: string; size(planned: Case): number; without(planned: Case, at: number, count: number): Case }
-  /** In order of preference; each differs from the case. */
+  /** The alternatives come in order of preference, and each differs from the given case. */
   | { readonly name: string; alternatives(planned: Case): Iterable<Case> }
 
-/** Another world may bring the same about on fewer nodes: so many seeds are tried for each number of nodes. */
+/** The number of seeds to try for each smaller cluster size. Another seed may reproduce the anomaly on fewer nodes. */
 const SEEDS_TRIED = 12
-/** What a person reads without counting; else what is much less. */
+/** The numbers of operations to aim for: first few enough to read at a glance, then at least far fewer than usual. */
 const OPERATIONS_FEW = [12, 36]
 const WORLDS_TRIED = 200
 const MS = 1_000_000
 
-/** `defaults`: what the system's settings are unless chosen otherwise; those in `fixed` are left alone. */
+/** `defaults` holds the system's default settings. The settings named in `fixed` are never reset to them. */
 export function passes(defaults: Settings, fixed: readonly string[], nodesMin: number): readonly Pass[] {
   return [
     { name: 'time', alternatives: shorter },
@@ -61,8 +61,9 @@ function* lessEnding(planned: Case): Generator<Case> {
 }
 
 /**
- * Each operation shifts what is drawn for messages and syncs. Where the anomaly is a matter of such chance, no operation can
- * be taken out; but a few of them, the last or the first, may do in one world of many.
+ * Tries only the last or the first few operations, with many seeds. Each operation shifts the random latencies of
+ * messages and syncs. If the anomaly depends on those, removing any single operation hides it, but another seed may
+ * bring it back.
  */
 function* fewOperations(planned: Case): Generator<Case> {
   const { operations } = planned
@@ -101,7 +102,10 @@ function* plainer(planned: Case, defaults: Settings, fixed: readonly string[]): 
   }
 }
 
-/** One operation at a time to the first register there is, or from compare-and-set to write. */
+/**
+ * Changes one operation at a time: it moves the operation to the first register, or turns a compare-and-set into a
+ * write.
+ */
 function* fewerRegisters(planned: Case): Generator<Case> {
   const first = planned.operations[0]?.key
   for (const [at, operation] of planned.operations.entries()) {
@@ -125,7 +129,7 @@ function* shorterFaults(planned: Case): Generator<Case> {
   }
 }
 
-/** Delays before an operation or a fault to nothing, or to half of it. */
+/** Removes or halves the gap before each operation or fault. */
 function* withoutGaps(planned: Case): Generator<Case> {
   const times = [...planned.operations, ...planned.faults].map(({ atNs }) => atNs).sort((a, b) => a - b)
   let beforeNs = 0

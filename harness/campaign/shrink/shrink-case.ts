@@ -1,7 +1,6 @@
 /**
- * Makes a failing case as small as can be, by fast-check's search: an arbitrary that generates the one case and whose
- * shrinks are the smaller ones.
- * Runs nothing itself: what fails is the caller's to say.
+ * Shrinks a failing case with fast-check's search, through an arbitrary that generates this one case and shrinks to the
+ * smaller ones. The caller supplies the function that runs a case and decides whether it fails.
  */
 import { Arbitrary, asyncProperty, check, Stream, Value } from 'fast-check'
 import type { Case } from '../../core/case.ts'
@@ -10,22 +9,22 @@ import { type Place, START, smallerCases } from './smaller-cases.ts'
 
 export type ShrinkParts = {
   readonly passes: readonly Pass[]
-  /** Whether the case shows the same anomaly. Asked once for each candidate; must not throw. */
+  /** Returns true if the candidate shows the same anomaly. It is called once for each candidate and must not throw. */
   readonly fails: (candidate: Case) => Promise<boolean>
-  /** Asked before each candidate; false ends the search with what was found so far. */
+  /** Called before each candidate. If it returns false, the search ends with the smallest case so far. */
   readonly goesOn?: () => boolean
-  /** Told of each candidate after its run. */
+  /** Called after each candidate has run. */
   readonly onTry?: (tried: Tried) => void
 }
 
-/** `smallest` is the smallest case so far, this one included if it was kept. */
+/** `smallest` is the smallest failing case so far, which may be the candidate that was just tried. */
 export type Tried = { readonly tries: number; readonly kept: number; readonly pass: string; readonly smallest: Case }
 
 export type Shrunk = { readonly smallest: Case; readonly tries: number; readonly kept: number }
 
-/** Undefined if the case itself does not fail. */
+/** Returns undefined if the original case does not fail. */
 export async function shrinkCase(failing: Case, parts: ShrinkParts): Promise<Shrunk | undefined> {
-  let tries = -1 // the case itself is no try
+  let tries = -1 // The run of the original case does not count as a try.
   let kept = -1
   let smallest = failing
   const cases = new SmallerCases(failing, parts)
@@ -44,7 +43,7 @@ export async function shrinkCase(failing: Case, parts: ShrinkParts): Promise<Shr
 }
 
 class SmallerCases extends Arbitrary<Case> {
-  /** The pass that the candidate under way comes from. */
+  /** The name of the pass that produced the current candidate. */
   pass = ''
   readonly #failing: Case
   readonly #parts: ShrinkParts

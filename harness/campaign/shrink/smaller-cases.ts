@@ -1,17 +1,19 @@
 /**
- * All smaller cases worth a try, in order, from a place on: when one is kept, the search continues from there with the smaller
- * case, rather than from the start. After a round in which something was kept there is another one.
- * Pure and lazy.
+ * Lazily lists the smaller cases to try, starting from a position in the search. When a candidate still fails, the
+ * search continues from that position with the smaller case, rather than from the start. Rounds repeat until one makes
+ * no progress.
  */
 import type { Case } from '../../core/case.ts'
 import type { Pass } from './passes.ts'
 
-/** Where the search stands: the pass, in a list the number of items to take out and from where, and whether this round helped. */
+/**
+ * A position in the search: the pass, the size and offset of the chunk to remove, and whether this round made progress.
+ */
 export type Place = { readonly pass: number; readonly chunk: number; readonly at: number; readonly helped: boolean }
 
 export const START: Place = { pass: 0, chunk: 0, at: 0, helped: false }
 
-/** A smaller case, and where to continue if it is kept. */
+/** A smaller case, and the position at which the search continues if that case still fails. */
 export type Smaller = { readonly smaller: Case; readonly pass: string; readonly place: Place }
 
 export function* smallerCases(planned: Case, passes: readonly Pass[], from: Place): Generator<Smaller> {
@@ -34,7 +36,7 @@ function* chunksOut(
   { pass: number, chunk, at }: Place,
 ): Generator<Smaller> {
   const size = pass.size(planned)
-  // The first try is all at once.
+  // The first try removes all items at once.
   let from = at
   for (let count = chunk === 0 ? size : Math.min(chunk, size); count > 0; count = Math.floor(count / 2)) {
     for (; from < size; from += count) {
