@@ -1,12 +1,11 @@
 /**
- * S1 on a replicated log: a record that was acknowledged by all replicas in sync survives the crash of the log's leader right
- * after the acknowledgement, and the next leader has it. Kafka's documentation, "Replication": a committed message is not lost
- * as long as one replica in sync is alive.
+ * A record that all in-sync replicas acknowledged must survive a crash of the log's leader right after the
+ * acknowledgement. Kafka's documentation ("Replication") says that a committed message is not lost as long as one
+ * in-sync replica is alive.
  *
- *
- * By packets, as leader-crash-after-commit: the record waits at followers that stand still; then nothing more gets to them, and
- * they continue. Followers fetch, so what they then send acknowledges the record, and the leader's answer, with the new high
- * watermark, does not reach them.
+ * The script works like the `packets` form of leader-crash-after-commit. The record waits at paused followers, which
+ * are then cut off from the leader's packets and resumed. Their next fetch acknowledges the record, but the leader's
+ * reply with the new high watermark does not reach them.
  */
 
 import { type DirectedScenario, NotReached, type Script, type ScriptContext } from '../contracts/script.ts'
@@ -60,7 +59,7 @@ function* script({ nodes, tell }: ScriptContext): Script {
   tell.role('F1', F1)
   tell.role('F2', F2)
   tell.operation('leads-before', before.operation)
-  // Followers ask for a new log only when the fetch under way is answered, and theirs wait long.
+  // Send one record first: followers start fetching a new log only after their current fetch returns, which takes long.
   tell.operation('before', (yield* succeed(L, send(OLD), 10_000)).operation)
   yield* pause(F1, F2)
   const operation = yield* begin(L, send(NEW), 8_000)
@@ -72,7 +71,7 @@ function* script({ nodes, tell }: ScriptContext): Script {
   if (type !== 'ok') throw new NotReached(`the leader did not acknowledge the record: ${type}`)
   tell.moment('acknowledged', yield* now())
   tell.moment('killed L', yield* kill(L))
-  // The leader stays cut off: its kernel continues sending what a dead server had handed to it.
+  // The leader stays cut off, because its kernel keeps sending data that the server wrote before it died.
   const after = yield* leadership(nodes, [F1, F2], before.epoch, 40_000)
   tell.role('W', after.leader)
   tell.operation('leads-after', after.operation)

@@ -1,12 +1,11 @@
 /**
- * S1 on a quorum queue: a message that was confirmed survives the crash of the queue's leader right after the confirm, and the
- * next leader delivers it. RabbitMQ's documentation, "Quorum Queues", Data Safety: a confirmed message is not lost as long as a
- * majority of the queue's members is not lost for good.
+ * A confirmed message must survive a crash of the quorum queue's leader right after the confirm. RabbitMQ's
+ * documentation ("Quorum Queues", Data Safety) says that a confirmed message is not lost unless a majority of the
+ * queue's members is permanently lost.
  *
- *
- * By packets: one member is cut off from the leader before the message is published, so the message is on a bare majority, the
- * leader among it. Of those that are left one alone has it: that one must lead next. (That nobody else learns of the commit, as
- * in leader-crash-after-commit, cannot be had so: a new publisher registers itself by an entry of its own first.)
+ * One member is cut off from the leader before the publish, so the message is on a bare majority. After the crash only
+ * one survivor has it, and that node must lead next. Unlike leader-crash-after-commit, this script cannot hide the
+ * commit from the followers, because a new publisher first registers itself with a log entry of its own.
  */
 
 import type { DirectedScenario, Script, ScriptContext } from '../contracts/script.ts'
@@ -28,7 +27,7 @@ export const confirmedMessageSurvives: DirectedScenario = {
       nodes: 3,
       by: 'packets',
       summary: 'by pausing the other members and cutting them off one way; nodes report the leader before and after',
-      // A leader sends nothing to a member that it takes for lost.
+      // A leader sends nothing to a member that its failure detector considers down.
       settings: { 'queue-type': 'quorum', confirms: 'on', 'failure-detector': '5' },
     },
   ],
@@ -55,8 +54,8 @@ function* script({ nodes, tell }: ScriptContext): Script {
   tell.operation('write', (yield* succeed(L, publish(NEW), 8_000)).operation)
   tell.moment('acknowledged', yield* now())
   tell.moment('killed L', yield* kill(L))
-  // F2 stays cut off: the leader's kernel continues sending what a dead server had handed to it.
-  // Whoever leads next serves it; that is asked at the end, since no node tells of terms while one is dead.
+  // F2 stays cut off, because the leader's kernel keeps sending data that the server wrote before it died. The new
+  // leader is identified only at the end, because no node reports terms while a member is dead.
   tell.operation('read', yield* look(F1, 2, 40_000))
   tell.moment('delivered', yield* now())
 }

@@ -1,12 +1,13 @@
 /**
- * rabbitmq/ra#508: a deposed leader that comes back with entries of its own, which nobody else has, applies them, since it takes
- * the new leader's commit index for its own log before that is known to be the same. From then on its copy of the queue is
- * another one: consumers at it are handed other messages than the ones that their acknowledgements settle.
- * Raft, Figure 2, AppendEntries, rule 5: the commit index is at most the index of the last new entry.
+ * rabbitmq/ra#508: a deposed leader rejoins with entries that no other node has, and applies them. It adopts the new
+ * leader's commit index before its log is known to match, although Raft caps that index at the last new entry (Figure
+ * 2, AppendEntries, rule 5). Its copy of the queue then diverges: its consumers receive different messages from those
+ * that their acknowledgements settle.
  *
- * By kills: the followers first, then the leader, with publishers that it could not answer. How far it had applied must be known
- * to it no longer: it is then sent entries that it has, more than fit one message, and the first such message does it. ra keeps
- * that number in a table of Erlang's (dets) that writes to its file some seconds after the first change, or when many wait.
+ * The script kills the followers, sends publishes that the leader cannot confirm, and kills the leader. The leader must
+ * also forget how far it had applied. It is then sent more known entries than fit into one message, and the first such
+ * message triggers the bug. ra keeps the applied index in an Erlang table (dets), which is flushed a few seconds after
+ * the first change, or when many changes are waiting.
  */
 
 import type { ClientRequest } from '../contracts/client.ts'
@@ -30,7 +31,10 @@ import { QUEUE_SCHEMA } from '../workloads/queue/schema.ts'
 import { facts } from './facts/deposed-leader-rejoins.ts'
 import { closing, messagesIn, publish } from './queue-steps.ts'
 
-/** No other queue: an election of its would have the table written at once. */
+/**
+ * The readiness probe uses the script's own queue, because an election in a second queue would flush ra's table at
+ * once.
+ */
 const DECLARE: ClientRequest = { f: 'declare', key: SCRIPT_KEY, value: null }
 
 export const deposedLeaderRejoins: DirectedScenario = {
@@ -54,15 +58,21 @@ export const deposedLeaderRejoins: DirectedScenario = {
   facts,
 }
 
-/** Each is an entry when it is acknowledged. RabbitMQ sends 16 entries at a time. */
+/**
+ * The number of messages consumed before the crash. Each acknowledgement is a log entry, and RabbitMQ sends 16 entries
+ * at a time.
+ */
 const APPLIED = 40
 const AT_ONCE = 20
-/** Until nothing waits to be written to the table. */
+/** The time to wait until ra has flushed all pending changes of its table. */
 const STORED_MS = 7_000
-/** Publishers that the leader cannot answer; each leaves it an entry. */
+/** The number of publishes that the leader cannot confirm. Each leaves an entry in its log. */
 const ALONE = 6
 const ALONE_MS = 400
-/** Messages that the others confirm before it comes back; publishers at work while it does, and what they send until it is asked. */
+/**
+ * `MEANWHILE` messages are confirmed before the old leader restarts. While it starts, `PUBLISHERS` publishers run
+ * concurrently and send `BETWEEN` messages between two readiness probes.
+ */
 const MEANWHILE = 6
 const PUBLISHERS = 10
 const BETWEEN = 20
@@ -91,7 +101,7 @@ function* script({ nodes, tell }: ScriptContext): Script {
   yield* ready(others, 60_000)
   let next = yield* confirmed(F1, APPLIED + ALONE + 1, MEANWHILE)
   yield* start(L)
-  // What its successor is to send it goes out without a pause only while that has other work.
+  // Keep publishing, because the new leader sends entries to the old one without a pause only while it has other work.
   const waiting: number[] = []
   for (let isBack = false; !isBack; ) {
     next = yield* stream(F1, next, waiting)
@@ -106,7 +116,7 @@ function* script({ nodes, tell }: ScriptContext): Script {
   tell.operation('read', yield* consumeAll(L, 0))
 }
 
-/** Whether they all come to apply it. */
+/** Returns true if all nodes apply the log up to `index` in time. */
 function* catchesUp(nodes: readonly string[], index: number): Step<boolean> {
   try {
     yield* caughtUp(nodes, index, CATCH_UP_MS)
@@ -117,7 +127,7 @@ function* catchesUp(nodes: readonly string[], index: number): Step<boolean> {
   }
 }
 
-/** Who waits for no other: an entry more each for the publisher and its end. */
+/** Publishes a batch of messages concurrently. Each publisher adds log entries of its own when it starts and ends. */
 function* publishAtOnce(node: string, from: number): Step<void> {
   const operations: number[] = []
   for (let message = from; message < from + AT_ONCE; message++)
@@ -128,7 +138,7 @@ function* publishAtOnce(node: string, from: number): Step<void> {
   }
 }
 
-/** One after the other until so many were confirmed; returns the next message. */
+/** Publishes messages one by one until `count` are confirmed. Returns the number of the next message. */
 function* confirmed(node: string, from: number, count: number): Step<number> {
   const endNs = (yield* now()) + 40_000 * 1e6
   let message = from
@@ -141,7 +151,10 @@ function* confirmed(node: string, from: number, count: number): Step<number> {
   return message
 }
 
-/** Publishers one after the other, some at work at any time: those in `waiting`. Returns the next message. */
+/**
+ * Publishes a stream of messages, and keeps the operations in progress in `waiting`. Returns the number of the next
+ * message.
+ */
 function* stream(node: string, from: number, waiting: number[]): Step<number> {
   for (let message = from; message < from + BETWEEN; message++) {
     waiting.push(yield* begin(node, publish(message), 4_000))
@@ -151,7 +164,7 @@ function* stream(node: string, from: number, waiting: number[]): Step<number> {
   return from + BETWEEN
 }
 
-/** Until so many came, if that is not 0, or nothing more comes. */
+/** Consumes `wanted` messages. If `wanted` is 0, it consumes until no more arrive. */
 function* consumeAll(node: string, wanted: number): Step<number> {
   const value = { credit: 100, take: wanted === 0 ? 10_000 : wanted, idleMs: 1_500, crash: false }
   const { operation, completion } = yield* succeed(node, { f: 'consume', key: SCRIPT_KEY, value }, 10_000)

@@ -1,4 +1,4 @@
-/** All directed scenarios, by their names on the command line; in the order in which they are listed. */
+/** The registry of directed scenarios, in the order in which the command line lists them. */
 import type { DirectedScenario } from '../contracts/script.ts'
 import { acknowledgedRecordSurvives } from './acknowledged-record-survives.ts'
 import { confirmedMessageSurvives } from './confirmed-message-survives.ts'

@@ -1,17 +1,16 @@
-/**
- * Message rules that keep entries from nodes.
- * Pure.
- */
+/** Message rules that withhold log entries from nodes. */
 import type { MessageRule } from '../core/faults/message-rule.ts'
 
-/** What `from` appends at `to` ends with this index. */
+/**
+ * Returns a rule that removes all entries after `afterIndex` from the appends that `from` sends to the nodes in `to`.
+ */
 export function keepFrom(from: string, to: readonly string[], afterIndex: number): MessageRule {
   return { from: [from], to, types: ['append'], action: { do: 'cut', afterIndex } }
 }
 
 /**
- * The rule for messages of this term and earlier ones alone. So it can stay in force when its sender is dead, since what that
- * had sent before may still be under way.
+ * Restricts a rule to messages of this term or earlier. The rule can then stay in force after the sender dies, to catch
+ * its messages that are still in flight, without affecting later terms.
  */
 export function upToTerm(termAtMost: number, rule: MessageRule): MessageRule {
   return { ...rule, when: { ...rule.when, termAtMost } }

@@ -32,7 +32,7 @@ export const laggingNodeLeads: DirectedScenario = {
 function* script(context: ScriptContext): Script {
   const { tell } = context
   const { leader: L, others, term } = yield* opening(context)
-  // Of servers with equal logs, the one with the highest id wins an election.
+  // Among servers with equal logs, the one with the highest id wins the election.
   const [B = '', C = '', D = '', A = ''] = others
   tell.role('A', A)
   tell.role('B', B)

@@ -1,6 +1,6 @@
 /**
- * S1. A leader commits an entry, acknowledges it, and dies before anyone else learns that it is committed: the entry
- * survives. Raft paper (extended), section 5.4, Leader Completeness.
+ * A leader commits an entry, acknowledges it, and dies before any other node learns of the commit. The entry must
+ * survive (Leader Completeness, section 5.4 of the extended Raft paper).
  */
 
 import { type DirectedScenario, NotReached, type Script, type ScriptContext } from '../contracts/script.ts'
@@ -54,10 +54,10 @@ export const leaderCrashAfterCommit: DirectedScenario = {
 function* small(context: ScriptContext): Script {
   const { leader: L, others, term, index } = yield* opening(context)
   const survivors = followers(context, others)
-  // Commit indexes travel with appends and heartbeats alike.
+  // Both appends and heartbeats carry the commit index, so the rule covers all message types.
   yield* rules({ from: [L], when: { commitAtLeast: index }, action: { do: 'drop' } })
   yield* acknowledge(context, L)
-  // The rule stays: what the leader had sent before it died may still be under way.
+  // The rule stays in force, because messages that the leader sent before it died may still be in flight.
   yield* localReads(context, survivors)
   yield* firstRead(context, others, term)
 }
@@ -75,9 +75,9 @@ function* full(context: ScriptContext): Script {
   yield* rules(...fromLeader)
   yield* acknowledge(context, L)
   yield* localReads(context, roles)
-  // What the leader had sent before it died may still be under way.
+  // Keep the rules for the dead leader, because its last messages may still be in flight.
   yield* rules(...fromLeader, ...onlyMayCampaign([C], nodes))
-  // A voter that has lately heard from a leader ignores candidates, so the refusal may take a second try.
+  // A voter that recently had contact with a leader ignores candidates, so the rejection may come only on a second try.
   const refusal = { type: 'pre-vote-reply', to: [C], termAtLeast: term, reject: true } as const
   const refusals = yield* orUndefined(
     messages(
@@ -86,11 +86,11 @@ function* full(context: ScriptContext): Script {
     ),
   )
   if (refusals !== undefined) yield* rules(...fromLeader, ...onlyMayCampaign([A, B], nodes))
-  // Where they did not refuse it, it may lead: then it is read.
+  // If the voters did not reject the lagging candidate C, it may have become leader, so the read goes to C.
   yield* firstRead(context, refusals === undefined ? [C] : [A, B], term)
 }
 
-/** What the step gives; undefined where it does not get there. */
+/** Returns the result of the step, or undefined if the step throws NotReached. */
 function* orUndefined<Result>(step: Step<Result>): Step<Result | undefined> {
   try {
     return yield* step
@@ -101,8 +101,8 @@ function* orUndefined<Result>(step: Step<Result>): Step<Result | undefined> {
 }
 
 /**
- * The same by packets: the entry waits at followers that stand still; then nothing more gets to them, and they continue. So they
- * acknowledge it, and the leader's word that it is committed does not reach them.
+ * Forces the situation without message rules. The entry waits at paused followers, which are then cut off from the
+ * leader's packets and resumed. They acknowledge the entry, but never learn that it is committed.
  */
 function* byPackets(context: ScriptContext): Script {
   const { tell } = context
@@ -120,7 +120,8 @@ function* byPackets(context: ScriptContext): Script {
   tell.moment('acknowledged', yield* now())
   tell.moment('killed L', yield* kill(L))
   yield* localReads(context, survivors)
-  // The leader stays cut off: its kernel continues sending what a dead server had handed to it, the commit index too.
+  // The leader stays cut off, because its kernel keeps sending data that the server wrote before it died, including the
+  // commit index.
   const { node: W } = yield* leaderAmong(others, 0, 30_000)
   yield* readAt(context, W)
 }
@@ -131,7 +132,7 @@ function followers({ tell }: ScriptContext, [F1 = '', F2 = '']: readonly string[
   return { F1, F2 }
 }
 
-/** The write is answered ok, and its leader killed at once. */
+/** Writes the new value, and kills the leader as soon as it has acknowledged the write. */
 function* acknowledge({ tell }: ScriptContext, leader: string) {
   const { operation } = yield* succeed(leader, write(NEW), 8_000)
   tell.operation('write', operation)
@@ -139,7 +140,9 @@ function* acknowledge({ tell }: ScriptContext, leader: string) {
   tell.moment('killed L', yield* kill(leader))
 }
 
-/** Who leads is known by its first append, before it has committed anything: then the read is sent. */
+/**
+ * Sends a read to the new leader as soon as its first append identifies it, which is before it has committed anything.
+ */
 function* firstRead(context: ScriptContext, candidates: readonly string[], term: number) {
   const [record] = yield* messages([{ type: 'append', from: candidates, termAtLeast: term + 1 }], 20_000)
   if (record === undefined) throw new NotReached('no new leader')

@@ -1,15 +1,17 @@
-/** Steps of scripts that work on a replicated log: who leads it, records sent and read, and how such a play ends. */
+/**
+ * Steps for scripts that test a replicated log: finding its leader, sending and polling records, and ending an attempt.
+ */
 import type { ClientRequest } from '../contracts/client.ts'
 import { NotReached, type Script, type ScriptContext } from '../contracts/script.ts'
 import { invoke, now, SCRIPT_KEY, type Step, sleep } from '../contracts/script-steps.ts'
 
-/** A log of its own, so that the script's holds what the script sent. */
+/** The readiness probe uses a separate log, so that the script's log contains only the script's records. */
 export const READY: ClientRequest = { f: 'poll', key: 'ready', value: 'beginning' }
 
 const LEADER: ClientRequest = { f: 'leader', key: SCRIPT_KEY, value: null }
 const CALL_MS = 2_000
 const SEND_MS = 10_000
-/** Of one question; more pauses than any deadline has. */
+/** The limit on retries of one request. With the pauses between them, this many tries outlast any deadline. */
 const TRIES_MAX = 200
 const PAUSE_MS = 250
 
@@ -19,7 +21,10 @@ export function send(value: number): ClientRequest {
 
 export type Leadership = { readonly leader: string; readonly epoch: number; readonly operation: number }
 
-/** Asks these nodes in turn until one tells of a leader in a later epoch than this; leaders are numbered from 1 in the order of `nodes`. */
+/**
+ * Asks the nodes in `asked` in turn, until one reports a leader among them whose epoch is at least `epochAbove`.
+ * Replies identify the leader by its position in `nodes`, counted from 1.
+ */
 export function* leadership(
   nodes: readonly string[],
   asked: readonly string[],
@@ -37,7 +42,10 @@ export function* leadership(
   throw new NotReached(`not within ${deadlineMs} ms: a leader among ${asked.join(', ')}`)
 }
 
-/** Reads the log from its beginning until a poll shows this value or the time is over. Returns the last poll that was answered. */
+/**
+ * Polls the log from its beginning until a poll returns this value or the time is up. Returns the last poll that was
+ * answered.
+ */
 export function* pollUntil(node: string, log: string, value: number, deadlineMs: number): Step<number> {
   const endNs = (yield* now()) + deadlineMs * 1e6
   let answered: number | undefined
@@ -53,16 +61,19 @@ export function* pollUntil(node: string, log: string, value: number, deadlineMs:
   return answered
 }
 
-/** No script sends so many. */
+/** The value of the final record. It is higher than any value that a script sends. */
 const LAST = 1_000
 
-/** A last record is sent, and every node, asked for the leader's log, shows it and all before it. */
+/** Sends a final record, and then polls through every node until the log shows that record. */
 export function* closing({ nodes, tell }: Pick<ScriptContext, 'nodes' | 'tell'>): Script {
   const value = yield* lastSent(nodes[0] ?? '', 20_000)
   for (const node of nodes) tell.operation(`final-${node}`, yield* pollUntil(node, SCRIPT_KEY, value, 15_000))
 }
 
-/** Each try sends another value, since what became of the one before may be unknown. */
+/**
+ * Sends the final record and returns its value. Each retry uses a new value, because the previous outcome may be
+ * unknown.
+ */
 function* lastSent(node: string, deadlineMs: number): Step<number> {
   const endNs = (yield* now()) + deadlineMs * 1e6
   for (let tries = 0; tries < TRIES_MAX && (yield* now()) < endNs; tries++) {

@@ -1,7 +1,7 @@
 /**
- * S2, case B. A write reached its leader and one follower, and its client was told of a failure; one of the two leads
- * next: the write stays invisible until an entry of the new term is on a majority, and is visible from then on, once.
- * Raft paper (extended), 5.4.2: entries of earlier terms are committed indirectly.
+ * A write reaches only the leader and one follower, and is not acknowledged. One of these two nodes leads next. The
+ * write must stay invisible until an entry of the new term is on a majority, and must then take effect exactly once.
+ * Entries of earlier terms are committed indirectly (extended Raft paper, 5.4.2).
  */
 
 import { type DirectedScenario, NotReached, type Script, type ScriptContext } from '../contracts/script.ts'
@@ -40,7 +40,8 @@ function* byMessages(context: ScriptContext): Script {
   const W = form === 'leader-returns' ? L : F
   const others = nodes.filter((node) => node !== W)
   const campaign = onlyMayCampaign([W], nodes)
-  // The entry itself may get to everyone, the new leader's own may not: so it is on a majority and still not committed.
+  // The old entry may reach all nodes, but the new leader's own entry may not. The old entry is then on a majority, yet
+  // uncommitted.
   yield* rules(...campaign, keptFromRest(minority), keepFrom(W, others, index))
   if (W === L) tell.moment('started L', yield* start(L))
   const acknowledged = {
@@ -58,11 +59,12 @@ function* byMessages(context: ScriptContext): Script {
   tell.role('W', W)
   tell.number('T1', first.message.term)
   tell.moment('new leader', yield* now())
-  yield* sleep(300) // were the entry committed by counting, its leader would say so within three heartbeats
+  // If the leader committed the old entry by counting replicas, it would announce that within three heartbeats.
+  yield* sleep(300)
   yield* localReads(context, { F, A, B })
   yield* rules(...campaign)
   tell.moment('own entry let through', yield* now())
-  // Not at a restarted leader: it serves no client before it has published itself through the log.
+  // Read at the follower, because a restarted leader serves no client until it has published itself through the log.
   const { operation } = yield* succeed(F, READ, 10_000)
   tell.operation('read', operation)
 }
@@ -72,7 +74,7 @@ function* byPackets(context: ScriptContext): Script {
   const { leader: L, follower: F, rest } = yield* minorityWriteByPackets(context, 'each')
   const [A = '', B = '', C = ''] = rest
   yield* localReads(context, { F }, 'local-alone')
-  // The dead leader stays apart: its kernel continues sending what the server had handed to it, the entry too.
+  // The dead leader stays cut off, because its kernel keeps sending data that the server wrote, including the entry.
   yield* cut(apart([[F, A], [B], [C], [L]]))
   yield* sleep(1_000)
   yield* localReads(context, { F, A })

@@ -1,6 +1,7 @@
 /**
- * S2, case A. A write reached its leader and one follower, and its client was told of a failure; a new leader lacks it: it
- * is overwritten everywhere and was never seen. Raft paper (extended), 5.3: a leader forces its log on its followers.
+ * A write reaches only the leader and one follower, and is not acknowledged. The next leader does not have it. The
+ * entry must be overwritten everywhere and never be visible, because a leader forces its log on its followers (extended
+ * Raft paper, 5.3).
  */
 
 import { type DirectedScenario, NotReached, type Script, type ScriptContext } from '../contracts/script.ts'
@@ -50,7 +51,10 @@ function* byPackets(context: ScriptContext): Script {
   yield* newLeader(context, W, F)
 }
 
-/** Ends before the old leader is back and, by packets, before the cut is healed: that is the common ending's. */
+/**
+ * Reads at the new leader. Restarting the old leader and healing any partition are left to the ending that all scripts
+ * share.
+ */
 function* newLeader(context: ScriptContext, W: string, F: string): Step<void> {
   const { tell } = context
   tell.role('W', W)

@@ -1,6 +1,6 @@
 /**
- * The first half of both S2 scenarios: a write that reaches its leader and one follower, is not acknowledged, and whose
- * leader then dies.
+ * The first half of both minority-write scenarios: a write reaches only the leader and one follower and is not
+ * acknowledged, and then the leader dies.
  */
 
 import type { ScriptContext } from '../contracts/script.ts'
@@ -11,15 +11,18 @@ import type { MessageRule } from '../core/faults/message-rule.ts'
 import { keepFrom, upToTerm } from './kept-from.ts'
 
 export type Minority = Opening & {
-  /** The follower that got the entry. */
+  /** The follower that received the entry. */
   readonly follower: string
-  /** The three that did not: a majority. */
+  /** The three nodes that did not receive the entry. They form a majority. */
   readonly rest: readonly string[]
 }
 
-/** Longer than etcd waits before it gives a write up: 5 s and two election timeouts (server/config, ReqTimeout). */
+/**
+ * This deadline exceeds etcd's own request timeout, which is 5 s plus two election timeouts (server/config,
+ * ReqTimeout).
+ */
 const SERVER_ANSWERS_MS = 15_000
-/** Shorter than that, longer than an undisturbed write. */
+/** This deadline is shorter than etcd's request timeout, but long enough for a write without faults. */
 const CLIENT_DEADLINE_MS = 1_500
 
 function* cast(context: ScriptContext): Step<Minority> {
@@ -31,8 +34,8 @@ function* cast(context: ScriptContext): Step<Minority> {
 }
 
 /**
- * By message rules: heartbeats flow, so the leader stays a legitimate one and continues serving reads; only the entry does
- * not get to the three. It then gives the write up by itself (`patience` server) or the client does (client).
+ * Uses message rules to withhold the entry from three nodes. Heartbeats still flow, so the leader keeps its role and
+ * serves reads. `patience` selects whether the server or the client gives up on the write first.
  */
 export function* minorityWrite(context: ScriptContext, patience: 'server' | 'client'): Step<Minority> {
   const minority = yield* cast(context)
@@ -46,12 +49,12 @@ export function* minorityWrite(context: ScriptContext, patience: 'server' | 'cli
   return minority
 }
 
-/** The entry, from those who are not to get it. */
+/** Returns the rule that withholds the entry from the three other nodes. */
 export function keptFromRest({ leader, rest, term, index }: Minority): MessageRule {
   return upToTerm(term, keepFrom(leader, rest, index - 1))
 }
 
-/** By packets: the three are cut off, together or each for itself. */
+/** Uses a partition to withhold the entry from three nodes, which are cut off as one group or each on its own. */
 export function* minorityWriteByPackets(context: ScriptContext, cutOff: 'together' | 'each'): Step<Minority> {
   const minority = yield* cast(context)
   const { leader, follower, rest } = minority
@@ -63,14 +66,16 @@ export function* minorityWriteByPackets(context: ScriptContext, cutOff: 'togethe
   return minority
 }
 
-/** If it is acknowledged all the same, the play continues: what becomes of it then is the violation. */
+/**
+ * Sends a write that should not be acknowledged. If it is, the attempt continues, and the facts report the violation.
+ */
 function* refusedWrite({ tell }: ScriptContext, leader: string, deadlineMs: number) {
   const { operation } = yield* invoke(leader, write(NEW), deadlineMs)
   tell.operation('write', operation)
   tell.moment('write ended', yield* now())
 }
 
-/** Every node of a group drops what comes from other groups. */
+/** Returns a partition in which every node drops the packets from all other groups. */
 export function apart(groups: readonly (readonly string[])[]): Grudge {
   const all = groups.flat()
   return Object.fromEntries(

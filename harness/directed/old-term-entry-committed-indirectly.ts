@@ -1,6 +1,6 @@
 /**
- * Figure 8, from (c) to (e): an entry of S1's own term gets on a majority, and with it the old one is committed; then S5
- * cannot win any more.
+ * Figure 8 of the Raft paper, from (c) to (e): an entry of server S1's current term reaches a majority, which also
+ * commits the old entry. Server S5 can then no longer win an election.
  */
 
 import { type DirectedScenario, NotReached, type Script, type ScriptContext } from '../contracts/script.ts'
@@ -44,13 +44,13 @@ function* script(context: ScriptContext): Script {
   tell.moment('killed S1 again', yield* kill(S1))
   yield* rules(...onlyMayCampaign([S5], nodes))
   tell.moment('started S5', yield* start(S5))
-  // In a term that is new to the voters: before that it is refused for its term, and learns that.
+  // Wait until S5 campaigns for a term that is new to the voters. Before that, they reject it merely for its old term.
   const standing = { type: 'pre-vote', from: [S5], termAtLeast: secondTerm + 1 } as const
   yield* messages(
     [S2, S3].map((to) => ({ ...standing, to: [to] })),
     20_000,
   )
-  yield* sleep(200) // for their answers; were they votes, S5 would lead by then
+  yield* sleep(200) // Wait for the replies. If they were votes, S5 would lead by then.
   yield* rules(...onlyMayCampaign([S2, S3], nodes))
   const [record] = yield* messages([{ type: 'append', from: [S2, S3, S5], termAtLeast: secondTerm + 1 }], 20_000)
   if (record === undefined) throw new NotReached('no new leader')

@@ -1,6 +1,7 @@
 /**
- * Figure 8, from (c) to (d): S1 dies before an entry of its own term is on a majority; S5 leads and overwrites the old
- * entry although that was on a majority. So it must never have been seen.
+ * Figure 8 of the Raft paper, from (c) to (d): server S1 dies before an entry of its current term reaches a majority.
+ * Server S5 is elected and overwrites the old entry, although a majority had it. No client may ever have seen that
+ * entry.
  */
 
 import type { DirectedScenario, Script, ScriptContext } from '../contracts/script.ts'
@@ -27,7 +28,8 @@ function* script(context: ScriptContext): Script {
   tell.moment('started S5', yield* start(S5))
   tell.number('T3', yield* electedTerm(S5, secondTerm))
   tell.moment('S5 leads', yield* now())
-  // Not at S5: a restarted node serves no client before it has published itself through the log. S2 may not know it yet.
+  // Read at S2, because the restarted S5 serves no client until it has published itself through the log. S2 may not
+  // know the new leader yet, so wait for it.
   yield* ready([S2], 10_000)
   const { operation } = yield* succeed(S2, READ, 10_000)
   tell.operation('read', operation)

@@ -1,17 +1,17 @@
-/** Steps of scripts that work on a queue: messages published and looked at, and how such a play ends. */
+/** Steps for scripts that test a queue: publishing and consuming messages, and ending an attempt. */
 
 import type { ClientRequest } from '../contracts/client.ts'
 import { NotReached, type Script, type ScriptContext } from '../contracts/script.ts'
 import { invoke, now, SCRIPT_KEY, type Step, sleep } from '../contracts/script-steps.ts'
 import type { Json } from '../core/json.ts'
 
-/** A queue of its own, so that the script's holds what the script published. */
+/** The readiness probe uses a separate queue, so that the script's queue contains only the script's messages. */
 export const READY: ClientRequest = { f: 'declare', key: 'ready', value: null }
 
 const CALL_MS = 4_000
 const IDLE_MS = 1_500
 const PAUSE_MS = 200
-/** A broker's numbers may be a little old: longer than that. */
+/** The pause between drains. A broker's message counts may lag a little, and this pause is longer than that lag. */
 const SETTLED_MS = 1_500
 
 export function publish(message: number): ClientRequest {
@@ -19,8 +19,8 @@ export function publish(message: number): ClientRequest {
 }
 
 /**
- * Consumes until so many messages came, and dies at the last, which is not acknowledged and goes back. Tries until the time is
- * over; returns the last consume that was answered.
+ * Consumes `messages` messages and crashes at the last, which stays unacknowledged and is requeued. Retries until the
+ * time is up, and returns the last consume that was answered.
  */
 export function* look(node: string, messages: number, deadlineMs: number): Step<number> {
   const endNs = (yield* now()) + deadlineMs * 1e6
@@ -38,7 +38,7 @@ export function* look(node: string, messages: number, deadlineMs: number): Step<
   return answered
 }
 
-/** Every node drains the queue until it says that nothing is left. */
+/** Drains the queue through each node, until that node reports that the queue is empty. */
 export function* closing({ nodes, tell }: Pick<ScriptContext, 'nodes' | 'tell'>): Script {
   for (const node of nodes) {
     const endNs = (yield* now()) + 30_000 * 1e6

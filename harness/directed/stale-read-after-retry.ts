@@ -39,7 +39,7 @@ function* script(context: ScriptContext): Script {
   const [F = '', G = ''] = others
   tell.role('F', F)
   tell.role('G', G)
-  tell.number('i', index - 1) // the old value, which a stale read returns
+  tell.number('i', index - 1) // The index of the old value, which a stale read returns.
   yield* delayRetry(context, { L, F, G })
 
   tell.moment('paused L', yield* pause(L), `${L} is paused.`)
@@ -71,7 +71,10 @@ function* script(context: ScriptContext): Script {
   yield* finish(read)
 }
 
-/** Ends with F's read answered, and with its repeated request and G's replies still on their way to L. */
+/**
+ * Afterwards the read at follower F is answered, while F's repeated request and G's replies are still in flight to
+ * leader L.
+ */
 function* delayRetry({ tell }: ScriptContext, { L, F, G }: Roles): Step<void> {
   const fromF = { from: [F], to: [L], action: HOLD }
   const fromG = { ...fromF, from: [G] }

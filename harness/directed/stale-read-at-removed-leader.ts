@@ -27,7 +27,10 @@ export const staleReadAtRemovedLeader: DirectedScenario = {
   facts: removedLeaderFacts,
 }
 
-/** F is elected within 600 ms. Its old heartbeat replies arrive for longer, so L does not step down (CheckQuorum). */
+/**
+ * The follower is elected within 600 ms. Its delayed heartbeat replies keep arriving for longer, so the old leader does
+ * not step down (CheckQuorum).
+ */
 const DELAY_MS = 700
 /** The delay grows in steps: a gap of one election timeout would make L step down. */
 const DELAY_STEP_MS = 100

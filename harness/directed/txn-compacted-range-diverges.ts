@@ -1,6 +1,6 @@
 /**
- * etcd-io/etcd#18667: a transaction that reads a revision that is compacted and then writes is refused by one member and
- * applied by the others, so that they differ forever. No fault is needed.
+ * etcd-io/etcd#18667: a transaction reads a compacted revision and then writes. One member rejects it and the others
+ * apply it, so their states diverge permanently. No fault is needed.
  */
 
 import type { DirectedScenario, Script, ScriptContext } from '../contracts/script.ts'

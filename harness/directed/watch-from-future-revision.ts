@@ -1,6 +1,6 @@
 /**
- * etcd-io/etcd#20221: a watch from a future revision, at a member that meanwhile gets a snapshot, is sent events from before
- * that revision.
+ * etcd-io/etcd#20221: if a member installs a snapshot while a watch waits for a future revision, the watch receives
+ * events from before that revision.
  */
 
 import type { DirectedScenario, Script, ScriptContext } from '../contracts/script.ts'
@@ -31,7 +31,10 @@ export const watchFromFutureRevision: DirectedScenario = {
 
 const PREFIX = 'w'
 const KEYS = 5
-/** Writes that the member misses, and those it then gets; the watch begins amid the latter. */
+/**
+ * The member misses `MISSED` writes and then receives `LATER` more. The watch starts `AHEAD` revisions ahead, among the
+ * later ones.
+ */
 const MISSED = 60
 const LATER = 40
 const AHEAD = 80
@@ -58,7 +61,7 @@ function* script(context: ScriptContext): Script {
   yield* finish(watch)
 }
 
-/** Each value once, over the keys in turn. Returns the last revision. */
+/** Writes `count` distinct values to the keys in rotation. Returns the last revision. */
 function* writes(node: string, from: number, count: number): Step<number> {
   let revision = 0
   for (let i = from; i < from + count; i++) {

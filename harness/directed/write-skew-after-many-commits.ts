@@ -15,7 +15,10 @@ import { type Statement, TRANSACTION } from '../core/isolation.ts'
 import { HOLDING_FUNCTIONS } from '../workloads/transactions/holding-functions.ts'
 import { facts } from './facts/write-skew-after-many-commits.ts'
 
-/** A default server has 136 backends, and remembers ten transactions for each. */
+/**
+ * A default PostgreSQL server has 136 backends and remembers ten transactions for each. `many` exceeds that, and `few`
+ * does not.
+ */
 const COMMITS = { many: 2_000, few: 1_000 }
 const [X, Y] = [0, 1]
 const DEADLINE_MS = 30_000

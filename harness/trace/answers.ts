@@ -1,4 +1,7 @@
-/** What was true inside when a client of the witness got its answer: of the node that it asked, and of the cluster. */
+/**
+ * Describes the state of the answering node and of the cluster at the moment when an operation of the witness
+ * completed.
+ */
 
 import type { EntryId } from '../core/raft/message.ts'
 import type { InsideEvent } from '../core/results/inside-record.ts'
@@ -7,7 +10,10 @@ import type { FocusOperation } from './focus.ts'
 import type { NodeNow } from './node-now.ts'
 import { idText, type Note } from './note.ts'
 
-/** `entries`: those that the operation wrote, wherever they were seen. `isLast`: it is the one that could not be. */
+/**
+ * `entries` are the log entries that the operation wrote, on any node. `isLast` marks the witness's last operation,
+ * whose result was impossible.
+ */
 export function answerNote(
   operation: FocusOperation,
   isLast: boolean,
@@ -50,7 +56,7 @@ export function answerNote(
   }
 }
 
-/** Empty unless several nodes act as leaders. */
+/** Returns a sentence that names the leaders if several nodes act as leader, and an empty string otherwise. */
 function rivalLeaders(nodes: readonly NodeNow[]): string {
   const leaders = nodes.filter(({ role }) => role === 'leader').map(({ node, term }) => `${node} (term ${term})`)
   return leaders.length < 2 ? '' : ` ${leaders.join(' and ')} acted as leaders at the same time.`
@@ -61,7 +67,7 @@ function isCommitted(committed: CommittedEntries, { term, index }: EntryId): boo
   return known?.id.term === term && !known.onlyApplied
 }
 
-/** How far the node that answered was behind what others had done; undefined if it was not. */
+/** Describes how far the answering node lagged behind the others. Returns undefined if it did not lag. */
 function behind(asked: NodeNow, nodes: readonly NodeNow[], committed: CommittedEntries): string | undefined {
   const leader = nodes
     .filter(({ role, node, term }) => role === 'leader' && node !== asked.node && term > asked.term)
@@ -74,7 +80,7 @@ function behind(asked: NodeNow, nodes: readonly NodeNow[], committed: CommittedE
   return undefined
 }
 
-/** 'At the time of its answer, n1 led term 2 and had applied 41 entries'. */
+/** Describes a node's state, for example 'At the time of its answer, n1 led term 2 and had applied 41 entries'. */
 function standing({ node, role, term, applied, commit }: NodeNow): string {
   const was =
     role === 'leader'

@@ -1,7 +1,6 @@
 /**
- * The few events that matter, of all that were noted: what went wrong, the witness, and around it who led and which faults
- * acted.
- * Pure.
+ * Selects the few recorded events that explain a violation: what went wrong, the operations of the witness, and the
+ * elections and faults around them.
  */
 
 import type { EntryId } from '../core/raft/message.ts'
@@ -17,10 +16,13 @@ const LIVES_MAX = 6
 const FINDINGS_MAX = 2
 const ELECTIONS_MAX = 6
 const FAULTS_MAX = 4
-/** Elections so long before what the story is about may still explain it; and the last one before that says who led. */
+/**
+ * Elections up to this long before the first relevant event may still explain it. The last election before that shows
+ * who led.
+ */
 const BEFORE_NS = 1e9
 
-/** `subjects`: of other entries nothing is told. */
+/** `subjects` are the log entries that the violation concerns. Routine events of other entries are left out. */
 export function chosenEvents(
   notes: readonly Note[],
   focus: InsideFocus,
@@ -40,7 +42,8 @@ export function chosenEvents(
   const findings = focus.findings.filter(isFirstOfItsChecker).slice(0, FINDINGS_MAX).map(findingNote)
   const core = [...lastEndings(until, wrong[0]), ...wrong, ...operations, ...lives.slice(0, LIVES_MAX), ...findings]
   const fromNs = Math.min(violationNs, ...core.map(({ timeNs }) => timeNs)) - BEFORE_NS
-  // What a script heals when a client was answered no longer matters; what a monitor saw may be its cause.
+  // A fault that a script heals at the moment of a client's answer is irrelevant. An event at the moment of a monitor's
+  // finding may be its cause.
   const context = [...until.filter(({ weight }) => weight === 'context'), ...faultNotes(focus, until, fromNs)]
     .filter(({ timeNs }) => timeNs < violationNs || (timeNs === violationNs && focus.operations.length === 0))
     .sort((a, b) => a.timeNs - b.timeNs)
@@ -53,14 +56,17 @@ export function chosenEvents(
     .filter(({ kind }) => kind === 'fault')
     .slice(-Math.max(1, Math.min(FAULTS_MAX, room - elections.length)))
   const chosen = new Set<Note>([...core, ...whoLed, ...elections, ...acted])
-  // In the order of the notes, which is that of causes, where times are equal.
+  // Events with equal times keep the order in which they were noted, which is their causal order.
   return [...new Set([...notes, ...chosen])]
     .filter((note) => chosen.has(note))
     .sort(byTime)
     .map(plain)
 }
 
-/** If something went wrong when a node restarted: what had stopped the nodes, however many faults came later. */
+/**
+ * If something went wrong at a node's restart, returns the faults that had stopped the nodes, however many faults came
+ * later.
+ */
 function lastEndings(notes: readonly Note[], wrong: Note | undefined): readonly Note[] {
   if (wrong === undefined) return []
   const faults = notes.filter(({ kind, timeNs }) => kind === 'fault' && timeNs <= wrong.timeNs)
@@ -86,7 +92,7 @@ function findingNote(finding: FocusFinding): Note {
   }
 }
 
-/** What was found comes after what it was found in. */
+/** Sorts by time. At equal times, a monitor's finding comes after the event that caused it. */
 function byTime(a: Note, b: Note): number {
   return a.timeNs - b.timeNs || Number(a.kind === 'finding') - Number(b.kind === 'finding')
 }
@@ -96,8 +102,8 @@ function plain({ timeNs, kind, nodes, sentence, op, weight }: Note): InsideEvent
 }
 
 /**
- * The last faults that were in force at some moment from then on. What the recorder saw happen to processes is not told
- * twice, and a fault that takes another's place at once is one change.
+ * Returns notes for the last faults that were in force at some time after `fromNs`. It skips faults that the recorder
+ * has already noted as process events. A fault that immediately replaces another appears as a single change.
  */
 function faultNotes({ faults, violationNs }: InsideFocus, notes: readonly Note[], fromNs: number): readonly Note[] {
   const seen = notes.filter(({ kind }) => kind === 'fault')

@@ -1,6 +1,6 @@
 /**
- * What was ever taken for committed, or applied, by any node: the entry at each index as the first node had it. A node that
- * has another one there contradicts it, whichever of the two is right.
+ * Remembers, for each index, the first entry that any node committed or applied there. A node that commits or applies a
+ * different entry at that index is a contradiction, whichever of the two is right.
  */
 import type { EntryId } from '../core/raft/message.ts'
 import { commandAt, type NodeNow, sameEntry } from './node-now.ts'
@@ -8,18 +8,18 @@ import { commandAt, type NodeNow, sameEntry } from './node-now.ts'
 export type Committed = {
   readonly id: EntryId
   readonly by: NodeNow
-  /** It applied it, but did not know it to be committed. */
+  /** True if the node applied the entry without knowing that it was committed. */
   readonly onlyApplied: boolean
 }
 
-/** Indexes remembered; of more the lowest are forgotten, which every node has long applied. */
+/** The number of indexes to remember. Lower ones are forgotten, because every node applied them long ago. */
 const REMEMBERED_MAX = 20_000
 
 export class CommittedEntries {
   readonly #first = new Map<number, Committed>()
   #highest = 0
 
-  /** The highest index that anybody took for committed. */
+  /** The highest index that any node has committed or applied. */
   get highest(): number {
     return this.#highest
   }
@@ -28,7 +28,10 @@ export class CommittedEntries {
     return this.#first.get(index)
   }
 
-  /** The node takes its entries from `from` to `to` for committed. The first that is not what another had there. */
+  /**
+   * Records that the node committed or applied its entries from `from` to `to`. Returns the first remembered entry that
+   * they contradict.
+   */
   take(node: NodeNow, from: number, to: number): Committed | undefined {
     let contradicted: Committed | undefined
     for (let index = Math.max(from, node.log.snapshot.index + 1); index <= to; index++) {
@@ -42,7 +45,7 @@ export class CommittedEntries {
     return contradicted
   }
 
-  /** The first committed entry that this log does not hold. What a snapshot stands for is held. */
+  /** Returns the first committed entry that the node's log lacks. Entries covered by its snapshot count as present. */
   missingIn(node: NodeNow): Committed | undefined {
     for (let index = node.log.snapshot.index + 1; index <= this.#highest; index++) {
       const known = this.#first.get(index)
@@ -59,12 +62,15 @@ export class CommittedEntries {
   }
 }
 
-/** 'n1 had applied', 'n1 had committed'; of `node` itself 'it had'. */
+/** Returns a phrase such as 'n1 had applied' or 'n1 had committed'. It uses 'it' if that node is `node` itself. */
 export function whoTook({ by, onlyApplied }: Committed, node: string): string {
   return `${by.node === node ? 'it' : by.node} had ${onlyApplied ? 'applied' : 'committed'}`
 }
 
-/** Where one of the two logs is compacted there, only the terms can be compared. */
+/**
+ * Returns true if the node's log contains the committed entry. If either log is compacted there, only the terms are
+ * compared.
+ */
 export function holds({ log }: NodeNow, { id: { term, index }, by }: Committed): boolean {
   if (log.termAt(index) !== term) return false
   return commandAt(by.log, index) === undefined || sameEntry(log, by.log, index)

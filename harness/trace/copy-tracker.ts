@@ -1,4 +1,4 @@
-/** Tracks which nodes have the entries that the witness wrote. */
+/** Tracks which nodes have the log entries that the operations of the witness wrote. */
 
 import type { EntryId } from '../core/raft/message.ts'
 import type { CopyChange, TrackedEntry } from '../core/results/inside-record.ts'
@@ -14,11 +14,11 @@ export class CopyBook {
     this.#words = words
   }
 
-  /** The log of a node has changed. `hasRestarted`: the node has just read it from its disk. */
+  /** Records a change of a node's log. `hasRestarted` is true if the node has just loaded the log from its disk. */
   note(timeNs: number, { node, log }: NodeNow, hasRestarted: boolean, entries: Iterable<Entry>): void {
     for (const entry of entries) {
       const { term, index, words } = entry
-      if (index <= log.snapshot.index) continue // a snapshot does not show which entries it stands for
+      if (index <= log.snapshot.index) continue // A snapshot does not show which entries it covers.
       const changes = this.#changes.get(entry) ?? []
       this.#changes.set(entry, changes)
       const had = changes.findLast((change) => change.node === node)?.how === 'appended'

@@ -1,7 +1,7 @@
 /**
- * Sees what matters in how nodes change: elections, the lives of the entries that all is about, and what Raft does not
- * allow. Knows nothing of monitors, so it also explains what only clients noticed.
- * Section numbers are those of the extended Raft paper.
+ * Notes the important changes in the nodes' states: elections, what happens to the watched log entries, and violations
+ * of Raft's rules. It does not depend on the monitors, so it also explains anomalies that only clients noticed. Section
+ * numbers refer to the extended Raft paper.
  */
 import type { EntryId } from '../core/raft/message.ts'
 import { type Committed, CommittedEntries, holds, whoTook } from './committed-entries.ts'
@@ -13,14 +13,14 @@ type Draft = Omit<Note, 'timeNs' | 'kind' | 'entries'> & {
   readonly entries?: readonly EntryId[]
 }
 
-/** Which entries all is about: those of these words, and those at these indexes. */
+/** Selects the log entries to follow: those whose command has one of these descriptions, and those at these indexes. */
 export type Watched = { readonly words: ReadonlySet<string>; readonly indexes: ReadonlySet<number> }
 
 export class Chronicle {
   readonly committed: CommittedEntries = new CommittedEntries()
   readonly #words: (command: unknown) => string
   readonly #watched: Watched
-  /** Watched entries wherever they were seen, in order. */
+  /** The watched entries that have appeared in any node's log, in order of appearance. */
   readonly #seen = new Map<string, EntryId & { readonly words: string }>()
   readonly #said = new Set<string>()
   readonly #leaders = new Map<number, string>()
@@ -32,7 +32,7 @@ export class Chronicle {
     this.#note = note
   }
 
-  /** A node took a step; `others` are all nodes as they are now. */
+  /** Handles a step of a node. `others` holds the current states of all nodes. */
   stepped(timeNs: number, before: NodeNow, now: NodeNow, others: readonly NodeNow[]): void {
     if (now.log !== before.log) this.#logChanged(timeNs, before, now)
     if (now.role === 'leader' && (before.role !== 'leader' || before.term !== now.term))
@@ -40,7 +40,10 @@ export class Chronicle {
     if (now.commit > before.commit || now.applied > before.applied) this.#advanced(timeNs, before, now)
   }
 
-  /** The first step of a node that ran before: what it brought back from its disk. */
+  /**
+   * Handles the first step after a restart, and notes any entry, term or vote that the node failed to recover from its
+   * disk.
+   */
   cameBack(timeNs: number, before: NodeNow, now: NodeNow): void {
     const { node } = now
     const lost = this.#ids(before, firstDifference(before.log, now.log), before.log.lastIndex)
@@ -68,7 +71,7 @@ export class Chronicle {
     return this.#seen.values()
   }
 
-  /** Under which ids an entry of these words was seen. */
+  /** Returns the ids of all entries seen so far whose command has this description. */
   idsOf(words: string): readonly EntryId[] {
     return [...this.#seen.values()].filter((each) => each.words === words)
   }
@@ -98,7 +101,7 @@ export class Chronicle {
     })
   }
 
-  /** A committed entry that the log lacks; one that is watched rather than another. */
+  /** Returns a committed entry that the node's log lacks, preferably a watched one. */
   #missing(node: NodeNow): Committed | undefined {
     const { index = 0 } = node.log.snapshot
     const lacking = [...this.#seen.values()].flatMap((id) => {
@@ -170,7 +173,7 @@ export class Chronicle {
     }
   }
 
-  /** Once for all: where one index went wrong, those after it mostly do. */
+  /** Notes only the first contradiction of a run, because the indexes after a wrong one are usually wrong too. */
   #contradicted(timeNs: number, now: NodeNow, { id, by, onlyApplied }: Committed): void {
     const { node, commit, log } = now
     const own = { term: log.termAt(id.index) ?? 0, index: id.index }
@@ -207,14 +210,14 @@ export class Chronicle {
     })
   }
 
-  /** Once for each `what`: repetitions say nothing new. */
+  /** Adds a note, unless one was already added under the key `what`. */
   #say(what: string, timeNs: number, draft: Draft): void {
     if (this.#said.has(what)) return
     this.#said.add(what)
     this.#note({ timeNs, kind: 'log', entries: [], ...draft })
   }
 
-  /** Of these entries of a log the one to tell of: one that is watched, else one that somebody took for committed. */
+  /** Picks the entry that is most worth reporting: a watched one, or else one that some node had committed. */
   #most(node: NodeNow, ids: readonly EntryId[]): { readonly id: EntryId; readonly taken?: Committed } | undefined {
     const takenOf = ({ term, index }: EntryId) => {
       const taken = this.committed.at(index)
@@ -238,7 +241,7 @@ export class Chronicle {
     return command === undefined ? '' : this.#words(command)
   }
 
-  /** '(2, 14) r3=17'. */
+  /** Describes an entry by its term, index and command, for example '(2, 14) r3=17'. */
   #entry(node: NodeNow, id: EntryId): string {
     const words = this.#wordsAt(node, id.index)
     return words === '' ? idText(id) : `${idText(id)} ${words}`

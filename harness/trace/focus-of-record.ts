@@ -1,6 +1,6 @@
 /**
- * What to look at in the second run, from what the first one found: its lead anomaly, with the witness if it has one.
- * Pure.
+ * Decides what the recorder should focus on when a run is repeated: the main anomaly of the first run, and its witness
+ * if it has one.
  */
 
 import type { SimRaft } from '../contracts/sim-system.ts'
@@ -14,10 +14,12 @@ import type { RunRecord } from '../core/results/record.ts'
 import type { Anomaly } from '../core/verdict.ts'
 import type { FocusFinding, FocusOperation, InsideFocus } from './focus.ts'
 
-/** Of a witness of thousands the ends: it shows in how it begins and how it ends. */
+/** A longer witness is cut to its first and last operations, because its beginning and end show the anomaly. */
 const OPERATIONS_MAX = 24
 
-/** Undefined where nothing was found. `findings`: the monitors' first, in order of time. */
+/**
+ * Returns undefined if the run has no violation. `findings` holds the first findings of the monitors, in order of time.
+ */
 export function focusOfRecord(
   record: RunRecord,
   history: History,

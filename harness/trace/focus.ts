@@ -1,23 +1,23 @@
 /**
- * What a recorder is told beforehand: what went wrong and when, known from the first run of the same case.
- * Times are ns since the run's start.
+ * The focus tells a recorder in advance what went wrong and when, as known from the first run of the same case. Times
+ * are in nanoseconds since the start of the run.
  */
 import type { FaultSummary } from '../core/results/record.ts'
 
 /** An operation of the witness. */
 export type FocusOperation = {
-  /** Index of its invocation in the history. */
+  /** The index of the operation's invocation in the history. */
   readonly op: number
   readonly node?: string
   readonly startNs: number
-  /** Absent: it never completed. */
+  /** The time of the completion. It is absent if the operation never completed. */
   readonly endNs?: number
   readonly outcome: 'ok' | 'fail' | 'info'
-  /** What it writes, as `words` tells it of an entry; absent for reads. */
+  /** The description of the command that the operation writes to the log. It is absent for reads. */
   readonly writes?: string
 }
 
-/** What a monitor found broken. `indexes`: of the entries that it is about. */
+/** A violation that a monitor found. `indexes` holds the indexes of the log entries that it concerns. */
 export type FocusFinding = {
   readonly checker: string
   readonly timeNs: number
@@ -26,29 +26,32 @@ export type FocusFinding = {
   readonly sentence: string
 }
 
-/** Names the property, and ends as a sentence does. */
+/** Formats a finding as a full sentence that begins with the name of the violated property. */
 export function findingText({ checker, sentence }: FocusFinding): string {
   return `${checker}: ${sentence}${/[.!?]$/.test(sentence) ? '' : '.'}`
 }
 
 export type InsideFocus = {
   readonly nodes: readonly string[]
-  /** When the violation showed. */
+  /** The time at which the violation became visible. */
   readonly violationNs: number
-  /** In order of invocation. */
+  /** The operations of the witness, in order of invocation. */
   readonly operations: readonly FocusOperation[]
-  /** In order of time. */
+  /** The findings of the monitors, in order of time. */
   readonly findings: readonly FocusFinding[]
   readonly faults: readonly FaultSummary[]
-  /** A log's command in a few words, such as 'r3=17'. */
+  /** Describes a log entry's command briefly, such as 'r3=17'. */
   readonly words: (command: unknown) => string
 }
 
-/** What is looked at closely: the stretch from a little before to just after each of these. */
+/** The window before and after each key moment of the violation in which the recorder keeps full detail. */
 const BEFORE_NS = 400e6
 const AFTER_NS = 150e6
 
-/** All moments that the violation is made of, in order: ends of operations, findings, the violation itself. */
+/**
+ * Returns the key moments of the violation in order: the starts and ends of operations, the findings, and the violation
+ * itself.
+ */
 export function instantsOf({ operations, findings, violationNs }: InsideFocus): readonly number[] {
   const ofOperations = operations.flatMap(({ startNs, endNs, outcome }) =>
     endNs === undefined || outcome !== 'ok' ? [startNs] : [startNs, endNs],
@@ -57,7 +60,7 @@ export function instantsOf({ operations, findings, violationNs }: InsideFocus): 
   return [...new Set(all)].filter((timeNs) => timeNs <= violationNs).sort((a, b) => a - b)
 }
 
-/** Whether some moment from `fromNs` to `toNs`, both included, lies near one of these. */
+/** Returns true if any time from `fromNs` to `toNs`, inclusive, is close to one of the instants. */
 export function isNear(instants: readonly number[], fromNs: number, toNs: number = fromNs): boolean {
   return instants.some((timeNs) => fromNs <= timeNs + AFTER_NS && toNs >= timeNs - BEFORE_NS)
 }

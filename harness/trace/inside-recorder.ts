@@ -1,8 +1,8 @@
 /**
- * Records what happens inside a simulated Raft cluster while a run is repeated, and tells the story of its violation.
- * Simulated runs repeat bit for bit, so the first run says what to look at, and this second one may cost more than monitors
- * do: about as much again as the run. Looks on, and changes nothing.
- * Memory is bounded: spans, moments and messages far from the violation are thinned as they come.
+ * Records what happens inside a simulated Raft cluster while a run is repeated, to explain its violation. Simulated
+ * runs are deterministic, so the first run shows what to focus on. The recorder may therefore cost more than the
+ * monitors: it roughly doubles the time of a run. It does not affect the run. Its memory is bounded, because it thins
+ * out the spans, moments and messages that are far from the violation.
  */
 
 import type { SimRaft } from '../contracts/sim-system.ts'
@@ -20,19 +20,24 @@ import type { Note } from './note.ts'
 import { SpanBook } from './span-tracker.ts'
 import { gistOf, subjectsOf } from './summary.ts'
 
-/** Notes kept of each weight. */
+/** When there are more than twice this many notes, the oldest context notes are dropped to get back to this number. */
 const NOTES_MAX = 400
 
 const LOST = { cut: 'cut', dead: 'down', quality: 'link', rule: 'rule' } as const
 const ENDED = { kill: 'was killed', power: 'lost power', exit: 'ended itself' } as const
 
-/** A cluster that answers has elected its first leader before the run's clock shows 0: no moment to look at its logs. */
+/**
+ * Moves a note from the cluster's startup, such as the first election, to time 0. Logs are shown for it only if
+ * something went wrong.
+ */
 function beforeTheRun({ moment, ...note }: Note): Note {
   const told = { ...note, timeNs: 0, sentence: `Before the run began: ${note.sentence}` }
   return note.weight === 'wrong' && moment !== undefined ? { ...told, moment } : told
 }
 
-/** What the witness wrote; where it wrote nothing, what the monitors found. */
+/**
+ * Selects the entries to follow: those that the witness wrote, or, if it wrote none, those in the monitors' findings.
+ */
 function watchedOf({ operations, findings }: InsideFocus): Watched {
   const words = new Set(operations.flatMap(({ writes }) => writes ?? []))
   return { words, indexes: new Set(words.size > 0 ? [] : findings.flatMap(({ indexes }) => indexes)) }
@@ -52,7 +57,7 @@ export class InsideRecorder implements SimObserver {
   readonly #notes: Note[] = []
   #answersDue: InsideFocus['operations']
 
-  /** `originUs`: the world's time at which the run's clock showed 0. */
+  /** `originUs` is the start of the run on the simulator's clock. */
   constructor(raft: Pick<SimRaft, 'view' | 'describe'>, focus: InsideFocus, originUs = 0) {
     this.#raft = raft
     this.#focus = focus
@@ -112,7 +117,7 @@ export class InsideRecorder implements SimObserver {
     this.#fault(this.#until(timeUs), node, `${node} was resumed.`)
   }
 
-  /** When the run has ended, at `endNs` of its own time. */
+  /** Builds the record after the run has ended. `endNs` is measured from the start of the run. */
   finish(endNs: number): InsideRecord {
     this.#answerUntil(Number.POSITIVE_INFINITY)
     const { violationNs, nodes } = this.#focus
@@ -142,7 +147,7 @@ export class InsideRecorder implements SimObserver {
     }
   }
 
-  /** Run time of this world time; answers of clients that came before it are noted first. */
+  /** Converts simulator time to run time. It first notes the answers that clients received up to that time. */
   #until(timeUs: number): number {
     const timeNs = (timeUs - this.#originUs) * 1000
     this.#answerUntil(timeNs)

@@ -1,6 +1,6 @@
 /**
- * Logs side by side at the moments that matter: which moments, which part of the logs, and which entries are marked.
- * Kept as references to logs, which are values, until the end tells which indexes matter.
+ * Selects the moments at which a report shows the nodes' logs side by side, the range of indexes, and the marked
+ * entries. Logs are immutable, so it keeps references to them until the end of the run shows which indexes matter.
  */
 
 import type { EntryId } from '../core/raft/message.ts'
@@ -9,7 +9,7 @@ import { commandAt, type NodeNow, sameEntry } from './node-now.ts'
 import { idText, type NoteWeight } from './note.ts'
 
 const MOMENTS_MAX = 6
-/** Candidates kept while the run continues. */
+/** The maximum number of candidate moments that are kept during the run. */
 const KEPT_MAX = 48
 const INDEXES_MAX = 5
 
@@ -19,7 +19,7 @@ export type KeptMoment = {
   readonly timeNs: number
   readonly title: string
   readonly weight: NoteWeight
-  /** Whom the title speaks of. */
+  /** The nodes that the title refers to. */
   readonly of: readonly string[]
   readonly nodes: readonly NodeNow[]
 }
@@ -37,7 +37,7 @@ export class KeptMoments {
     if (this.#kept.length > KEPT_MAX) this.#kept = best(this.#kept, KEPT_MAX / 2, this.#violationNs)
   }
 
-  /** The moments that are shown, in order of time. `subjects`: entries that all is about. */
+  /** Returns the moments to show, in order of time. `subjects` are the log entries that the violation concerns. */
   finish(subjects: readonly EntryId[], words: (command: unknown) => string): readonly InsideMoment[] {
     const indexes = indexesShown(this.#kept, subjects)
     const drawn = this.#kept.map(
@@ -53,8 +53,8 @@ export class KeptMoments {
 type Candidate = { readonly moment: KeptMoment; readonly shown: InsideMoment }
 
 /**
- * The first at which something went wrong and the last one; then again and again the one that differs most from those
- * beside it, until there is nothing new to see or enough is shown.
+ * Picks the first moment at which something went wrong, and the last moment. It then repeatedly adds the moment that
+ * differs most from its chosen neighbours, until none adds anything new or the limit is reached.
  */
 function chosen(candidates: readonly Candidate[]): readonly Candidate[] {
   const firstWrong = candidates.findIndex(({ moment }) => moment.weight === 'wrong')
@@ -81,7 +81,7 @@ function chosen(candidates: readonly Candidate[]): readonly Candidate[] {
   return candidates.filter((_, i) => taken.has(i))
 }
 
-/** What a reader sees at these indexes, cell by cell: the entry with its marks. */
+/** Returns one string for each cell that the report would show at these indexes, so that moments can be compared. */
 function looksOf({ logs }: InsideMoment, indexes: readonly number[]): readonly string[] {
   return logs.flatMap(({ entries, commit, applied }) =>
     indexes.map((index) => {
@@ -95,7 +95,10 @@ function differenceOf(a: readonly string[], b: readonly string[]): number {
   return a.filter((cell, i) => cell !== b[i]).length
 }
 
-/** Those of most weight; among equals the last before the violation. In their order. */
+/**
+ * Keeps the moments of highest weight, in their original order. Among equal weights, it prefers those closest to the
+ * violation.
+ */
 function best(moments: readonly KeptMoment[], most: number, violationNs: number): KeptMoment[] {
   const distance = ({ timeNs }: KeptMoment) => Math.abs(violationNs - timeNs)
   const ranked = [...moments].sort((a, b) => RANK[b.weight] - RANK[a.weight] || distance(a) - distance(b))
@@ -103,14 +106,17 @@ function best(moments: readonly KeptMoment[], most: number, violationNs: number)
   return moments.filter((moment) => chosen.has(moment))
 }
 
-/** The indexes of the subjects with their neighbours; without subjects the ends of what was committed last. */
+/**
+ * Returns the indexes of the subject entries and their neighbours. Without subjects, it uses the last commit and
+ * applied indexes.
+ */
 function indexesShown(moments: readonly KeptMoment[], subjects: readonly EntryId[]): readonly number[] {
   const last = moments.at(-1)
   const highest = Math.max(0, ...moments.flatMap(({ nodes }) => nodes.map(({ log }) => log.lastIndex)))
   const ends = last?.nodes.flatMap(({ commit, applied }) => [commit, applied]) ?? []
   const about = subjects.length > 0 ? subjects.map(({ index }) => index) : ends
   const wanted = new Set<number>()
-  // First the indexes themselves, then ever farther neighbours, until the picture is full.
+  // Add the indexes themselves first, and then ever more distant neighbours, until the limit is reached.
   for (let distance = 0; distance <= INDEXES_MAX && wanted.size < INDEXES_MAX; distance++) {
     for (const index of [...new Set(about)].sort((a, b) => a - b).flatMap((at) => [at - distance, at + distance])) {
       if (index >= 1 && index <= highest && wanted.size < INDEXES_MAX) wanted.add(index)

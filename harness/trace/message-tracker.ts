@@ -1,4 +1,6 @@
-/** What the nodes say to one another, kept near the moments that matter; at the end, the messages that tell the story. */
+/**
+ * Keeps the messages between nodes around the key moments of a violation, and finally selects those that explain it.
+ */
 
 import type { EntryId, RaftMessage } from '../core/raft/message.ts'
 import type { InsideMessage } from '../core/results/inside-record.ts'
@@ -7,23 +9,28 @@ import { idText } from './note.ts'
 
 const MESSAGES_MAX = 72
 const NEAR_MAX = 6000
-/** Of those far from all that matters: elections and entries only. */
+/**
+ * The limit on messages that are kept far from any key moment. Only those that carry entries or concern elections are
+ * kept there.
+ */
 const FAR_MAX = 2000
 
 type Draft = { -readonly [Name in keyof InsideMessage]: InsideMessage[Name] }
 
-/** A place and time at which something happened: what arrived just then brought it about. */
+/**
+ * The time and nodes of an event. A message that arrived at one of these nodes at that time is taken to have caused it.
+ */
 type Cause = { readonly timeNs: number; readonly nodes: readonly string[] }
 
-/** What the excerpt is chosen by. */
+/** The criteria for selecting the messages to show. */
 export type ExcerptFocus = {
   readonly subjects: readonly EntryId[]
-  /** Of all that the story tells but elections. */
+  /** The reported events other than elections and faults. The messages that caused them are shown. */
   readonly causes: readonly Cause[]
-  /** All votes of these are told. */
+  /** The reported elections. All their votes are shown. */
   readonly elections: readonly Cause[]
   readonly fromNs: number
-  /** The violation. */
+  /** The time of the violation. */
   readonly toNs: number
 }
 
@@ -38,13 +45,13 @@ export class MessageBook {
     this.#instants = instants
   }
 
-  /** `carrier` is the system's own message: whoever is told of its arrival is told of the same. */
+  /** `carrier` is the system's own message object. Its identity links this send to the later arrival or loss. */
   sent(timeNs: number, message: RaftMessage, carrier: unknown): void {
     this.#count++
     const draft: Draft = { sentNs: timeNs, message }
     const isKept = this.#keep(draft)
     if (typeof carrier !== 'object' || carrier === null) return
-    // Also where it is not kept: who is told of its arrival must not take another for it.
+    // Register the carrier even if the message is not kept, so that its arrival is not attributed to a similar message.
     const known = this.#bySent.get(carrier) ?? []
     this.#bySent.set(carrier, isKept ? [...known, draft] : known)
   }
@@ -79,7 +86,10 @@ export class MessageBook {
     return { messages, leftOut: this.#count - messages.length }
   }
 
-  /** Half of them nearest to the violation, half to any moment that matters. */
+  /**
+   * Selects half of the messages by their closeness to the violation, and the rest by their closeness to any key
+   * moment.
+   */
   #nearest(telling: readonly Draft[], violationNs: number): readonly Draft[] {
     const byDistance = (instants: readonly number[]) => {
       const distance = ({ sentNs }: Draft) => Math.min(...instants.map((timeNs) => Math.abs(timeNs - sentNs)))
@@ -97,7 +107,10 @@ export class MessageBook {
     return true
   }
 
-  /** A rule may have put another message in its place: then it is the oldest under way on that link that says the same. */
+  /**
+   * Finds the record of a sent message. If a message rule replaced the object, it takes the oldest matching message in
+   * flight on that link.
+   */
   #find(message: RaftMessage, carrier: unknown): Draft | undefined {
     const isIt = (draft: Draft) =>
       draft.message.from === message.from && draft.message.to === message.to && draft.message.type === message.type
@@ -156,7 +169,7 @@ function isTelling(
   }
 }
 
-/** What makes two messages copies of one another for a reader: of those the first is shown. */
+/** Returns a key that is equal for messages that look like duplicates to a reader. Only the first of them is shown. */
 function sayingOf({ message, lost, delivered }: Draft): string {
   const { from, to, type, term, reject, entries, index } = message
   const what =

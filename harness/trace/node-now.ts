@@ -1,4 +1,4 @@
-/** A node as a recorder last saw it. */
+/** The state of a node when the recorder last observed it. */
 
 import type { LogView, RaftView } from '../core/raft/view.ts'
 import type { InsideRole } from '../core/results/inside-record.ts'
@@ -19,7 +19,10 @@ export function seen(node: string, view: RaftView, paused: boolean): NodeNow {
   return { node, role, paused, term, vote, commit: commitIndex, applied: appliedIndex, log }
 }
 
-/** Entries with the same index: the same term and command. Commands are the same object wherever they were replicated to. */
+/**
+ * Returns true if both logs have the same term and command at this index. Replicated commands are usually the same
+ * object.
+ */
 export function sameEntry(a: LogView, b: LogView, index: number): boolean {
   return a.termAt(index) === b.termAt(index) && sameCommand(commandAt(a, index), commandAt(b, index))
 }
@@ -28,12 +31,15 @@ function sameCommand(a: unknown, b: unknown): boolean {
   return a === b || a === undefined || b === undefined || JSON.stringify(a) === JSON.stringify(b)
 }
 
-/** Undefined for what is in a snapshot or beyond the end. */
+/** Returns undefined if the index is covered by the snapshot or lies beyond the end of the log. */
 export function commandAt(log: LogView, index: number): unknown {
   return index > log.snapshot.index && index <= log.lastIndex ? log.commandAt(index) : undefined
 }
 
-/** The first index at which the logs do not hold the same; one beyond the shorter one if that is all they differ in. */
+/**
+ * Returns the first index at which the logs differ. If one is a prefix of the other, that is the index after the
+ * shorter log.
+ */
 export function firstDifference(a: LogView, b: LogView): number {
   let index = Math.min(a.lastIndex, b.lastIndex)
   const least = Math.max(a.snapshot.index, b.snapshot.index)

@@ -1,21 +1,25 @@
-/** Events as a recorder notes them, before the few that matter are chosen. */
+/** The events that a recorder notes during a run, from which the few important ones are selected later. */
 
 import type { EntryId } from '../core/raft/message.ts'
 import type { InsideEvent } from '../core/results/inside-record.ts'
 
 /**
- * - context: it happened meanwhile.
- * - telling: it is about the witness or one of its entries.
- * - odd: Raft allows it, but it may be the reason.
- * - wrong: what Raft must not do, or what explains why a client saw what it must not see.
+ * The importance of a note:
+ * - context: the event merely happened around the same time.
+ * - relevant: the event concerns the witness or one of its log entries.
+ * - odd: Raft allows the event, but it may have caused the violation.
+ * - wrong: Raft forbids the event, or it explains why a client saw an impossible result.
  */
 export type NoteWeight = 'context' | 'telling' | 'odd' | 'wrong'
 
 export type Note = Omit<InsideEvent, 'wrong'> & {
   readonly weight: NoteWeight
-  /** Names the moment at which logs are shown side by side; absent: there is nothing to see in them. */
+  /**
+   * The title under which the logs at this moment are shown side by side. It is absent if the logs show nothing of
+   * interest.
+   */
   readonly moment?: string
-  /** What it is about. */
+  /** The log entries that the note concerns. */
   readonly entries: readonly EntryId[]
 }
 

@@ -1,4 +1,7 @@
-/** One node's roles and terms as spans without gaps. Far from what matters short ones are swallowed by those before. */
+/**
+ * Records one node's roles and terms as contiguous spans of time. If there are too many, short spans far from the
+ * violation are merged into their predecessors.
+ */
 import type { InsideSpan } from '../core/results/inside-record.ts'
 
 const SPANS_MAX = 160
@@ -14,7 +17,7 @@ export class SpanBook {
     this.#isNear = isNear
   }
 
-  /** From now on it is in this state. Times never decrease. */
+  /** Records that the node is in this state from `timeNs` on. Times must never decrease. */
   note(timeNs: number, { role, term, paused }: SpanState): void {
     const open = this.#open?.state
     if (open !== undefined && open.role === role && open.term === term && open.paused === paused) return
@@ -23,7 +26,7 @@ export class SpanBook {
     if (this.#spans.length > 4 * SPANS_MAX) this.#spans = this.#thinned()
   }
 
-  /** Spans from 0, where the run begins, to `endNs`. */
+  /** Returns the spans from the start of the run, at time 0, to `endNs`. */
   finish(endNs: number): readonly InsideSpan[] {
     this.#close(endNs)
     this.#open = undefined
@@ -31,14 +34,14 @@ export class SpanBook {
     return this.#spans.length > SPANS_MAX ? this.#thinned() : this.#spans
   }
 
-  /** A state that lasted no time at all is no span, unless it was that of a leader. */
+  /** Ends the open span. A span of zero length is dropped, unless the node was leader in it. */
   #close(toNs: number): void {
     if (this.#open === undefined) return
     const { fromNs, state } = this.#open
     if (fromNs < toNs || state.role === 'leader') this.#spans.push({ fromNs, toNs, ...state })
   }
 
-  /** Nothing is swallowed by a leader's span: that would have it lead for longer than it did. */
+  /** No span is merged into a leader's span, because the node would then appear to lead for longer than it did. */
   #thinned(): InsideSpan[] {
     const far = this.#spans
       .map((span, i) => ({ span, i, before: this.#spans[i - 1]?.role ?? 'leader' }))

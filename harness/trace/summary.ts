@@ -1,6 +1,6 @@
 /**
- * What a story is about, of all that was noted until the violation: the entries, and the sentence that says most.
- * Pure.
+ * Summarises the notes up to a violation: it finds the log entries that the violation concerns, and the sentence that
+ * explains it best.
  */
 import type { EntryId } from '../core/raft/message.ts'
 import { findingText, type InsideFocus } from './focus.ts'
@@ -8,7 +8,10 @@ import { idText, type Note } from './note.ts'
 
 const SUBJECTS_MAX = 4
 
-/** The entries that most went wrong with, most first, the last before others; if nothing did, those of the witness. */
+/**
+ * Returns the entries that occur in the most 'wrong' notes, with later ones first among equals. If no such note has an
+ * entry, all notes count.
+ */
 export function subjectsOf(notes: readonly Note[]): readonly EntryId[] {
   const wrong = notes.filter(({ weight }) => weight === 'wrong')
   const counted = wrong.some(({ entries }) => entries.length > 0) ? wrong : notes
@@ -21,8 +24,9 @@ export function subjectsOf(notes: readonly Note[]): readonly EntryId[] {
 }
 
 /**
- * Of what went wrong the first that concerns the same entry as most else: of many writes that were applied too early it is
- * the one that was then lost. Else what a monitor found, or what may be the reason.
+ * Returns the first 'wrong' note about the entry with the most problems. For example, among many writes that were
+ * applied too early, it picks the one that was later lost. It falls back on a monitor's finding, and then on an 'odd'
+ * note.
  */
 export function gistOf(notes: readonly Note[], { findings }: InsideFocus): string | undefined {
   const wrong = notes.filter(({ weight }) => weight === 'wrong')

@@ -1,6 +1,6 @@
 /**
- * What clients of directed scenarios may do: the register's functions, and a read that one node answers by itself. What
- * they saw is judged as the register workload is.
+ * The operations of directed scenarios: those of the register workload, and a few more such as a local read. Their
+ * history is checked like that of the register workload.
  */
 import type { DirectedScenario } from '../contracts/script.ts'
 import type { OpSchema } from '../core/history/op-schema.ts'
@@ -12,9 +12,9 @@ const { read, write } = REGISTER_SCHEMA
 /**
  * | f                 | invoke | ok                                                                     |
  * |-------------------|--------|------------------------------------------------------------------------|
- * | read-local        | null   | as read, from the node's own state: may be old, so no model judges it  |
- * | write-after-range | value  | as write, in one transaction with a read of a revision that is gone    |
- * | slow-write        | value  | as write, in one transaction with comparisons of many other keys       |
+ * | read-local        | null   | like read, but from the node's own state; may be stale, is not checked |
+ * | write-after-range | value  | like write, in a transaction that also reads a compacted revision      |
+ * | slow-write        | value  | like write, in a transaction that also compares many other keys        |
  */
 export const DIRECTED_SCHEMA = {
   ...REGISTER_SCHEMA,
@@ -23,7 +23,7 @@ export const DIRECTED_SCHEMA = {
   'slow-write': write,
 } satisfies OpSchema
 
-/** The shapes of a scenario's operations, and what judges what its clients saw. */
+/** Returns the op schema of a directed scenario, and the checkers and model for its history. */
 export function directedObject({ workload: name, schema, object }: DirectedScenario): {
   readonly schema: OpSchema
   readonly checkers: readonly string[]

@@ -1,11 +1,13 @@
 /**
- * Shapes of functions that only etcd's client has, for scenarios about etcd itself. No model judges them.
+ * The schemas of functions that only etcd's client has, for scenarios about etcd itself. No model checks them.
  *
- *
- * | f       | invoke                                   | ok                                                              |
- * |---------|------------------------------------------|-----------------------------------------------------------------|
- * | compact | revision                                 | the same                                                        |
- * | watch   | { prefix, start, until }: revisions      | { created, canceled, events: [[revision, key, ms]], progress: [[revision, ms]] } |
+ * | f       | invoke                              | ok
+ *              |
+ * |---------|-------------------------------------|----------------------------------------------------------------------------------|
+ * | compact | revision                            | the same revision
+ *              |
+ * | watch   | { prefix, start, until }: revisions | { created, canceled, events: [[revision, key, ms]], progress:
+ * [[revision, ms]] } |
  */
 import * as v from 'valibot'
 import type { OpSchema } from '../core/history/op-schema.ts'
@@ -16,11 +18,11 @@ const ms = v.pipe(v.number(), v.minValue(0))
 
 export const ETCD_FUNCTIONS = {
   compact: { invoke: revision, ok: revision, keyed: false, outsideModel: true },
-  /** Answers before the old revisions are gone. */
+  /** Starts a compaction, and returns before the old revisions have been removed. */
   'start-compaction': { invoke: revision, ok: revision, keyed: false, outsideModel: true },
   /** Rewrites the database file of the node. */
   defragment: { invoke: v.null(), ok: v.null(), keyed: false, outsideModel: true },
-  /** Of a register. Returns the store's revision and the number of deleted keys. */
+  /** Deletes a register. Returns the store's revision and the number of deleted keys. */
   delete: { invoke: v.null(), ok: v.tuple([revision, v.picklist([0, 1])]), keyed: true, outsideModel: true },
   watch: {
     invoke: v.strictObject({ prefix: v.string(), start: revision, until: revision }),
@@ -35,7 +37,7 @@ export const ETCD_FUNCTIONS = {
   },
 } satisfies OpSchema
 
-/** Of a read, write or delete that ended ok. etcd's client reports ok only with a revision. */
+/** Returns the revision in the result of a successful read, write or delete. etcd's client always includes one. */
 export function revisionIn(answer: Json | undefined): number {
   return Array.isArray(answer) ? Number(answer[0]) : Number.NaN
 }

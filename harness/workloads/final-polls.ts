@@ -1,39 +1,42 @@
 /**
- * The log workload's last reads, for one worker: every log from its beginning on, until every offset that any operation told of
- * was reached, and every acknowledged record of which none was told was shown.
- * Put under eachWorker(), so that every client reads every log.
+ * The final reads of the log workload, for one worker. It polls each log from the beginning until it has reached every
+ * offset that any operation reported, and has seen every record that was acknowledged without an offset. Wrap it in
+ * `eachWorker`, so that every client reads every log.
  *
- * It ends whatever happens: polls that bring nothing, or fail, are tried again after a pause, but only so often; what was
- * not reached then is the checker's to find.
+ * It always terminates: polls that fail or return nothing new are retried after a pause, a limited number of times. The
+ * checker reports any records that are still missing.
  */
 
 import { DONE, type Generator, type GeneratorEvent, type Worker } from '../contracts/generator.ts'
 import type { Json } from '../core/json.ts'
 import { pending } from '../generator/steps.ts'
 
-/** Polls in a row that bring nothing new. */
+/** The worker gives up on a log after this many consecutive polls that return nothing new. */
 const VAIN_MAX = 20
 const PAUSE_NS = 500_000_000
 
-/** The values that were acknowledged without an offset, the last first: a list that grows in O(1) and is never changed. */
+/**
+ * The values that were acknowledged without an offset, newest first. It is an immutable linked list, so adding costs
+ * O(1).
+ */
 type Untold = { readonly value: Json; readonly before: Untold | undefined }
 
 type Goal = {
-  /** The offset after the greatest that was told. */
+  /** The offset after the highest one that any operation reported. */
   readonly end: number
   readonly untold: Untold | undefined
 }
 
 const NOTHING: Goal = { end: 0, untold: undefined }
 
-/** By log. */
+/** The goal for each log, keyed by the log's name. */
 type Goals = ReadonlyMap<string, Goal>
 
 type Progress = {
   readonly log: number
-  /** Where the next poll continues; 0: it has still to seek. */
+  /** The offset at which the next poll continues. At 0, the poll seeks to the beginning first. */
   readonly next: number
-  /** Of the values without an offset, those that were not shown yet; absent: none was looked for. */
+  /** The values without an offset that no poll has returned yet. It is absent before the first poll of a log. */
   readonly unseen?: readonly Json[]
   readonly vain: number
   readonly notBeforeNs: number

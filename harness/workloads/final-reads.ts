@@ -1,19 +1,19 @@
 /**
- * A workload's last reads, for one worker: every key that the run touched, once, as fast as they are answered; or, where reading
- * takes an element out, until nothing is left.
- * Put under eachWorker(), so that every node is asked for every key.
+ * The final reads of a workload, for one worker. It reads every key that the run used once, without pacing. If reading
+ * removes an element, it reads until the object is empty. Wrap it in `eachWorker`, so that every node is asked for
+ * every key.
  *
- * It ends whatever happens: a read that is not ok is tried a second time after a pause, and a worker whose node
- * keeps failing gives up. Reads that are missing then are the checkers' to find.
+ * It always terminates: an unsuccessful read is retried once after a pause, and a worker whose node keeps failing gives
+ * up. The checkers report any reads that are missing.
  */
 import { DONE, type Generator, type GeneratorEvent, type Worker } from '../contracts/generator.ts'
 import { pending } from '../generator/steps.ts'
 import { NO_KEYS, type TouchedKeys, touch, touchedNames } from './numbered-keys.ts'
 
 const ATTEMPTS_PER_KEY = 2
-/** So many failures in a row are taken for a node that does not answer; each may take a whole deadline. */
+/** After this many consecutive failures the node is considered unresponsive. Each failure may take a whole deadline. */
 const FAILURES_TO_GIVE_UP = 5
-/** Of one key; more than a workload puts in, so that an object that never gets empty ends as well. */
+/** The limit on elements taken from one key, in case it never becomes empty. No workload inserts this many. */
 const TAKES_MAX = 500
 const PAUSE_AFTER_FAILURE_NS = 500_000_000
 
@@ -21,24 +21,27 @@ type Progress = {
   /** The function that reads a key. */
   readonly f: string
   readonly takes: boolean
-  /** Elements taken from the key so far. */
+  /** The number of elements taken from the current key so far. */
   readonly taken: number
   readonly keys: readonly string[]
-  /** Of the key to read next. */
+  /** The position in `keys` of the key to read next. */
   readonly position: number
   readonly attempts: number
   readonly failuresInRow: number
   readonly notBeforeNs: number
-  /** The worker whose read is under way. */
+  /** The worker whose read is in progress. */
   readonly reading?: Worker
 }
 
-/** Until the first ask it learns which keys are touched; then it reads those, by the function `f`. */
+/** Collects the keys of all events until the first call of `next`, and then reads each with the function `f`. */
 export function finalReads(f: string): Generator {
   return readTouched(f, false, NO_KEYS)
 }
 
-/** The same where `f` takes an element: each key again and again until it answers null. */
+/**
+ * Works like `finalReads` for a function `f` that removes an element. It repeats `f` on each key until the result is
+ * null.
+ */
 export function finalTakes(f: string): Generator {
   return readTouched(f, true, NO_KEYS)
 }

@@ -1,4 +1,4 @@
-/** The registry of workloads: one line each. */
+/** The registry of workloads. */
 
 import type { System } from '../contracts/system.ts'
 import type { Workload } from '../contracts/workload.ts'
@@ -35,7 +35,7 @@ export function isKnownWorkload(name: string): boolean {
   return WORKLOADS.some((workload) => workload.name === name)
 }
 
-/** Throws UsageError UNKNOWN_WORKLOAD with the legal names. */
+/** Throws UsageError UNKNOWN_WORKLOAD, which lists the valid names, if no workload has this name. */
 export function workloadNamed(name: string): Workload {
   const workload = WORKLOADS.find((candidate) => candidate.name === name)
   if (workload !== undefined) return workload
@@ -43,7 +43,10 @@ export function workloadNamed(name: string): Workload {
   throw unknownName('UNKNOWN_WORKLOAD', 'workload', name, legal)
 }
 
-/** The workload that a person means for this system: `register` on one with an ordinary client is `plain-register`. */
+/**
+ * Resolves a workload's name for a system. If the system's client uses plain values, `register` means `plain-register`,
+ * for example.
+ */
 export function workloadOn({ plainValues }: Pick<System, 'plainValues'>, name: string): Workload {
   const plain = plainValues === true ? WORKLOADS.find((candidate) => candidate.name === `plain-${name}`) : undefined
   return plain ?? workloadNamed(name)

@@ -15,11 +15,11 @@ import { source } from '../generator/source.ts'
 import { finalReads } from './final-reads.ts'
 import { keyName } from './numbered-keys.ts'
 
-/** At the usual rate, each is read about 15 times a second. */
+/** The number of leases in use at once. At the default rate, each is read about 15 times per second. */
 const LEASES = 5
-/** A server may grant more than the first: etcd has a minimum. */
+/** The TTLs to request. A server may grant more than the shortest one, because etcd has a minimum TTL. */
 const TTLS_MS = [1_000, 2_000, 3_000]
-/** At the usual rate they last 8 s, longer than a fault. */
+/** The most keep-alives for one lease. At the default rate they span 8 s, which is longer than a fault. */
 const KEEP_ALIVES_MAX = 40
 const OPERATIONS_PER_KEEP_ALIVE = 4
 

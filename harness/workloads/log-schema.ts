@@ -1,16 +1,15 @@
 /**
- * The op schema of the log workload: logs of integers, one per key, each kept by the system in the order of its offsets.
- *
- * Values are positive integers, each sent once in a run, so one that stands at two offsets was appended twice.
+ * The op schema of the log workload. Each key is a log of integers, ordered by offset. Values are positive integers,
+ * each sent once in a run, so a value at two offsets was appended twice.
  *
  * | f    | invoke                                | ok                                                              |
  * |------|---------------------------------------|-----------------------------------------------------------------|
- * | send | value                                 | [offset, value]; offset null where nobody told it               |
+ * | send | value                                 | [offset, value]; the offset is null if none was reported        |
  * | poll | 'next', 'beginning' or 'after-crash'  | { from, next, records: [[offset, value], ...] }                 |
  *
- * A poll gives the records from offset `from` on that the client was given at once, in their order; `next` is the offset at which
- * the client continues. `next` polls begin where the last poll of the client ended, at first at 0; `beginning` seeks to 0, also
- * if it then fails; `after-crash` does too, on new connections.
+ * A poll returns one batch of records in order, starting at offset `from`. The client continues at offset `next`. A
+ * 'next' poll starts where the client's last poll ended, initially at 0. A 'beginning' poll seeks to 0, even if it then
+ * fails. An 'after-crash' poll does the same on new connections.
  */
 import * as v from 'valibot'
 import type { OpSchema } from '../core/history/op-schema.ts'
@@ -28,11 +27,11 @@ export const LOG_SCHEMA = {
 } satisfies OpSchema
 
 /**
- * What scripts ask beside it: who leads a log.
+ * An additional function with which scripts find the leader of a log.
  *
  * | f      | invoke | ok                                                                    |
  * |--------|--------|-----------------------------------------------------------------------|
- * | leader | null   | [number of the node that leads, epoch], by the word of the node asked |
+ * | leader | null   | [number of the leading node, epoch], as reported by the node asked    |
  */
 export const LEADER_FUNCTION = {
   leader: { invoke: v.null(), ok: v.tuple([natural, natural]), keyed: true },

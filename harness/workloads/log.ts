@@ -1,7 +1,7 @@
 /**
- * The log workload: clients send integers, each once, to a few logs, and poll them; now and then one reads a log anew from its
- * beginning, or crashes and comes back. At the end every client reads every log from the beginning to its end.
- * After Jepsen's kafka workload (jepsen.tests.kafka), without groups and transactions.
+ * The log workload: clients send unique integers to a few logs and poll them. Occasionally a client rereads a log from
+ * the beginning, or crashes and reconnects. At the end, every client reads every log in full. It follows
+ * jepsen.tests.kafka, without consumer groups and transactions.
  */
 
 import type { Workload } from '../contracts/workload.ts'
@@ -14,7 +14,7 @@ import { LOG_SCHEMA } from './log-schema.ts'
 import { keyName } from './numbered-keys.ts'
 
 const LOGS = 2
-/** Of so many operations. */
+/** The numbers of polls, replays and crashes below are per this many operations. The remaining operations are sends. */
 const OUT_OF = 100
 const POLLS = 20
 const REPLAYS = 2
@@ -31,7 +31,7 @@ export const log: Workload = {
   checkers: ['log', 'stats'],
 }
 
-/** `next`: the value to be sent next. */
+/** `next` is the next value to send. */
 function draw(next: number, random: Random) {
   const key = keyName(random.integer(0, LOGS - 1))
   const die = random.integer(1, OUT_OF)

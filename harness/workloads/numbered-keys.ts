@@ -1,18 +1,21 @@
 /**
- * Names of a workload's keys, and which of them a run has touched. Keys are opened in the order of their
- * numbers, so the touched ones are all up to the highest but for a few gaps; the set costs nothing to keep.
+ * Names a workload's keys, and tracks which of them a run has used. Keys come into use in numerical order, so the set
+ * can be stored cheaply as the highest number and a few gaps.
  */
 
 export function keyName(number: number): string {
   return `k${number}`
 }
 
-/** All numbers up to `highest` (included; -1: none) except `gaps`, of which there are fewer than keys in use at once. */
+/**
+ * The set of all numbers from 0 to `highest` except `gaps`. It is empty if `highest` is -1. There are fewer gaps than
+ * keys in use at once.
+ */
 export type TouchedKeys = { readonly highest: number; readonly gaps: readonly number[] }
 
 export const NO_KEYS: TouchedKeys = { highest: -1, gaps: [] }
 
-/** The set with `key` in it too. Names that are not of this form are left out. */
+/** Returns the set with `key` added. Keys that do not have the form of `keyName` are ignored. */
 export function touch(touched: TouchedKeys, key: string): TouchedKeys {
   const number = Number(key.slice(1))
   if (!Number.isInteger(number) || key !== keyName(number)) return touched
@@ -24,7 +27,7 @@ export function touch(touched: TouchedKeys, key: string): TouchedKeys {
   return { ...touched, gaps: touched.gaps.filter((gap) => gap !== number) }
 }
 
-/** The touched keys' names in order. */
+/** Returns the names of the used keys, in numerical order. */
 export function touchedNames(touched: TouchedKeys): string[] {
   const numbers = Array.from({ length: touched.highest + 1 }, (_, number) => number)
   return numbers.filter((number) => !touched.gaps.includes(number)).map(keyName)

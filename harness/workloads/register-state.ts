@@ -1,7 +1,7 @@
 /**
- * What the register workload knows while it draws operations: the keys in use, the values it gave out, and for each key
- * the newest version that a client has seen, so that a compare-and-set has a fair chance.
- * Its size depends on the concurrency alone, never on the length of the run.
+ * The state from which the register workload draws operations: the keys in use, the values issued so far, and the
+ * newest version that a client has seen of each key, so that a compare-and-set can succeed. Its size depends only on
+ * the concurrency, not on the length of the run.
  */
 
 import type { GeneratorEvent } from '../contracts/generator.ts'
@@ -10,11 +10,14 @@ import type { Random } from '../core/random.ts'
 import type { Request } from '../generator/source.ts'
 import { keyName } from './numbered-keys.ts'
 
-/** After so many operations a key is given up for a fresh one, which keeps the history of each short enough to search. */
+/** A key is replaced by a fresh one after this many operations, which keeps its history short enough to check. */
 export const OPERATIONS_PER_KEY = 200
-/** How many of a key's last given values a compare-and-set may expect. */
+/** A compare-and-set may expect one of this many values that were most recently issued for its key. */
 const REMEMBERED_VALUES = 4
-/** Of 4 operations 2 read, 1 writes, 1 compares and sets; of 4 compare-and-sets 3 expect the newest version known. */
+/**
+ * Two in four operations are reads, one is a write, and one is a compare-and-set. Three in four compare-and-sets expect
+ * the newest known version.
+ */
 const QUARTERS = 4
 
 type Version = { readonly revision: number; readonly value: number }
@@ -23,7 +26,7 @@ type Slot = {
   readonly number: number
   readonly operations: number
   readonly known?: Version
-  /** The last values given to it to write, the newest last. */
+  /** The values most recently issued for writing to this key, with the newest last. */
   readonly given: readonly number[]
 }
 
@@ -31,11 +34,11 @@ export type RegisterState = {
   readonly slots: readonly Slot[]
   readonly nextKey: number
   readonly nextValue: number
-  /** The value that a worker's compare-and-set under way would write: its completion does not tell. */
+  /** The new value of each worker's current compare-and-set, which its completion does not include. */
   readonly setting: ReadonlyMap<number, number>
 }
 
-/** `keys`: how many are in use at once. */
+/** `keys` is the number of keys in use at the same time. */
 export function registerState(keys: number): RegisterState {
   const slots = Array.from({ length: keys }, (_, number) => freshSlot(number))
   return { slots, nextKey: keys, nextValue: 1, setting: new Map() }
@@ -60,7 +63,7 @@ export function drawOperation(
   return { request: { f: 'cas', value: [from, to], key }, state: { ...counted, setting } }
 }
 
-/** Learns the version that an ok completion tells of, if it is newer than the one known. */
+/** Remembers the version that an ok completion reports, if it is newer than the known one. */
 export function observeCompletion(state: RegisterState, event: GeneratorEvent): RegisterState {
   if (event.type !== 'ok' || event.key === undefined || event.worker === 'nemesis') return state
   const place = state.slots.findIndex((slot) => keyName(slot.number) === event.key)
@@ -71,7 +74,7 @@ export function observeCompletion(state: RegisterState, event: GeneratorEvent): 
   return { ...state, slots: state.slots.with(place, { ...slot, known: version }) }
 }
 
-/** The value a compare-and-set expects; undefined while none was ever given to the key. */
+/** Picks the value that a compare-and-set expects. Returns undefined if no value has been issued for the key yet. */
 function expected(slot: Slot, random: Random): number | undefined {
   const others = slot.given.filter((value) => value !== slot.known?.value)
   const newest = random.integer(0, QUARTERS - 1) > 0
@@ -89,7 +92,10 @@ function freshSlot(number: number): Slot {
   return { number, operations: 0, given: [] }
 }
 
-/** See register-schema.ts for the shapes. `setting`: what the worker's compare-and-set wrote, if it was applied. */
+/**
+ * Extracts the version from a result (see register-schema.ts). `setting` is the value that a successful compare-and-set
+ * wrote.
+ */
 function seenVersion({ f, value }: GeneratorEvent, setting: number | undefined): Version | undefined {
   if (f !== 'cas') return versionOf(value)
   if (typeof value !== 'object' || value === null || !('applied' in value)) return undefined

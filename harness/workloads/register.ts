@@ -1,8 +1,7 @@
 /**
- * The register workload: clients read, write and compare-and-set a few versioned registers, each of which serves for a
- * while and is then replaced by a fresh one. Every value is written at most once in a run, so a read tells which write
- * it saw.
- * After jepsen.tests.linearizable-register, with versions as in jepsen-io/etcd's register.
+ * The register workload: clients read, write and compare-and-set a few versioned registers, each of which is replaced
+ * by a fresh one after a while. Every value is written at most once in a run, so a read identifies the write that it
+ * saw. It follows jepsen.tests.linearizable-register, with versions as in the register of jepsen-io/etcd.
  */
 
 import type { Workload } from '../contracts/workload.ts'
@@ -31,7 +30,7 @@ export const register: Workload = {
   model: 'versioned-register',
 }
 
-/** Two workers to a key: enough of them meet for a race to show, and a compare-and-set still has a chance. */
+/** Two workers per key give enough contention to expose races, while a compare-and-set can still succeed. */
 function keysInUse(concurrency: number): number {
   return Math.max(1, Math.ceil(concurrency / 2))
 }

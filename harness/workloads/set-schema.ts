@@ -1,16 +1,16 @@
 /**
- * The op schema of the set workload: sets of integers that only grow, one per key, each kept by the system as one object
- * in the order in which it grew.
+ * The op schema of the set workload. Each key is a grow-only set of integers, which the system stores as one object in
+ * insertion order.
  *
- * A revision is that of register-schema.ts: 0 while nothing was added. Elements are positive integers, each added at most
- * once in a run, so one that a read shows twice was added twice by the system.
+ * Revisions work as in register-schema.ts, and are 0 for an empty set. Elements are positive integers, each added at
+ * most once in a run, so an element that a read returns twice was duplicated by the system.
  *
  * | f         | invoke  | ok                                                     |
  * |-----------|---------|--------------------------------------------------------|
  * | append    | element | [revision, element]: the revision that the add made    |
  * | read-list | null    | [revision, elements], the whole set; [0, []] if empty  |
  *
- * A client that adds by compare-and-set, and is refused, says `fail`: the element was definitely not added.
+ * A client that adds by compare-and-set reports `fail` if it is refused, because the element was definitely not added.
  */
 import * as v from 'valibot'
 import type { OpSchema } from '../core/history/op-schema.ts'

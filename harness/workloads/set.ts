@@ -1,7 +1,6 @@
 /**
- * The set workload: clients add integers, each once, to one set, and read the whole of it now and then; when a set has
- * grown to its size the next is begun. At the end every client reads every set.
- * After Jepsen's set workload (jepsen.checker's set-full judges it).
+ * The set workload: clients add unique integers to a set, and periodically read the whole set. When a set is full, they
+ * start the next one. At the end, every client reads every set. It follows Jepsen's set workload and set-full checker.
  */
 
 import type { Workload } from '../contracts/workload.ts'
@@ -13,9 +12,9 @@ import { finalReads } from './final-reads.ts'
 import { keyName } from './numbered-keys.ts'
 import { SET_SCHEMA } from './set-schema.ts'
 
-/** A whole read carries the whole set, so what a history holds grows with the square of this. */
+/** Each read returns the whole set, so the size of a history grows with the square of this number. */
 export const ADDS_PER_SET = 5_000
-/** Of so many operations one reads. */
+/** One in this many operations is a read. */
 const OPERATIONS_PER_READ = 6
 
 export const set: Workload = {
@@ -28,7 +27,7 @@ export const set: Workload = {
   checkers: ['set-full', 'stats'],
 }
 
-/** `next`: the element to be added next. */
+/** `next` is the next element to add. */
 function draw(next: number, random: Random) {
   const key = keyName(Math.floor((next - 1) / ADDS_PER_SET))
   return random.integer(1, OPERATIONS_PER_READ) === 1

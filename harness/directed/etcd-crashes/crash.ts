@@ -1,6 +1,7 @@
 /**
- * What the scenarios about a crash of etcd share. A member stores its keys in a database, with the index of the last log entry that
- * it applied (the consistent index). After a crash it applies the log from that index on, so both must be stored together.
+ * The shared code of the scenarios that crash etcd. A member stores its keys in a database, with the index of the last
+ * log entry that it applied (the consistent index). After a crash it applies the log from that index on, so both must
+ * be stored together.
  */
 import { operationOf } from '../../../checkers/raft/facts/client-facts.ts'
 import { type Finding, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
@@ -13,7 +14,7 @@ import { revisionIn } from '../../workloads/etcd-functions.ts'
 export const DEADLINE_MS = 30_000
 export const GUARANTEES = 'etcd.io/docs/v3.6/learning/api_guarantees'
 
-/** `when` ends the sentence "n1 is killed". */
+/** Kills and restarts a node. `when` completes the sentence "n1 is killed ..." in the report. */
 export function* restart(node: string, tell: NoteRecorder, when: string): Script {
   tell.moment('killed', yield* kill(node), `${node} is killed ${when}.`)
   yield* start(node)
@@ -30,7 +31,10 @@ export function* writeAfterRestart(node: string, tell: NoteRecorder): Script {
   )
 }
 
-/** Nothing writes between the operations `before` and `after`. */
+/**
+ * Checks that the first write after the crash gets the next revision. No other write may come between `before` and
+ * `after`.
+ */
 export function revisionContinues(story: ScriptNotes, history: History): Finding {
   const before = operationOf(story, history, 'before')?.completion
   const after = operationOf(story, history, 'after')?.completion

@@ -42,9 +42,12 @@ const SLOW_NS = 400e6
 const CHANGES_MIN = 16
 const CHANGES_MAX = 256
 const WRITES = 5
-/** The skipped write may be one that was not acknowledged yet. */
+/**
+ * The script crashes the member up to this many times, because the skipped write may be one that was not acknowledged
+ * yet.
+ */
 const CRASHES_MAX = 4
-/** The other writes keep the member busy until it is killed. */
+/** The script waits for this many writes before the kill. The other writes keep the member busy until then. */
 const AWAITED = 2
 /** etcd's default of --max-txn-ops. */
 const WRITES_PER_CHANGE = 128
@@ -63,7 +66,10 @@ function* script({ nodes: [node = ''], tell }: ScriptContext): Script {
   }
 }
 
-/** One crash. The answer only ends the script early; the facts judge the history. */
+/**
+ * Crashes the member once, and returns true if a write was lost. That only ends the script early: the verdict comes
+ * from the facts.
+ */
 function* losesWrite(node: string, keys: readonly string[], tell: NoteRecorder): Step<boolean> {
   const open: number[] = []
   const ends: Completion[] = []
@@ -85,7 +91,9 @@ function* losesWrite(node: string, keys: readonly string[], tell: NoteRecorder):
   return isLost
 }
 
-/** Doubles the keys that a slow write compares until it is slow on this machine. Returns their number. */
+/**
+ * Doubles the number of keys that a slow write compares, until the write is slow on this machine. Returns that number.
+ */
 function* fillUntilSlow(node: string): Step<number> {
   let keys = 0
   for (let changes = CHANGES_MIN; changes <= CHANGES_MAX; changes *= 2) {

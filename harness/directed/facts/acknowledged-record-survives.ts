@@ -1,4 +1,6 @@
-/** Facts of S1 on a replicated log: what clients were told of the record, and of leaders and epochs before and after. */
+/**
+ * The facts of acknowledged-record-survives. They rest on what clients saw of the record, and of leaders and epochs.
+ */
 import { acknowledgedBefore, named, operationOf } from '../../../checkers/raft/facts/client-facts.ts'
 import { all, type Finding, fact, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'
@@ -25,7 +27,7 @@ function everyNode(findings: readonly Finding[]): Finding {
 
 type Led = { readonly number: number; readonly epoch: number; readonly proof: Proof }
 
-/** As the nodes asked said. */
+/** Returns the leader and epoch that a node reported in the named operation. */
 function ledBy(story: ScriptNotes, history: History, name: string): Led | undefined {
   const completion = operationOf(story, history, name)?.completion
   if (completion?.type !== 'ok' || !Array.isArray(completion.value)) return undefined
@@ -44,7 +46,7 @@ function anotherLeads(story: ScriptNotes, history: History): Finding {
     : refuted('no other node led in a later epoch', proofs)
 }
 
-/** The poll shows the record, at the offset that its sender was told. */
+/** Checks that the named poll returned the record at the offset at which it was acknowledged. */
 function showsIt(story: ScriptNotes, history: History, name: string): Finding {
   const sent = operationOf(story, history, 'write')?.completion
   const polled = operationOf(story, history, name)?.completion

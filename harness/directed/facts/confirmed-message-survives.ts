@@ -1,4 +1,4 @@
-/** Facts of S1 on a quorum queue: what clients were told of the message, and of leaders and terms before and after. */
+/** The facts of confirmed-message-survives. They rest on what clients saw of the message, and of leaders and terms. */
 import { acknowledgedBefore, named, operationOf } from '../../../checkers/raft/facts/client-facts.ts'
 import { type Finding, fact, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'
@@ -21,7 +21,7 @@ export function facts(story: ScriptNotes, { history }: ScriptEvidence): readonly
   ]
 }
 
-/** The cut was measured before the message was published. */
+/** Checks that the partition was in force before the message was published. */
 function cutOffBefore(story: ScriptNotes, history: History): Finding {
   const write = operationOf(story, history, 'write')?.invocation
   const cutNs = story.moments.find(({ name }) => name === 'F2 cut off')?.timeNs
@@ -31,7 +31,7 @@ function cutOffBefore(story: ScriptNotes, history: History): Finding {
   return cutNs <= write.time ? proved(words, proofs) : refuted(words, proofs)
 }
 
-/** By the nodes' own words, asked before and at the end. */
+/** Checks that the nodes reported a higher term at the end than before the crash. */
 function laterTerm({ roles: { L, W }, numbers: { T, T2 } }: ScriptNotes): Finding {
   if (L === undefined || W === undefined || T === undefined || T2 === undefined)
     return unknown('who led before and at the end is not recorded')
@@ -39,7 +39,7 @@ function laterTerm({ roles: { L, W }, numbers: { T, T2 } }: ScriptNotes): Findin
   return T2 > T ? proved(words) : refuted(`no later term began: ${words}`)
 }
 
-/** One of these consumers received the message. */
+/** Checks that one of the named consumers received the message. */
 function delivered(story: ScriptNotes, history: History, names: readonly string[], what: string): Finding {
   const sent = operationOf(story, history, 'write')
   if (sent?.completion?.type !== 'ok') return unknown('the message was not confirmed')

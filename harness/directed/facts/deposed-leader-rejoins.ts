@@ -1,4 +1,7 @@
-/** Facts about rabbitmq/ra#508: what clients were told, and of leaders and terms before and after. */
+/**
+ * The facts of deposed-leader-rejoins (rabbitmq/ra#508). They rest on what clients saw, and on the reported leaders and
+ * terms.
+ */
 import { named, operationOf } from '../../../checkers/raft/facts/client-facts.ts'
 import { type Finding, fact, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'
@@ -19,7 +22,10 @@ export function facts(story: ScriptNotes, { history }: ScriptEvidence): readonly
   ]
 }
 
-/** Some of those publishers had sent, and none was answered: what the leader logged for them was on no majority. */
+/**
+ * Checks that some publishes reached the lone leader and none was confirmed, so that its entries for them were on no
+ * majority.
+ */
 function leftAlone(story: ScriptNotes, history: History): Finding {
   const told = named(story, 'alone-').flatMap((name) => operationOf(story, history, name)?.completion ?? [])
   if (told.length === 0) return unknown('no publisher is recorded')
@@ -31,7 +37,7 @@ function leftAlone(story: ScriptNotes, history: History): Finding {
     : refuted(`nobody had sent to ${story.roles['L']} when it was killed`, proofs)
 }
 
-/** By the nodes' own words, asked before and after. */
+/** Checks that the nodes reported a different leader, in a higher term, after the crash. */
 function anotherLeads({ roles: { L, W }, numbers: { T, T2 } }: ScriptNotes): Finding {
   if (L === undefined || W === undefined || T === undefined || T2 === undefined)
     return unknown('who led before and after is not recorded')
@@ -39,7 +45,7 @@ function anotherLeads({ roles: { L, W }, numbers: { T, T2 } }: ScriptNotes): Fin
   return T2 > T && W !== L ? proved(words) : refuted(`the leader was not deposed: ${words}`)
 }
 
-/** By the nodes' own words. */
+/** Checks that the deposed leader caught up with the new one, according to the status that the nodes reported. */
 function catchesUp({ roles, numbers }: ScriptNotes): Finding {
   const caughtUp = numbers['caught up']
   if (caughtUp === undefined) return unknown('whether it caught up is not recorded')
@@ -48,7 +54,7 @@ function catchesUp({ roles, numbers }: ScriptNotes): Finding {
     : refuted(`${roles['L']} did not apply what ${roles['W']} had applied`)
 }
 
-/** Of all messages of the history, whoever received them. */
+/** Checks that every confirmed message in the history was delivered to some consumer. */
 function allDelivered(history: History): Finding {
   const delivered = new Set<unknown>()
   const confirmed = new Map<unknown, number>()

@@ -1,4 +1,4 @@
-/** What every scenario's facts begin with: the entry whose fate they are about, and the nodes by their roles. */
+/** The starting point for a scenario's facts: the log entry that they are about, and the node in each role. */
 import { operationOf } from '../../../checkers/raft/facts/client-facts.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'
 import type { LoggedWrite } from '../../core/raft/log.ts'
@@ -6,12 +6,12 @@ import type { EntryId } from '../../core/raft/message.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 
 export type Subject = {
-  /** (T, i). */
+  /** The term and index of the entry, which the script noted as `T` and `i`. */
   readonly id: EntryId
-  /** How the log has the client's write. */
+  /** The client's write as it appears in the log. */
   readonly write: LoggedWrite | undefined
   readonly nodes: readonly string[]
-  /** The node of a role; the role's own name where nobody played it, which no log bears. */
+  /** Returns the node that had a role. If none had it, the result is the role's name, which matches no node's log. */
   role(name: string): string
   number(name: string): number
 }

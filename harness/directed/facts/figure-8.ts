@@ -1,4 +1,4 @@
-/** Facts of Figure 8 up to its moment (c). Source: Raft paper (extended), 5.4.2. */
+/** The facts for steps (a) to (c) of Figure 8 in the extended Raft paper, section 5.4.2. */
 import { unacknowledged } from '../../../checkers/raft/facts/client-facts.ts'
 import { heldBy, lackedBy, receivedBy } from '../../../checkers/raft/facts/holding-facts.ts'
 import { fact } from '../../../checkers/raft/facts/sentences.ts'

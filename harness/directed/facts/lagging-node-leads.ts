@@ -1,4 +1,4 @@
-/** The facts of lagging-node-leads, from what its clients saw and who led. */
+/** The facts of lagging-node-leads. They rest on what clients saw and on which node led. */
 import { named, operationOf, readsSaw, writtenValue } from '../../../checkers/raft/facts/client-facts.ts'
 import { type Finding, fact, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'
@@ -8,7 +8,7 @@ import type { ScriptNotes } from '../../core/script-notes.ts'
 import { momentOf } from './evidence-of.ts'
 
 export function facts(story: ScriptNotes, { history }: ScriptEvidence): readonly Fact[] {
-  // Sessions take zxids too, so the index that the opening noted is not that of the write.
+  // Sessions use up zxids too, so the index that the script noted at its start is not the index of the write.
   const notes = { ...story, numbers: {} }
   const reads = readsSaw(
     notes,

@@ -1,4 +1,7 @@
-/** Facts of S1. Sources: Raft paper (extended), 5.4; for what a log may show, checkers/raft/facts/. */
+/**
+ * The facts of leader-crash-after-commit (extended Raft paper, section 5.4). The checks on logs are in
+ * checkers/raft/facts/.
+ */
 import { acknowledgedBefore, named, readsSaw, writtenValue } from '../../../checkers/raft/facts/client-facts.ts'
 import { commitUnknownTo } from '../../../checkers/raft/facts/commit-facts.ts'
 import { survives } from '../../../checkers/raft/facts/fate-facts.ts'

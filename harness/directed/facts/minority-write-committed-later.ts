@@ -1,4 +1,7 @@
-/** Facts of S2, case B. Source: Raft paper (extended), 5.4.2: entries of earlier terms are committed indirectly. */
+/**
+ * The facts of minority-write-committed-later. Entries of earlier terms are committed indirectly (extended Raft paper,
+ * 5.4.2).
+ */
 import { named, operationOf, readsSaw, writtenValue } from '../../../checkers/raft/facts/client-facts.ts'
 import { committedIndirectly } from '../../../checkers/raft/facts/commit-facts.ts'
 import { wasCutOff } from '../../../checkers/raft/facts/cut-off.ts'

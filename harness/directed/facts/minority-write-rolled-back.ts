@@ -1,4 +1,7 @@
-/** Facts of S2, case A. Source: Raft paper (extended), 5.3: conflicting entries of followers are overwritten. */
+/**
+ * The facts of minority-write-rolled-back. A leader overwrites its followers' conflicting entries (extended Raft paper,
+ * 5.3).
+ */
 import { named, neverSeen, readsSaw, writtenValue } from '../../../checkers/raft/facts/client-facts.ts'
 import { neverCommitted } from '../../../checkers/raft/facts/commit-facts.ts'
 import { finalLogsAgree, overwrittenOn } from '../../../checkers/raft/facts/fate-facts.ts'

@@ -1,4 +1,7 @@
-/** Facts that both S2 scenarios share: the entry was on its leader and one follower alone, so nobody is told it is done. */
+/**
+ * The facts that both minority-write scenarios share: only the leader and one follower had the entry, so it was not
+ * acknowledged.
+ */
 import { endedBy, operationOf, unacknowledged } from '../../../checkers/raft/facts/client-facts.ts'
 import { commitUnknownTo } from '../../../checkers/raft/facts/commit-facts.ts'
 import { heldBy } from '../../../checkers/raft/facts/holding-facts.ts'
@@ -22,7 +25,7 @@ export function minorityFacts(
     ? fact('reached', 'failure-answered-by-the-system', endedBy(story, history, 'system'))
     : fact('reached', 'client-stopped-waiting', endedBy(story, history, 'client'))
   return [
-    // Who gave an acknowledged write up is no question: that it was acknowledged is the violation.
+    // If the write was acknowledged, that is already the violation, and there is no need to ask who gave up on it.
     ...(isAcknowledged ? [] : [ended]),
     fact('reached', 'held-by-leader-and-follower', heldBy(raft, [L, role('F')], id, write)),
     fact('reached', 'commit-unknown-to-all', commitUnknownTo(raft, nodes, id)),

@@ -1,4 +1,4 @@
-/** Facts of Figure 8 (e). */
+/** The facts of old-term-entry-committed-indirectly, which is Figure 8 (e) of the Raft paper. */
 import { named, readsSaw, writtenValue } from '../../../checkers/raft/facts/client-facts.ts'
 import { committedIndirectly } from '../../../checkers/raft/facts/commit-facts.ts'
 import { finalLogsAgree, overwrittenOn, survives } from '../../../checkers/raft/facts/fate-facts.ts'

@@ -1,4 +1,4 @@
-/** Facts of Figure 8 (d). */
+/** The facts of old-term-entry-overwritten, which is Figure 8 (d) of the Raft paper. */
 import { named, neverSeen, readsSaw, writtenValue } from '../../../checkers/raft/facts/client-facts.ts'
 import { neverCommitted } from '../../../checkers/raft/facts/commit-facts.ts'
 import { finalLogsAgree, overwrittenOn } from '../../../checkers/raft/facts/fate-facts.ts'

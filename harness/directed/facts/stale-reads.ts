@@ -1,6 +1,7 @@
 /**
- * Facts about etcd-io/etcd#20418 and #22652. A fixed leader does not answer the read, but neither does one that has stepped down or
- * stopped. So an unanswered read counts only if the trace shows that the old leader was working on it.
+ * The facts for etcd-io/etcd#20418 and #22652. A leader with the fix does not answer the read, but neither does one
+ * that has stepped down or stopped. An unanswered read therefore counts only if the trace shows that the old leader was
+ * working on it.
  */
 import { operationOf } from '../../../checkers/raft/facts/client-facts.ts'
 import {
@@ -26,7 +27,7 @@ type Situation = {
   readonly role: (name: string) => string
   readonly term: number
   readonly records: readonly TraceRecord[]
-  /** The completion of the write, and both ops of the read at the old leader. */
+  /** The completion of the write, and the invocation and completion of the read at the old leader. */
   readonly written: ClientOp
   readonly asked: ClientOp
   readonly answered: ClientOp
@@ -122,7 +123,7 @@ function lateMessages(situation: Situation): Finding {
   )
 }
 
-/** The script asks for one change, so the first one from `index` on is the removal. */
+/** The script requests only one membership change, so the first one at or after `index` is the leader's removal. */
 function removal({ role, term }: Situation, raft: RaftEvidence, index: number): Finding {
   return fromLogs(raft, [role('F')], ([log]) => {
     const entry = log?.events.find(

@@ -1,4 +1,4 @@
-/** Facts about etcd-io/etcd#18667. */
+/** The facts of txn-compacted-range-diverges (etcd-io/etcd#18667). */
 import { acknowledged, named, operationOf } from '../../../checkers/raft/facts/client-facts.ts'
 import { type Finding, fact, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
 import { statesAgree } from '../../../checkers/raft/facts/state-facts.ts'
@@ -16,7 +16,10 @@ export function facts(story: ScriptNotes, { history, raft }: ScriptEvidence): re
   ]
 }
 
-/** By the member itself, with success or an error of its own: so it was proposed and came back. */
+/**
+ * Checks that the transaction completed. A success or an error from the member shows that it was proposed and
+ * processed.
+ */
 function answered(story: ScriptNotes, history: History): Finding {
   const completion = operationOf(story, history, 'write')?.completion
   if (completion === undefined) return unknown('the transaction was not answered')
@@ -24,7 +27,9 @@ function answered(story: ScriptNotes, history: History): Finding {
   return proved(`the transaction was answered: ${shows}`, [{ op: completion.index, shows }])
 }
 
-/** Linearizable reads, one after the other, with no write between them: all must see the same. */
+/**
+ * Checks that all nodes return the same value. The reads are linearizable and sequential, with no write between them.
+ */
 function readsAgree(story: ScriptNotes, history: History): Finding {
   const reads = named(story, 'read-').map((name) => operationOf(story, history, name)?.completion)
   const proofs = reads.flatMap((read) =>

@@ -1,4 +1,4 @@
-/** Facts about etcd-io/etcd#20221. */
+/** The facts of watch-from-future-revision (etcd-io/etcd#20221). */
 import { operationOf } from '../../../checkers/raft/facts/client-facts.ts'
 import { type Finding, fact, inTrace, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'
@@ -100,7 +100,10 @@ function noneBelow(revisions: readonly number[], start: number, what: string, op
     : refuted(`${below.length} ${what} are from before revision ${start}, the first from ${below[0]}`, proofs)
 }
 
-/** Revisions of acknowledged writes under the prefix, from the start on; etcd makes one for each write. */
+/**
+ * Returns the revisions of the acknowledged writes under the watched prefix, from `start` to `until`. Each write has
+ * its own.
+ */
 function expected(history: History, start: number, until: number): readonly number[] {
   const revisions: number[] = []
   for (const op of history.ops()) {

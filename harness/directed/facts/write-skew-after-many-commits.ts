@@ -1,4 +1,4 @@
-/** The facts of write-skew-after-many-commits, from what its clients saw. */
+/** The facts of write-skew-after-many-commits. They rest on what clients saw. */
 import type { ScriptEvidence } from '../../contracts/script.ts'
 import type { Fact } from '../../core/fact.ts'
 import type { ClientOp } from '../../core/history/op.ts'
@@ -46,7 +46,7 @@ function judged(long: ClientOp): Pick<Fact, 'status' | 'sentence'> {
   }
 }
 
-/** It committed, and read the list as it was before both transactions. */
+/** Returns true if the transaction committed, and read the list as it was before both transactions. */
 function missedTheOther({ type, value }: ClientOp): boolean {
   return type === 'ok' && (value as readonly Statement[]).some(([f, , seen]) => f === 'r' && String(seen) === '1')
 }

@@ -22,7 +22,7 @@ import { reached, watchesOf, watchGuarantees } from './facts.ts'
 import { CALL_MS, change, ON_WATCHES, puts, stream, WATCHED } from './steps.ts'
 
 const GUARANTEE = 'a watch from the revision of a compaction gets the delete at that revision'
-/** With `compaction=slow` they take some seconds to compact. */
+/** These filler changes make a compaction take a few seconds with `compaction=slow`. */
 const FILLING_CHANGES = 5
 const FILLING_KEYS = 100
 const COMPACTION_MS = 40_000

@@ -1,4 +1,4 @@
-/** Facts that the scenarios about watches share. Each script notes its main stream as the operation `watch`. */
+/** The facts that the watch scenarios share. Each script notes its main stream as the operation `watch`. */
 import { operationOf } from '../../../checkers/raft/facts/client-facts.ts'
 import { type Finding, fact, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
 import { watchChecker } from '../../../checkers/watch/watch.ts'
@@ -15,13 +15,13 @@ import {
 } from '../../core/watch.ts'
 import { WATCH_SCHEMA } from '../../workloads/watch/schema.ts'
 
-/** Empty if the stream was not answered. */
+/** Returns the watches of the named stream, or an empty list if the stream did not complete ok. */
 export function watchesOf(story: ScriptNotes, history: History, name = 'watch'): readonly Watched[] {
   const completion = operationOf(story, history, name)?.completion
   return completion?.type === 'ok' ? (completion.value as StreamResult).watches : []
 }
 
-/** A fact of the situation that the operation `op` shows. */
+/** Returns a fact about whether the situation was reached, with the operation `op` as its proof. */
 export function reached(name: string, holds: boolean, sentence: string, op: number | undefined): Fact {
   const proofs = op === undefined ? [] : [{ op, shows: 'its result' }]
   return fact(
@@ -49,7 +49,7 @@ function checked(story: ScriptNotes, history: History): Finding {
   if (reason !== undefined) return unknown(reason)
   const until = (operationOf(story, history, 'watch')?.invocation.value as StreamRequest | undefined)?.until ?? 0
   const watches = watchesOf(story, history)
-  // The checker has accepted each compaction. Another cancellation proves nothing.
+  // The checker has already accepted every cancellation due to a compaction. Any other cancellation proves nothing.
   const isLast = (message: WatchMessage) => 'compacted' in message || deliveredThrough(message) >= until
   return watches.length > 0 && watches.every(({ messages }) => messages.some(isLast))
     ? proved(`all ${stats['events']} events agree with the history of revisions, and none is missing`)

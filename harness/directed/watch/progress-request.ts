@@ -4,7 +4,10 @@ import { ready, succeed } from '../../contracts/script-steps.ts'
 import { reached, watchesOf, watchGuarantees } from './facts.ts'
 import { CALL_MS, ON_WATCHES, puts, stream, WATCHED } from './steps.ts'
 
-/** etcd sends old events every 100 ms, and may do so just before a request arrives. */
+/**
+ * The script tries several streams, because etcd sends old events every 100 ms and may do so just before a request
+ * arrives.
+ */
 const STREAMS = ['watch', 'watch-2', 'watch-3', 'watch-4', 'watch-5', 'watch-6']
 
 export const watchProgressRequest: DirectedScenario = {

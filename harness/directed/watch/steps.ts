@@ -1,4 +1,4 @@
-/** What the scenarios about watches share. */
+/** The steps and constants that the watch scenarios share. */
 import type { ClientRequest } from '../../contracts/client.ts'
 import type { DirectedScenario, Script, ScriptContext } from '../../contracts/script.ts'
 import { READ } from '../../contracts/script-opening.ts'
@@ -16,7 +16,7 @@ export const ON_WATCHES = {
   object: { checkers: ['watch'], ready: READ, closing },
 } satisfies Partial<DirectedScenario>
 
-/** Returns the revision. */
+/** Applies a change and returns its revision. */
 export function* change(node: string, value: Change): Step<number> {
   const { completion } = yield* succeed(node, { f: CHANGE, value }, CALL_MS)
   return (completion.value as Changed).revision
@@ -33,10 +33,10 @@ export function stream(request: Omit<StreamRequest, 'ms'>, ms = CALL_MS): Client
   return { f: WATCH_STREAM, value: { ...request, ms } }
 }
 
-/** No script writes so many values. */
+/** The value of the final write. It is higher than any value that a script writes. */
 const LAST_VALUE = 1_000_000
 
-/** Every node delivers a last change. */
+/** Makes a final change, and checks that a watch on every node delivers it. */
 function* closing({ nodes }: Pick<ScriptContext, 'nodes'>): Script {
   const last = yield* puts(nodes[0] ?? '', LAST_VALUE)
   for (const node of nodes)

@@ -8,11 +8,14 @@ import type { Claim } from '../../core/election.ts'
 import { isClient, pending } from '../../generator/steps.ts'
 
 type NodeState = {
-  /** Of the check with which its work began. */
+  /** The leader's token from the check that started the node's current work. */
   readonly token: number | null
-  /** 'working': the write is due. 'finishing': its last attempt is due at once. 'written': the next check is due at once. */
+  /**
+   * In 'working', the write is due. In 'finishing', its last attempt is due at once. In 'written', the next check is
+   * due at once.
+   */
   readonly stage: 'idle' | 'working' | 'finishing' | 'written'
-  /** The attempts to write that did not end ok, since the last check. */
+  /** The number of unsuccessful attempts to write since the last check. */
   readonly failures: number
 }
 
@@ -25,7 +28,10 @@ type State = {
 }
 
 const IDLE: NodeState = { token: null, stage: 'idle', failures: 0 }
-/** More than one, so that the first request to a resumed node is usually the write. */
+/**
+ * A node is checked again after this many failed writes. It exceeds 1, so that a resumed node usually gets the write
+ * first.
+ */
 const FAILURES_BEFORE_CHECK = 3
 
 export function checkAndAct(nodes: number, commits: boolean): Generator {
@@ -69,7 +75,8 @@ function afterAnswer(node: NodeState, { type, f, value }: GeneratorEvent): NodeS
   if (f === 'act')
     return type === 'ok' || node.stage === 'finishing' ? enter('written') : { ...node, failures: node.failures + 1 }
   if (f !== 'leads') return node
-  // A leader works until a check says no. Without an answer it may be paused, and then it writes when it resumes.
+  // A leader keeps working until a check denies its leadership. If it does not answer, it may be paused, and it writes
+  // when it resumes.
   if (type !== 'ok') return node.token === null ? node : enter('working')
   // The write began before this check, so the answer does not stop it.
   if (node.failures > 0) return enter('finishing')

@@ -6,7 +6,10 @@ import { checkAndAct } from './check-and-act.ts'
 import { LEADERSHIP_SCHEMA } from './schema.ts'
 import { untilOneLeader } from './until-one-leader.ts'
 
-/** The checker needs answers from after the bound. */
+/**
+ * The final phase lasts this much longer than the time limit for an election, because the checker needs answers from
+ * after that limit.
+ */
 const BEYOND_BOUND_MS = 1_000
 
 export const leadership: Workload = {
@@ -22,7 +25,7 @@ export const leadership: Workload = {
     },
   },
   pace: { workersPerNode: 2, rate: 100 },
-  // A leader that no worker asks would look like no leader. A second worker commits.
+  // Every node needs a worker, or a leader could go unnoticed. Commits need a second worker.
   minWorkersPerNode: (functions) => (functions.includes('commit') ? 2 : 1),
   generator: ({ concurrency, nodes = concurrency, functions }) =>
     checkAndAct(nodes, functions?.includes('commit') ?? true),

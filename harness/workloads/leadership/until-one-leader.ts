@@ -4,7 +4,7 @@ import type { Claim } from '../../core/election.ts'
 import { pending } from '../../generator/steps.ts'
 
 const ROUND_NS = 100_000_000
-/** One round could show a deposed leader just before it steps down. */
+/** Several rounds must agree, because a single round could show a deposed leader just before it steps down. */
 const STABLE_ROUNDS = 5
 
 type State = {
@@ -12,7 +12,9 @@ type State = {
   readonly dueNs: number
   /** The number of nodes that were asked in this round. */
   readonly asked: number
-  /** Of this round: the node and token of a leader, null for a follower, undefined for no answer. */
+  /**
+   * The answers of this round: a leader's node and token, null from a follower, or undefined if a node did not answer.
+   */
   readonly answers: readonly (string | null | undefined)[]
   readonly leader?: string | null | undefined
   readonly stableRounds: number

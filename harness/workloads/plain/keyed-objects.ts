@@ -1,6 +1,6 @@
 /**
- * The generator of workloads on plain objects: a few objects are in use at once, two workers to each, and each is replaced by
- * a fresh one after a number of operations, which keeps every history short enough to be decided.
+ * The generator for workloads on plain objects. It uses one object for every two workers at a time. Each object is
+ * replaced by a fresh one after a number of operations, which keeps its history short enough to check.
  */
 import type { Generator, GeneratorEvent } from '../../contracts/generator.ts'
 import type { WorkloadContext } from '../../contracts/workload.ts'
@@ -9,16 +9,16 @@ import type { Random } from '../../core/random.ts'
 import { source } from '../../generator/source.ts'
 import { keyName } from '../numbered-keys.ts'
 
-/** How many of an object's last given elements are remembered. */
+/** The number of recently submitted elements that are remembered for each object. */
 const REMEMBERED = 4
 
-/** What is known of an object when its next operation is drawn. */
+/** The information about an object that is available when its next operation is drawn. */
 export type KnownObject = {
-  /** An element that was never given out before. */
+  /** An element that no operation has used yet. */
   readonly fresh: number
-  /** The last elements given to the object, the newest last. */
+  /** The elements most recently submitted to the object, with the newest last. */
   readonly given: readonly number[]
-  /** The number that a client was answered last. */
+  /** The last number that an operation on this object returned. */
   readonly seen?: number
 }
 
@@ -26,7 +26,7 @@ export type Operation = { readonly f: string; readonly value: Json }
 
 export type ObjectRules = {
   readonly operationsPerKey: number
-  /** `has`: whether the client has an optional function. */
+  /** Draws the next operation. `has` returns true if the client supports an optional function. */
   draw(known: KnownObject, random: Random, has: (f: string) => boolean): Operation
 }
 

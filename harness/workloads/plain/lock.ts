@@ -1,6 +1,6 @@
 /**
- * The lock workload: a client that holds a lock releases it, any other tries to acquire one. The holder is the process: one whose
- * operation had an unknown outcome never acts again, and its worker continues as another that holds nothing.
+ * The lock workload: a client that holds a lock releases it, and any other client tries to acquire one. Locks are held
+ * by processes. After an unknown outcome, the worker continues as a new process that holds no lock.
  */
 import * as v from 'valibot'
 import type { GeneratorEvent } from '../../contracts/generator.ts'
@@ -10,9 +10,11 @@ import { sequence } from '../../generator/sequence.ts'
 import { source } from '../../generator/source.ts'
 import { keyName } from '../numbered-keys.ts'
 
-/** Locks in use at once, for each worker; with fewer most acquires are refused. */
+/** The number of locks in use per worker. With fewer locks, most acquires would be refused. */
 const LOCKS_PER_WORKER = 0.5
-/** A lock is replaced by a fresh one after so many acquires: one that was lost with its holder is of no use any more. */
+/**
+ * A lock is replaced by a fresh one after this many acquires, because a lock whose holder crashed is never released.
+ */
 const ACQUIRES_PER_LOCK = 100
 
 type State = {

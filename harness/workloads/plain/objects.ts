@@ -1,7 +1,7 @@
 /**
- * Workloads on ordinary objects, with the values that an ordinary client of such an object has: no revisions, no wrappers.
- * docs/reference/plain-objects.md has the table for people. How many operations an object serves for is what keeps its history decidable
- * when operations crash.
+ * Workloads on ordinary objects whose clients return plain values, without revisions or wrappers. They are documented
+ * in docs/reference/plain-objects.md. The limit on operations per object keeps each history checkable even when
+ * outcomes are unknown.
  */
 import * as v from 'valibot'
 import type { Workload } from '../../contracts/workload.ts'
@@ -12,8 +12,8 @@ import { finalReads, finalTakes } from '../final-reads.ts'
 import { type KnownObject, keyedObjects, type ObjectRules } from './keyed-objects.ts'
 import { lock } from './lock.ts'
 
-// The values of ordinary clients, as shapes. A number that arrives as text is refused with a hint: it would look like a value
-// that nobody wrote.
+// Builds the message for a value of the wrong type. A number that arrives as a string is rejected with a hint, because
+// it would otherwise look like a value that no client wrote.
 
 function expected(what: string) {
   return ({ received }: v.BaseIssue<unknown>) => {
@@ -24,22 +24,25 @@ function expected(what: string) {
 
 const integer = v.pipe(v.number(expected('an integer')), v.integer())
 
-/** What clients write, add or append: positive integers, each given out at most once in a run. */
+/** The values that clients write, add or append: positive integers, each used at most once in a run. */
 const element = v.pipe(integer, v.minValue(1))
 
-/** What a read saw, null for nothing; also for an `ok` that only says "done": it repeats the element, or is null. */
+/**
+ * The result of a read, with null for no value. It also serves for a plain acknowledgement, which repeats the element
+ * or is null.
+ */
 const elementOrNull = v.nullable(element)
 
 const elements = v.array(element)
 
-/** Of a counter. */
+/** The amount that is added to a counter. */
 const amount = v.pipe(integer, v.minValue(1))
 const count = integer
 
 type PlainObject = Pick<Workload, 'name' | 'summary' | 'schema'> &
   ObjectRules & {
     readonly model: string
-    /** The function of the final phase, if it takes an element out; absent: `read`. */
+    /** The function that the final phase uses to remove elements. If it is absent, the final phase uses `read`. */
     readonly takes?: string
   }
 
@@ -70,7 +73,7 @@ const OBJECTS: readonly PlainObject[] = [
       read: { invoke: v.null(), ok: count, keyed: true },
     },
     operationsPerKey: 100,
-    // With unequal amounts it is hard to decide which adds of unknown outcome took effect.
+    // Always add 1: with different amounts, it is expensive to decide which adds of unknown outcome took effect.
     draw: (_, random) => (random.integer(1, 2) === 1 ? { f: 'read', value: null } : { f: 'add', value: 1 }),
   },
   {
@@ -132,7 +135,7 @@ const OBJECTS: readonly PlainObject[] = [
 
 export const PLAIN_WORKLOADS: readonly Workload[] = [...OBJECTS.map(plainWorkload), lock]
 
-/** Of 4 compare-and-sets 3 expect the value last seen. */
+/** Picks the value that a compare-and-set expects. Three times in four, that is the last value seen. */
 function expectedValue({ seen, given }: KnownObject, random: Random): number | undefined {
   if (seen !== undefined && random.integer(1, 4) > 1) return seen
   return given.length === 0 ? seen : random.pick(given)

@@ -1,7 +1,7 @@
 /**
- * The pubsub workload: durable subscribers bind their queues to a fanout and to a topic exchange, the first before anything
- * is emitted, the others while the run continues; clients emit events, each once, and consume from the queues as in the queue
- * workload. At the end every client drains every queue.
+ * The pubsub workload: subscribers bind durable queues to a fanout exchange and a topic exchange, some before the first
+ * event and some during the run. Clients emit unique events, and consume from the queues as in the queue workload. At
+ * the end, every client drains every queue.
  */
 
 import { DONE, type Generator, type GeneratorEvent } from '../../contracts/generator.ts'
@@ -19,12 +19,15 @@ import { PUBSUB_SCHEMA } from './schema.ts'
 
 type Subscription = { readonly queue: string; readonly exchange: 'fanout' | 'topic'; readonly pattern: string }
 
-/** Bound before anything is emitted. */
+/** The subscriptions that are bound before any event is emitted. */
 const FIRST: readonly Subscription[] = [
   { queue: 'everything', exchange: 'fanout', pattern: '' },
   { queue: 'orders', exchange: 'topic', pattern: 'order.*.*' },
 ]
-/** Bound while events are emitted. A queue may have two bindings, and gets what fits both once. */
+/**
+ * The subscriptions that are bound during the run. A queue with two bindings receives an event that matches both only
+ * once.
+ */
 const LATER: readonly Subscription[] = [
   { queue: 'latecomer', exchange: 'fanout', pattern: '' },
   { queue: 'errors', exchange: 'topic', pattern: '#.error' },
@@ -36,7 +39,7 @@ const SUBJECTS = ['order', 'user']
 const REGIONS = ['eu', 'us']
 const KINDS = ['created', 'error']
 
-/** Of so many operations one binds a later subscriber's queue, the same one again too, and one consumes. */
+/** One in this many operations binds a late subscriber's queue (possibly again), or consumes, respectively. */
 const OPERATIONS_PER_SUBSCRIBE = 400
 const OPERATIONS_PER_CONSUME = 25
 
@@ -82,13 +85,13 @@ function draw(state: State, random: Random) {
   return { request: { f: 'emit', value: { event, exchange, route } }, state: { ...state, event: event + 1 } }
 }
 
-/** Nobody consumes from a queue that may not be there. */
+/** Clients consume from a queue only after its binding was acknowledged, because it may not exist before that. */
 function observe(state: State, { type, f, key }: GeneratorEvent): State {
   if (type !== 'ok' || f !== 'subscribe' || key === undefined || state.bound.includes(key)) return state
   return { ...state, bound: [...state.bound, key] }
 }
 
-/** Nothing to do for a queue of which nobody ever heard that it is bound. */
+/** Runs `inner` only if the queue is known to be bound, from the start or by an acknowledged subscribe. */
 function onceBound(queue: string, first: readonly Subscription[], isBound: boolean, inner: Generator): Generator {
   const bound = isBound || first.some((each) => each.queue === queue)
   return {

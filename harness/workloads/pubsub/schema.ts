@@ -1,16 +1,17 @@
 /**
- * The op schema of the pubsub workload: events are positive integers, each emitted at most once in a run, under a route, words
- * between dots, to an exchange, `fanout` or `topic`. Keys are durable queues, one for each subscriber.
+ * The op schema of the pubsub workload. Events are positive integers, each emitted at most once in a run, to the
+ * exchange `fanout` or `topic`. A route consists of words separated by dots. Keys are durable queues, one for each
+ * subscriber.
  *
  * | f         | invoke                            | ok                                          |
  * |-----------|-----------------------------------|---------------------------------------------|
  * | subscribe | { exchange, pattern }             | null: the queue is bound from now on        |
- * | emit      | { event, exchange, route }        | the same: the broker confirmed it           |
+ * | emit      | { event, exchange, route }        | the same value: the broker confirmed it     |
  * | consume   | { credit, take, idleMs, crash }   | { deliveries, ended }                       |
  * | drain     | null                              | { deliveries, ended, ready, held }          |
  *
- * A fanout exchange looks at neither pattern nor route. In a topic exchange's pattern `*` stands for one word, `#` for any
- * number of words. Consume and drain are those of the queue workload.
+ * A fanout exchange ignores patterns and routes. In a topic exchange's pattern, `*` matches one word and `#` any number
+ * of words. Consume and drain work as in the queue workload.
  */
 import * as v from 'valibot'
 import type { OpSchema } from '../../core/history/op-schema.ts'

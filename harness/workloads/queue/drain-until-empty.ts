@@ -1,9 +1,9 @@
 /**
- * A worker's last operations on a queue: it drains it again and again until the broker says twice in a row, with a pause
- * between, that nothing is ready and nothing is held by a consumer. A single report may be a little old.
- * Put under eachWorker(), so that every node is asked.
+ * A worker's final operations on a queue. It drains the queue until the broker reports twice in a row, with a pause in
+ * between, that no message is ready or held by a consumer. A single report may be stale. Wrap it in `eachWorker`, so
+ * that every node is asked.
  *
- * It ends whatever happens, after so many tries; what is left then is the checkers' to find.
+ * It gives up after `TRIES` drains, and the checkers report any messages that are still missing.
  */
 
 import { DONE, type Generator, type GeneratorEvent, type Worker } from '../../contracts/generator.ts'
@@ -12,14 +12,14 @@ import { pending } from '../../generator/steps.ts'
 
 export const TRIES = 40
 const EMPTY_IN_A_ROW = 2
-/** Longer than a broker's numbers are old. */
+/** The pause between drains. It is longer than the lag of a broker's message counts. */
 const PAUSE_NS = 1_500_000_000
 
 type Progress = {
   readonly tries: number
   readonly empty: number
   readonly notBeforeNs: number
-  /** The worker whose drain is under way. */
+  /** The worker whose drain is in progress. */
   readonly draining?: Worker
 }
 
@@ -46,7 +46,7 @@ function drainOn(key: string, progress: Progress): Generator {
   }
 }
 
-/** Without a pause after a drain that had messages: more may be there. */
+/** After a drain that returned messages, the next drain follows without a pause, because more may be waiting. */
 function completed({ tries, empty }: Progress, event: GeneratorEvent): Progress {
   const { deliveries, isEmpty } = event.type === 'ok' ? report(event.value) : { deliveries: 0, isEmpty: false }
   return {

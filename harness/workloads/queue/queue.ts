@@ -1,8 +1,10 @@
 /**
- * The queue workload: clients publish to one queue, each message once, and now and then one consumes for a while with
- * acknowledgements, and sometimes dies between a delivery and its acknowledgement. At the end every client drains the queue.
- * Somewhat less is consumed than is published, so that there are always messages at rest for faults to harm.
- * After Jepsen's queue workload (jepsen.checker's total-queue judges it), with push consumers.
+ * The queue workload: clients publish unique messages to one queue. Occasionally a client consumes and acknowledges
+ * messages for a while, and sometimes it crashes between a delivery and its acknowledgement. At the end, every client
+ * drains the queue.
+ *
+ * Clients consume slightly less than they publish, so faults always find stored messages to harm. It follows Jepsen's
+ * queue workload and total-queue checker, but uses push consumers.
  */
 
 import type { Workload } from '../../contracts/workload.ts'
@@ -18,9 +20,9 @@ import { drainUntilEmpty } from './drain-until-empty.ts'
 import { QUEUE_SCHEMA } from './schema.ts'
 
 const QUEUE = keyName(0)
-/** Of so many operations one consumes; it takes 50 messages in the mean. */
+/** One in this many operations is a consume, which takes 50 messages on average. */
 const OPERATIONS_PER_CONSUME = 60
-/** Of so many consumers one dies. */
+/** One in this many consumers crashes. */
 const CONSUMES_PER_CRASH = 4
 const CREDITS: readonly number[] = [1, 10, 100]
 const TAKE_MAX = 100
@@ -32,7 +34,7 @@ export const queue: Workload = {
     'publishes messages to a queue, consumes them with acknowledgements and crashes, drains the queue at the end',
   schema: QUEUE_SCHEMA,
   plainValues: false,
-  // A publisher waits for each confirm, and a queue is down for much of a run with faults: what is left must be enough.
+  // The pace is high because publishers wait for each confirm, and faults keep the queue down for much of a run.
   pace: { workersPerNode: 8, rate: 4_000 },
   generator: ({ random }) =>
     sequence(
@@ -47,14 +49,14 @@ function declaration() {
   return { request: { f: 'declare', value: null, key: QUEUE }, state: null }
 }
 
-/** `next`: the message to be published next. */
+/** `next` is the next message to publish. */
 function draw(next: number, random: Random) {
   const consumes = random.integer(1, OPERATIONS_PER_CONSUME) === 1
   if (!consumes) return { request: { f: 'publish', value: next, key: QUEUE }, state: next + 1 }
   return { request: { f: 'consume', value: drawConsumption(random), key: QUEUE }, state: next }
 }
 
-/** What a consume is invoked with. */
+/** Draws the arguments of a consume operation. */
 export function drawConsumption(random: Random) {
   return {
     credit: random.pick(CREDITS),

@@ -1,23 +1,24 @@
 /**
- * The op schema of the queue workload: messages are positive integers, each published at most once in a run; a key is one
- * queue.
+ * The op schema of the queue workload. Each key is a queue. Messages are positive integers, each published at most once
+ * in a run.
  *
  * | f       | invoke                            | ok                                        |
  * |---------|-----------------------------------|-------------------------------------------|
  * | declare | null                              | null                                      |
- * | publish | message                           | the same: the broker confirmed it         |
+ * | publish | message                           | the same message: the broker confirmed it |
  * | consume | { credit, take, idleMs, crash }   | { deliveries, ended }                     |
  * | drain   | null                              | { deliveries, ended, ready, held }, and   |
- * |         |                                   | deadLetters where the queue has any       |
+ * |         |                                   | deadLetters if the queue has any          |
  *
- * A consume lasts for many deliveries: [message, redelivered, ms since its invocation, acknowledged] in order of receipt,
- * the two flags 0 or 1. `credit` is how many may be unacknowledged at once; it ends after `take` deliveries, after `idleMs`
- * without one, or near its deadline; with `crash` the client dies at the last delivery it takes, and that one is not
- * acknowledged. One that is not ok acknowledged nothing. `ready` and `held` are the messages left in the queue and with
- * consumers, as the broker says; null where it does not. `deadLetters` are deliveries from the queue that takes what this one
- * drops; what is left there counts as ready and held, too.
+ * A consume returns its deliveries in order of receipt, each as [message, redelivered, ms since the invocation,
+ * acknowledged], where both flags are 0 or 1. `credit` limits the unacknowledged deliveries. The consume ends after
+ * `take` deliveries, after `idleMs` without one, or near its deadline. With `crash`, the client dies at its last
+ * delivery without acknowledging it. A consume that is not ok has acknowledged nothing.
  *
- * A publish that is info with the code UNCONFIRMED was sent, and no confirm was asked for.
+ * `ready` and `held` are the broker's counts of messages in the queue and at consumers, or null if it reports none.
+ * `deadLetters` are deliveries from the dead-letter queue, whose remaining messages also count as ready and held.
+ *
+ * A publish that ends as info with the code UNCONFIRMED was sent without requesting a confirm.
  */
 import * as v from 'valibot'
 import type { OpSchema } from '../../core/history/op-schema.ts'

@@ -1,4 +1,4 @@
-/** Functions for directed scenarios that keep a transaction open. systems/postgres/holding.ts says what they do. */
+/** Functions for directed scenarios that keep a transaction open. They are described in systems/postgres/holding.ts. */
 import * as v from 'valibot'
 import type { OpSchema } from '../../core/history/op-schema.ts'
 

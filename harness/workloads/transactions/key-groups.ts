@@ -1,4 +1,7 @@
-/** Workloads whose readers read a whole group of keys, after Jepsen's tests of the same names. */
+/**
+ * The bank and long-fork workloads, whose readers read a whole group of keys. They follow Jepsen's tests of the same
+ * names.
+ */
 import type { SettingOption } from '../../contracts/options.ts'
 import type { Workload } from '../../contracts/workload.ts'
 import { readsOf, transactional } from './transactional.ts'

@@ -15,14 +15,17 @@ export const PATTERN: SettingOption = {
   default: 'random',
 }
 
-/** So many transactions begin between the two of a long write skew: by then the first has read. */
+/**
+ * The number of transactions that begin between the two of a long write skew. By then the first of the two has done its
+ * read.
+ */
 const PARTNER_AFTER = 10
 const BLIND_WRITES_PER_KEY = 32
 
 const read = (key: number): Statement => ['r', key, null]
 const transaction = (...value: Statement[]) => ({ f: TRANSACTION, value })
 
-/** Undefined for `random`. */
+/** Returns the generator for a pattern, or undefined for the pattern `random`. */
 export function patternNamed(name: string | undefined, writes: Writes, random: Random): Generator | undefined {
   if (name === 'lost-update') return pairs(random, (pair, side) => [read(pair), [writes, pair, side + 1]])
   if (name === 'write-skew')
@@ -38,7 +41,7 @@ function pairs(random: Random, statements: (pair: number, side: number) => State
   return together(source({ random, state: 0, draw }), true)
 }
 
-/** The first of a pair waits until a worker is free for the second, too. */
+/** The first transaction of a pair waits until a worker is free for the second one too. */
 function together(inner: Generator, isFirst: boolean): Generator {
   return {
     next(context) {
@@ -54,7 +57,7 @@ function together(inner: Generator, isFirst: boolean): Generator {
 
 type LongState = {
   readonly nextKey: number
-  /** The open transaction that read `key`, and how many have begun since. */
+  /** The open transaction that read `key`, and the number of transactions that have begun since. */
   readonly open?: { readonly worker: number; readonly key: number; readonly since: number } | undefined
   /** The latest blind write of each worker. */
   readonly blind: { readonly [worker: number]: { readonly key: number; readonly value: number } }

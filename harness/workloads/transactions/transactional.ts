@@ -1,4 +1,6 @@
-/** What the transactional workloads share: the schema, the setting `check`, the final reads and the checkers. */
+/**
+ * The parts that the transactional workloads share: the schema, the setting `check`, the final reads and the checkers.
+ */
 import * as v from 'valibot'
 import type { Generator, OpRequest } from '../../contracts/generator.ts'
 import { type OptionTable, resolveSettings, type Settings } from '../../contracts/options.ts'
@@ -14,7 +16,7 @@ export type Transactions<State> = {
   readonly name: string
   readonly summary: string
   readonly writes: Exclude<Statement[0], 'r'>
-  /** Must have `keys`: how many keys are in use at once. */
+  /** The workload's settings. They must include `keys`, the number of keys in use at once. */
   readonly options: OptionTable
   /** The generator to use in place of `draw`, if the settings ask for one. */
   fixed?(settings: Settings, random: Random): Generator | undefined
@@ -27,7 +29,7 @@ export type Transactions<State> = {
 }
 
 const INTEGER = v.pipe(v.number(), v.safeInteger())
-/** A final transaction reads at most so many keys. */
+/** The maximum number of keys that one transaction of the final phase reads. */
 const FINAL_READS_MAX = 16
 
 const CHECK: OptionTable = {
@@ -63,7 +65,7 @@ export function transactional<State>(transactions: Transactions<State>): Workloa
       const all = transactions.fixed?.(settings, context.random) ?? drawn
       return map((op) => (context.onlyReads?.(op.worker as number) === true ? asReads(op) : op), all)
     },
-    // Not at a replica: it may lack the latest writes.
+    // Final reads skip the workers at replicas, because a replica may lack the latest writes.
     finalGenerator: (context) =>
       onWorkers(
         (worker) => context.onlyReads?.(worker as number) !== true,

@@ -12,11 +12,14 @@ export const ALL_KEYS = { key: 'k', prefix: true }
 const KEYS = ['ka0', 'ka1', 'ka2', 'ka3', 'kb0', 'kb1', 'kb2', 'kb3']
 const WRITES_MAX = 4
 
-/** These values fit etcd's request limit of 1.5 MiB. With their previous values they exceed the 2 MiB from which it fragments. */
+/**
+ * These large values fit etcd's request limit of 1.5 MiB. Together with their previous values they exceed 2 MiB, above
+ * which etcd fragments a watch response.
+ */
 const LARGE_KEYS = ['large0', 'large1', 'large2']
 const LARGE_BYTES = 400_000
 
-/** The first of each comes early, so that short runs have one too. */
+/** The first compaction, defragmentation and large write come early, so that short runs include them too. */
 const isCompaction = (drawn: number) => drawn % 150 === 25
 const isDefragmentation = (drawn: number) => drawn % 400 === 35
 const isLarge = (drawn: number) => drawn === 10 || drawn % 900 === 40

@@ -1,4 +1,6 @@
-/** What the watch workload learns from completed operations, to aim its watches and compactions. */
+/**
+ * The state that the watch workload learns from operations, and uses to choose revisions for watches and compactions.
+ */
 import type { GeneratorEvent, Worker } from '../../contracts/generator.ts'
 import {
   CHANGE,
@@ -52,7 +54,7 @@ export function learn<State extends Knowledge>(state: State, { type, f, value, w
   return { ...state, large, interrupted: [...state.interrupted, ...interrupted].slice(-INTERRUPTED_MAX) }
 }
 
-/** Like etcd's own client, it continues after the last event or progress notification. */
+/** Returns the options that resume a watch after its last event or progress notification, as etcd's own client does. */
 function continuation(options: WatchOptions, watched: Watched | undefined): readonly WatchOptions[] {
   if (watched === undefined || watched.created === null || options.cancelAfterMs !== undefined) return []
   const compaction = watched.messages.find((message) => 'compacted' in message)

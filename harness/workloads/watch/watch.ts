@@ -14,7 +14,7 @@ import { WATCH_SCHEMA } from './schema.ts'
 /** Short streams end within the default deadline of an operation. */
 const SHORT_MS = 1_600
 const LONG_MS = 16_000
-/** Of each client: a node may still be behind when the first ends. */
+/** The number of final streams per client. A node may still be behind when the first stream ends. */
 const FINAL_STREAMS = 2
 const FINAL_PAUSE_NS = 500_000_000
 
@@ -49,14 +49,14 @@ function generator({ random, concurrency, functions, settings }: WorkloadContext
     state: { ...NO_KNOWLEDGE, drawn: 0 },
     observe: learn,
     draw(state, random, worker) {
-      // A single client does both.
+      // If there is only one client, it both watches and writes.
       const watches = concurrency === 1 ? random.integer(1, 50) === 1 : worker >= concurrency / 2
       return watches ? drawStream(state, random, longestMs) : drawUpdate(state, random, canDefragment)
     },
   })
 }
 
-/** Replays everything since the last compaction. */
+/** Draws a final watch, which replays all events since the last compaction. */
 function drawFinal(state: Knowledge) {
   const watches = [{ ...ALL_KEYS, start: state.compacted, previous: true }]
   return {
