@@ -27,7 +27,9 @@ export function unsentReads({ polls }: LogHistory, { sends }: LogTable): readonl
       if (found.has(once)) continue
       found.set(once, {
         name,
-        description: `a poll shows ${value} at offset ${records[i - 1]}, ${isAborted ? 'whose send definitely failed' : 'which nobody had tried to send by then'}`,
+        description:
+          `a poll shows ${value} at offset ${records[i - 1]}, ` +
+          (isAborted ? 'whose send definitely failed' : 'which nobody had tried to send by then'),
         invocations: send === undefined ? [invocation] : [send.invocation, invocation],
       })
     }

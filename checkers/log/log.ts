@@ -200,7 +200,9 @@ function lossesWithoutOffset({ sends, polls }: LogHistory, { of, shown }: LogTab
   return sends.flatMap(({ value, invocation, acknowledged, offset }): readonly Oddity[] => {
     if (acknowledged === undefined || offset !== undefined || shown.has(value)) return []
     if (later.invocation < acknowledged) return []
-    const description = `no poll shows ${value}, which was acknowledged, though polls passed all offsets up to that of ${later.value}, which was sent after that`
+    const description =
+      `no poll shows ${value}, which was acknowledged, ` +
+      `though polls passed all offsets up to that of ${later.value}, which was sent after that`
     return [
       {
         name: 'lost-write',
