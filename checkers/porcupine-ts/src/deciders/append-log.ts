@@ -109,7 +109,9 @@ class AppendLogDecider {
       const { offset, due } = fillers.unfilled
       const teller = this.#offsets.tellerOf(offset)
       const what = teller === NOBODY ? 'anything' : String(this.#offsets.valueAt(offset))
-      const why = `${teller === due || teller === NOBODY ? 'tells' : 'tell'} of offset ${offset}, but too few appends of ${what} had been called to fill it before ${this.#say(due)} returned`
+      const why =
+        `${teller === due || teller === NOBODY ? 'tells' : 'tell'} of offset ${offset}, ` +
+        `but too few appends of ${what} had been called to fill it before ${this.#say(due)} returned`
       return this.#violation(teller === NOBODY ? [due] : [...new Set([teller, due])], why)
     }
     for (const [offset, index] of fillers) this.#layers.put(index, 2 * offset + 1)

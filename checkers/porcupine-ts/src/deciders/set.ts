@@ -31,7 +31,9 @@ export function decideSet(operations: SetOperations): Decision {
   if (!('early' in order)) return { type: 'linearizable', order }
   const say = (index: number) => `${operations[index]?.input.f} ${operations[index]?.input.value ?? ''}`.trim()
   const { early, late } = order
-  const proof = `by what reads saw, '${say(late)}' (operation ${late}) comes before '${say(early)}' (operation ${early}), which had returned before it was called`
+  const proof =
+    `by what reads saw, '${say(late)}' (operation ${late}) comes before '${say(early)}' (operation ${early}), ` +
+    'which had returned before it was called'
   return { type: 'violation', operations: [late, early], proof }
 }
 

@@ -52,8 +52,11 @@ export class StackProofs {
     const [push, pop, otherPush, otherPop] = [put[value], take[value], put[other], take[other]] as number[]
     const sentence =
       shortest.length === 2
-        ? `${this.#say(pop as number)} returned while another value was definitely on top of it: ${this.#say(otherPush as number)} was called after ${this.#say(push as number)} had returned, and ${(otherPop as number) < 0 ? 'nobody popped it before' : `${this.#say(otherPop as number)} was called only later`}`
-        : `from the first to the last of these one or another was on the stack, so one of them lay below the others all the time, but each was pushed too late or popped too early for that: ${this.#sayPushes(shortest)}`
+        ? `${this.#say(pop as number)} returned while another value was definitely on top of it: ` +
+          `${this.#say(otherPush as number)} was called after ${this.#say(push as number)} had returned, ` +
+          `and ${(otherPop as number) < 0 ? 'nobody popped it before' : `${this.#say(otherPop as number)} was called only later`}`
+        : 'from the first to the last of these one or another was on the stack, so one of them lay below the others all the time, ' +
+          `but each was pushed too late or popped too early for that: ${this.#sayPushes(shortest)}`
     return violation(this.#operationsOf(shortest), sentence)
   }
 

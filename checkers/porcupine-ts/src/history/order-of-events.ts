@@ -97,7 +97,9 @@ function refuseClocksThatGoBack(events: readonly RecordedEvent[], times: Times):
     if (before !== undefined && earlier !== undefined && (times[at] as number) < (times[before] as number))
       throw malformed(
         event,
-        `the time of process ${process} goes back from ${plainDigits(earlier.time ?? '')} (line ${earlier.line}) to ${plainDigits(time)}, so neither lines nor times tell what came first. Of joined logs, give each client a name of its own; if the order of lines is right, take the times out`,
+        `the time of process ${process} goes back from ${plainDigits(earlier.time ?? '')} (line ${earlier.line}) to ${plainDigits(time)}, ` +
+          'so neither lines nor times tell what came first. Of joined logs, give each client a name of its own; ' +
+          'if the order of lines is right, take the times out',
       )
     last.set(process, at)
   }
@@ -120,7 +122,8 @@ function refuseIndexesThatGoBack(events: readonly RecordedEvent[], times: Times 
     if (before?.index !== undefined && index <= before.index && !isLater)
       throw malformed(
         event,
-        `its index is ${index}, but that of line ${before.line} is ${before.index}; sort the lines by index, or take the indexes out if the order of lines is right`,
+        `its index is ${index}, but that of line ${before.line} is ${before.index}; ` +
+          'sort the lines by index, or take the indexes out if the order of lines is right',
       )
     last = at
   }

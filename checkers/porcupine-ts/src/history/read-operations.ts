@@ -106,7 +106,8 @@ function certainOf(
       doubt:
         cut === undefined
           ? 'whether it is a violation depends on the order of events that have the same time'
-          : `whether it is a violation depends on ${excerpt(cut.value)} in line ${cut.line}, which has no line end, so the rest of the value may be missing; if it is whole, add the line end`,
+          : `whether it is a violation depends on ${excerpt(cut.value)} in line ${cut.line}, which has no line end, ` +
+            'so the rest of the value may be missing; if it is whole, add the line end',
     },
   }
 }
