@@ -68,9 +68,13 @@ else {
   try {
     await generate(join(folder, 'history.jsonl'), Number(operations))
     // The history is read in a new process, so that the memory used to write it is not measured.
-    const { status } = spawnSync(process.execPath, [import.meta.filename, operations, join(folder, 'history.jsonl')], {
-      stdio: 'inherit',
-    })
+    const { status } = spawnSync(
+      process.execPath,
+      [...process.execArgv, import.meta.filename, operations, join(folder, 'history.jsonl')],
+      {
+        stdio: 'inherit',
+      },
+    )
     process.exitCode = status ?? 1
   } finally {
     rmSync(folder, { recursive: true, force: true })
