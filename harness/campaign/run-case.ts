@@ -53,7 +53,7 @@ const REST_NS = 1_000_000_000
 /** Throws PluginError if the system or a generator breaks its contract, and UsageError if the case is invalid. */
 export function runCase(planned: Case, parts: CaseParts): CaseRun {
   const { system, workload } = parts
-  const monitor = createRaftMonitor(system.raft === undefined ? {} : { words: system.raft.words })
+  const monitor = createRaftMonitor(system.raft === undefined ? {} : { describeCommand: system.raft.words })
   const awaitsElection = planned.faults.some(({ afterElectionNs }) => afterElectionNs !== undefined)
   const leaders = system.raft === undefined ? undefined : new LeaderWatch(system.raft, awaitsElection)
   const watch =
