@@ -1,6 +1,6 @@
 /**
- * What `import ... from 'ordeal'` gives: the parts of the line, to be put together in other ways than the command does.
- * Holds no code.
+ * This is the entry point 'ordeal'. It exports `run()`, the contracts for plugins, and the building blocks of a run for
+ * programs that combine them in their own way.
  */
 
 export { compose, runCheckers } from '../checkers/compose.ts'
@@ -65,7 +65,8 @@ export { type RunParts, type RunRuntime, runScenario } from './run/run-scenario.
 export { RunStore } from './run/store.ts'
 export { readHistoryFile, readRun } from './run/store-reader.ts'
 export { type RunOptions, run } from './run.ts'
-export { type ClusterOptions, startCluster } from './runtime/docker/cluster.ts'
+export type { ClusterOptions } from './runtime/docker/cluster.ts'
 export { createSimCluster, startSimCluster } from './runtime/sim/cluster.ts'
+export { startCluster } from './runtime/start.ts'
 export { type CellDefinition, defineSuite, type SuiteDefinition } from './suite/definition.ts'
 export { WORKLOADS } from './workloads/index.ts'

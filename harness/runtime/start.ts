@@ -9,6 +9,7 @@ import type { ContainerSystem } from '../contracts/container-system.ts'
 import type { PortName } from '../contracts/ports.ts'
 import { UsageError } from '../core/errors.ts'
 import type { Scenario } from '../core/scenario.ts'
+import type { ClusterOptions } from './docker/cluster.ts'
 import { requireLibraries } from './required-libraries.ts'
 import { attachServers } from './servers/attach-servers.ts'
 import { runUserCommand } from './servers/user-command.ts'
@@ -73,8 +74,7 @@ export async function startContainers(
     const process = kill === undefined || start === undefined ? {} : { process: { kill, start } }
     return attachServers(system, { run, servers: servers ?? [], ...process, settings, logs, signal, onProgress })
   }
-  const [{ startCluster }, { imageTag }, { ownImage, roleImages }] = await Promise.all([
-    import('./docker/cluster.ts'),
+  const [{ imageTag }, { ownImage, roleImages }] = await Promise.all([
     import('./docker/images/image-tag.ts'),
     import('./docker/images/own-image.ts'),
   ])
@@ -101,4 +101,15 @@ function refuseContainerOptions({ name }: ContainerSystem, { image, limits, atta
   throw new UsageError('LOCAL_SYSTEM', `${name} runs as local processes, not in containers`, {
     hint: 'Leave out --image, --attach, --compose and the limits of nodes.',
   })
+}
+
+/**
+ * Starts a cluster in containers, and resolves when every node answers. Throws EnvironmentError NO_ENGINE, IMAGE_MISSING,
+ * RUN_NAME_TAKEN, NODE_NOT_STARTED, NODES_UNREACHABLE, NODE_DIED, WALL_CLOCK_REFUSED or NOT_READY, having removed what it
+ * made and nothing else.
+ */
+export async function startCluster(system: ContainerSystem, options: ClusterOptions): Promise<AsyncCluster> {
+  // Every plugin imports this function through `ordeal`, and the container libraries take half a second to load.
+  const docker = await import('./docker/cluster.ts')
+  return docker.startCluster(system, options)
 }

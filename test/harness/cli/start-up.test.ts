@@ -14,6 +14,7 @@ const FILES = {
     .map((type, index) => `${JSON.stringify({ index, time: index, process: 0, type, f: 'write', value: 1 })}\n`)
     .join(''),
   'jepsen.edn': '{:process 0 :type :invoke :f :write :value 1}\n{:process 0 :type :ok :f :write :value 1}\n',
+  'plugin.mjs': "import 'ordeal'\nexport default []",
 }
 const FOR_RUNS = [
   '/systems/',
@@ -30,6 +31,11 @@ describe('a command loads only the modules that it needs', () => {
     ['check own.jsonl --model register', '/checkers/compose.ts', FOR_RUNS],
     ['check jepsen.edn --model register', '/porcupine-ts/', [...FOR_RUNS, '/isolation-ts/', '/checkers/compose.ts']],
     ['run --time 100ms --nemesis none --rate 1000', '/reports/html/', ['/dockerode/', '/tar-stream/', '/fast-check/']],
+    [
+      'check own.jsonl --model register --plugin ./plugin.mjs',
+      '/harness/index.ts',
+      ['/dockerode/', '/testcontainers/'],
+    ],
   ])('ordeal %s', async (line, needed, unneeded) => {
     const cwd = temporaryFolder()
     for (const [name, text] of Object.entries({ ...FILES, 'list.mjs': LIST_MODULES }))
