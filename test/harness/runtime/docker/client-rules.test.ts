@@ -16,7 +16,7 @@ describe('the packet rules between clients and a node', () => {
   })
 
   it('block all connections in a cut, but only existing connections in a stall or a reset', () => {
-    expect(addedRule('cut', WAY)).not.toContain('accept;\n  ip saddr 198.19.0.1 tcp dport 2379 tcp sport @begun')
+    expect(addedRule('cut', WAY)).not.toContain('@begun')
     expect(addedRule('cut', WAY).match(/accept$/gm)).toBeNull()
     expect(addedRule('stall', WAY)).toMatch(/add @begun \{ tcp sport \} accept\n.*@begun accept\n.*counter drop/)
     expect(addedRule('reset', WAY)).toMatch(/@begun accept\n.*counter reject with tcp reset/)
