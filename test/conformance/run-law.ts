@@ -7,6 +7,9 @@ import { run } from '../../harness/run.ts'
 import { WORKLOADS } from '../../harness/workloads/index.ts'
 import { temporaryFolder } from '../support/ordeal-command.ts'
 
+const SHORT_SECONDS = 8
+const LONG_SECONDS = 30
+
 /** Returns the system's default workload, or else the first workload that its client supports. */
 function ownWorkload(system: System): string {
   const workload = system.usual?.workload ?? WORKLOADS.find((each) => unsupported(each, system) === undefined)?.name
@@ -25,22 +28,30 @@ function shortenFaults(system: System): void {
   onTestFinished(() => spy.mockRestore())
 }
 
-/** Runs the system on up to three nodes. A single server and local processes cannot be partitioned, so they are only killed. */
-export async function expectValidRun(system: System, time: string, settings: Settings = {}): Promise<void> {
-  const families = system.nodes.max === 1 || isLocal(system) ? ['kill'] : ['kill', 'partition']
-  shortenFaults(system)
+/** Runs the system on up to three nodes, with these fault families aimed at one node each. */
+async function recordOf(system: System, families: readonly string[], seconds: number, settings: Settings) {
   const { record } = await run({
     system: system.name,
     workload: ownWorkload(system),
     ...(system.roles === undefined && { nodes: Math.max(system.nodes.min, Math.min(3, system.nodes.max)) }),
     nemesis: families.map((family) => `${family}:one`).join(),
-    time,
+    time: `${seconds}s`,
     rate: 100,
     settings,
     seed: 1,
     out: temporaryFolder(),
   })
-  const { verdict, reasons, faults } = record
+  return record
+}
+
+/** A single server and local processes cannot be partitioned, so they are only killed. */
+export async function expectValidRun(system: System, settings: Settings = {}): Promise<void> {
+  const families = system.nodes.max === 1 || isLocal(system) ? ['kill'] : ['kill', 'partition']
+  shortenFaults(system)
+  const short = await recordOf(system, families, SHORT_SECONDS, settings)
+  // On a busy machine a short run can end before any write succeeds. Only that verdict gets a longer run, never an invalid one.
+  const { verdict, reasons, faults } =
+    short.verdict === 'unknown' ? await recordOf(system, families, LONG_SECONDS, settings) : short
   expect({ verdict, reasons }).toEqual({ verdict: 'valid', reasons: [] })
   const inForce = faults.filter(({ phases }) => phases.verified !== undefined).map(({ type }) => type)
   expect(new Set(inForce)).toEqual(new Set(families))

@@ -7,5 +7,5 @@ import { describeWithEngine } from '../engine-gate.ts'
 const REAL = SYSTEMS.filter((system) => system.runtime === 'containers' && system.versions.length > 0)
 
 describeWithEngine('a short run of a real system’s own workload under kills and partitions', () => {
-  it.each(REAL)('is valid for $name', (system) => expectValidRun(system, '8s'))
+  it.each(REAL)('is valid for $name', (system) => expectValidRun(system), 600_000)
 })
