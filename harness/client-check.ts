@@ -1,6 +1,6 @@
 /**
- * `import ... from 'ordeal/client-check'`: a user's own client put through the client check, in front of a correct server.
- * What `ordeal client-check` does, as a function for tests.
+ * This is the entry point 'ordeal/client-check'. It lets a test do what `ordeal client-check` does: run a user's client
+ * against a correct server while messages are dropped and delayed.
  */
 
 import { checkedClientOf } from '../systems/checked-clients.ts'
@@ -21,7 +21,7 @@ export type { HonestyReport } from './client-check/suite.ts'
 export { honestyOf, honestyText, isHonest } from './client-check/text.ts'
 export type { AsyncClient, ClientRequest, Completion } from './contracts/client.ts'
 
-/** What any client of registers can be asked. */
+/** The check can test these functions of a register client. */
 const FUNCTIONS: readonly CheckedFunction[] = [
   { f: 'read', effect: 'none' },
   { f: 'write', effect: 'counted' },
@@ -29,18 +29,20 @@ const FUNCTIONS: readonly CheckedFunction[] = [
 ]
 
 export type ClientCheckOptions = Omit<HonestyOptions, 'onTrial'> & {
-  /** A new client of the server at `target`, an address with port. It writes the very key it is given. */
+  /**
+   * This function opens a new client of the server at `target` (host:port). The client must use keys exactly as given.
+   */
   readonly open: (target: string) => AsyncClient | Promise<AsyncClient>
-  /** A system of ordeal, of which one node is started, and which counts what was applied. */
+  /** The name of a built-in system. The check starts one node of it, whose data shows which writes were applied. */
   readonly system?: string
   readonly version?: string
   /** A container image to use instead of the one that ordeal builds. */
   readonly image?: string
-  /** Or a server of one's own, an address with port: then only requests are counted. */
+  /** The host:port of the user's own server, to use instead of `system`. The check can then only count requests. */
   readonly target?: string
-  /** Of read, write and cas; default read and write. */
+  /** The functions to test, chosen from read, write and cas. The default is read and write. */
   readonly functions?: readonly string[]
-  /** Told what is being done now. */
+  /** This callback receives each step of the check as it begins. */
   readonly onProgress?: (text: string) => void
 }
 
@@ -59,8 +61,9 @@ const OPTIONS: { readonly [name in keyof ClientCheckOptions]-?: 1 } = {
 }
 
 /**
- * Every function under every mode; a read and a write take half a minute. Throws UsageError if the client cannot be judged
- * (CLIENT_DOES_NOT_WORK, OTHER_KEY) or the options are wrong, EnvironmentError NO_ENGINE, IMAGE_MISSING or NO_SERVER.
+ * Tests each function under each kind of network failure, which takes half a minute for read and write. Throws
+ * UsageError if the options are wrong or the client cannot be judged (CLIENT_DOES_NOT_WORK, OTHER_KEY). Throws
+ * EnvironmentError NO_ENGINE, IMAGE_MISSING or NO_SERVER.
  */
 export async function checkClient(options: ClientCheckOptions): Promise<HonestyReport> {
   refuseUnknown('checkClient()', options, OPTIONS)
@@ -77,20 +80,23 @@ export async function checkClient(options: ClientCheckOptions): Promise<HonestyR
   }
 }
 
-/** The same for a test: throws an Error with the whole report if the client is not honest, or that could not be seen. */
+/**
+ * Calls `checkClient` for a test. Throws an Error with the whole report if the client reported a wrong outcome, or if
+ * the check was inconclusive.
+ */
 export async function expectHonest(options: ClientCheckOptions): Promise<void> {
   const report = await checkClient(options)
   const verdict = honestyOf(report)
   if (verdict === 'honest') return
-  const words = verdict === 'unknown' ? 'whether the client is honest could not be seen' : 'the client is not honest'
-  throw new Error(`${words}\n${honestyText(report)}`)
+  const headline = verdict === 'unknown' ? 'whether the client is honest could not be seen' : 'the client is not honest'
+  throw new Error(`${headline}\n${honestyText(report)}`)
 }
 
 function functionNamed(name: string): CheckedFunction {
   const found = FUNCTIONS.find(({ f }) => f === name)
   if (found !== undefined) return found
-  const legal = FUNCTIONS.map(({ f }) => f)
-  throw unknownName('UNKNOWN_FUNCTION', 'function', name, legal)
+  const valid = FUNCTIONS.map(({ f }) => f)
+  throw unknownName('UNKNOWN_FUNCTION', 'function', name, valid)
 }
 
 type Server = { readonly address: string; readonly view?: ServerView; stop(): Promise<void> }
@@ -108,19 +114,20 @@ async function serverOf(options: ClientCheckOptions): Promise<Server> {
 async function startServer(name: string, { version, image, signal, onProgress }: ClientCheckOptions): Promise<Server> {
   const { system, plainView } = await checkedClientOf(name)
   const one = addressed(system)
-  if (version !== undefined && image === undefined) system.image(version) // refuses a version that is not built
+  // This call throws for a version that ordeal cannot build.
+  if (version !== undefined && image === undefined) system.image(version)
   const wanted = {
     nodes: 1,
     settings: resolveSettings(system.options, {}),
     ...(version !== undefined && { version }),
     ...(image !== undefined && { image }),
   }
-  const say = onProgress ?? (() => {})
-  await removeDeadRuns(say)
+  const report = onProgress ?? (() => {})
+  await removeDeadRuns(report)
   const cluster = await startContainers(one.system, wanted, {
     directory: `client-check-${name}`,
     signal: signal ?? new AbortController().signal,
-    onProgress: say,
+    onProgress: report,
   })
   const view = plainView(one.address())
   return {

@@ -52,7 +52,7 @@ export async function run(options: RunOptions = {}): Promise<FinishedRun> {
   })
 }
 
-/** A suite's error for a value of the wrong type speaks of matrices, which `run()` does not have. */
+/** Validates the options. It rewords a suite's error for a value of the wrong type, whose hint is about matrices. */
 function checked(definition: RunDefinition): CellOptions {
   try {
     return cellOptions(definition)

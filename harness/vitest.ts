@@ -1,6 +1,6 @@
 /**
- * `import ... from 'ordeal/vitest'`: a run or a directed scenario as a test, and a matcher for histories. Needs vitest, a peer dependency.
- * docs/guide/using-vitest.md tells how to use it.
+ * This is the entry point 'ordeal/vitest'. It declares runs and directed scenarios as tests, and adds a matcher for
+ * histories. It needs vitest as a peer dependency. See docs/guide/using-vitest.md.
  */
 import { expect } from 'vitest'
 import { toBeLinearizable } from './vitest/matcher.ts'
@@ -13,9 +13,9 @@ export { type SuiteTest, scenarios } from './vitest/scenarios.ts'
 declare module 'vitest' {
   interface Matchers<R extends void | Promise<void> = void | Promise<void>, T = unknown> {
     /**
-     * Of a History, or of ops in their order (GivenOp): some order of the operations, each taking effect between invocation
-     * and completion, is legal for the model, by its name in `ordeal list models`. One that cannot be decided within the
-     * checker's budget fails, also with `not`. Throws UsageError UNKNOWN_MODEL.
+     * Asserts that a History, or an ordered list of ops (GivenOp), is linearizable for the model. `ordeal list models`
+     * shows the names of the models. A history that cannot be decided within the checker's budget fails, even with
+     * `not`. Throws UsageError UNKNOWN_MODEL.
      */
     toBeLinearizable(model: string): R
   }

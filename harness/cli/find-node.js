@@ -1,18 +1,20 @@
 /**
- * Which Node can run ordeal: this one, or one installed beside it (the devDependency `node`).
- * Plain JavaScript that any Node from 18 on reads, since it runs before we know which one it is.
+ * Finds a version of Node that can run ordeal: the running one, or one installed in node_modules. This file is plain
+ * JavaScript for Node 18 and later, because it runs before the version is known.
  */
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 
-/** Whether this version strips types and has module.registerHooks, as `engines` in package.json says. */
+/**
+ * Returns true if this version of Node strips types and has module.registerHooks. It matches `engines` in package.json.
+ */
 export function isRecent(version) {
   const [major = 0, minor = 0] = version.replace(/^v/, '').split('.').map(Number)
   return major >= 24 || (major === 22 && minor >= 22)
 }
 
-/** The nearest recent Node in a node_modules/.bin of this folder or one above it; undefined if there is none. */
+/** Returns the nearest recent Node in a node_modules/.bin of this folder or of a folder above it, if there is one. */
 export function findNode(folder) {
   for (let at = folder; ; at = dirname(at)) {
     const candidate = join(at, 'node_modules', '.bin', 'node')

@@ -1,15 +1,13 @@
-/**
- * From the words of a command line to an exit code; errors become text for a person on the way.
- */
+/** Runs a command line and turns its result into an exit code. Errors are printed as readable text. */
 import { CommanderError } from 'commander'
 import { undoAll, unlessEnding } from '../runtime/docker/cleanup.ts'
 import { closeEngineConnections } from '../runtime/docker/engine/close-connections.ts'
 import { EXIT, exitCodeOfError } from './exit-codes.ts'
 import { createProgram } from './program/program.ts'
-import { endOnErrors, ignoreSignals, sayLeft } from './terminal/interruptible.ts'
-import { sayError, tolerateClosedOutput } from './terminal/output.ts'
+import { endOnErrors, ignoreSignals, printNotRemoved } from './terminal/interruptible.ts'
+import { printError, tolerateClosedOutput } from './terminal/output.ts'
 
-/** Runs the command and resolves with its exit code; never rejects. */
+/** Runs the command and resolves with its exit code. It never rejects. */
 export async function main(argv: readonly string[]): Promise<number> {
   tolerateClosedOutput()
   let exitCode: number = EXIT.valid
@@ -21,7 +19,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     return exitCode
   } catch (error) {
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.valid : EXIT.usage
-    sayError(error)
+    printError(error)
     return exitCodeOfError(error)
   } finally {
     closeEngineConnections()
@@ -29,8 +27,8 @@ export async function main(argv: readonly string[]): Promise<number> {
 }
 
 /**
- * The same as a process of its own, which ends when this has resolved: nothing that the command made may be left by then. If
- * something is, the exit code is that of an environment that failed.
+ * Runs the command for a process that exits afterwards, and then removes everything that the command left behind. If
+ * something cannot be removed, the exit code for an environment error replaces that of the verdict.
  */
 export async function mainOfProcess(argv: readonly string[]): Promise<number> {
   endOnErrors()
@@ -38,7 +36,7 @@ export async function mainOfProcess(argv: readonly string[]): Promise<number> {
   const left = await undoAll()
   await unlessEnding()
   ignoreSignals()
-  sayLeft(left)
+  printNotRemoved(left)
   const isVerdict = exitCode === EXIT.valid || exitCode === EXIT.invalid || exitCode === EXIT.unknown
   return left.length > 0 && isVerdict ? EXIT.environment : exitCode
 }

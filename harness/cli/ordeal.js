@@ -1,8 +1,7 @@
 #!/usr/bin/env node
 /**
- * The command `ordeal`. Works in a clean clone before any build: prefers the sources, else takes dist/; makes packages of
- * this workspace resolve from their sources; and on an old Node hands over to a recent one.
- * Plain JavaScript that any Node from 18 on reads.
+ * This is the executable `ordeal`. It runs the sources if they exist, so a clean clone needs no build, and otherwise
+ * dist/. On an old Node it hands over to a recent one, so it must be plain JavaScript for Node 18 and later.
  */
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
@@ -12,9 +11,9 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 import { findNode, isRecent } from './find-node.js'
 
 const HERE = dirname(fileURLToPath(import.meta.url))
-/** Exit code for "this machine cannot do it". */
+/** The exit code for a machine that lacks a prerequisite. */
 const ENVIRONMENT = 3
-/** In the environment of the process that is handed over to. */
+/** This environment variable marks the child process that an old Node handed the command over to. */
 const HANDED_OVER = 'ORDEAL_HANDED_OVER'
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP']
 
@@ -24,7 +23,7 @@ else handOver()
 async function start() {
   if (process.env[HANDED_OVER] !== undefined) {
     delete process.env[HANDED_OVER]
-    // People know the parent's process alone. If that was killed, this one ends as after a signal.
+    // Users see only the parent process. If the parent is killed, this child cleans up as it does after a signal.
     process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'))
     process.channel?.unref()
   }
@@ -33,14 +32,14 @@ async function start() {
   if (fromSource) await import('../from-source.js')
   const entry = fromSource ? source : join(HERE, '../../dist/harness/cli/main.js')
   const { mainOfProcess } = await import(pathToFileURL(entry).href)
-  // At once: what still holds the process open is a leak; and with a request pending on a handle that nobody waits for,
-  // Node, left to end by itself, turns forever in its own clean-up (Environment::CleanupHandles).
+  // The process exits explicitly, because anything that still holds it open is a leak. With a request pending on an
+  // unreferenced handle, Node would also loop forever in its own clean-up (Environment::CleanupHandles).
   const exitCode = await mainOfProcess(process.argv.slice(2))
   await Promise.all([process.stdout, process.stderr].map(allIsWritten))
   process.exit(exitCode)
 }
 
-/** What was printed to a pipe may still wait for its reader. A reader that is gone gets nothing more. */
+/** Resolves once everything printed to the stream has been written, or at once if the reader of the pipe is gone. */
 function allIsWritten(stream) {
   return new Promise((resolve) => {
     if (stream.writable) stream.write('', () => resolve())
@@ -48,14 +47,16 @@ function allIsWritten(stream) {
   })
 }
 
-/** How to get a Node that findNode sees. An installed package has no lock file, which `npm ci` needs. */
+/**
+ * Returns advice on installing a Node that findNode can find. An installed package lacks the lock file for `npm ci`.
+ */
 function anotherNode() {
   return HERE.split(sep).includes('node_modules')
     ? 'add one to the project that ordeal is installed in: npm install --save-dev node@24'
     : 'run `npm ci` in the folder of ordeal: it brings one of its own.'
 }
 
-/** Runs the same command on a recent Node, passing on its signals and its end. */
+/** Runs the same command on a recent Node. Forwards signals to that child, and ends the way the child ends. */
 function handOver() {
   const node = findNode(HERE)
   if (node === undefined) {
@@ -80,7 +81,7 @@ function handOver() {
     process.exitCode = ENVIRONMENT
   })
   child.on('exit', (code, signal) => {
-    // A signal may come when the child has just ended, with 0.
+    // A signal may arrive just after the child has exited with 0. The command must still end as interrupted.
     const endedBy = signal ?? (code === 0 ? signalled : undefined)
     process.exitCode = endedBy === undefined ? code : 128 + constants.signals[endedBy]
     if (endedBy === undefined) return

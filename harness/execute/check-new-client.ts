@@ -1,10 +1,11 @@
 /**
- * Checks the client of a user before a run, because every verdict relies on its answers:
+ * Checks a user's client before a run, because every verdict relies on the client's answers:
  *
- *     before the cluster starts   at an address where no server listens, no operation may be ok
- *     when the cluster answers    a read returns the value that was written, since no fault is in force yet
+ * - Before the cluster starts, no operation may be ok at an address where no server listens.
+ * - Once the cluster answers, a read must return the value that was written, because no fault is active yet.
  *
- * It uses a key of this run only. It finds the worst mistakes, mostly within a second; `ordeal client-check` finds the others.
+ * The check uses a key that belongs to this run alone. It finds the worst mistakes, mostly within a second, and `ordeal
+ * client-check` finds the others.
  */
 
 import { type Answer, ask } from '../client-check/ask.ts'
@@ -19,7 +20,7 @@ import { nodesWithClients } from '../core/roles.ts'
 import type { Scenario } from '../core/scenario.ts'
 import type { RunRuntime } from '../run/run-scenario.ts'
 
-/** Functions that write a value, each with the one that returns it. */
+/** Each pair has a function that writes a value, and the function that reads the value back. */
 const PAIRS: readonly (readonly [string, string])[] = [
   ['write', 'read'],
   ['add', 'read'],
@@ -27,11 +28,11 @@ const PAIRS: readonly (readonly [string, string])[] = [
   ['enqueue', 'dequeue'],
   ['push', 'pop'],
 ]
-/** Every workload allows it: counters add nothing else. */
+/** The check writes this value because every workload allows it. Counters add only 1. */
 const VALUE = 1
-/** No workload reaches this key, and it fits a 32-bit column. */
+/** Transactions use this key because no workload reaches it, and it fits a 32-bit column. */
 const STATEMENT_KEY = 2 ** 31 - 1
-/** A command also has to start within it. */
+/** A client that is a command must also start up within this deadline. */
 const DEADLINE_MS = 2_000
 const HINT = 'See docs/guide/checking-a-client.md. `ordeal client-check` tests the client alone.'
 
@@ -42,22 +43,22 @@ export type NewClient = {
   readonly roles?: Scenario['roles']
   /** A key that no other run uses. */
   readonly key: string
-  /** Gets one line, which says whether the client can be trusted. */
+  /** This callback receives one line, which states whether the client passed the check. */
   readonly onChecked: (line: string) => void
 }
 
 type Trial = { readonly write: ClientRequest; readonly read: ClientRequest }
 
 /**
- * The same runtime, but its start checks the client, if it is a user's. The start then also rejects with PluginError
- * CLIENT_FALSE_OK, CLIENT_THREW or CLIENT_BREACH, and leaves no cluster behind.
+ * Wraps the runtime so that its `start` also checks a user's client. If the check fails, `start` rejects with
+ * PluginError CLIENT_FALSE_OK, CLIENT_THREW or CLIENT_BREACH, and leaves no cluster behind.
  */
 export function withClientChecked(runtime: RunRuntime, client: NewClient): RunRuntime {
   const { system, schema, settings, roles, key, onChecked } = client
   if (runtime.kind !== 'containers' || system.runtime !== 'containers') return runtime
   const trial = trialOf(schema, key)
   const isOfUser = system.ownImage !== undefined || (isLocal(system) && system.versions.length === 0)
-  if (!isOfUser || trial === undefined) return runtime // ordeal's own clients are tested as such
+  if (!isOfUser || trial === undefined) return runtime // The built-in clients have tests of their own.
   return {
     ...runtime,
     start: async (ports) => {
@@ -91,14 +92,18 @@ function trialOf(schema: OpSchema, key: string): Trial | undefined {
   return write && { write, read: transaction('r', null) }
 }
 
-/** An address of this machine where no server listens. */
+/** Returns an address on this machine where no server listens. */
 async function closedAddress(): Promise<string> {
-  const closed = await LossyProxy.open('127.0.0.1:1') // it connects there only when somebody connects to it
+  // The proxy only reserves a free port. It never connects to its target.
+  const closed = await LossyProxy.open('127.0.0.1:1')
   await closed.close()
   return closed.address
 }
 
-/** Resolves with the number of answers. The read comes first: a client that asks another server has written nothing there. */
+/**
+ * Resolves with the number of fail and info answers. The read goes first, so that a client that wrongly calls another
+ * server is caught before it writes there.
+ */
 async function askWithoutServer(client: AsyncClient, { read, write }: Trial, address: string): Promise<number> {
   let answers = 0
   try {
@@ -118,7 +123,9 @@ async function askWithoutServer(client: AsyncClient, { read, write }: Trial, add
   return answers
 }
 
-/** What is doubtful. It may be the system's mistake, which the run will find, so the run continues. */
+/**
+ * Returns a description of a doubtful answer, if there is one. The run continues, because the system may be at fault.
+ */
 async function askCluster(client: AsyncClient, { write, read }: Trial, schema: OpSchema): Promise<string | undefined> {
   try {
     let seen: Json = null
@@ -130,7 +137,7 @@ async function askCluster(client: AsyncClient, { write, read }: Trial, schema: O
         throw new PluginError('CLIENT_BREACH', `the client broke its contract: ${problem}`, { hint: HINT })
       seen = f === TRANSACTION ? ((value as readonly Statement[])[0]?.[2] ?? null) : value
     }
-    if ([seen].flat().includes(VALUE)) return undefined // sets and lists return all their elements
+    if ([seen].flat().includes(VALUE)) return undefined // A read of a set or a list returns all of its elements.
     return `a ${read.f} returned ${JSON.stringify(seen)} after the ${write.f} of ${VALUE}`
   } finally {
     await client.close()

@@ -1,16 +1,16 @@
-/** Which checkers a run is asked, and who reads its system's logs. */
+/** Chooses the checkers of a run, and the reader of its system's Raft logs. */
 import { type RunFacts, WHITE_BOX_CHECKERS } from '../contracts/checker.ts'
 import type { System } from '../contracts/system.ts'
 import type { Workload } from '../contracts/workload.ts'
 import type { EvidenceReader } from '../run/evidence.ts'
 import { readRaftLog } from '../run/store-raft-log.ts'
 
-/** The workload's own; with evidence from inside those that need it, too. */
+/** Returns the workload's checkers, and also the white-box checkers if the run has evidence from inside the nodes. */
 export function checkersOf({ checkers }: Workload, { inside }: RunFacts): readonly string[] {
   return inside === undefined ? checkers : [...checkers, ...WHITE_BOX_CHECKERS]
 }
 
-/** Nothing where the system's log cannot be read. */
+/** Returns the reader of the system's Raft log, or an empty object if ordeal cannot read that log. */
 export function raftLogOf(system: System): { readonly raftLog?: EvidenceReader } {
   if (system.runtime === 'containers') return system.raftLog === undefined ? {} : { raftLog: system.raftLog }
   const { raft } = system

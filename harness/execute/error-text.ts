@@ -1,6 +1,6 @@
 /**
- * An error as a person reads it: what happened, why, what to do. Only an error that is ours shows a stack. Its text may be that
- * of the system under test, so only the label has colours.
+ * Formats an error for the user: what happened, why, and what to do. Only an internal error shows a stack. The message
+ * may quote the system under test, so it is escaped and only the label is coloured.
  */
 import { styleText } from 'node:util'
 import { HarnessError, InternalError } from '../core/errors.ts'
@@ -18,8 +18,8 @@ export function errorText(error: unknown, colours: boolean): string {
   return `${label('internal error:', colours)} ${visible(`${text}${cause}\n${advice}\n`)}`
 }
 
-/** The same for a report. */
-export function errorWords(error: unknown): string {
+/** Formats an error for a report, without colours and without the label 'error:'. */
+export function errorForReport(error: unknown): string {
   return errorText(error, false)
     .replace(/^error: /, '')
     .trimEnd()
@@ -36,12 +36,12 @@ function expected(error: HarnessError, colours: boolean): string {
 }
 
 function breachLines(breaches: readonly Json[]): readonly string[] {
-  const shown = breaches.slice(0, BREACHES_MAX).map((breach) => `  - ${wordsOf(breach)}`)
+  const shown = breaches.slice(0, BREACHES_MAX).map((breach) => `  - ${breachText(breach)}`)
   const more = breaches.length - shown.length
   return more > 0 ? [...shown, `  - and ${more} more`] : shown
 }
 
-function wordsOf(json: Json): string {
+function breachText(json: Json): string {
   return typeof json === 'string' ? json : JSON.stringify(json)
 }
 

@@ -105,7 +105,7 @@ function runtimeOf(system: System, scenario: Scenario, options: RuntimeOptions):
   return { kind: 'sim', hasLeader, create: () => tryToStart(system, { nodes, settings, seed, keepTrace: false }) }
 }
 
-/** Whole nanoseconds from now on: exact, which nanoseconds since boot as a double would not be after 104 days. */
+/** Counts whole nanoseconds from now. Nanoseconds since boot would lose precision as a double after 104 days. */
 function monotonicClock(): Pick<RunParts, 'monotonicNs' | 'machineNs'> {
   const start = process.hrtime.bigint()
   return {

@@ -1,6 +1,6 @@
 /**
- * The caller's view of long work. The application prints nothing and installs no signal handlers, so the command line,
- * vitest and programs each pass an observer of their own.
+ * An observer lets the caller follow and abort long work. The application prints nothing and installs no signal
+ * handlers, so the command line, vitest and programs each pass an observer of their own.
  */
 export type Observer = {
   /** Aborting this signal ends the work. Its clusters are removed, and it rejects with the signal's reason. */
@@ -9,7 +9,10 @@ export type Observer = {
   readonly onBegun?: (directory: string) => void
   /** This callback receives each step that begins, such as the start of a node. */
   readonly onStep?: (text: string) => void
-  /** This callback may be called thousands of times a second, so it builds the text only if it shows it. */
+  /**
+   * This callback receives a function that builds the progress text, because it may be called thousands of times a
+   * second.
+   */
   readonly onProgress?: (text: () => string) => void
   /** This callback receives the lines that must stay on the screen, such as warnings. */
   readonly onMessage?: (line: string) => void

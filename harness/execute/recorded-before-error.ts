@@ -49,7 +49,10 @@ function judgeRecorded(directory: string, error: EnvironmentError): FinishedRun 
   }
 }
 
-/** For a history that cannot be checked: an error that is not retried. Without a history, the given error. */
+/**
+ * If the failed run left an unchecked history, returns an error that forbids a retry. Otherwise it returns the given
+ * error.
+ */
 export function finalIfRecorded(error: unknown, directory: string | undefined): unknown {
   if (!mayRetry(error) || !hasHistory(directory)) return error
   const why = `The history in ${displayPath(directory)} was not checked and may have a violation, so a suite does not retry this run.`

@@ -1,6 +1,6 @@
 /**
- * `ordeal run --confirm K`: the same scenario again, each time on a fresh cluster, to see how often an anomaly shows. A
- * simulated run repeats bit for bit, so there one more is enough, and it is held to that.
+ * `ordeal run --confirm K` repeats an invalid scenario on fresh clusters, to show how often the anomaly appears. A
+ * simulated run is deterministic, so it is repeated only once, and the two histories are compared.
  */
 
 import { readFileSync } from 'node:fs'
@@ -17,12 +17,12 @@ import { writeRunReports } from './write-reports.ts'
 
 export type RunToConfirm = {
   readonly record: RunRecord
-  /** Its folder. The further runs go to `reruns/` in it. */
+  /** The folder of the first run. The re-runs go into its subfolder `reruns/`. */
   readonly directory: string
   readonly simulated: boolean
 }
 
-/** Plays the scenario once more and keeps it below `root`. */
+/** This function runs the scenario once more, and keeps its files below `root`. */
 export type RunOnce = (root: string) => Promise<{ readonly record: RunRecord; readonly directory: string }>
 
 /** Repeats an invalid run in the folder `reruns` of its own folder, and adds the outcomes to its record. */
@@ -43,7 +43,7 @@ export async function confirmRun(
   return { ...first, record: { ...record, confirmation: { twin: [], ...record.confirmation, reruns } } }
 }
 
-/** One after the other; a run that ends in an error counts as one that does not show the anomaly. */
+/** Makes the re-runs in sequence. A re-run that ends in an error counts as not showing the anomaly. */
 export async function runAgain(
   run: RunToConfirm,
   times: number,

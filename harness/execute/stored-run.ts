@@ -17,7 +17,7 @@ import { isKnownWorkload, workloadNamed } from '../workloads/index.ts'
 import { checkersOf, raftLogOf } from './checkers-of-run.ts'
 import { judgeStored } from './directed/stored-attempt.ts'
 
-/** Returns the record that this version gives a stored run. It asks the checkers in `only`, or else the workload's. */
+/** Judges a stored run with this version of ordeal. It uses the checkers in `only`, or else those of the workload. */
 export function judgeAgain(
   run: StoredRun,
   history: History,
@@ -28,7 +28,7 @@ export function judgeAgain(
   const workload = workloadNamed(scenario.workload)
   const system = SYSTEMS.find(({ name }) => name === scenario.system)
   const { raftLog } = system === undefined ? {} : raftLogOf(system) // A plugin's system may not be loaded.
-  // Decoding the nodes' logs can take longer than the check.
+  // The nodes' logs are read only if a checker may need them, because decoding them can take longer than the check.
   const reader = only === undefined || only.some(mayUseEvidence) ? raftLog : undefined
   const facts = { ...runFacts(scenario, workload), ...insideFacts(run.directory, scenario, reader) }
   const checked = compose(only ?? checkersOf(workload, facts), history, facts, budget)

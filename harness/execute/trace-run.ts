@@ -17,7 +17,7 @@ import { focusOfRecord } from '../trace/focus-of-record.ts'
 import { InsideRecorder } from '../trace/inside-recorder.ts'
 import { RoleRecorder } from '../trace/role-recorder.ts'
 
-/** The second run stops this long after the violation. */
+/** The repeated run that records events inside the nodes stops this long after the violation. */
 const AFTER_VIOLATION_NS = 200e6
 
 export function runTraced(system: System, parts: RunParts): Promise<RunResult> {
@@ -60,7 +60,10 @@ async function runWithRecorders(system: SimSystem, raft: SimRaft, parts: RunPart
   return { record: { ...record, leftOut }, history }
 }
 
-/** False if the second run differs from the first, for example because a plugin keeps state. */
+/**
+ * Repeats the simulated run. Returns false if its history differs from the first, for example because a plugin keeps
+ * state.
+ */
 async function repeats(
   parts: RunParts,
   { history }: RunResult,

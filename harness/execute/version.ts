@@ -1,4 +1,4 @@
-/** The version of this package, from the package.json above the sources or dist/. */
+/** Returns the version of ordeal, from the package.json above the sources or dist/. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { packageRoot } from '../runtime/docker/package-root.ts'

@@ -1,6 +1,5 @@
 /**
- * Availability and time to recover for each fault that was in force, and errors by class. Pure; two
- * passes over the history, and one over the part of it that each fault covers.
+ * Computes the availability and the time to recover for each fault of a history, and groups its errors into classes.
  */
 
 import { type History, NEMESIS, OP_TYPES } from '../core/history/history.ts'
@@ -10,10 +9,10 @@ import type { FaultSummary } from '../core/results/record.ts'
 
 const OK = OP_TYPES.indexOf('ok')
 const INVOKE = OP_TYPES.indexOf('invoke')
-/** Of more classes the most frequent are kept. */
+/** A record keeps at most this many error classes, the most frequent ones. */
 const CLASSES_MAX = 20
 
-/** `clients`: how many workers there were; each acts under process numbers that are equal modulo this. */
+/** `clients` is the number of workers. All process numbers of one worker are equal modulo that number. */
 export function availabilityOf(
   history: History,
   faults: readonly FaultSummary[],
@@ -40,7 +39,7 @@ export function availabilityOf(
   })
 }
 
-/** The first op at this time or later. */
+/** Returns the index of the first op at or after this time. */
 function firstAt({ columns: { time } }: History, atNs: number): number {
   return lowerBound(time, atNs)
 }
@@ -89,7 +88,7 @@ function recoveries({ columns, length }: History, from: number, healedNs: number
   return first
 }
 
-/** The most frequent first. */
+/** Groups the history's errors by outcome and code, with the most frequent class first. */
 export function errorClasses(history: History): readonly ErrorClass[] {
   const { type, f, functions, error } = history.columns
   const classes = new Map<string, { -readonly [part in keyof ErrorClass]: ErrorClass[part] }>()

@@ -1,14 +1,17 @@
-/** Waits until no node keeps a cluster from being available, within the bound that its system declares. */
+/** Waits until the cluster is available again, for at most the recovery time that its system declares. */
 import type { Standing } from '../conductor/nemesis-script.ts'
 import type { Recovery } from '../contracts/cluster.ts'
 
 const INTERVAL_MS = 250
-/** For one question, whatever the bound: enough for a slow answer. */
+/**
+ * Each poll of the cluster may take this long, whatever the declared recovery time is, so that a slow answer still
+ * counts.
+ */
 const QUESTION_MS = 5_000
 
 /**
- * `nowNs`: a monotonic clock in ns since the run's start. `sleep` takes ms. Asks at least once; rejects as the system's question
- * does.
+ * Polls the cluster at least once, and rejects if a poll rejects. `nowNs` is a monotonic clock that counts from the
+ * start of the run.
  */
 export async function awaitAvailable(
   recovery: Recovery,

@@ -1,6 +1,6 @@
 /**
- * A run frozen in one file: a gzipped tar archive of its folder, with a README in front, to send to whoever looks after
- * the system. Any tar reads it.
+ * Packs a run's folder into a gzipped tar archive with a README as its first file, for the maintainers of the tested
+ * system.
  */
 import { createReadStream, createWriteStream, readdirSync, renameSync, rmSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
@@ -12,7 +12,7 @@ import { storeError } from './store-error.ts'
 
 const README_FILE = 'README.txt'
 
-/** Paths of all regular files below the folder, relative to it, sorted. Links such as `latest` are not followed. */
+/** Returns the sorted relative paths of all regular files below the folder. Links such as `latest` are not followed. */
 export function filesOf(directory: string): readonly string[] {
   return [...below('')].sort()
 
@@ -26,8 +26,8 @@ export function filesOf(directory: string): readonly string[] {
 }
 
 /**
- * Packs `files` of the folder, and `readme` as README.txt, below one folder of the same name. The archive is whole or not
- * there. Memory: a chunk at a time. Rejects with EnvironmentError STORE_FULL or STORE_UNWRITABLE when the disk refuses.
+ * Streams `files`, and `readme` as README.txt, into an archive with one top folder. The archive appears only once it is
+ * complete. Rejects with EnvironmentError STORE_FULL or STORE_UNWRITABLE if a write fails.
  */
 export async function writeBundle(
   directory: string,
@@ -57,7 +57,7 @@ async function addAll(archive: Pack, directory: string, files: readonly string[]
     const { size, mtime } = statSync(path)
     const header = { name: `${folder}/${file}`, size, mtime }
     if (size === 0) archive.entry(header, '')
-    // A log that still grows is taken up to where it was.
+    // A log that is still growing is packed only up to the size in its header.
     else await pipeline(createReadStream(path, { end: size - 1 }), archive.entry(header))
   }
   archive.finalize()

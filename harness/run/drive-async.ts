@@ -1,6 +1,6 @@
 /**
- * Drives the conductor from promises and one monotonic clock: the driver of clusters in containers.
- * Deadlines are the harness's own: a client library that never answers cannot hold up a run.
+ * Drives the conductor for a cluster in containers, with promises and one monotonic clock. The harness enforces
+ * deadlines itself, so a client library that never answers cannot block a run.
  */
 
 import type { Conductor } from '../conductor/conductor.ts'
@@ -13,13 +13,16 @@ import type { Op } from '../core/history/op.ts'
 import { awaitAvailable } from './await-available.ts'
 import { LeaderLog, SAMPLE_INTERVAL_NS } from './leader-log.ts'
 
-/** Beyond the deadline that the client was given, before the runner stops waiting for it. */
+/** The driver waits this long past a client's deadline before it gives up on the answer. */
 const GRACE_MS = 100
-/** Time given to a healed cluster to come back. */
+/** A healed cluster gets this long to become ready again. */
 const READY_DEADLINE_MS = 60_000
-/** For a client to free its connection; the run continues without it. */
+/** A client gets this long to close its connection. After that, the run continues without waiting for it. */
 const CLOSE_DEADLINE_MS = 2_000
-/** Events handled in one turn of the event loop; then timers, sockets and signals get theirs. */
+/**
+ * At most this many events are handled in one turn of the event loop, so that timers, sockets and signals are not
+ * starved.
+ */
 const EVENTS_PER_TURN = 200
 
 export type AsyncDrive = {
@@ -28,17 +31,23 @@ export type AsyncDrive = {
   readonly nemesis: Nemesis
   readonly deadlineMs: number
   readonly record: (ops: readonly Op[]) => void
-  /** Monotonic, in ns since the run's start, an integer. */
+  /** This monotonic clock returns whole nanoseconds since the start of the run. */
   readonly nowNs: () => number
-  /** Ends the run at once where it is. */
+  /** Aborting this signal ends the run immediately. */
   readonly signal?: AbortSignal
 }
 
-/** An event whose time is when it is handled: later than what it tells of, so intervals only get wider. */
+/**
+ * An event that gets its timestamp only when it is handled. That is later than it happened, which only widens
+ * intervals.
+ */
 type Untimed<Event> = Event extends ConductorEvent ? Omit<Event, 'timeNs'> : never
 type UntimedEvent = Untimed<ConductorEvent>
 
-/** Plays the whole run; resolves with the leaders seen. Rejects with the first error of the conductor, a port or the store. */
+/**
+ * Drives the whole run, and resolves with the observed leaders. Rejects with the first error of the conductor, a port
+ * or the store.
+ */
 export async function driveAsync(drive: AsyncDrive): Promise<LeaderLog> {
   const driver = new AsyncDriver(drive)
   try {
@@ -87,7 +96,10 @@ class AsyncDriver {
     else this.#settle.reject(error)
   }
 
-  /** Handles an event now, or in the next turn if this one has had its share. Order is kept. */
+  /**
+   * Handles an event now, or in the next turn of the event loop if this turn has reached its limit. Events keep their
+   * order.
+   */
   #dispatch(event: UntimedEvent): void {
     if (this.#deferred.length > 0 || this.#eventsThisTurn >= EVENTS_PER_TURN) {
       if (this.#deferred.push(event) === 1) setImmediate(() => this.#nextTurn())
@@ -120,7 +132,7 @@ class AsyncDriver {
     else if (command.type === 'nemesis') void this.#runScript(this.#drive.nemesis.run(command.action))
     else {
       clearTimeout(this.#wakeTimer)
-      // Rounded up: Node cuts a timer's fraction of a millisecond off, and would fire it early.
+      // The delay is rounded up, because Node drops fractions of a millisecond and would fire the timer early.
       const delayMs = Math.max(0, Math.ceil((command.timeNs - this.#drive.nowNs()) / 1e6))
       this.#wakeTimer = setTimeout(() => this.#dispatch({ type: 'tick' }), delayMs)
     }
@@ -143,7 +155,7 @@ class AsyncDriver {
       const completion = await Promise.race([answered, timedOut])
       this.#dispatch({ type: 'completed', worker, process, completion })
     } catch (error) {
-      // What the system did is never an exception; a client that throws is broken, whatever it threw.
+      // A client must report the system's failures as completions, so any exception is a bug in the client.
       const cause = error instanceof Error ? error.message : String(error)
       this.#end(
         new PluginError('CLIENT_THREW', `the client threw at '${request.f}' on ${node}: ${cause}`, {
@@ -157,7 +169,7 @@ class AsyncDriver {
     }
   }
 
-  /** The client of this process: a fresh one if the worker's last process ended. */
+  /** Returns the client of this process. It opens a new client if the worker's previous process has ended. */
   #client(worker: number, process: number, node: string): AsyncClient {
     const held = this.#clients.get(worker)
     if (held?.process === process) return held.client

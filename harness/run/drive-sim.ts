@@ -1,6 +1,6 @@
 /**
- * Drives the conductor from a simulated cluster's event heap. Synchronous and deterministic; it yields now and then only
- * so that a person can be shown progress and can interrupt.
+ * Drives the conductor from a simulated cluster's event heap, synchronously and deterministically. It yields from time
+ * to time only so that the caller can show progress and be interrupted.
  */
 import type { Conductor } from '../conductor/conductor.ts'
 import type { Answer, Ask, Nemesis } from '../conductor/nemesis-script.ts'
@@ -11,11 +11,11 @@ import type { Op } from '../core/history/op.ts'
 import { LeaderLog, SAMPLE_INTERVAL_NS } from './leader-log.ts'
 
 const READY_POLL_NS = 50_000_000
-/** Simulated time given to a healed cluster to come back. */
+/** A healed cluster gets this much simulated time to become ready again. */
 const READY_DEADLINE_NS = 60_000_000_000
-/** Simulated time that a fault may wait for an election. */
+/** A fault waits at most this much simulated time for an election. */
 const ELECTION_DEADLINE_NS = 10_000_000_000
-/** Events between two yields; a few milliseconds of work. */
+/** The driver yields after this many events, which take a few milliseconds. */
 const EVENTS_PER_YIELD = 5_000
 
 export type SimDrive = {
@@ -27,8 +27,8 @@ export type SimDrive = {
 }
 
 /**
- * Plays the whole run; returns the leaders seen. A cluster that never came to answer is given nothing to do. Throws
- * InternalError SIM_STUCK if the world stops before the run ends.
+ * Drives the whole run, and returns the observed leaders. A cluster that never became ready gets no operations. Throws
+ * InternalError SIM_STUCK if the simulation runs out of events before the run ends.
  */
 export function* driveSim(drive: SimDrive): Generator<void, LeaderLog> {
   const { conductor, cluster } = drive
@@ -99,7 +99,7 @@ class SimDriver {
       }
       answer = this.#answer(ask)
     }
-    // Not from within the reaction that started the script: the conductor has not yet heard of everything before.
+    // This event is deferred, because the conductor may still be in the middle of the reaction that started the script.
     cluster.wakeAt(cluster.nowNs(), () => this.dispatch({ type: 'nemesis-done', timeNs: cluster.nowNs() }))
   }
 

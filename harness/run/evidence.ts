@@ -1,10 +1,11 @@
 /**
- * Evidence from inside, as files of a run's folder: written after the last client is closed, read again by whoever judges.
+ * Stores evidence from inside the nodes in a run's folder, after the last client is closed, and reads it back for
+ * judging.
  *
- *     evidence/NODE/          a copy of the node's Raft log; of a simulated node, its events
+ *     evidence/NODE/          a copy of the node's Raft log, or the log events of a simulated node
  *     evidence/about.json     { atRest, problems: { NODE: why its log could not be copied }, stateHashes }
- *     evidence/trace.json     messages between the nodes, where a proxy saw them; times since the run's start
- *     packages.txt            names and versions of the packages in the images
+ *     evidence/trace.json     the messages between the nodes that a proxy saw, timed from the run's start
+ *     packages.txt            the names and versions of the packages in the images
  */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -23,7 +24,10 @@ const ABOUT = join(FOLDER, 'about.json')
 const TRACE = join(FOLDER, 'trace.json')
 const PACKAGES = 'packages.txt'
 
-/** Of all members together; about 400 MB of them. What is beyond makes a log unreadable rather than a run impossible. */
+/**
+ * All logs together may hold this many events, about 400 MB. A log beyond the limit counts as unreadable, and the run
+ * is still judged.
+ */
 const EVENTS_MAX = 2_000_000
 
 type About = {
@@ -33,9 +37,9 @@ type About = {
 }
 
 /**
- * Asks the nodes for their states, kills them and copies their logs into the run's folder. `clientsClosed`: nothing is on
- * its way to the cluster any more. `startNs` is the run's start by the machine's monotonic clock. What could not be had is
- * returned in words, never thrown.
+ * Asks the nodes for their states, kills them, and copies their logs into the run's folder. `clientsClosed` is true if
+ * no request can still reach the cluster. `startNs` is the run's start on the machine's monotonic clock. Returns a line
+ * for each piece of evidence that it could not collect, instead of throwing.
  */
 export async function collectEvidence(
   cluster: AsyncCluster,
@@ -69,13 +73,13 @@ export async function collectEvidence(
   return [...leftOut, ...Object.entries(about.problems).map(([node, why]) => `Raft log of ${node}: ${why}`)]
 }
 
-/** Between two looks at nodes that still apply what came last, and looks at most. */
+/** Nodes that are still applying entries are polled at this interval, at most REST_LOOKS times. */
 const REST_POLL_MS = 100
 const REST_LOOKS = 20
 
 /**
- * Digests, once every node answers and all have applied the same; undefined if that does not come. Members that differ
- * although they applied the same are asked again, lest something came in between.
+ * Returns the nodes' state hashes once all nodes answer and have applied the same index, or undefined if that never
+ * happens. If their revisions still differ, it asks again, in case a write arrived in between.
  */
 async function hashesAtRest(cluster: AsyncCluster): Promise<readonly StateHash[] | undefined> {
   if (cluster.stateHashes === undefined) return undefined
@@ -97,7 +101,9 @@ function since(trace: Trace, startNs: number): Trace {
   return { ...trace, records: trace.records.map((record) => ({ ...record, timeNs: record.timeNs - startNs })) }
 }
 
-/** Keeps the evidence of a simulated cluster in the same files; each log as its events (store-raft-log.ts). */
+/**
+ * Stores the evidence of a simulated cluster in the same files. Each log is stored as its events (store-raft-log.ts).
+ */
 export function storeEvidence({ members, trace, stateHashes, atRest }: RaftEvidence, store: RunStore): void {
   for (const { node, events } of members) writeRaftLog(store, join(FOLDER, node), events)
   if (trace !== undefined) store.writeText(TRACE, JSON.stringify(trace))
@@ -110,10 +116,10 @@ export function storeEvidence({ members, trace, stateHashes, atRest }: RaftEvide
   store.writeJson(ABOUT, about as unknown as Json)
 }
 
-/** Reads the logs that evidence holds. */
+/** A reader decodes the Raft logs that the evidence holds. */
 export type EvidenceReader = Pick<RaftLogReader, 'read' | 'logged'>
 
-/** Reads what a run left; undefined if it left none. Never throws for what a log holds. */
+/** Reads a run's evidence, or returns undefined if it has none. A corrupt log is reported as a problem, not thrown. */
 export function readEvidence(
   directory: string,
   nodes: readonly string[],

@@ -1,11 +1,11 @@
-/** What checkers may know from inside, from the files of a run. */
+/** Reads the evidence from inside the nodes out of a run's folder, as facts for the checkers. */
 
 import type { RunFacts } from '../contracts/checker.ts'
 import { nodeNames } from '../core/node-names.ts'
 import type { Scenario } from '../core/scenario.ts'
 import { type EvidenceReader, readEvidence } from './evidence.ts'
 
-/** Nothing where the system keeps no log that can be read, or the run left no evidence. */
+/** Returns no facts if ordeal cannot read the system's logs, or if the run left no evidence. */
 export function insideFacts(
   directory: string,
   { nodes }: Pick<Scenario, 'nodes'>,

@@ -1,6 +1,6 @@
 /**
- * From a recorded history to a record with a verdict. The same code after a run and for stored files.
- * Pure: what a checker needs beside the history comes from the scenario.
+ * Turns a history and the checkers' results into a record with a verdict, both right after a run and for stored files.
+ * It reads no files and no clock.
  */
 
 import type { History } from '../core/history/history.ts'
@@ -11,7 +11,7 @@ import { type CheckResult, mergeVerdicts, type Verdict } from '../core/verdict.t
 import { availabilityOf, errorClasses } from './availability.ts'
 import { summarize } from './summary.ts'
 
-/** What a record holds that neither the history nor the checkers know. */
+/** The fields of a record that come neither from the history nor from the checkers. */
 export type RunCircumstances = Pick<
   RunRecord,
   | 'versions'
@@ -29,11 +29,11 @@ export type RunCircumstances = Pick<
   | 'stopped'
   | 'limitsReached'
 > & {
-  /** Why the system did not come back after everything was healed, if it did not. */
+  /** The reason why the system did not recover after all faults were healed. It is absent if the system recovered. */
   readonly notRecovered?: string
 }
 
-/** The circumstances of a run that was judged before. */
+/** Extracts the circumstances from an existing record, so that the run can be judged again. */
 export function circumstancesOf(record: RunRecord): RunCircumstances {
   const {
     versions,
@@ -72,8 +72,8 @@ export function circumstancesOf(record: RunRecord): RunCircumstances {
 }
 
 /**
- * Rows beside those of the checkers that were asked again about a stored run: that its history was cut off, and, unless only
- * `some` checkers were asked, what only the run itself could see, such as a node that crashed or a monitor's finding.
+ * Returns the results to add when a stored run is checked again. One reports a history that was cut off. The others are
+ * findings that only the live run could make, such as a crashed node, and are omitted if only `some` checkers ran.
  */
 export function seenByTheRun(
   checked: readonly CheckResult[],
@@ -90,8 +90,8 @@ export function seenByTheRun(
 }
 
 /**
- * Why this is not the whole history of a run, if it is not. A run ends when every operation has come to an end, and its
- * record counts them.
+ * Returns the reason why the history is incomplete, or undefined if it is whole. A whole history has no pending
+ * operations, and at least as many operations as its record counts.
  */
 export function whyCutOff(history: History, record: RunRecord | undefined): string | undefined {
   let [operations, open] = [0, 0]
@@ -150,7 +150,8 @@ export function judge(
     ...(errors.length === 0 ? {} : { errors }),
     verdict,
     reasons: [
-      // A crash for want of memory is one that a correct system survives: it changes no verdict, but a reader must know.
+      // A correct system survives a node that runs out of memory, so a reached limit is reported but changes no
+      // verdict.
       ...(circumstances.limitsReached ?? []),
       ...counting.flatMap(({ checker, verdict, reason }) =>
         verdict === 'unknown' ? [`${checker}: ${reason ?? 'unknown'}`] : [],
@@ -161,7 +162,9 @@ export function judge(
   }
 }
 
-/** Liveness is a row of its own and never a safety verdict: a system that stays away is neither right nor wrong. */
+/**
+ * A system that does not recover gets a separate result with the verdict unknown, because that is no safety violation.
+ */
 function notLive(reason: string): CheckResult {
   return {
     checker: RECOVERY,

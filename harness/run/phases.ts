@@ -1,6 +1,6 @@
 /**
- * What a run does: clients and nemesis side by side for a time, then all is healed and the system waited for, then the
- * closing reads. Pure; everything random comes from the scenario's seed.
+ * Defines the phases of a run. Clients and nemesis work side by side, then all faults are healed and the system
+ * recovers, and then the clients make their final reads. All randomness comes from the scenario's seed.
  */
 
 import { nemesisGenerator } from '../../nemesis/nemesis-generator.ts'
@@ -20,7 +20,7 @@ import { rate } from '../generator/stagger.ts'
 import { timeLimit } from '../generator/time-limit.ts'
 import { electionOf } from './election-of.ts'
 
-/** Ten tries a second of a node that refuses are enough to see it come back. */
+/** A client pauses this long after a failed operation. Ten requests a second are enough to see a node come back. */
 const REST_AFTER_FAIL_NS = 100_000_000
 
 export function runProgram(
@@ -43,9 +43,10 @@ export function runProgram(
   })
   const asked = restAfterFail(REST_AFTER_FAIL_NS, workload.generator(context('workload')))
   const paced = rate(Random.stream(seed, 'rate'), scenario.rate, asked)
-  // The nemesis first: where both have something to do now, a fault is not to wait for the clients.
+  // The nemesis comes first, so that a fault does not wait for the clients when both are due.
   const main = timeLimit(scenario.timeMs * 1e6, any(nemesis(nemesisGenerator(schedule)), clients(paced)))
-  // An exact bound counts from the heal, so clients must watch the election that `recover` would wait for.
+  // An exact bound on the election time counts from the heal. Clients must observe that election, so `recover` is
+  // skipped.
   const recover = election?.isBoundExact === true ? [] : [nemesisOp('recover')]
   return {
     phases: [

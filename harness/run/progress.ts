@@ -1,17 +1,17 @@
-/** What a person is shown while a run continues. Counts ops as they are recorded; costs O(1) an op. */
+/** Tracks the status that the user sees during a run. It counts ops as they are recorded, in constant time per op. */
 import type { Nemesis } from '../conductor/nemesis-script.ts'
 import { isClientOp, isPhaseOp, type Op, type RunPhase } from '../core/history/op.ts'
 
 export type RunStatus = {
   readonly phase: RunPhase | 'starting' | 'checking'
   readonly timeNs: number
-  /** How long the main phase lasts. */
+  /** The length of the main phase. */
   readonly mainNs: number
-  /** Completed operations. */
+  /** This field and the next two count the completed operations by outcome. */
   readonly ok: number
   readonly fail: number
   readonly info: number
-  /** Faults in force, each as 'kill n1,n2'. */
+  /** The active faults, each as text such as 'kill n1,n2'. */
   readonly inForce: readonly string[]
 }
 

@@ -1,7 +1,7 @@
 /**
- * What the targets of a run's faults mean when they are applied: as nemesis/targets.ts has it or, where families take turns,
- * with a view to the nodes that other faults have hit (nemesis/limits.ts).
- * Pure but for the stream, which is the scenario's `targets`.
+ * Chooses the nodes that a fault hits, at the moment when it is applied (nemesis/targets.ts). When fault families
+ * rotate, the choice also considers the nodes that other faults have hit (nemesis/limits.ts). All randomness comes from
+ * the scenario's stream `targets`.
  */
 import { harmOf } from '../../nemesis/harm.ts'
 import { resolveAmongUsable, resolveWithinMinority, takesOut } from '../../nemesis/limits.ts'
@@ -24,7 +24,7 @@ export function resolveTargets(
   const groups = roles === undefined ? [cluster] : roleNames(roles).map((role) => nodesWithRole(cluster, roles, role))
   const isReal = SYSTEMS.find(({ name }) => name === system)?.runtime === 'containers'
   return (fault, leader, id, inForce) => {
-    // A real server stops when it is removed: faults hit the other members, and leave a majority of those.
+    // A real server stops once it is removed from the cluster, so faults hit only the remaining members.
     const isMember = (node: string) => !isReal || node === leader || !isRemoved(node, inForce)
     const { target, type } = fault
     const family = families.find((each) => each.type === type)
@@ -49,12 +49,14 @@ function isRemoved(node: string, inForce: readonly InForce[]): boolean {
   return inForce.some(({ family, hit }) => family.type === 'members' && hit.includes(node))
 }
 
-/** A fault between clients and a node that none of them calls would be one of nothing. */
+/**
+ * Returns true for ports that disturb client traffic. Such a fault would have no effect on a node that no client calls.
+ */
 function isClientPort(port: PortName): boolean {
   return portFacts(port).affectsClients === true
 }
 
-/** The nodes that a target chooses from. Only nodes of the leader's role follow it. */
+/** Returns the candidate nodes for a target. Only nodes with the same role as the leader count as followers. */
 function choiceOf(
   { target, role }: Fault,
   leader: string | undefined,

@@ -7,7 +7,8 @@ import { electionOf } from './election-of.ts'
 
 /** Returns the facts that checkers may know about a run of this scenario. */
 export function runFacts(scenario: Scenario, workload: Workload): RunFacts {
-  const system = SYSTEMS.find(({ name }) => name === scenario.system) // none for a plugin that is not loaded
+  // The system is undefined if its plugin is not loaded.
+  const system = SYSTEMS.find(({ name }) => name === scenario.system)
   const { check = 'promised' } = scenario.settings
   const promised = () => system?.isolation?.(scenario.settings) ?? scenario.isolation
   const isolation = TRANSACTION in workload.schema ? (check === 'promised' ? promised() : check) : undefined

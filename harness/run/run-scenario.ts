@@ -1,12 +1,12 @@
 /**
- * The line as code. In order:
- *   1. write what is planned: the scenario (by the store) and the schedule of faults
- *   2. start the cluster
- *   3. let clients and nemesis work, recording every op (conductor and a driver)
- *   4. with every client closed, collect what is known from inside; keep the nodes' logs, remove the cluster
- *   5. read the history back from its file: what is judged is what was written
- *   6. check it, and make the record
- * Knows no system, engine or report by name: the command line puts the parts together.
+ * Runs one scenario from its parts, which harness/execute looks up by name:
+ *
+ * 1. It writes the schedule of faults into the run's folder.
+ * 2. It starts the cluster.
+ * 3. It runs the clients and the nemesis through the conductor and a driver, and records every op.
+ * 4. It closes the clients, collects the evidence and the nodes' logs, and removes the cluster.
+ * 5. It reads the history back from its file, so that exactly the stored history is judged.
+ * 6. It runs the checkers, and makes the record.
  */
 
 import { planFaults } from '../../nemesis/plan-faults.ts'
@@ -40,10 +40,13 @@ import { type RunStore, SCHEDULE_FILE } from './store.ts'
 import { storeFailures } from './store-failures.ts'
 import { readHistoryFile } from './store-reader.ts'
 
-/** How often recorded ops are handed to the kernel at the latest, in simulated or real time. */
+/** In containers, the recorded ops are written to the history file at least this often. */
 const FLUSH_INTERVAL_MS = 100
 
-/** Where the nodes live. `start` gives a cluster that answers, with the ports that faults will need. */
+/**
+ * The simulator or the containers in which the nodes run. `start` returns a ready cluster with the ports that the
+ * faults need.
+ */
 export type RunRuntime =
   | { readonly kind: 'sim'; readonly hasLeader: boolean; create(): SimCluster }
   | {
@@ -55,23 +58,25 @@ export type RunRuntime =
 export type RunParts = {
   readonly scenario: Scenario
   readonly workload: Workload
-  /** The families of the scenario's nemeses that this runtime can do. */
+  /** The scenario's fault families that this runtime supports. */
   readonly families: readonly FaultFamily[]
   readonly runtime: RunRuntime
   readonly store: RunStore
   readonly check: (history: History, facts: RunFacts) => readonly CheckResult[] | Promise<readonly CheckResult[]>
-  /** Ends the main phase at the first violation it sees; absent: it goes to its end. */
+  /**
+   * The watch ends the main phase at the first violation that it sees. Without one, the phase runs for its full time.
+   */
   readonly watch?: Watch
-  /** Reads the Raft logs of the nodes; absent for systems that keep none. */
+  /** The reader of the nodes' Raft logs. It is absent for systems that have no such log. */
   readonly raftLog?: EvidenceReader
-  /** Read from the wall clock just before the run. */
+  /** The wall-clock time just before the run. */
   readonly startedAt: Date
   readonly versions: { readonly [name: string]: string }
   readonly leftOut: readonly string[]
   readonly replay: string
-  /** A monotonic clock in ns; its origin does not matter. */
+  /** This function reads a monotonic clock in nanoseconds. Its origin does not matter. */
   readonly monotonicNs: () => number
-  /** A time of that clock by the machine's own monotonic clock, which other processes share. */
+  /** This function converts a time of `monotonicNs` to the machine's monotonic clock, which other processes share. */
   readonly machineNs: (timeNs: number) => number
   readonly onStatus?: (status: RunStatus) => void
   readonly signal?: AbortSignal
@@ -99,9 +104,9 @@ const PARTS: { readonly [name in keyof RunParts]-?: 1 } = {
 export type RunResult = { readonly record: RunRecord; readonly history: History }
 
 /**
- * Runs a scenario to its verdict. Rejects with EnvironmentError where the cluster, an engine call or the disk fails, with
- * PluginError where a client or generator broke its contract, and with the signal's reason; what was recorded until then
- * stays in the store. The cluster is always removed.
+ * Runs a scenario and returns its record and history. It rejects with EnvironmentError if the cluster, the engine or
+ * the disk fails, with PluginError if a client or generator breaks its contract, or with the signal's reason. The ops
+ * recorded until then stay in the store, and the cluster is always removed.
  */
 export async function runScenario(parts: RunParts): Promise<RunResult> {
   refuseUnknown('runScenario()', parts, PARTS)
@@ -109,37 +114,37 @@ export async function runScenario(parts: RunParts): Promise<RunResult> {
   const beganNs = parts.monotonicNs()
   const schedule = scheduleOf(parts)
   store.writeJson(SCHEDULE_FILE, schedule as unknown as Json)
-  let played: Played
+  let driven: DrivenRun
   try {
-    played = await (parts.runtime.kind === 'sim'
+    driven = await (parts.runtime.kind === 'sim'
       ? runInSimulator(parts, parts.runtime.create(), schedule)
       : runInContainers(parts, await parts.runtime.start(portsNeeded(parts)), schedule))
   } finally {
     store.close()
   }
-  played.conductor.assertNoBreach()
-  parts.onStatus?.({ ...played.progress.status, phase: 'checking' })
+  driven.conductor.assertNoBreach()
+  parts.onStatus?.({ ...driven.progress.status, phase: 'checking' })
   const { history } = readHistoryFile(store.path('history.jsonl'))
   const checked = await parts.check(history, {
     ...runFacts(scenario, workload),
     ...insideFacts(store.directory, scenario, parts.raftLog),
   })
-  const { notRecovered, liveness } = played.nemesis
-  const { failures = [] } = played
+  const { notRecovered, liveness } = driven.nemesis
+  const { failures = [] } = driven
   storeFailures(store, failures)
   const record = judge(scenario, history, [...failureRows(failures), ...checked], {
-    versions: { ...parts.versions, ...played.versions },
+    versions: { ...parts.versions, ...driven.versions },
     startedAt: parts.startedAt.toISOString(),
-    leftOut: [...parts.leftOut, ...played.leftOut, ...missedRate(scenario, history)],
+    leftOut: [...parts.leftOut, ...driven.leftOut, ...missedRate(scenario, history)],
     replay: parts.replay,
     ...(parts.runtime.hasLeader
-      ? { leaderChanges: played.leaders.changes, leaders: played.leaders.leaders.slice(0, LEADERS_KEPT) }
+      ? { leaderChanges: driven.leaders.changes, leaders: driven.leaders.leaders.slice(0, LEADERS_KEPT) }
       : {}),
-    ...(played.zeroNs === undefined ? {} : { zeroAt: wallClock(parts.startedAt, played.zeroNs - beganNs) }),
+    ...(driven.zeroNs === undefined ? {} : { zeroAt: wallClock(parts.startedAt, driven.zeroNs - beganNs) }),
     ...(liveness === undefined ? {} : { liveness }),
     ...(notRecovered === undefined ? {} : { notRecovered }),
-    ...(played.limitsReached === undefined ? {} : { limitsReached: played.limitsReached }),
-    ...(played.early.sighting === undefined ? {} : { stopped: played.early.sighting }),
+    ...(driven.limitsReached === undefined ? {} : { limitsReached: driven.limitsReached }),
+    ...(driven.early.sighting === undefined ? {} : { stopped: driven.early.sighting }),
   })
   return { record, history }
 }
@@ -163,19 +168,19 @@ function scheduleOf({ scenario, workload, families, runtime }: PlanParts): Sched
   return planFaults(scenario, requests, hasLeader, faultMs)
 }
 
-type Played = {
+type DrivenRun = {
   readonly conductor: Conductor
   readonly nemesis: Nemesis
   readonly progress: Progress
   readonly early: EarlyEnd
   readonly leaders: LeaderLog
-  /** Time 0 of the history by the monotonic clock; absent in the simulator. */
+  /** The reading of the monotonic clock at time 0 of the history. It is absent in the simulator. */
   readonly zeroNs?: number
   readonly versions: { readonly [name: string]: string }
   readonly limitsReached?: readonly string[]
-  /** What the run could not keep, and why. */
+  /** A line for each log or piece of evidence that the run could not keep, with the reason. */
   readonly leftOut: readonly string[]
-  /** Of a simulated system. */
+  /** The failures of a simulated system's own code, such as exceptions. */
   readonly failures?: readonly SystemFailure[]
 }
 
@@ -203,12 +208,12 @@ function createActors(
   return { conductor, nemesis, progress, early, record }
 }
 
-async function runInSimulator(parts: RunParts, cluster: SimCluster, schedule: Schedule): Promise<Played> {
+async function runInSimulator(parts: RunParts, cluster: SimCluster, schedule: Schedule): Promise<DrivenRun> {
   const { record, ...roles } = createActors(parts, cluster.nodes, schedule)
   const { conductor, nemesis, progress } = roles
-  const playing = driveSim({ conductor, cluster, nemesis, deadlineMs: parts.scenario.deadlineMs, record })
+  const driving = driveSim({ conductor, cluster, nemesis, deadlineMs: parts.scenario.deadlineMs, record })
   for (;;) {
-    const step = playing.next()
+    const step = driving.next()
     parts.store.flush()
     parts.onStatus?.(progress.status)
     if (step.done === true) {
@@ -220,20 +225,23 @@ async function runInSimulator(parts: RunParts, cluster: SimCluster, schedule: Sc
   }
 }
 
-/** Plays a simulated run again on a new cluster, and writes nothing. Yields now and then, so that the caller can stop. */
+/**
+ * Repeats a simulated run on a new cluster, and writes nothing. It yields from time to time, so that the caller can
+ * stop.
+ */
 export function repeatInSimulator(parts: PlanParts, cluster: SimCluster, append: (op: Op) => void): Iterable<void> {
   const { conductor, nemesis, record } = createActors({ ...parts, store: { append } }, cluster.nodes, scheduleOf(parts))
   return driveSim({ conductor, cluster, nemesis, deadlineMs: parts.scenario.deadlineMs, record })
 }
 
-/** Whatever happens, the cluster is removed; logs that cannot be kept cost no verdict. */
-async function runInContainers(parts: RunParts, cluster: AsyncCluster, schedule: Schedule): Promise<Played> {
+/** Removes the cluster in every case. A failure to save the nodes' logs does not prevent a verdict. */
+async function runInContainers(parts: RunParts, cluster: AsyncCluster, schedule: Schedule): Promise<DrivenRun> {
   const startNs = parts.monotonicNs()
   const leftOut: string[] = []
   try {
-    const played = await driveContainers(parts, cluster, schedule, startNs)
+    const driven = await driveContainers(parts, cluster, schedule, startNs)
     leftOut.push(...(await collectEvidence(cluster, parts.store, true, parts.machineNs(startNs))))
-    return { ...played, zeroNs: startNs, leftOut }
+    return { ...driven, zeroNs: startNs, leftOut }
   } finally {
     try {
       await cluster.saveLogs(parts.store.path('nodes'))
@@ -249,7 +257,7 @@ async function driveContainers(
   cluster: AsyncCluster,
   schedule: Schedule,
   startNs: number,
-): Promise<Omit<Played, 'leftOut'>> {
+): Promise<Omit<DrivenRun, 'leftOut'>> {
   const { store, monotonicNs, onStatus } = parts
   const { record, ...roles } = createActors(parts, cluster.nodes, schedule)
   const { conductor, nemesis, progress } = roles
@@ -257,7 +265,7 @@ async function driveContainers(
   const flushing = setInterval(() => {
     try {
       store.flush()
-      onStatus?.(progress.status) // after the flush: what a person is told of is in the file
+      onStatus?.(progress.status) // This comes after the flush, so that every op that the status counts is in the file.
     } catch (error) {
       failing.abort(error)
     }
@@ -280,23 +288,23 @@ async function driveContainers(
 }
 
 /**
- * Ends the main phase at the first violation that a watch sees. What comes then is as ever: all is healed, the final reads
- * are made, and the checkers judge; only they give the verdict.
+ * Ends the main phase at the first violation that a watch sees. Healing, the final reads and the check follow as usual,
+ * and only the checkers give the verdict.
  */
 class EarlyEnd {
   readonly #watch: Watch | undefined
   readonly #endPhase: () => void
   #isMain = false
-  /** What ended the main phase; undefined while nothing did. */
+  /** The violation that ended the main phase, or undefined if there was none so far. */
   sighting: Sighting | undefined
 
-  /** Without a watch it does nothing. */
+  /** Without a watch, the main phase is never ended early. */
   constructor(watch: Watch | undefined, endPhase: () => void) {
     this.#watch = watch
     this.#endPhase = endPhase
   }
 
-  /** To be told of every op, in their order. */
+  /** The caller must pass every op to this method, in order. */
   note(op: Op): void {
     if (this.#watch === undefined) return
     if (isPhaseOp(op)) this.#isMain = op.value.phase === 'main'
@@ -307,15 +315,14 @@ class EarlyEnd {
   }
 }
 
-/** Nodes that are down cost some of the rate in any run with faults. */
+/** A run that reaches this share of the requested rate gets no warning, since faults always cost some of the rate. */
 const ENOUGH = 0.8
-/** Of fewer operations the rate is a matter of chance. */
+/** With fewer operations than this, the measured rate is mostly chance. */
 const OPERATIONS_MIN = 100
 
 /**
- * Whether the clients began as many operations a second as were asked for. Each client waits for its answer, so a slow
- * system, or few clients, make fewer.
- * What is to be said of it; nothing where the rate was reached.
+ * Returns a warning if the clients started clearly fewer operations per second than requested. That happens with a slow
+ * system or few clients, because each client waits for its answer.
  */
 function missedRate({ rate, concurrency }: Scenario, history: History): readonly string[] {
   const { process, type, time } = history.columns

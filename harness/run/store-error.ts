@@ -1,9 +1,9 @@
-/** What a refusing disk means to the person at the command line. */
+/** Turns a failed write to the disk into an error that explains to the user what to do. */
 import { EnvironmentError } from '../core/errors.ts'
 
 const FULL: readonly string[] = ['ENOSPC', 'EDQUOT', 'EFBIG']
 
-/** The error for a failed write at `path`: STORE_FULL or STORE_UNWRITABLE. */
+/** Returns the EnvironmentError STORE_FULL or STORE_UNWRITABLE for a failed write to `path`. */
 export function storeError(path: string, cause: unknown): EnvironmentError {
   const errno = cause instanceof Error && 'code' in cause ? String(cause.code) : 'UNKNOWN'
   const facts = { path, errno }

@@ -1,9 +1,6 @@
 /**
- * Logs of simulated nodes as files: one event a line, as JSON. A simulated node's own records are values and have no bytes
- * that could be copied, so what is kept is what was read from them.
- *
- *
- *     evidence/NODE/log.jsonl     RaftLogEvents in the order in which they were written
+ * Stores the Raft log of a simulated node in evidence/NODE/log.jsonl, one RaftLogEvent per line, in the order of
+ * writing. A simulated log consists of values, so it has no bytes that could be copied.
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -13,7 +10,7 @@ import type { RunStore } from './store.ts'
 
 const FILE = 'log.jsonl'
 
-/** `directory` within the run's folder. */
+/** `directory` is relative to the run's folder. */
 export function writeRaftLog(store: RunStore, directory: string, events: readonly RaftLogEvent[]): void {
   store.writeText(join(directory, FILE), events.map((event) => `${JSON.stringify(event)}\n`).join(''))
 }

@@ -1,4 +1,4 @@
-/** Reads what the store wrote: histories in streams, and the other files of a run's folder. */
+/** Reads the files of a run's folder. Histories are read in chunks. */
 import { closeSync, existsSync, openSync, readFileSync, readSync } from 'node:fs'
 import { join } from 'node:path'
 import { EnvironmentError, UsageError } from '../core/errors.ts'
@@ -9,7 +9,7 @@ import { HISTORY_FILE, RECORD_FILE, SCENARIO_FILE, SCHEDULE_FILE } from './store
 
 const CHUNK_BYTES = 1 << 20
 
-/** Reads a history file, ours or foreign. Throws UsageError NOT_FOUND and HISTORY_MALFORMED, the latter naming the file. */
+/** Reads a history file in ordeal's format. Throws UsageError NOT_FOUND, or HISTORY_MALFORMED with the file's name. */
 export function readHistoryFile(path: string): ParsedHistory {
   const file = reading(path, () => openSync(path, 'r'))
   try {
@@ -27,7 +27,7 @@ export function readHistoryFile(path: string): ParsedHistory {
   }
 }
 
-/** The files of a run but its history; a run that was killed has no record. */
+/** The contents of a run's folder, except for the history. A run that was killed has no record. */
 export type StoredRun = {
   readonly directory: string
   readonly historyPath: string
@@ -36,7 +36,7 @@ export type StoredRun = {
   readonly record?: RunRecord
 }
 
-/** Whether a folder is that of a run. */
+/** Returns true if the folder holds a run. */
 export function isRun(directory: string): boolean {
   return existsSync(join(directory, SCENARIO_FILE))
 }
@@ -65,13 +65,13 @@ export function readScenario(path: string): Scenario {
   return readParsed(path, parseScenario)
 }
 
-/** Reads a JSON file by a function that refuses what is wrong; its errors then name the file. */
+/** Reads a JSON file and validates it with `parse`. It adds the file's name to any UsageError. */
 export function readParsed<Value>(path: string, parse: (json: unknown) => Value): Value {
   const json = readJson(path)
   return inFile(path, () => parse(json))
 }
 
-/** Does what the file asks for; a UsageError on the way is one of the file, and names it. */
+/** Calls `act`, and adds the file's path to any UsageError that it throws. */
 export function inFile<Value>(path: string, act: () => Value): Value {
   try {
     return act()
@@ -98,7 +98,7 @@ function readRecord(path: string): RunRecord {
 function readJson(path: string): unknown {
   const text = reading(path, () => readFileSync(path, 'utf8'))
   try {
-    return JSON.parse(text.replace(/^\uFEFF/, '')) // some editors put a byte order mark first
+    return JSON.parse(text.replace(/^\uFEFF/, '')) // Some editors start a file with a byte order mark.
   } catch (cause) {
     throw new UsageError('NOT_JSON', `${path}: not JSON: ${cause instanceof Error ? cause.message : cause}`, {
       facts: { path },
@@ -107,7 +107,10 @@ function readJson(path: string): unknown {
   }
 }
 
-/** Gives what the file system refuses a name: the person's mistake if there is no such file, the machine's otherwise. */
+/**
+ * Translates file system errors. A missing file or a folder becomes a UsageError, and anything else an
+ * EnvironmentError.
+ */
 function reading<Result>(path: string, read: () => Result): Result {
   try {
     return read()

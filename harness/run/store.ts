@@ -1,11 +1,10 @@
 /**
- * The store: one folder for each run, `ROOT/SCENARIO/TIME-SEED/`, written while the run continues.
- * The only part of a run that writes files; what the files mean is core's business.
+ * The store writes each run into its own folder, `ROOT/SCENARIO/TIME-SEED/`, while the run is in progress.
  *
- * Flush policy: ops are gathered to batches of 64 KB; a batch is written when it is full and whenever the driver calls
- * `flush`. Each write ends with a whole line. So after a SIGKILL the file holds every op up to the last flush and is
- * readable to its last line; a full disk, or the machine's death, can also cut that line (readers report it as torn). No fsync: what a
- * power cut of the machine that runs ordeal loses is a run, not data.
+ * Ops are collected in batches of 64 KB. A batch is written when it is full and whenever the driver calls `flush`. Each
+ * write ends with a whole line, so after a SIGKILL the file holds every op up to the last flush. A full disk or a crash
+ * of the machine can cut the last line, which readers report as torn. The store never calls fsync, because a power cut
+ * of this machine loses only a test run.
  */
 import {
   closeSync,
@@ -30,10 +29,13 @@ export const SCENARIO_FILE = 'scenario.json'
 export const SCHEDULE_FILE = 'schedule.json'
 export const RECORD_FILE = 'record.json'
 
-/** Characters gathered before they are written. */
+/** A batch of ops is written once it has this many characters. */
 const BATCH_LENGTH = 65_536
 
-/** Writes some of the bytes and returns how many, as node:fs.writeSync does. Tests give one that fails. */
+/**
+ * This function writes some of the bytes and returns their number, as node:fs.writeSync does. Tests pass one that
+ * fails.
+ */
 export type WriteBytes = (file: number, bytes: Uint8Array) => number
 
 export class RunStore {
@@ -52,9 +54,9 @@ export class RunStore {
   }
 
   /**
-   * Makes the folder, scenario.json and an empty history, and points `ROOT/latest` and `ROOT/SCENARIO/latest` at it. A second
-   * run of the same second and seed gets a folder of its own. This and every other method throws EnvironmentError
-   * STORE_FULL or STORE_UNWRITABLE when the disk refuses; what was written until then stays.
+   * Creates the folder with scenario.json and an empty history, and points `ROOT/latest` and `ROOT/SCENARIO/latest` at
+   * it. Two runs with the same seed in the same second get separate folders. All methods throw EnvironmentError
+   * STORE_FULL or STORE_UNWRITABLE if a write fails, and leave earlier files in place.
    */
   static create(root: string, scenario: Scenario, startedAt: Date, write: WriteBytes = writeSync): RunStore {
     const store = RunStore.createNamed(root, scenario.name, String(scenario.seed), startedAt, write)
@@ -62,7 +64,10 @@ export class RunStore {
     return store
   }
 
-  /** The same for what is no scenario of a run: `ROOT/NAME/TIME-SUFFIX/` with an empty history. */
+  /**
+   * Creates `ROOT/NAME/TIME-SUFFIX/` with an empty history and no scenario.json, as an attempt of a directed scenario
+   * needs.
+   */
   static createNamed(
     root: string,
     name: string,
@@ -82,13 +87,16 @@ export class RunStore {
     return new RunStore(directory, file, write)
   }
 
-  /** Adds one op to the history; written with its batch. */
+  /** Adds one op to the history. The op reaches the file when its batch is written. */
   append(op: Op): void {
     this.#batch += encodeOp(op)
     if (this.#batch.length >= BATCH_LENGTH) this.flush()
   }
 
-  /** Hands all ops so far to the kernel. Cheap when there are none. The driver calls it every 100 ms and at the end. */
+  /**
+   * Writes all buffered ops to the file, and is cheap if there are none. The driver calls it every 100 ms and at the
+   * end.
+   */
   flush(): void {
     if (this.#failure !== undefined) throw this.#failure
     if (this.#batch === '') return
@@ -102,12 +110,12 @@ export class RunStore {
     }
   }
 
-  /** Writes a file of the run as indented JSON: whole or not at all. */
+  /** Writes a file of the run atomically, as indented JSON. */
   writeJson(name: string, value: Json): void {
     this.writeText(name, `${JSON.stringify(value, null, 2)}\n`)
   }
 
-  /** Writes a file of the run: whole or not at all. `name` may have folders. */
+  /** Writes a file of the run atomically. `name` may include subfolders. */
   writeText(name: string, text: string): void {
     const path = this.path(name)
     const unfinished = `${path}.unfinished`
@@ -123,12 +131,15 @@ export class RunStore {
     })
   }
 
-  /** The path of one of the run's files. */
+  /** Returns the path of a file in the run's folder. */
   path(name: string): string {
     return join(this.directory, name)
   }
 
-  /** Writes what is left and ends the history. Harmless when repeated; after a failed write it only closes. */
+  /**
+   * Writes the remaining ops and closes the history file. A second call does nothing. After a failed write, it only
+   * closes.
+   */
   close(): void {
     if (this.#closed) return
     this.#closed = true
@@ -140,20 +151,20 @@ export class RunStore {
   }
 }
 
-/** The scenario's name as one path segment that nothing else here is called. */
+/** Turns a scenario's name into a single safe path segment, which cannot clash with the link `latest`. */
 function folderName(name: string): string {
   const safe = name.replace(/[^A-Za-z0-9._-]+/g, '-').replace(/^\.+/, '')
   return safe === '' || safe === 'latest' ? `${safe}-` : safe
 }
 
-/** 20260805T141312Z: sorts by time and needs no quoting. */
+/** Formats a time such as 20260805T141312Z, which sorts chronologically and needs no quoting. */
 function folderTime(at: Date): string {
   return `${at.toISOString().slice(0, 19).replace(/[-:]/g, '')}Z`
 }
 
 /**
- * Folder by folder: where a file system refuses a name with ENOENT, as /proc does, Node's own recursive mkdir tries forever
- * (seen with Node 24).
+ * Creates the folders one by one. Node 24's recursive mkdir loops forever if a file system such as /proc refuses a name
+ * with ENOENT.
  */
 function makeFolders(path: string): void {
   if (existsSync(path)) return
@@ -165,7 +176,7 @@ function makeFolders(path: string): void {
   }
 }
 
-/** Makes `path`, or `path`-2, -3, ... if it exists. mkdir is the test, so that two processes never share a folder. */
+/** Creates `path`, or `path`-2, -3 and so on if it exists. mkdir is atomic, so two processes never share a folder. */
 function makeNew(path: string): string {
   for (let i = 1; ; i++) {
     const candidate = i === 1 ? path : `${path}-${i}`
@@ -179,8 +190,8 @@ function makeNew(path: string): string {
 }
 
 /**
- * Replaced by renaming, so that `latest` always points somewhere. A comfort: a file system without symbolic links must not
- * refuse a run for it.
+ * Replaces the link by renaming, so that `latest` never disappears. Errors are ignored, because a file system without
+ * symbolic links must not prevent a run.
  */
 function pointLatest(link: string, directory: string): void {
   const fresh = `${link}.${process.pid}`

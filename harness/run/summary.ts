@@ -1,4 +1,4 @@
-/** A run's history in figures: outcomes by function, and the life of every fault. Pure; one pass. */
+/** Summarizes a history: the outcomes of each function, and the phases that each fault went through. */
 import type { FaultPhase } from '../core/faults/fault.ts'
 import { type History, NEMESIS } from '../core/history/history.ts'
 import { isFaultOp } from '../core/history/op.ts'
@@ -8,7 +8,7 @@ import type { FaultSummary, OpCounts } from '../core/results/record.ts'
 export type HistorySummary = {
   readonly counts: { readonly all: OpCounts; readonly byFunction: { readonly [f: string]: OpCounts } }
   readonly faults: readonly FaultSummary[]
-  /** Time of the last op, in ns since the run's start. */
+  /** The time of the last op, in nanoseconds since the start of the run. */
   readonly durationNs: number
 }
 
@@ -41,8 +41,8 @@ function faultSummaries(history: History): readonly FaultSummary[] {
     if (!isFaultOp(op)) continue
     const { fault, phase, target, nodes, detail } = op.value
     const known = faults.get(fault)
-    // The detail that a reader wants is the measurement, or why the fault was skipped.
-    const telling: Json =
+    // The summary keeps the detail that matters to a reader: the fault's measurement, or the reason why it was skipped.
+    const shownDetail: Json =
       phase === 'verified' || phase === 'impugned' || phase === 'skipped' ? detail : (known?.detail ?? null)
     const phases = { ...known?.phases, [phase]: op.time }
     faults.set(fault, {
@@ -51,7 +51,7 @@ function faultSummaries(history: History): readonly FaultSummary[] {
       target,
       nodes: nodes.length > 0 ? nodes : (known?.nodes ?? []),
       phases,
-      detail: telling,
+      detail: shownDetail,
     })
   }
   return [...faults.values()]

@@ -1,4 +1,7 @@
-/** From `--attach`, `--compose` or `--servers`, and the options that go with them, to a cluster that was running before. */
+/**
+ * Turns `--attach`, `--compose` or `--servers`, and their related options, into the description of an already running
+ * cluster.
+ */
 import { UsageError } from '../core/errors.ts'
 import type { NodeRole } from '../core/roles.ts'
 import type { AttachedCluster } from '../core/scenario.ts'
@@ -19,14 +22,17 @@ export type AttachOptions = {
   readonly before?: string
 }
 
-/** Told with each refusal, so that the whole line is there to be copied. */
+/** Each error shows this example as its hint, so that the user can copy a complete set of options. */
 const EXAMPLE = "Example: --attach kv-1,kv-2,kv-3 --port 7100 --client 'python3 client.py'"
 
 const SERVERS_EXAMPLE = "Example: --servers localhost:7101,localhost:7102 --client 'python3 client.py'"
 
 type ClusterChoices = AttachOptions & { readonly system?: string; readonly nodes?: string; readonly workload?: string }
 
-/** Undefined where no running cluster is named. Asks the engine for the containers of a compose service. Throws UsageError. */
+/**
+ * Returns undefined if the options name no running cluster. It asks the engine for a compose service's containers.
+ * Throws UsageError.
+ */
 export async function attachedBy(options: ClusterChoices): Promise<RunningCluster | undefined> {
   const { attach, compose, others, servers, port, client, kill, start, before, system } = options
   const given = Object.entries({ attach, compose, servers }).filter(([, value]) => value !== undefined)
@@ -91,7 +97,10 @@ function isPort(text: string): boolean {
 
 type Containers = { readonly containers: string[]; readonly roles?: NodeRole[] }
 
-/** Those that clients call, then the others. All have roles if there are others. */
+/**
+ * Returns the containers that clients call, followed by those of `--others`. With `--others`, every container gets a
+ * role.
+ */
 async function containersOf(attach = '', compose?: string, others?: string): Promise<Containers> {
   if (compose === undefined && others === undefined) return { containers: namesIn('attach', attach) }
   const [{ connectEngine }, { containersOfProject, rolesOfContainers }] = await Promise.all([
@@ -111,7 +120,7 @@ async function containersOf(attach = '', compose?: string, others?: string): Pro
   }
 }
 
-/** The other service, in the same project unless it names one. */
+/** Prefixes the other service with the compose project of the first, unless it already names a project. */
 function besides(service: string, other: string): string {
   const [, project = ''] = /^(.*:)/.exec(service) ?? []
   return other.includes(':') ? other : `${project}${other}`

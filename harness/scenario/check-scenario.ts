@@ -1,6 +1,6 @@
 /**
- * Whether a scenario can be run with the registries of this version: the same checks for one made from options and for one
- * read from a file, which may come from another version or an editor.
+ * Checks that this version of ordeal can run a scenario. The same checks apply to a scenario made from options and to
+ * one read from a file, which another version or an editor may have written.
  */
 import { isDeepStrictEqual } from 'node:util'
 import { watchOf } from '../../checkers/compose.ts'
@@ -28,9 +28,9 @@ import { WORKLOADS, workloadNamed } from '../workloads/index.ts'
 import { checkUpgrade } from './check-upgrade.ts'
 
 /**
- * Returns the scenario with all settings: a stored one lacks those that later releases added.
- * `own`: the families of the files that it names. Throws UsageError for the first thing that is unknown, out of range, or
- * does not fit together.
+ * Returns the scenario with all settings filled in, since a stored one lacks those that later releases added. `own`
+ * holds the fault families from the user's files. Throws UsageError for the first value that is unknown, out of range
+ * or in conflict with another.
  */
 export function checkScenario(given: Scenario, own: readonly FaultFamily[] = []): Scenario {
   const system = systemNamed(given.system)
@@ -69,7 +69,7 @@ function checkConcurrency({ concurrency, nodes, roles, workload }: Scenario, per
   )
 }
 
-/** A file of another definition may have as many nodes, but other roles. */
+/** A stored scenario may come from an older definition of the system, with the same number of nodes but other roles. */
 function checkRoles({ roles, attached }: Scenario, system: System): void {
   if (attached !== undefined || isDeepStrictEqual(roles, system.roles)) return
   throw new UsageError('ROLES', `the nodes of ${system.name} have other roles than those of the scenario`, {
@@ -78,8 +78,8 @@ function checkRoles({ roles, attached }: Scenario, system: System): void {
 }
 
 /**
- * Throws UsageError SIMULATED for a version, image or limits of a simulated system, UNKNOWN_VERSION for a version that is not
- * built.
+ * Throws UsageError SIMULATED if a simulated system is given a version, an image or limits. Throws UNKNOWN_VERSION for
+ * a version that ordeal cannot build.
  */
 export function checkVersion(
   { version, image, limits }: Pick<Scenario, 'version' | 'image' | 'limits'>,
@@ -112,7 +112,7 @@ function checkWorkload(scenario: Scenario, system: System): void {
         facts: { missing: refusal.missing, functions: system.functions },
       },
     )
-  // A plugin's workload may name what there is not: better now than when the run is over.
+  // A plugin's workload may name an unknown checker or model. That should be reported before the run, not after it.
   for (const checker of workload.checkers) checkerNamed(checker)
   if (workload.model !== undefined) modelNamed(workload.model)
   if (scenario.stopOnViolation === true && watchOf(workload.checkers, runFacts(scenario, workload)) === undefined)
@@ -125,13 +125,13 @@ function workloadsOf(system: System): readonly string[] {
   return WORKLOADS.filter((workload) => unsupported(workload, system) === undefined).map(({ name }) => name)
 }
 
-/** Throws UsageError NOT_TOGETHER for what the system refuses. */
+/** Throws UsageError NOT_TOGETHER if the system does not support this combination of choices. */
 export function checkCombination(system: System, combination: Combination): void {
   const refusal = system.refuses?.(combination)
   if (refusal !== undefined) throw new UsageError('NOT_TOGETHER', refusal.message, { hint: refusal.hint })
 }
 
-/** Plans the schedule for its refusals alone: better now than when a folder was made and a cluster started. */
+/** Plans the fault schedule only to raise its errors early, before a folder is created and a cluster is started. */
 function checkFaults(scenario: Scenario, system: System, own: readonly FaultFamily[]): void {
   const requests = scenario.nemeses.map(({ family: type, target, role = target }) => {
     const family = faultFamily(type, own)
@@ -142,7 +142,10 @@ function checkFaults(scenario: Scenario, system: System, own: readonly FaultFami
   tryOwnFamilies(schedule, own, nodeNames(scenario.nodes))
 }
 
-/** Asks a user's families once for the steps and checks of each target: a mistake in them throws PluginError now, not in mid-run. */
+/**
+ * Calls each of the user's fault families once per target, so that a bug in one throws PluginError before the run
+ * starts.
+ */
 function tryOwnFamilies(schedule: Schedule, own: readonly FaultFamily[], nodes: readonly string[]): void {
   const tried = new Set<string>()
   for (const { id, fault } of schedule) {

@@ -1,11 +1,11 @@
-/** Whether `--upgrade-to` fits the rest of a scenario. */
+/** Checks that `--upgrade-to` is consistent with the rest of a scenario. */
 import type { FaultFamily } from '../contracts/nemesis.ts'
 import type { System } from '../contracts/system.ts'
 import { UsageError } from '../core/errors.ts'
 import { unknownName } from '../core/nearest.ts'
 import type { Scenario } from '../core/scenario.ts'
 
-/** `families`: those that the scenario asks for. Throws UsageError UPGRADE or UNKNOWN_VERSION. */
+/** `families` are the fault families that the scenario requests. Throws UsageError UPGRADE or UNKNOWN_VERSION. */
 export function checkUpgrade(
   { version, upgradeTo, attached }: Scenario,
   system: System,

@@ -1,6 +1,6 @@
 /**
- * What `ordeal run` does unless told otherwise; its help is made from these too.
- * Imports nothing, so that help is quick.
+ * These are the defaults of `ordeal run`, which its help also shows. This file imports nothing, so that help appears
+ * quickly.
  */
 export const DEFAULTS = {
   system: 'raft-kv',
@@ -13,7 +13,7 @@ export const DEFAULTS = {
   deadline: '2s',
 } as const
 
-/** Help for the limits of nodes in containers; harness/core/node-limits.ts has the values. */
+/** The help texts for the resource limits of nodes in containers. The values are in harness/core/node-limits.ts. */
 export const LIMITS_HELP = {
   memory: 'memory: 512m, 2g (default: as the system states, else no limit)',
   processes: 'number of processes and threads (default: 4096)',

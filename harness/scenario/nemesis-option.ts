@@ -1,18 +1,15 @@
 /**
- * From the words of `--nemesis`, `--intensity` and `--beyond-promises` to the nemeses of a scenario: names, `all`, and files
- * of a user's own.
+ * Turns `--nemesis`, `--intensity` and `--beyond-promises` into the nemeses of a scenario.
  *
  *     kill:leader                      one family, at its own pace
- *     kill:worker                      a node of a role that the cluster has
- *     kill,partition:leader            several, of which random subsets take turns
- *     kill,pause --intensity harsh     so hard
- *     all                              every family that fits
- *     all,./mine.ts                    with those of a file
+ *     kill:worker                      one family, aimed at nodes with this role
+ *     kill,partition:leader            several families, rotating in random subsets
+ *     kill,pause --intensity harsh     the same, with a more aggressive schedule
+ *     all                              every family that the system supports
+ *     all,./mine.ts                    the same, plus the families of a user's file
  *
- * Several families that did not mind one another would leave a cluster of three without a majority most of the time: nothing is
- * acknowledged then, and nothing can be lost (nemesis/limits.ts).
- *
- * Pure.
+ * Several families rotate because independent ones would leave a cluster of three without a majority most of the time.
+ * No write would be acknowledged then, so none could be lost (nemesis/limits.ts).
  */
 import { FAULT_FAMILIES, parseNemesis, targetOf } from '../../nemesis/index.ts'
 import { systemNamed } from '../../systems/index.ts'
@@ -35,22 +32,22 @@ export type NemesisOptions = {
 
 const ALL = 'all'
 
-/** The files that the option names, as typed, without targets. */
+/** Returns the files that `--nemesis` names, as the user typed them but without their targets. */
 export function nemesisFilesIn(text: string): readonly string[] {
-  return wordsOf(text).flatMap((word) => fileWithWord(word)?.from ?? [])
+  return itemsOf(text).flatMap((word) => fileWithWord(word)?.from ?? [])
 }
 
-/** Whether the option asks for all families. */
+/** Returns true if `--nemesis` includes `all`. */
 export function asksForAll(text: string): boolean {
-  return wordsOf(text).includes(ALL)
+  return itemsOf(text).includes(ALL)
 }
 
-/** To be awaited before `nemesesOf` where `all` may be asked for: tries what it must know of the engine's kernel. */
+/** For `--nemesis all`, probes which faults the engine's kernel supports. Await this before calling `nemesesOf`. */
 export async function tryForAll({ system, nemesis = '' }: { readonly system?: string; readonly nemesis?: string }) {
   if (asksForAll(nemesis)) await tryWhatIsNeeded(systemNamed(system ?? DEFAULTS.system), FAULT_FAMILIES)
 }
 
-/** Throws UsageError, naming what is legal. */
+/** Throws UsageError for a wrong value, and lists the valid ones. */
 export function nemesesOf(
   text: string,
   options: NemesisOptions,
@@ -59,7 +56,7 @@ export function nemesesOf(
 ): Pick<Scenario, 'nemeses' | 'intensity' | 'beyondPromises'> {
   const roles = roleNames(place.roles)
   const beyond = options.beyondPromises === true ? ({ beyondPromises: true } as const) : {}
-  const nemeses = wordsOf(text).flatMap((word): readonly NemesisRequest[] => {
+  const nemeses = itemsOf(text).flatMap((word): readonly NemesisRequest[] => {
     if (word === ALL)
       return allFamilies(place.system, { ...place, ...beyond }).families.map(({ type }) => ({ family: type }))
     const file = fileWithWord(word)
@@ -80,7 +77,7 @@ export function nemesesOf(
   })
 }
 
-function wordsOf(text: string): readonly string[] {
+function itemsOf(text: string): readonly string[] {
   return text.trim() === '' || text === 'none' ? [] : text.split(',').map((word) => word.trim())
 }
 

@@ -1,6 +1,6 @@
 /**
- * From the words of `ordeal run` to a scenario with every choice made.
- * Pure: the registries are imported values, and the seed to use when none was given is passed in.
+ * Turns the options of `ordeal run` into a scenario that fixes every choice. The caller passes in the random seed to
+ * use if the options name none.
  */
 
 import { systemNamed } from '../../systems/index.ts'
@@ -21,11 +21,13 @@ import { DEFAULTS } from './defaults.ts'
 import { type NemesisOptions, nemesesOf } from './nemesis-option.ts'
 import { duration, expectationOf, integer, malformed, parseSettings, SEED_MAX } from './option-values.ts'
 
-/** As typed. Only what was given is there; commander's defaults are not used, so that defaults are all here. */
+/**
+ * The options as the user typed them. Options that were not given are absent, because this file applies all defaults.
+ */
 export type ScenarioOptions = NemesisOptions &
   LimitOptions & {
     readonly name?: string
-    /** Files that hold what other options name. */
+    /** The plugin files that define the systems, workloads or checkers that other options name. */
     readonly plugin?: readonly string[]
     readonly system?: string
     readonly version?: string
@@ -43,21 +45,26 @@ export type ScenarioOptions = NemesisOptions &
     readonly expect?: string
   }
 
-/** What each node may take of the machine. */
+/** The limits on the resources that each node may use. */
 export type LimitOptions = {
   readonly nodeMemory?: string
   readonly nodeProcesses?: string
   readonly nodeLog?: string
 }
 
-/** More would be a slip of the pen: each worker is a client, and on containers a connection. */
+/**
+ * A higher concurrency is almost certainly a typo. Each worker is a client, and in containers it holds a connection.
+ */
 const CONCURRENCY_MAX = 1_000
 const RATE_MAX = 1_000_000
 
-/** A cluster that was running before, with the roles of its nodes if they differ. */
+/** A cluster that was already running, with the roles of its nodes if they differ. */
 export type RunningCluster = { readonly attached: AttachedCluster; readonly roles?: Roles }
 
-/** Outside containers no network can be cut, and only a command of the user's kills a server that ordeal did not start. */
+/**
+ * Returns the default faults. Partitions need containers, and a server that ordeal did not start can be killed only
+ * with `--kill`.
+ */
 function usualFaults(system: System, attached: AttachedCluster | undefined): string {
   if (system.usual?.nemesis !== undefined) return system.usual.nemesis
   if (isLocal(system)) return 'kill'
@@ -66,8 +73,8 @@ function usualFaults(system: System, attached: AttachedCluster | undefined): str
 }
 
 /**
- * `own`: what the files hold that `--nemesis` names; `running`: the cluster, where it was running before. Throws UsageError, naming
- * what was got and what is legal, for the first option that is wrong.
+ * `own` holds the fault families from the files that `--nemesis` names. `running` is the cluster to test, if it is
+ * already running. Throws UsageError for the first wrong option, with the given value and the valid ones.
  */
 export function scenarioFromOptions(
   options: ScenarioOptions,
@@ -134,7 +141,10 @@ function nodesRunning({ attached: { containers, servers = [] }, roles }: Running
   return { nodes: (containers ?? servers).length, roles }
 }
 
-/** The version to test: the given one, or the newest that ordeal builds; undefined where an image is given, and in the simulator. */
+/**
+ * Returns the version to test: the given one, or else the newest that ordeal builds. An image or a simulated system has
+ * no default.
+ */
 export function versionOf(
   system: System,
   { version, image }: Pick<ScenarioOptions, 'version' | 'image'>,
@@ -148,12 +158,12 @@ export function versionOf(
   return system.versions[0]
 }
 
-/** The engine refuses less memory than that. */
+/** The container engine refuses a lower memory limit than this. */
 const MEMORY_MIN = 6 * 2 ** 20
-const PROCESSES_MAX = 4_194_304 // the kernel has no more numbers for them
+const PROCESSES_MAX = 4_194_304 // Linux has no more process ids than this.
 const LOG_MIN = 1024
 
-/** Empty where none is given. */
+/** Parses the nodes' resource limits, and returns an empty object if none is given. */
 export function limitsOf({ nodeMemory, nodeProcesses, nodeLog }: LimitOptions): { readonly limits?: NodeLimits } {
   const limits: NodeLimits = {
     ...(nodeMemory !== undefined && { memoryBytes: size('node-memory', nodeMemory, MEMORY_MIN) }),
@@ -169,7 +179,7 @@ function size(option: string, text: string, min: number): number {
   throw malformed(option, text, `a size such as 512m or 2g, at least ${formatBytes(min)}`)
 }
 
-/** '10', or '2n' for two workers a node that clients call. */
+/** Parses `--concurrency`: a total such as '10', or '2n' for two workers per node that clients call. */
 function concurrencyOf(
   text: string | undefined,
   nodes: number,

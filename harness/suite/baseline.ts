@@ -1,4 +1,7 @@
-/** What changed since an earlier result. Failures are compared by cell and kind, not by seed, since drawn seeds differ each time. */
+/**
+ * Compares a suite's result with an earlier one. Failures are matched by cell and kind, because drawn seeds differ each
+ * time.
+ */
 import * as v from 'valibot'
 import { parseFile } from '../core/file-schema.ts'
 import { type Change, STATUSES, type Status, SUITE_FORMAT, type SuiteResult } from '../core/results/suite-result.ts'
@@ -34,7 +37,7 @@ export function parseBaseline(json: unknown): Baseline {
 export function changesSince(baseline: Baseline, { cells, shard }: SuiteResult): readonly Change[] {
   const before = new Map(baseline.cells.map((cell) => [cell.name, cell]))
   const changes = cells.flatMap((cell) => changesOfCell(before.get(cell.name), cell))
-  // One shard cannot tell what the others still find.
+  // A single shard cannot claim that a failure is gone, because another shard may still find it.
   if (shard !== undefined) return changes.filter(({ change }) => change !== 'no longer fails')
   for (const { name } of cells) before.delete(name)
   return [...changes, ...[...before.keys()].map((cell): Change => ({ cell, change: 'removed cell' }))]

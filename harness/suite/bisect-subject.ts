@@ -4,14 +4,14 @@ import { join } from 'node:path'
 import { EnvironmentError, UsageError } from '../core/errors.ts'
 import type { Verdict } from '../core/verdict.ts'
 import { displayPath } from '../execute/display-path.ts'
-import { errorWords } from '../execute/error-text.ts'
+import { errorForReport } from '../execute/error-text.ts'
 import { type Observer, prefixed } from '../execute/observer.ts'
 import { SCENARIO_FILE } from '../run/store.ts'
 import { checkScenario } from '../scenario/check-scenario.ts'
 import { planStoredRun } from '../scenario/run-plan.ts'
 import type { Search } from './bisect-text.ts'
 import { bisectVersions, type Certainty } from './bisection.ts'
-import { type CellRunner, cellRunner, runPlanned } from './cell-runner.ts'
+import { type CellRunner, cellRunner, runAsCell } from './cell-runner.ts'
 import { type Cell, requireFitting } from './cells.ts'
 import { SEED_COUNT } from './seeds.ts'
 
@@ -29,17 +29,17 @@ export type SearchOptions = {
 }
 
 /**
- * Returns the runner of one version. `word` names a stored run or a directed scenario; without it, `given` describes a
- * run.
+ * Returns the runner for one version. `subjectName` names a stored run or a directed scenario. Without it, `given`
+ * describes a run.
  */
 export async function runnerOf(
-  word: string | undefined,
+  subjectName: string | undefined,
   given: Cell['options'],
   tested: { version: string } | { image: string },
   trustPlugins: boolean,
 ): Promise<Runner> {
-  if (word === undefined || !(word.endsWith('.json') || existsSync(join(word, SCENARIO_FILE)))) {
-    const options = { system: 'etcd', ...given, ...tested, ...(word !== undefined && { scenario: word }) }
+  if (subjectName === undefined || !(subjectName.endsWith('.json') || existsSync(join(subjectName, SCENARIO_FILE)))) {
+    const options = { system: 'etcd', ...given, ...tested, ...(subjectName !== undefined && { scenario: subjectName }) }
     requireFitting(options)
     return { ...(await cellRunner(options)), firstSeed: 1 }
   }
@@ -48,15 +48,18 @@ export async function runnerOf(
       'SCENARIO_AND_OPTIONS',
       `a stored run makes every choice: leave out ${Object.keys(given).join(', ')}`,
     )
-  const planned = await planStoredRun(word, trustPlugins)
-  const { version: _, image: __, expect: ___, ...stored } = planned.scenario
+  const plan = await planStoredRun(subjectName, trustPlugins)
+  const { version: _, image: __, expect: ___, ...stored } = plan.scenario
   if (stored.attached !== undefined)
-    throw new UsageError('BAD_OPTION', `${word} tested a cluster that was running, so ordeal cannot change its version`)
+    throw new UsageError(
+      'BAD_OPTION',
+      `${subjectName} tested a cluster that was running, so ordeal cannot change its version`,
+    )
   const scenario = { ...stored, ...tested }
-  checkScenario(scenario, planned.own)
+  checkScenario(scenario, plan.own)
   return {
     firstSeed: stored.seed,
-    run: (seed, context) => runPlanned({ ...planned, scenario: { ...scenario, seed } }, context),
+    run: (seed, context) => runAsCell({ ...plan, scenario: { ...scenario, seed } }, context),
   }
 }
 
@@ -87,7 +90,7 @@ export async function searchBranch(
       obstacles.set(version, `${failure.kind}: ${failure.cause}`)
     } catch (error) {
       if (observer.signal?.aborted || !(error instanceof EnvironmentError) || error.code === 'NO_ENGINE') throw error
-      obstacles.set(version, errorWords(error))
+      obstacles.set(version, errorForReport(error))
     }
     return 'unknown'
   }

@@ -5,11 +5,11 @@
 import type { Verdict } from '../core/verdict.ts'
 
 export type Certainty = {
-  /** The probability that the search takes no failing version for a passing one. */
+  /** The probability that the search does not mistake any failing version for a passing one. */
   readonly confidence: number
-  /** The share of attempts that show the failure. Absent: it is measured on the versions that fail. */
+  /** The share of attempts that show the failure. If it is absent, it is measured on the versions that fail. */
   readonly rate?: number
-  /** For one version. */
+  /** The maximum number of attempts for one version. */
   readonly maxAttempts: number
 }
 
@@ -24,26 +24,30 @@ export type Boundary = {
   readonly change: 'fixed' | 'introduced'
   readonly after: string
   readonly in: string
-  /** Undecided versions between the two: the change may be in one of them. */
+  /** The undecided versions between `after` and `in`. The change may have happened in any of them. */
   readonly orIn: readonly string[]
 }
 
 export type Bisection = {
   readonly versions: readonly Tested[]
   readonly boundaries: readonly Boundary[]
-  /** Valid attempts that a version needed to pass. */
+  /** The number of valid attempts that a version needed in order to pass. */
   readonly needed: number
 }
 
 type Tally = Counts & { readonly version: string; unknownInRow: number }
 
-/** With fewer, the rate is so uncertain that each passing version needs many attempts. */
+/**
+ * The search collects this many failures first, because a less certain rate would cost many attempts for each passing
+ * version.
+ */
 const FAILURES_TO_MEASURE = 3
 const UNKNOWN_IN_ROW_MAX = 3
 
 /**
- * The smallest n for which a failing version has n valid attempts in a row with a probability of at most 1 - confidence.
- * A measured rate is itself uncertain, so each factor follows Laplace's rule of succession. More than maxAttempts: not possible.
+ * Returns the smallest n for which a failing version has n valid attempts in a row with a probability of at most 1 -
+ * confidence. A measured rate is itself uncertain, so each factor follows Laplace's rule of succession. A result above
+ * maxAttempts means that the confidence cannot be reached.
  */
 export function attemptsNeeded(
   { valid, invalid }: Pick<Counts, 'valid' | 'invalid'>,
@@ -55,7 +59,7 @@ export function attemptsNeeded(
   return Math.max(1, needed)
 }
 
-/** `attempt` gets the number of earlier attempts at the version. */
+/** The callback `attempt` receives a version, and the number of earlier attempts at that version. */
 export async function bisectVersions(
   versions: readonly string[],
   certainty: Certainty,
@@ -113,7 +117,7 @@ function nextToTest(tested: readonly Tested[]): Tested | undefined {
   const usable = tested.filter(({ state }) => state !== 'undecided')
   const ends = [...usable.slice(0, 1), ...usable.slice(-1)].filter(isOpen)
   const open = usable.filter(isOpen)
-  // Until one fails, all versions take turns: a bug may come and go between the two ends.
+  // Until a version fails, all versions are tested in turn, because a bug may appear and be fixed between the two ends.
   if (!usable.some(({ state }) => state === 'fails'))
     return [...ends, ...open].sort((a, b) => attemptsOf(a) - attemptsOf(b))[0]
   if (ends.length > 0) return ends[0]
@@ -122,7 +126,7 @@ function nextToTest(tested: readonly Tested[]): Tested | undefined {
   return between?.[(between.length - 1) >> 1]
 }
 
-/** Two decided versions that differ, with no decided one between them. */
+/** A gap lies between a passing and a failing version that have no decided version between them. */
 type Gap = { readonly older: Tested; readonly newer: Tested; readonly between: readonly Tested[] }
 
 function gapsIn(tested: readonly Tested[]): readonly Gap[] {
@@ -144,8 +148,9 @@ function boundaryOf({ older, newer, between }: Gap): Boundary {
 }
 
 /**
- * Groups versions, or images by their tags, by all numbers but the last: a fix in 3.5.30 says nothing about 3.6.0. Sorts each
- * group by the last number. If one of them has no such version, all stay in their order, in one group named ''.
+ * Groups versions, or image tags, by all numbers but the last, because a fix in 3.5.30 implies nothing about 3.6.0.
+ * Each group is sorted by the last number. If any entry has no version number, all stay in their order in one group
+ * named ''.
  */
 export function releaseBranches(versions: readonly string[]): ReadonlyMap<string, readonly string[]> {
   const parsed = versions.flatMap((version) => {

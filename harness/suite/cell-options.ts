@@ -24,12 +24,15 @@ export type Fields = { readonly [name: string]: unknown }
 
 const definedInline = new Set<string>()
 
-/** Whether the system was given as a value, so that no option of `ordeal run` can name it. */
+/** Returns true if the system was given as an object, so that no option of `ordeal run` can name it. */
 export function isInlineSystem(name: string): boolean {
   return definedInline.has(name)
 }
 
-/** A system that is given as a value joins the others. Throws UsageError UNKNOWN_OPTION, which lists `valid`, or BAD_SUITE. */
+/**
+ * Validates a cell's options, and registers a system that is given as an object. Throws UsageError BAD_SUITE, or
+ * UNKNOWN_OPTION with the names in `valid`.
+ */
 export function cellOptions(given: unknown, valid = CELL_OPTIONS): CellOptions {
   const entries = Object.entries(fieldsOf(given, 'a cell')).filter(([, value]) => value !== undefined)
   return Object.fromEntries(
@@ -97,12 +100,12 @@ export function combined(first: CellOptions, second: CellOptions): CellOptions {
   }
 }
 
-/** As `--set` takes them. */
-export function settingWords(settings: Settings = {}): readonly string[] {
+/** Formats settings as the name=value arguments of `--set`. */
+export function settingArgs(settings: Settings = {}): readonly string[] {
   return Object.entries(settings).map(([name, value]) => `${name}=${value}`)
 }
 
 /** Returns the options as the command line would parse them, with the settings as arguments of `--set`. */
 export function asTyped({ settings, ...options }: CellOptions): ScenarioOptions {
-  return { ...options, set: settingWords(settings) }
+  return { ...options, set: settingArgs(settings) }
 }

@@ -28,25 +28,28 @@ import { HISTORY_FILE } from '../run/store.ts'
 import { DEFAULTS } from '../scenario/defaults.ts'
 import { expectationOf, integer } from '../scenario/option-values.ts'
 import { type RunPlan, runPlanner } from '../scenario/run-plan.ts'
-import { asTyped, settingWords } from './cell-options.ts'
+import { asTyped, settingArgs } from './cell-options.ts'
 import type { Cell } from './cells.ts'
 import { type CellRun, failureOfRun, failureOfScript, judgedRun, kindsOf, statusOfRun } from './judged-run.ts'
 
 export type CellContext = Observer & {
   readonly out: string
-  /** This function is asked once whether the files of the run stay. By default they do. */
+  /** This function is called once, and decides whether the files of the run are kept. By default they are. */
   readonly keeps?: (status: JudgedRun['status']) => boolean
 }
 
 export type CellRunner = {
   readonly system: System
-  /** The user's code that it needs. */
+  /** The user's source code that the cell needs. */
   readonly code: readonly UserCode[]
-  /** No run is shorter. */
+  /** The minimum time that a run of this cell takes. */
   readonly leastMs: number
-  /** Of a campaign on a plugin's system: `ordeal explore` loads no plugins. */
+  /**
+   * This is true for a campaign on a plugin's system. Only a suite can repeat it, because `ordeal explore` loads no
+   * plugins.
+   */
   readonly needsSuiteToRepeat?: boolean
-  /** Rejects as runs do, and with the signal's reason. */
+  /** Runs the cell with one seed. Rejects with the errors of `executeRun`, or with the signal's reason. */
   run(seed: number, context: CellContext): Promise<CellRun>
 }
 
@@ -61,11 +64,11 @@ export async function cellRunner(options: Cell['options']): Promise<CellRunner> 
     system,
     code: [...planner.plugins, ...planner.nemeses],
     leastMs: system.runtime === 'sim' ? 0 : draft.timeMs,
-    run: async (seed, context) => runPlanned(await planner.plan(seed), context),
+    run: async (seed, context) => runAsCell(await planner.plan(seed), context),
   }
 }
 
-export async function runPlanned(
+export async function runAsCell(
   plan: RunPlan,
   { out, keeps = () => true, ...observer }: CellContext,
 ): Promise<CellRun> {
@@ -84,7 +87,7 @@ export async function runPlanned(
 }
 
 async function scriptRunner(scenario: string, { settings, expect, ...typed }: Cell['options']): Promise<CellRunner> {
-  const { names, options } = await loadNamedScripts([scenario], { ...typed, set: settingWords(settings) })
+  const { names, options } = await loadNamedScripts([scenario], { ...typed, set: settingArgs(settings) })
   const expected = expect === undefined ? undefined : expectationOf(expect)
   const system = planScripts(names, options, 0)[0]?.system
   invariant(system !== undefined, 'a scenario has a form')
@@ -111,7 +114,7 @@ async function scriptRunner(scenario: string, { settings, expect, ...typed }: Ce
 }
 
 async function formsUntilInvalid(
-  planned: readonly AttemptPlan[],
+  plans: readonly AttemptPlan[],
   out: string,
   observer: Observer,
 ): Promise<readonly FormAttempts[]> {
@@ -121,10 +124,10 @@ async function formsUntilInvalid(
     unjudged = directory
   }
   try {
-    for await (const { attempts } of runForms(planned, { repeat: 1, out }, { ...observer, onBegun })) {
+    for await (const { attempts } of runForms(plans, { repeat: 1, out }, { ...observer, onBegun })) {
       unjudged = undefined
       forms.push(attempts)
-      // An error in a later form would cause a retry, and lose this verdict.
+      // Stop at the first invalid form, because an error in a later form would cause a retry and lose this verdict.
       if (attempts.shown?.record.verdict === 'invalid') break
     }
   } catch (error) {
@@ -143,13 +146,13 @@ async function campaignRunner(typed: Cell['options']): Promise<CellRunner> {
     })
   const bug = system.bugs.find((each) => each === settings['bug'])
   const draw = {
-    settings: settingsFromOptions(system, settingWords(settings), bug),
+    settings: settingsFromOptions(system, settingArgs(settings), bug),
     ...(nodes !== undefined && { nodes: integer('nodes', nodes, system.nodes.min, system.nodes.max) }),
   }
-  const words = [
+  const args = [
     '--system',
     name,
-    ...settingWords(draw.settings).flatMap((word) => ['--set', word]),
+    ...settingArgs(draw.settings).flatMap((arg) => ['--set', arg]),
     ...(nodes === undefined ? [] : ['--nodes', nodes]),
   ]
   return {
@@ -166,7 +169,7 @@ async function campaignRunner(typed: Cell['options']): Promise<CellRunner> {
       const kept =
         status !== 'passed' && keeps(status) ? keepCase(drawn, partsOf(drawn), out, campaignName(drawn)) : undefined
       const explain = () => {
-        const replay = `ordeal explore ${words.map(quoted).join(' ')} --first-seed ${seed} --seeds 1`
+        const replay = `ordeal explore ${args.map(quoted).join(' ')} --first-seed ${seed} --seeds 1`
         const record =
           kept?.record ?? recordOf(drawn, campaignName(drawn), ran, { versions: {}, startedAt: '', replay })
         return failureOfRun({ ...record, replay }, history)

@@ -8,19 +8,19 @@ import {
   fieldsOf,
   hasFields,
   isSystem,
-  settingWords,
+  settingArgs,
   textOf,
 } from './cell-options.ts'
 import { parseSeeds, RUNS_MAX } from './seeds.ts'
 
-/** Where something is in a definition: ['include', 2]. */
+/** The path to a value in a suite's definition, such as ['include', 2]. */
 export type Place = readonly (string | number)[]
 
 export type Cell = {
   readonly name: string
   readonly place: Place
   readonly options: Omit<CellOptions, 'name' | 'seeds'>
-  /** Absent: they are drawn. */
+  /** The seeds to run. If they are absent, the suite draws seeds. */
   readonly seeds?: readonly number[]
 }
 
@@ -34,7 +34,10 @@ const ANY_KIND = ['name', 'seeds', 'system', 'plugin', 'settings', 'expect', 'ca
 const OF_CAMPAIGN = [...ANY_KIND, 'nodes']
 const OF_SCENARIO = [...ANY_KIND, 'scenario', 'version', 'image', 'nodeMemory', 'nodeProcesses', 'nodeLog']
 
-/** `overrides` replace the options of every cell. Throws UsageError, with the Place as the fact `place`. */
+/**
+ * Expands a suite into cells. `overrides` replace the options of every cell. A UsageError carries the position of the
+ * wrong value in `facts.place`.
+ */
 export function expandSuite(definition: unknown, overrides: CellOptions = {}): Suite {
   const { name, budget, matrix, include, exclude, ...rest } = fieldsOf(definition, 'a suite')
   const common = Object.entries(rest)
@@ -83,7 +86,7 @@ function entryAt(place: Place, given: unknown): Entry {
   return { place, options: at(place, () => cellOptions(given)) }
 }
 
-/** The place of a combination is that of its value on the first axis. */
+/** Returns every combination of the matrix. Messages locate a combination at its value on the first axis. */
 function productOf(matrix: unknown): readonly Entry[] {
   let product: readonly Entry[] = [{ place: [], options: {} }]
   for (const [axis, list] of Object.entries(at(['matrix'], () => fieldsOf(matrix, 'matrix')))) {
@@ -107,22 +110,25 @@ function productOf(matrix: unknown): readonly Entry[] {
 
 function without(product: readonly Entry[], excluded: readonly Entry[], common: CellOptions): readonly Entry[] {
   const matches = (cell: Entry, pattern: Entry) => {
-    const words = wordsOf(combined(common, cell.options))
-    return wordsOf(pattern.options).every((word) => words.includes(word))
+    const parts = assignmentsOf(combined(common, cell.options))
+    return assignmentsOf(pattern.options).every((part) => parts.includes(part))
   }
   const idle = excluded.find((pattern) => !product.some((cell) => matches(cell, pattern)))
   if (idle !== undefined)
-    throw new UsageError('BAD_SUITE', `exclude: no cell of the matrix has ${wordsOf(idle.options).join(' ')}`, {
+    throw new UsageError('BAD_SUITE', `exclude: no cell of the matrix has ${assignmentsOf(idle.options).join(' ')}`, {
       facts: { place: idle.place },
     })
   return product.filter((cell) => !excluded.some((pattern) => matches(cell, pattern)))
 }
 
-function wordsOf({ settings, ...others }: CellOptions): readonly string[] {
-  return [...Object.entries(others).map(([name, value]) => `${name}=${value}`), ...settingWords(settings)]
+function assignmentsOf({ settings, ...others }: CellOptions): readonly string[] {
+  return [...Object.entries(others).map(([name, value]) => `${name}=${value}`), ...settingArgs(settings)]
 }
 
-/** A common option, such as `time`, passes over the cells that cannot take it. An option of the cell itself must fit. */
+/**
+ * A suite-wide option, such as `time`, is ignored for cells that cannot take it. An option of the cell itself must
+ * apply to it.
+ */
 function cellOf(
   { place, options: own }: Entry,
   common: CellOptions,
@@ -158,16 +164,19 @@ export function requireFitting(options: CellOptions, cell: CellOptions = options
 
 const BARE = ['system', 'version', 'image', 'scenario', 'workload', 'nemesis'] as const
 
-/** Leaves out common options such as `time`, so that a baseline still finds the cell after one of them changed. */
+/**
+ * Builds a cell's name without suite-wide options such as `time`, so that a baseline still finds the cell after they
+ * change.
+ */
 function nameOf(all: CellOptions, own: CellOptions, axes: readonly string[]): string {
   const unnamed = ['seeds', 'plugin'].filter((option) => !axes.includes(option))
   const named: readonly string[] = [...BARE, 'campaign', 'settings', ...unnamed]
   const others = Object.fromEntries(Object.entries(own).filter(([option]) => !named.includes(option)))
-  const words = [
+  const parts = [
     ...BARE.flatMap((option) => all[option] ?? []),
     ...(all.campaign === true ? ['campaign'] : []),
-    ...settingWords(all.settings).toSorted(),
-    ...wordsOf(others).toSorted(),
+    ...settingArgs(all.settings).toSorted(),
+    ...assignmentsOf(others).toSorted(),
   ]
-  return words.join(' ') || 'default'
+  return parts.join(' ') || 'default'
 }

@@ -1,4 +1,7 @@
-/** What GitHub, GitLab, Buildkite and Jenkins say about a job. harness/suite/shard.ts has the variables of shards. */
+/**
+ * Lists the environment variables that describe a job in GitHub, GitLab, Buildkite and Jenkins. shard.ts has those for
+ * shards.
+ */
 export const COMMIT_VARIABLES: readonly string[] = [
   'ORDEAL_COMMIT',
   'GITHUB_SHA',
@@ -6,7 +9,7 @@ export const COMMIT_VARIABLES: readonly string[] = [
   'BUILDKITE_COMMIT',
   'GIT_COMMIT',
 ]
-/** The same for all shards of one job, and for their reruns. */
+/** This variable has the same value for all shards of one job, and for their reruns. */
 export const JOB_VARIABLE = 'ORDEAL_JOB_ID'
 export const WORKSPACE_VARIABLES: readonly string[] = [
   'GITHUB_WORKSPACE',

@@ -1,4 +1,4 @@
-/** Compares what the journals of shards hold with what their plan requires. That gives the result of the suite. */
+/** Computes the result of a suite, by comparing the journals of its shards with the runs that the plan requires. */
 import { join } from 'node:path'
 import { UsageError } from '../core/errors.ts'
 import { quoted } from '../core/replay-command.ts'
@@ -16,19 +16,19 @@ import type { Attempt, CutOff, Journal, Plan } from './journal.ts'
 import { type RequiredRun, requiredRuns } from './shard.ts'
 
 const OUT_OF_TIME = 'the budget was too short'
-/** A run hangs if it takes this many times as long as the longest run of its cell, and these seconds more. */
+/** A run counts as hung if it takes `times` as long as the longest finished run of its cell, plus `seconds`. */
 const HANG = { times: 3, seconds: 10 }
 
-/** `isReplaced`: its shard ran again later, to its end. */
+/** An attempt with its journal. `isReplaced` is true if the same shard later ran again to its end. */
 type Made = Attempt & { readonly journal: Journal; readonly isReplaced: boolean }
 
-/** Why a shard may lack runs; it has no entry if it finished. */
+/** This maps each missing or unfinished shard to a sentence that says so. A shard that finished has no entry. */
 type Absences = ReadonlyMap<number, string>
 
 /**
- * The journals are sorted by id, so by time within a shard.
- * With `only`, the result covers that shard and lies in its folder. Otherwise it lies one above the folders of the journals.
- * Throws UsageError MIXED_PLANS.
+ * Combines journals, which must be sorted by id and thus by time within a shard. With `only`, the result covers just
+ * that shard, and its paths are relative to the shard's folder. Otherwise they are relative to the folder above. Throws
+ * UsageError MIXED_PLANS.
  */
 export function combine(journals: readonly [Journal, ...Journal[]], only?: Shard): SuiteResult {
   const [{ plan, shard }] = journals
@@ -105,7 +105,10 @@ function shardName(shard: Shard): string {
   return shard.total === 1 ? 'the suite' : `shard ${shardText(shard)}`
 }
 
-/** A drawn seed that the budget stops does not make the suite incomplete, unless that run was hanging. */
+/**
+ * Turns hung runs into errors. Any other run with a drawn seed may be stopped by the budget without making the suite
+ * incomplete.
+ */
 function hangsAsErrors(made: readonly Made[]): readonly Made[] {
   const judged = made.filter((attempt) => 'verdict' in attempt)
   if (judged.length === 0) return made
@@ -121,12 +124,12 @@ function hangsAsErrors(made: readonly Made[]): readonly Made[] {
   })
 }
 
-/** A shard that finished and then ran again must pass again. */
+/** A pass no longer counts if its shard finished and then ran again. The seed must pass in the new execution too. */
 function isOldPass({ status, isReplaced, journal }: Made & TimedRun): boolean {
   return status === 'passed' && isReplaced && journal.isFinished
 }
 
-/** `whyNotRun` and `conflict` keep the cell from passing. */
+/** The combined result of one seed. If `whyNotRun` or `conflict` is set, the cell cannot pass. */
 type SeedResult = {
   readonly run?: TimedRun
   readonly whyNotRun?: string
@@ -152,12 +155,15 @@ function combineSeed(attempts: readonly Made[], isDrawn: boolean): SeedResult {
     if (!judged.every(isOldPass)) return { run, ...(last && { note: `retried after an error: ${last.error}` }) }
   }
   if (final !== undefined) return { whyNotRun: final.error }
-  // A shard that runs again draws other seeds, which take the place of this one.
+  // The error of a drawn seed becomes a mere note if its shard ran again, because the new seeds replace this one.
   if (last !== undefined) return isDrawn && last.isReplaced ? { note: last.error } : { whyNotRun: last.error }
   return {}
 }
 
-/** The suite does not check such a history: the check would exceed the budget, and a plugin's checker may need a whole run. */
+/**
+ * Returns the note for a run that the budget stopped. The suite does not check its history, because that would exceed
+ * the budget, and a plugin's checker may need a whole run.
+ */
 function notJudged({ recorded, repeat, journal }: Made & CutOff): string {
   const stopped = 'not judged, because the budget stopped it'
   if (recorded === undefined) return repeat === undefined ? stopped : `${stopped}. To run it again: ${repeat}`

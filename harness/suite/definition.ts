@@ -1,58 +1,60 @@
-/** What a user writes to describe a suite. JSON and YAML files have the same fields. */
+/** These types describe a suite as a user writes it. JSON and YAML files have the same fields. */
 import type { ContainerSystem } from '../contracts/container-system.ts'
 
-/** Options of `ordeal run` by their long names, with the same defaults. */
+/** The options of `ordeal run` by their long names, with the same defaults. */
 export type RunDefinition = {
-  /** A name, the file of one's own, or what defineSystem() made. */
+  /** The system to test: a name, the path of the user's file, or the result of defineSystem(). */
   readonly system?: string | ContainerSystem
-  /** Files or packages that hold what other options name. */
+  /** The files or packages that define the systems, workloads or checkers that other options name. */
   readonly plugin?: readonly string[]
   readonly version?: string
   readonly image?: string
-  /** The second version, for the nemesis `upgrade`. */
+  /** The version that the nemesis `upgrade` moves the nodes to. */
   readonly upgradeTo?: string
-  /** `{ reads: 'serializable' }` for `--set reads=serializable`. */
+  /** The settings of the system or workload. `{ reads: 'serializable' }` stands for `--set reads=serializable`. */
   readonly settings?: { readonly [name: string]: string }
   readonly nodes?: number
-  /** What each node in containers may take of the machine: '2g', 4096, '512m'. */
+  /**
+   * This option and the next two limit the resources of each node in containers, for example to '2g', 4096 and '512m'.
+   */
   readonly nodeMemory?: string
   readonly nodeProcesses?: number
   readonly nodeLog?: string
   readonly workload?: string
-  /** 'kill,partition:leader', 'all', 'none', or a file of one's own. */
+  /** The faults to inject, such as 'kill,partition:leader', 'all', 'none', or the path of the user's file. */
   readonly nemesis?: string
   readonly intensity?: string
   readonly beyondPromises?: boolean
   readonly concurrency?: number | `${number}n`
   readonly rate?: number
-  /** How long clients and nemesis work: '20s'. */
+  /** The time for which the clients and the nemesis run, such as '20s'. */
   readonly time?: string
   readonly deadline?: string
   readonly stopOnViolation?: boolean
-  /** 'valid', 'unknown', 'invalid' or 'invalid:ANOMALY', where that is what must come out. */
+  /** The verdict that the run must have: 'valid', 'unknown', 'invalid' or 'invalid:ANOMALY'. */
   readonly expect?: string
 }
 
 export type CellDefinition = RunDefinition & {
-  /** In reports. Default: made from the other options. */
+  /** The name of the cell in reports. By default it is built from the other options. */
   readonly name?: string
-  /** Runs this directed scenario, as `ordeal guarantees` does: NAME, NAME:FORM or a file. */
+  /** The directed scenario that the cell runs, as in `ordeal guarantees`: NAME, NAME:FORM or a file. */
   readonly scenario?: string
-  /** Runs one random case for each seed, as `ordeal explore` does. */
+  /** If this is true, the cell runs one random case for each seed, as `ordeal explore` does. */
   readonly campaign?: boolean
-  /** `[1, 2]` or '1..200'. Without them, seeds are drawn. */
+  /** The seeds to run, such as `[1, 2]` or '1..200'. Without them, the suite draws seeds. */
   readonly seeds?: string | readonly (number | string)[]
 }
 
 /** Options at the top level hold for every cell that does not set them. */
 export type SuiteDefinition = CellDefinition & {
-  /** For each shard: '20m'. */
+  /** The time that each shard may take, such as '20m'. */
   readonly budget?: string
-  /** Every combination is a cell. A value that is an object sets several options at once. */
+  /** Every combination of these values becomes a cell. A value that is an object sets several options at once. */
   readonly matrix?: { readonly [Option in keyof CellDefinition]?: readonly (CellDefinition[Option] | CellDefinition)[] }
-  /** Removes the cells of the matrix that have all options of an entry. */
+  /** Each entry removes the cells of the matrix that match all of its options. */
   readonly exclude?: readonly CellDefinition[]
-  /** Further cells. */
+  /** These cells are added to those of the matrix. */
   readonly include?: readonly CellDefinition[]
 }
 
@@ -79,7 +81,7 @@ export const RUN_OPTIONS: { readonly [name in keyof RunDefinition]-?: 1 } = {
   expect: 1,
 }
 
-/** Gives an editor the type of a suite. */
+/** Returns the suite unchanged. It exists so that an editor knows the type of a suite. */
 export function defineSuite(suite: SuiteDefinition): SuiteDefinition {
   return suite
 }

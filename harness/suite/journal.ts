@@ -1,6 +1,7 @@
 /**
- * What one execution of a shard did, as JSON lines: its plan, each attempt when it has ended, and a last line. So a shard that is
- * killed keeps its verdicts. Each execution has a folder of its own, since two executions of one shard may overlap.
+ * A journal records one execution of a shard as JSON lines: the plan, each attempt as it ends, and a closing line. A
+ * killed shard therefore keeps its verdicts. Each execution has its own folder, since two executions of one shard may
+ * overlap.
  */
 import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
@@ -12,35 +13,38 @@ import { storeError } from '../run/store-error.ts'
 import { SHARDS_MAX } from './shard.ts'
 
 const JOURNAL_FILE = 'journal.jsonl'
-/** CI systems put each artifact into a folder of its own. */
+/** Journals are searched this many folders deep, because CI systems put each artifact into a folder of its own. */
 const SEARCH_DEPTH = 5
 
 export type Plan = {
   readonly name: string
   readonly file: string
-  /** What all shards must have in common, by the words that an error uses for it. */
+  /** The values that all shards must have in common. The keys are the names that an error message uses for them. */
   readonly identity: { readonly [what: string]: string }
   readonly cells: readonly { readonly name: string; readonly line: number; readonly seeds?: readonly number[] }[]
 }
 
-/** The budget stopped the run. */
+/** The journal's entry for a run that was stopped because the time budget ran out. */
 export type CutOff = {
   readonly cutOff: true
   readonly seconds?: number
-  /** Its folder below the journal's, if `ordeal check` can judge what it recorded. */
+  /**
+   * The run's folder, relative to the journal's. It is present if the run recorded a history that `ordeal check` can
+   * judge.
+   */
   readonly recorded?: string
-  /** The command that runs it again. */
+  /** The command that repeats the run. */
   readonly repeat?: string
 }
 
 export type Attempt = { readonly cell: number; readonly seed: number } & (
   | TimedRun
-  // `mayRetry`: an error of the environment, which a later attempt may replace.
+  // `mayRetry` marks an environment error, whose place a later attempt may take.
   | { readonly error: string; readonly mayRetry?: boolean }
   | CutOff
 )
 
-/** `id` also names the folder. */
+/** The first line of a journal. `id` is also the name of the journal's folder. */
 type Heading = { readonly id: string; readonly plan: Plan; readonly shard: Shard }
 
 export type Journal = Heading & {
@@ -87,7 +91,7 @@ const lineSchema = v.union([
   v.object({ finished: v.literal(true) }),
 ])
 
-/** Creates the folder below `out`, and returns it. Throws as appendToJournal does. */
+/** Creates a journal in a new folder below `out`, and returns that folder. Throws as appendToJournal does. */
 export function beginJournal(out: string, heading: Heading): string {
   const directory = join(out, heading.id)
   appendToJournal(directory, { format: SUITE_FORMAT, ...heading })
@@ -107,7 +111,10 @@ export function appendToJournal(
   }
 }
 
-/** The journals in and below these folders. Of copies of one journal, the longest. Throws UsageError BAD_JOURNAL. */
+/**
+ * Reads the journals in and below these folders. If one journal has several copies, the longest wins. Throws UsageError
+ * BAD_JOURNAL.
+ */
 export function readJournals(folders: readonly string[]): readonly Journal[] {
   const all = folders.flatMap((folder) => foldersWithJournal(folder, SEARCH_DEPTH)).flatMap(readJournal)
   const length = ({ attempts, isFinished }: Journal) => attempts.length + Number(isFinished)
@@ -123,7 +130,7 @@ function foldersWithJournal(folder: string, depth: number): readonly string[] {
     .flatMap(({ name }) => foldersWithJournal(join(folder, name), depth - 1))
 }
 
-/** None if the shard was killed before it wrote its plan. */
+/** Returns an empty list if the shard was killed before it wrote its plan. */
 function readJournal(directory: string): readonly Journal[] {
   const path = join(directory, JOURNAL_FILE)
   const lines = readFileSync(path, 'utf8').split('\n')
@@ -133,7 +140,7 @@ function readJournal(directory: string): readonly Journal[] {
     try {
       return [JSON.parse(line.trim())]
     } catch {
-      // A kill may cut the last line.
+      // The last line may be incomplete if the shard was killed.
       if (i === lines.length - 1 || line.trim() === '') return []
       throw new UsageError('BAD_JOURNAL', `${path}:${i + 1} is not JSON in UTF-8`, { hint })
     }

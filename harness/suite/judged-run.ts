@@ -1,4 +1,6 @@
-/** What a suite keeps of a run or of a directed scenario: whether it passed, and if not, the cause and the witness. */
+/**
+ * Reduces a run or a directed scenario to what a suite keeps: whether it passed and, if not, the cause and the witness.
+ */
 import { diagnosisOf } from '../../reports/diagnosis/diagnosis.ts'
 import { reasonsOf } from '../../reports/run-sentences.ts'
 import { type FormAttempts, formText } from '../../reports/text/guarantees.ts'
@@ -16,7 +18,7 @@ import type { Verdict } from '../core/verdict.ts'
 const CAUSE_LENGTH = 800
 const WITNESS_LENGTH = 4_000
 
-/** `kinds`: the names of all anomalies and violated facts. */
+/** The raw result of one seed. `kinds` holds the names of all anomalies and violated facts. */
 export type Found = { readonly seed: number; readonly verdict: Verdict; readonly kinds: readonly string[] }
 
 export type CellRun = JudgedRun & Pick<Found, 'kinds'>
@@ -52,7 +54,7 @@ export function kindsOf(
   return brokenIn(record).map(({ name }) => name)
 }
 
-/** If a scenario did not reach its situation, its facts show no violation. Its checkers still can. */
+/** Returns the refuted facts and the anomalies. Refuted facts count only if the scenario reached its situation. */
 function brokenIn({ results, facts = [] }: Parameters<typeof kindsOf>[0]) {
   const violated = concludeFacts(facts) === 'violated' ? facts.filter(({ status }) => status === 'refuted') : []
   return [...violated, ...anomaliesOf({ results })]
@@ -67,14 +69,14 @@ export function failureOfRun(record: RunRecord, history: History): Failure {
   return { kind: lead.anomaly.name, cause: `${headline}. ${what} ${why}`, witness, repeat }
 }
 
-export function failureOfScript(record: ScriptRecord, plays: FormAttempts): Failure {
+export function failureOfScript(record: ScriptRecord, attempts: FormAttempts): Failure {
   const [broken] = record.verdict === 'invalid' ? brokenIn(record) : []
   const open = record.stopped ?? record.facts.find(({ status }) => status !== 'proved')?.sentence
   return {
     kind: broken?.name ?? record.verdict,
     cause: broken?.sentence ?? [record.outcome, open ?? []].flat().join(': '),
-    // The last line has the path of the report, which a merge changes.
-    witness: formText(plays, false).replace(/\n.*\n$/, ''),
+    // The last line is dropped, because it holds the report's path, which changes when shards are merged.
+    witness: formText(attempts, false).replace(/\n.*\n$/, ''),
     repeat: record.replay,
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Finds the lines of the values in `defineSuite({ ... })`, for annotations. It follows brackets, commas and keys, and evaluates
- * nothing: what code computes has no line of its own.
+ * Finds the line numbers of the values in `defineSuite({ ... })`, for CI annotations. It only follows brackets, commas
+ * and keys, so a value that code computes has no line of its own.
  */
 import type { Place } from './cells.ts'
 

@@ -22,7 +22,10 @@ const REPORTS = {
   'code-quality.json': codeQualityReport,
 }
 
-/** Each report is recognised by itself, since a cache may restore one without the others. */
+/**
+ * These patterns recognise the files that a suite wrote. Each file has its own, since a cache may restore one without
+ * the others.
+ */
 const SIGNATURES: Readonly<Record<keyof typeof REPORTS, RegExp>> = {
   [RESULT_FILE]: /^\s*\{\s*"format":\s*\d+,\s*"name":.*"cells":/s,
   [INDEX_FILE]: /<header class="brand"><span><b>ordeal<\/b> suite</,
@@ -40,17 +43,17 @@ export function baselineFile(baseline: string): string {
 }
 
 /** Throws UsageError FOREIGN_FILES if a report would replace a file that no suite wrote. */
-export function refuseForeignReports(out: string): void {
-  const foreign = Object.entries(SIGNATURES).flatMap(([file, signature]) =>
-    isForeign(join(out, file), signature) ? file : [],
+export function refuseUnrelatedFiles(out: string): void {
+  const unrelated = Object.entries(SIGNATURES).flatMap(([file, signature]) =>
+    isUnrelated(join(out, file), signature) ? file : [],
   )
-  if (foreign.length === 0) return
-  throw new UsageError('FOREIGN_FILES', `--out ${out} has ${foreign.join(', ')}, which no suite wrote`, {
+  if (unrelated.length === 0) return
+  throw new UsageError('FOREIGN_FILES', `--out ${out} has ${unrelated.join(', ')}, which no suite wrote`, {
     hint: 'The reports of a suite have the same names. Give --out another folder.',
   })
 }
 
-function isForeign(path: string, signature: RegExp): boolean {
+function isUnrelated(path: string, signature: RegExp): boolean {
   try {
     return !signature.test(readFileSync(path, 'utf8'))
   } catch {
@@ -58,9 +61,12 @@ function isForeign(path: string, signature: RegExp): boolean {
   }
 }
 
-/** If this command is killed or refused, earlier reports must not be taken for its own. Throws as refuseForeignReports does. */
+/**
+ * Removes earlier reports, so that they are not mistaken for the result if this command is killed or fails. Throws
+ * UsageError FOREIGN_FILES if no suite wrote them.
+ */
 export function removeReports(out: string): void {
-  refuseForeignReports(out)
+  refuseUnrelatedFiles(out)
   for (const path of Object.keys(REPORTS).map((file) => join(out, file)))
     if (existsSync(path)) rmSync(path, { force: true })
 }

@@ -6,7 +6,7 @@ import { counted } from '../../reports/format.ts'
 import { STATUS_SYMBOL } from '../../reports/suite/rows.ts'
 import { quoted } from '../core/replay-command.ts'
 import { hideSecrets } from '../core/secrets.ts'
-import { errorWords } from '../execute/error-text.ts'
+import { errorForReport } from '../execute/error-text.ts'
 import { type Observer, prefixed } from '../execute/observer.ts'
 import { hasHistory, mayRetry } from '../execute/recorded-before-error.ts'
 import { isInlineSystem } from './cell-options.ts'
@@ -54,7 +54,7 @@ export async function runShard(scheduler: Scheduler, execution: Execution, obser
       signal: limit,
     }
     cellObserver.onStep?.(turn.errors > 0 ? 'waiting to retry' : 'starting')
-    // This wait also lets signals be handled when there is no pause, since simulated cases never wait.
+    // This wait happens even when its length is 0. It lets signal handlers run, since simulated cases never yield.
     await sleep(Math.max(0, turn.startMs - nowMs()), undefined, { signal })
     const seen = counts[turn.cell] as typeof KEPT
     const { attempt, ending } = await runTurn(turn, seen, execution, cellObserver)
@@ -112,7 +112,7 @@ async function runTurn(
       return { attempt: { cell, seed, cutOff: true, seconds: seconds(), ...next }, ending: 'other error' }
     }
     return {
-      attempt: { cell, seed, error: hideSecrets(errorWords(error), process.env), mayRetry: mayRetry(error) },
+      attempt: { cell, seed, error: hideSecrets(errorForReport(error), process.env), mayRetry: mayRetry(error) },
       ending: mayRetry(error) ? 'environment error' : 'other error',
     }
   }

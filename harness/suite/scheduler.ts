@@ -1,6 +1,7 @@
 /**
- * Decides which run of a shard comes next. Required runs come before further drawn seeds. Among them, the cell that has used the
- * least time goes first. It has no clock: times are milliseconds since the start of the suite.
+ * Decides which run of a shard comes next. Required runs come before extra drawn seeds, and within each group the cell
+ * that has used the least time goes first. The caller passes in all times, as milliseconds since the start of the
+ * suite.
  */
 import type { Shard } from '../core/results/suite-result.ts'
 import { drawnSeed, RUNS_MAX } from './seeds.ts'
@@ -8,19 +9,19 @@ import { requiredRuns } from './shard.ts'
 
 export type ScheduleOptions = {
   readonly shard: Shard
-  /** Without one, a cell draws one seed at most. */
+  /** The time that the shard may take. Without a budget, a cell draws at most one seed. */
   readonly budgetMs: number | undefined
   readonly retries: number
   readonly firstSeed: number
 }
 
-/** `leastMs`: no run of the cell is shorter. */
+/** `leastMs` is the minimum time that a run of the cell takes. */
 type ScheduledCell = { readonly seeds?: readonly number[]; readonly leastMs: number }
 
 export type Turn = {
   readonly cell: number
   readonly seed: number
-  /** Earlier attempts at this seed. */
+  /** The number of earlier attempts at this seed, all of which ended in an error. */
   readonly errors: number
   readonly startMs: number
 }
@@ -29,7 +30,7 @@ export type Ending = 'verdict' | 'environment error' | 'other error'
 
 type Progress = ScheduledCell & {
   readonly cell: number
-  /** The next one is last. */
+  /** The runs that are still due, as a stack with the next run last. */
   readonly waiting: Pick<Turn, 'seed' | 'errors'>[]
   drawn: number
   spentMs: number
@@ -70,7 +71,10 @@ export class Scheduler {
     })
   }
 
-  /** Undefined at the end. A turn starts later than now if only cells that pause after an error are left. */
+  /**
+   * Returns the next turn, or undefined at the end. The turn starts in the future if all remaining cells are pausing
+   * after an error.
+   */
   next(nowMs: number): Turn | undefined {
     const { budgetMs = Number.POSITIVE_INFINITY, shard, firstSeed } = this.#options
     const startOf = ({ notBeforeMs }: Progress) => Math.max(nowMs, notBeforeMs)
@@ -84,7 +88,7 @@ export class Scheduler {
     return { ...run, cell: chosen.cell, startMs: startOf(chosen) }
   }
 
-  /** Only an error of the environment is retried. */
+  /** Records how a turn ended. Only an environment error is retried. */
   finish({ cell, seed, errors, startMs }: Turn, ending: Ending, nowMs: number): void {
     const progress = this.#cells[cell] as Progress
     progress.spentMs += nowMs - startMs
@@ -102,7 +106,8 @@ export class Scheduler {
 
   #hasWork({ waiting, seeds, errorsInRow }: Progress): boolean {
     const { retries, budgetMs, shard } = this.#options
-    // All attempts at one seed failed, and so did the next seed: the cause is not the seed.
+    // Give up on the cell if every attempt at one seed failed and the next seed failed too, since the seed is not the
+    // cause.
     if (errorsInRow >= retries + 2) return false
     return waiting.length > 0 || (seeds === undefined && budgetMs !== undefined && this.#turns < RUNS_MAX / shard.total)
   }

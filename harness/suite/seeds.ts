@@ -1,12 +1,12 @@
-/** Seeds as people write them, and the seeds that a shard draws. */
+/** Parses lists of seeds, and computes the seeds that a shard draws. */
 import { UsageError } from '../core/errors.ts'
 import type { Shard } from '../core/results/suite-result.ts'
 
 export const SEED_COUNT = 2 ** 32
-/** Of a whole suite: a result holds every run in memory. */
+/** A whole suite may have at most this many runs, because its result holds every run in memory. */
 export const RUNS_MAX = 1_000_000
 
-/** From '1,2,10..20', sorted and each once. Throws UsageError BAD_SEEDS. */
+/** Parses a list such as '1,2,10..20' into sorted, distinct seeds. Throws UsageError BAD_SEEDS. */
 export function parseSeeds(text: string): readonly number[] {
   const seeds = new Set<number>()
   for (const part of text.split(',')) {
@@ -24,8 +24,8 @@ export function parseSeeds(text: string): readonly number[] {
 }
 
 /**
- * The seed that a shard draws after `drawn` others. Shard i of n owns the seeds that leave the remainder i - 1 when divided by n.
- * So two shards never draw the same seed, even if they start at different ones.
+ * Returns the seed that a shard draws after `drawn` others. Shard i of n owns the seeds that leave the remainder i - 1
+ * when divided by n. So two shards never draw the same seed, even if their first seeds differ.
  */
 export function drawnSeed({ index, total }: Shard, firstSeed: number, drawn: number): number {
   const row = Math.ceil((firstSeed - (index - 1)) / total) + drawn

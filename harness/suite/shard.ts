@@ -1,4 +1,4 @@
-/** Which shard this process is, and which runs belong to it. */
+/** Determines which shard of a suite this process runs, and which runs belong to each shard. */
 import { UsageError } from '../core/errors.ts'
 import type { Shard } from '../core/results/suite-result.ts'
 
@@ -8,9 +8,12 @@ export const SHARDS_MAX = 10_000
 const TOTAL = 'ORDEAL_SHARDS'
 const SWARM_SLOT = 'ORDEAL_SWARM_SLOT'
 
-/** In order of precedence. `first`: the number of the first job. */
+/**
+ * These variables can name the shard, in order of precedence. `first` is the index that the CI system gives its first
+ * job.
+ */
 const SOURCES = [
-  { index: 'ORDEAL_JOB_INDEX', total: TOTAL, first: 0 }, // GitHub has strategy.job-index, but sets no variable
+  { index: 'ORDEAL_JOB_INDEX', total: TOTAL, first: 0 }, // GitHub has strategy.job-index, but sets no variable for it.
   { index: SWARM_SLOT, total: TOTAL, first: 0 },
   { index: 'JOB_COMPLETION_INDEX', total: TOTAL, first: 0 },
   { index: 'CI_NODE_INDEX', total: 'CI_NODE_TOTAL', first: 1 },
@@ -22,7 +25,10 @@ export const SHARD_VARIABLES: readonly string[] = [
   ...new Set(SOURCES.flatMap(({ index, total }) => [index, total])),
 ]
 
-/** From '2/4'. Throws UsageError BAD_SHARD, which quotes `source`: a shard that cannot be read must never become an empty run. */
+/**
+ * Parses a shard such as '2/4'. Throws UsageError BAD_SHARD, which quotes `source`, so that a typo never becomes an
+ * empty run.
+ */
 function parseShard(text: string, source: string): Shard {
   const [index = 0, total = 0] = /^\s*(\d+)\/(\d+)\s*$/.exec(text)?.slice(1).map(Number) ?? []
   if (index >= 1 && index <= total && total <= SHARDS_MAX) return { index, total }
@@ -51,10 +57,12 @@ export function shardOf(option: string | undefined, variables: { readonly [name:
   )
 }
 
-/** A run that must happen. A cell that draws its seeds has one, without a seed. */
+/** A run that the suite must make. A cell that draws its seeds has one required run, whose seed is undefined. */
 export type RequiredRun = { readonly seed: number | undefined; readonly shard: number }
 
-/** For each cell. Runs go to the shards in turn, so the runs of a slow cell are spread over them. */
+/**
+ * Returns the required runs of each cell. They go to the shards round-robin, so the runs of a slow cell are spread out.
+ */
 export function requiredRuns(
   cells: readonly { readonly seeds?: readonly number[] }[],
   total: number,

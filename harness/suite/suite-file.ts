@@ -11,7 +11,7 @@ import { literalLines } from './literal-lines.ts'
 export type SuiteFile = {
   readonly definition: unknown
   readonly code: readonly UserCode[]
-  /** Of the value at this place, or of the nearest one around it. */
+  /** This function returns the line of the value at this place, or else of the nearest value that encloses it. */
   readonly lineOf: (place: Place) => number
 }
 
@@ -63,7 +63,7 @@ function orBadSuite<Value>(path: string, read: () => Value): Value {
   }
 }
 
-/** Every line keeps its number. */
+/** Replaces the comments in JSON with spaces, so that every line keeps its number. */
 function withoutComments(json: string): string {
   return json.replace(/"(?:\\.|[^"\\])*"|(\/\/.*|\/\*[\s\S]*?\*\/)/g, (text, comment) =>
     comment ? text.replace(/./g, ' ') : text,
@@ -75,12 +75,14 @@ function nearest(exact: (place: Place) => number | undefined): SuiteFile['lineOf
   return lineOf
 }
 
-/** Paths in a suite are relative to its file; commands take them relative to the working folder. */
+/**
+ * Converts the paths in a cell's options, which are relative to the suite's file, to be relative to the working folder.
+ */
 export function withPathsFromHere(options: Cell['options'], file: string): Cell['options'] {
-  const moved = (word: string) =>
-    isPluginPath(word.replace(/:[^/]*$/, '')) && !isAbsolute(word)
-      ? `./${relative('.', resolve(dirname(file), word))}`
-      : word
+  const moved = (value: string) =>
+    isPluginPath(value.replace(/:[^/]*$/, '')) && !isAbsolute(value)
+      ? `./${relative('.', resolve(dirname(file), value))}`
+      : value
   const { system, workload, scenario, nemesis, plugin } = options
   return {
     ...options,

@@ -1,4 +1,7 @@
-/** From the file of a suite to cells that are ready to run. Every mistake in the file is reported here, before the first run. */
+/**
+ * Turns the file of a suite into cells that are ready to run. Every mistake in the file is reported here, before the
+ * first run.
+ */
 import { createHash } from 'node:crypto'
 import { parse, relative, resolve } from 'node:path'
 import { UsageError } from '../core/errors.ts'
@@ -28,7 +31,7 @@ export type ReadySuite = {
 }
 
 export async function planSuite(path: string, { time, seeds, only, budget }: PlanOptions): Promise<ReadySuite> {
-  // Checked first, so that the file is not blamed for them.
+  // These command-line options are checked first, so that their errors are not reported as errors of the file.
   if (time !== undefined) duration('time', time)
   if (seeds !== undefined) parseSeeds(seeds)
   const { definition, code, lineOf } = await readSuiteFile(path)
@@ -75,7 +78,7 @@ export async function planSuite(path: string, { time, seeds, only, budget }: Pla
   return { plan, cells, budgetMs: budget === undefined ? ownBudgetMs : duration('budget', budget) }
 }
 
-/** The cell of this name, else those whose names contain the text. */
+/** Returns the cell whose name is `only`, or else all cells whose names contain that text. */
 function chosen(cells: readonly Cell[], only: string | undefined): readonly Cell[] {
   if (only === undefined) return cells
   const names = cells.map(({ name }) => name)

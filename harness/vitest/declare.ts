@@ -5,14 +5,14 @@ import { FAILURE_NAME } from './test-run.ts'
 
 type Declare = (name: string, options: TestOptions, run: (context: TestContext) => Promise<void>) => void
 
-/** `helper`: the function that the user called. */
+/** `helper` is the function that the user called. The stacks of expected errors start at that call. */
 export function declareAtCaller(helper: (...given: never[]) => void, declare: (test: Declare) => void): void {
   const caller = new Error()
   Error.captureStackTrace(caller, helper)
   const frames = (caller.stack ?? '').replace(/^.*/, '')
   const rethrow = (error: unknown): never => {
     const isExpected = error instanceof HarnessError && !(error instanceof InternalError)
-    // vitest prints the message only, and the hint has the valid names.
+    // The hint is appended to the message, because it lists the valid names and vitest prints only the message.
     if (isExpected && error.hint !== undefined && !error.message.endsWith(error.hint))
       error.message += `\n${error.hint}`
     if (isExpected || (error instanceof Error && error.name === FAILURE_NAME))

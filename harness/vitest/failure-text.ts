@@ -1,7 +1,4 @@
-/**
- * What a failed test says: the witness, and how to run it again, in at most 15 lines.
- * Pure.
- */
+/** Builds the message of a failed test: the witness and the command that repeats the run, in at most 15 lines. */
 import { anomaliesOf, expectationText, reasonsOf, runFacts, VERDICT_SYMBOL } from '../../reports/run-sentences.ts'
 import { witnessLines } from '../../reports/text/witness.ts'
 import { clipped, visibleLine } from '../../reports/visible.ts'
@@ -12,7 +9,7 @@ const SENTENCE_LENGTH = 400
 const REPLAY_LENGTH = 1_000
 const REASONS_MAX = 8
 
-/** `folder`: of the run, as a person would name it. */
+/** `folder` is the run's folder, as it should be shown to the user. */
 export function scenarioText(record: RunRecord, history: History, folder: string): string {
   const expected = expectationText(record)
   const wanted = expected === undefined ? '' : `, but expected ${expected}`
@@ -24,7 +21,7 @@ export function scenarioText(record: RunRecord, history: History, folder: string
   ].join('\n')
 }
 
-/** For both failures of the matcher: that it is not linearizable, and with `not` that it is. */
+/** Returns the matcher's message. It covers both a history that is not linearizable and, for `not`, one that is. */
 export function historyText(record: RunRecord, history: History, model: string): string {
   const { ok, fail, info } = record.counts.all
   const operations = `${ok} operations ok, ${fail} fail, ${info} unknown`
@@ -37,7 +34,9 @@ function headline({ verdict }: RunRecord): string {
   return `${VERDICT_SYMBOL[verdict]} ${verdict.toUpperCase()}`
 }
 
-/** The first anomaly, in at most 12 lines; or why nothing is known. */
+/**
+ * Describes the first anomaly in at most 12 lines. Without an anomaly, it lists the reasons why the verdict is unknown.
+ */
 function whatBroke(record: RunRecord, history: History): readonly string[] {
   const [found] = anomaliesOf(record)
   if (found === undefined)

@@ -1,19 +1,19 @@
-/** Histories as a test writes them down. */
+/** Builds a History from the list of ops that a test writes by hand. */
 import { History } from '../core/history/history.ts'
 import { HistoryBuilder, malformedHistory } from '../core/history/history-builder.ts'
 import { opOfLine } from '../core/history/history-line.ts'
 import type { ClientOp } from '../core/history/op.ts'
 
-/** An op of a client; without `index` and `time` it comes right after the one before. Time in ns. */
+/** An op of a client. Without `index` and `time`, it directly follows the previous op. The time is in nanoseconds. */
 export type GivenOp = Omit<ClientOp, 'index' | 'time'> & { readonly index?: number; readonly time?: number }
 
-/** The same of a client that has a name. */
+/** An op of a client that has a name instead of a process number. */
 type NamedOp = Omit<GivenOp, 'process'> & { readonly process: string }
 
-/** A fault, as ordeal records it: no client. */
+/** An op of the nemesis, which records a fault and belongs to no client. */
 type GivenFault = { readonly process: 'nemesis' } & Pick<GivenOp, 'type' | 'f' | 'value' | 'index' | 'time'>
 
-/** Throws UsageError HISTORY_MALFORMED for what cannot be a history. */
+/** Throws UsageError HISTORY_MALFORMED if the ops do not form a valid history. */
 export function historyFrom(given: History | readonly (GivenOp | NamedOp | GivenFault)[]): History {
   if (given instanceof History) return given
   const builder = new HistoryBuilder()
@@ -28,7 +28,7 @@ export function historyFrom(given: History | readonly (GivenOp | NamedOp | Given
   return builder.finish()
 }
 
-/** What JSON cannot hold as it is would be compared as something else. */
+/** Refuses values that JSON cannot represent exactly, because the checker would compare altered values. */
 function requireExact(value: unknown, at: number): void {
   if (value === undefined)
     throw malformedHistory(`op ${at}`, 'its value is missing', 'Of a read that begins it is null.')
@@ -39,7 +39,9 @@ function requireExact(value: unknown, at: number): void {
   })
 }
 
-/** Numbers for clients with names, and new ones for clients that continue after an unknown outcome. */
+/**
+ * Assigns process numbers to named clients, and a new number to each client that continues after an unknown outcome.
+ */
 class ProcessNumbers {
   readonly #numbers = new Map<number | string, number>()
   readonly #crashed = new Set<number | string>()
@@ -58,7 +60,7 @@ class ProcessNumbers {
   }
 }
 
-/** A number written as text is that number, as in files. */
+/** A process number written as a string counts as that number, as it does in history files. */
 function numberIn(process: number | string): number | string {
   return typeof process === 'string' && /^\d{1,9}$/.test(process) ? Number(process) : process
 }

@@ -1,28 +1,31 @@
-/** A directed scenario as a test of vitest: passes when every form of it is reached and holds. */
+/**
+ * Declares a directed scenario as a vitest test, which passes if every form reaches its situation and the guarantee
+ * holds.
+ */
 
 import { formText } from '../../reports/text/guarantees.ts'
 import { refuseUnknown } from '../core/nearest.ts'
 import { planScripts } from '../execute/directed/plan-attempts.ts'
 import { runForms } from '../execute/directed/run-forms.ts'
 import { loadNamedScripts } from '../plugins/plugins-of-options.ts'
-import { settingWords } from '../suite/cell-options.ts'
+import { settingArgs } from '../suite/cell-options.ts'
 import { declareAtCaller } from './declare.ts'
 import { failure, observerOfTest, removedInTheEnd, SEED, skipWithoutEngine, timeoutOf } from './test-run.ts'
 
-/** Options of `ordeal guarantees` by their long names, with the same defaults; but the seed is 1 unless one is given. */
+/** The options of `ordeal guarantees` by their long names. The defaults are the same, except that the seed is 1. */
 export type GuaranteeTest = {
-  /** NAME, NAME:FORM, or the file of one's own. */
+  /** The directed scenario to run: NAME, NAME:FORM, or the path of the user's file. */
   readonly scenario: string
   readonly system?: string
-  /** Files or packages that hold what other options name. */
+  /** The files or packages that define the scenarios or systems that other options name. */
   readonly plugin?: readonly string[]
   readonly version?: string
   readonly image?: string
-  /** `{ 'pre-vote': 'off' }` for `--set pre-vote=off`. */
+  /** The settings of the system. `{ 'pre-vote': 'off' }` stands for `--set pre-vote=off`. */
   readonly settings?: { readonly [name: string]: string }
-  /** Attempts of each form. */
+  /** The number of attempts of each form. */
   readonly repeat?: number
-  /** Of a simulated system. */
+  /** The seed of the first attempt. Only a simulated system accepts a seed. */
   readonly seed?: number
   readonly out?: string
 }
@@ -39,20 +42,23 @@ const OPTIONS: { readonly [name in keyof GuaranteeTest]-?: 1 } = {
   out: 1,
 }
 
-/** Declares the test. Skipped as `scenario` is. Throws UsageError UNKNOWN_OPTION; the test fails with UsageError for wrong values. */
+/**
+ * Declares the test, which is skipped without a container engine as in `scenario`. Throws UsageError UNKNOWN_OPTION. A
+ * wrong value makes the test fail with UsageError.
+ */
 export function guarantee(name: string, options: GuaranteeTest): void {
   declareAtCaller(guarantee, (test) => {
     refuseUnknown('guarantee()', options, OPTIONS)
     const { scenario, settings = {}, repeat = 1, seed, out = 'runs', ...others } = options
     test(name, { timeout: repeat * timeoutOf({ scenario }) }, async ({ skip, signal, onTestFinished }) => {
-      const set = settingWords(settings)
+      const set = settingArgs(settings)
       const typed = { ...others, set, ...(seed !== undefined && { seed: String(seed) }) }
       const { names, options: named } = await loadNamedScripts([scenario], typed)
-      const planned = planScripts(names, named, SEED)
-      for (const { system } of planned) await skipWithoutEngine(system, skip)
+      const plans = planScripts(names, named, SEED)
+      for (const { system } of plans) await skipWithoutEngine(system, skip)
       const runAll = async (): Promise<readonly string[]> => {
         const failed: string[] = []
-        for await (const { attempts } of runForms(planned, { repeat, out }, observerOfTest(signal)))
+        for await (const { attempts } of runForms(plans, { repeat, out }, observerOfTest(signal)))
           if (attempts.results.some(({ verdict }) => verdict !== 'valid')) failed.push(formText(attempts, false))
         return failed
       }

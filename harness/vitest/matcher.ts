@@ -1,7 +1,7 @@
-/** The matcher `toBeLinearizable`. */
+/** Implements the vitest matcher `toBeLinearizable`. */
 
 import type { History } from '../core/history/history.ts'
-import { foreignRecord } from '../execute/check/history-record.ts'
+import { recordOfHistory } from '../execute/check/history-record.ts'
 import { historyText } from './failure-text.ts'
 import { type GivenOp, historyFrom } from './given-ops.ts'
 
@@ -11,8 +11,8 @@ export function toBeLinearizable(
   model: string,
 ): { readonly pass: boolean; readonly message: () => string } {
   const history = historyFrom(received)
-  const record = foreignRecord('the history', history, model, ['linearizability'])
-  // What cannot be decided is neither: it fails whatever was expected.
+  const record = recordOfHistory('the history', history, model, ['linearizability'])
+  // A history that cannot be decided fails the assertion, both with and without `not`.
   const pass = record.verdict === 'unknown' ? this.isNot : record.verdict === 'valid'
   return { pass, message: () => historyText(record, history, model) }
 }

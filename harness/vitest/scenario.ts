@@ -1,6 +1,6 @@
 /**
- * A scenario as a test of vitest: passes when its verdict is valid, or as expected; unknown is a failure.
- * The words are those of `ordeal run`.
+ * Declares a run as a vitest test, which passes if the verdict is valid or matches `expect`. An unexpected unknown
+ * verdict fails.
  */
 
 import { systemNamed } from '../../systems/index.ts'
@@ -18,17 +18,17 @@ import { declareAtCaller } from './declare.ts'
 import { scenarioText } from './failure-text.ts'
 import { failure, observerOfTest, removedInTheEnd, SEED, skipWithoutEngine, timeoutOf } from './test-run.ts'
 
-/** Options of `ordeal run` by their long names, with the same defaults; but the seed is 1 unless one is given. */
+/** The options of `ordeal run` by their long names. The defaults are the same, except that the seed is 1. */
 export type ScenarioTest = RunDefinition & {
   readonly seed?: number
-  /** Where the folders of runs are put; default `runs`. */
+  /** The run creates its own folder below this one. The default is `runs`. */
   readonly out?: string
 }
 
 /**
- * Declares the test. Its timeout is the scenario's time and 3 minutes for what is around it. Skipped, with the reason, where
- * a system in containers finds no engine, unless ORDEAL_CONTAINERS=required. Throws UsageError BAD_OPTION for a time that is
- * none, UNKNOWN_OPTION and UNKNOWN_SYSTEM; the test fails with UsageError for other values that are wrong.
+ * Declares the test, with a timeout of the scenario's time plus 3 minutes. If a system in containers finds no engine,
+ * the test is skipped, unless ORDEAL_CONTAINERS=required. Throws UsageError UNKNOWN_OPTION, UNKNOWN_SYSTEM, or
+ * BAD_OPTION for an invalid time. Any other wrong value makes the test fail with UsageError.
  */
 export function scenario(name: string, given: ScenarioTest = {}): void {
   declareAtCaller(scenario, (test) => {
@@ -36,7 +36,8 @@ export function scenario(name: string, given: ScenarioTest = {}): void {
     const { seed = SEED, out = 'runs', ...definition } = given
     const options = cellOptions(definition)
     const { system = DEFAULTS.system, plugin } = options
-    // A misspelt name is reported before any test runs, unless a plugin may bring it: the test loads those.
+    // A misspelt system is reported before any test runs, unless a plugin may define it. Plugins load only inside the
+    // test.
     if (!isPluginPath(system) && plugin === undefined && configFile() === undefined) systemNamed(system)
     test(name, { timeout: timeoutOf(options) }, async ({ skip, signal, onTestFinished }) => {
       const planner = await runPlanner({ ...asTyped(options), seed: String(seed) })

@@ -1,4 +1,4 @@
-/** A suite as tests of vitest: one for each cell and seed. */
+/** Declares a suite as vitest tests, one for each cell and seed. */
 
 import { failureText } from '../../reports/suite/rows.ts'
 import { visible } from '../core/visible.ts'
@@ -11,12 +11,15 @@ import { requiredRuns, shardOf } from '../suite/shard.ts'
 import { declareAtCaller } from './declare.ts'
 import { failure, observerOfTest, removedInTheEnd, SEED, skipWithoutEngine, timeoutOf } from './test-run.ts'
 
-/** What defineSuite() takes. Tests are declared before they run, so `budget` has no effect, and a cell without seeds has the seed 1. */
+/**
+ * The same definition that defineSuite() takes. Tests are declared in advance, so `budget` has no effect, and a cell
+ * without seeds uses the seed 1.
+ */
 export type SuiteTest = SuiteDefinition & { readonly out?: string }
 
 /**
- * Declares the tests, each as `scenario` does. With ORDEAL_SHARD=2/4, those of other shards are skipped. The variables of CI
- * systems do not count here: a job that also splits its files by `vitest --shard` would lose cells.
+ * Declares each test as `scenario` does. With ORDEAL_SHARD=2/4, the tests of other shards are skipped. The shard
+ * variables of CI systems are ignored here, because a job that also uses `vitest --shard` would lose cells.
  */
 export function scenarios(name: string, { out = 'runs', ...definition }: SuiteTest): void {
   declareAtCaller(scenarios, (test) => {

@@ -1,4 +1,7 @@
-/** What a test does around a run: it is skipped without an engine, and waits until the cluster is removed. */
+/**
+ * These helpers surround the run in a vitest test. They skip the test without an engine, and wait until the cluster is
+ * removed.
+ */
 
 import { isLocal, type System } from '../contracts/system.ts'
 import { EnvironmentError } from '../core/errors.ts'
@@ -12,16 +15,19 @@ export const SEED = 1
 export const FAILURE_NAME = 'ScenarioFailure'
 
 const REMOVAL_MS = 120_000
-/** Beside the time asked for: starting and removing the cluster, recovery, final reads, checking. */
+/** A test gets this much extra time for starting and removing the cluster, recovery, the final reads and the check. */
 const AROUND_MS = 180_000
-/** Of one attempt at a directed scenario in containers, with the tries that it may take. */
+/** The timeout for one attempt of a directed scenario in containers, including all of its tries. */
 const ATTEMPT_MS = 600_000
 
 export function timeoutOf({ scenario, time = DEFAULTS.time }: CellOptions): number {
   return scenario === undefined ? duration('time', time) + AROUND_MS : ATTEMPT_MS
 }
 
-/** Skips, with the reason, where there are no containers to be had. With ORDEAL_CONTAINERS=required it rejects instead. */
+/**
+ * Skips the test if the system needs a container engine and there is none. With ORDEAL_CONTAINERS=required it rejects
+ * instead.
+ */
 export async function skipWithoutEngine(system: System, skip: (why: string) => void): Promise<void> {
   if (system.runtime !== 'containers' || isLocal(system)) return
   const { connectEngine } = await import('../runtime/docker/engine/engine.ts')
@@ -34,7 +40,10 @@ export async function skipWithoutEngine(system: System, skip: (why: string) => v
   }
 }
 
-/** When a test's time is up the signal comes, and without this vitest would not wait until the cluster is removed. */
+/**
+ * Makes vitest wait until the cluster is removed. Otherwise a test that timed out would abort the run and move on at
+ * once.
+ */
 export function removedInTheEnd<Result>(
   running: Promise<Result>,
   onTestFinished: (wait: () => Promise<void>, timeoutMs: number) => void,

@@ -1,7 +1,9 @@
-/** What a checker declares, as text for `ordeal list checkers NAME` and the docs. */
+/** Formats the anomalies that a checker declares, for `ordeal list checkers NAME` and the docs. */
 import type { Checker, SampleHistory } from '../../contracts/checker.ts'
 
-/** `sample`: one text an operation; empty where evidence shows the anomaly, and no history does. */
+/**
+ * `sample` has one line for each operation. It is empty if only evidence from inside the nodes can show the anomaly.
+ */
 type AnomalyRow = { readonly name: string; readonly meaning: string; readonly sample: readonly string[] }
 
 export function anomalyRows({ anomalies = {} }: Checker): readonly AnomalyRow[] {

@@ -1,4 +1,4 @@
-/** `ordeal beside`: runs a command in a container on the engine, for engines whose nodes this machine cannot reach. */
+/** `ordeal beside` runs a command in a container on the engine, for engines whose nodes this machine cannot reach. */
 
 import { existsSync, realpathSync } from 'node:fs'
 import { resolve } from 'node:path'
@@ -17,11 +17,11 @@ import { engineSocket, runInRunner } from '../../runtime/docker/runner.ts'
 import { removeDeadRuns } from '../../runtime/start.ts'
 import type { ScenarioOptions } from '../../scenario/scenario-options.ts'
 import { COMMIT_VARIABLES, JOB_VARIABLE, WORKSPACE_VARIABLES } from '../../suite/ci-variables.ts'
-import { baselineFile, refuseForeignReports } from '../../suite/result-files.ts'
+import { baselineFile, refuseUnrelatedFiles } from '../../suite/result-files.ts'
 import { SHARD_VARIABLES, shardOf } from '../../suite/shard.ts'
 import { EXIT } from '../exit-codes.ts'
 import { interruptible } from '../terminal/interruptible.ts'
-import { MESSAGES, relay, say } from '../terminal/output.ts'
+import { MESSAGES, printMessage, relay } from '../terminal/output.ts'
 import { addStepSummary } from './suite-result.ts'
 
 export type BesideOptions = {
@@ -35,18 +35,18 @@ const PASSED_ON = ['GITHUB_ACTIONS', JOB_VARIABLE, ...SHARD_VARIABLES, ...COMMIT
 
 /** Resolves with the exit code of the command. */
 export async function beside(
-  words: readonly string[],
+  args: readonly string[],
   options: BesideOptions,
   commands: readonly Command[],
 ): Promise<number> {
-  const [name = '', ...rest] = words
+  const [name = '', ...rest] = args
   const command = commands.find((each) => each.name() === name && WITH_CLIENTS.includes(name))
   if (command === undefined) throw unknownName('UNKNOWN_COMMAND', 'command for beside:', name, WITH_CLIENTS)
-  // Only parsed: a wrong option is reported before an image is built.
+  // The arguments are only parsed here, so that a wrong option is reported before an image is built.
   await command.action(() => {}).parseAsync(rest, { from: 'user' })
   const { out, shard } = command.opts<{ readonly out?: string; readonly shard?: string }>()
-  // The container does not see the files that its reports will replace.
-  if (name === 'suite' && out !== undefined && shardOf(shard, process.env).total === 1) refuseForeignReports(out)
+  // This check must happen here, because the container does not see the files that its reports will replace.
+  if (name === 'suite' && out !== undefined && shardOf(shard, process.env).total === 1) refuseUnrelatedFiles(out)
   const files = filesToSend(command, options.with ?? [])
   const variables = [...PASSED_ON, ...(options.env ?? [])].flatMap((each) =>
     each in process.env ? `${each}=${process.env[each]}` : [],
@@ -56,13 +56,13 @@ export async function beside(
     options.socket ?? engineSocket((await docker.info()) as EngineInfo, process.env['DOCKER_HOST'], process.platform)
   const { exitCode, stepSummary } = await interruptible(
     async ({ status }) => {
-      await removeDeadRuns(say)
+      await removeDeadRuns(printMessage)
       const image = await buildImage(docker, runnerImage(), { onProgress: (line) => status.progress(() => line) })
       status.clear()
-      say(`starting ${image}${files.length === 0 ? '' : ` with ${files.map(displayPath).join(', ')}`}`)
+      printMessage(`starting ${image}${files.length === 0 ? '' : ` with ${files.map(displayPath).join(', ')}`}`)
       return runInRunner(docker, {
         image,
-        args: words,
+        args: args,
         variables,
         files,
         out: out && resolve(out),
@@ -73,14 +73,14 @@ export async function beside(
     () => 'stopping the container, and copying its files back',
   )
   if (stepSummary !== '') addStepSummary(stepSummary)
-  // The container's index has only its own runs.
+  // The index is written again, because the one from the container lists only the container's own runs.
   if (out !== undefined && name !== 'suite') indexRuns(out, MESSAGES)
   if (exitCode === EXIT.usage)
-    say('The container has only the files that the command names. To send others: ordeal beside --with PATH')
+    printMessage('The container has only the files that the command names. To send others: ordeal beside --with PATH')
   return exitCode
 }
 
-/** Only what is named leaves this machine: a working folder may hold secrets. */
+/** Only files that the command names leave this machine, because a working folder may hold secrets. */
 function filesToSend(command: Command, further: readonly string[]): readonly string[] {
   const missing = further.find((path) => !existsSync(path))
   if (missing !== undefined) throw new UsageError('BAD_OPTION', `--with ${missing}: there is no such file or folder`)
@@ -92,7 +92,7 @@ function filesToSend(command: Command, further: readonly string[]): readonly str
     plugin = [],
   } = command.opts<ScenarioOptions & { baseline?: string }>()
   const code = [system, workload, ...nemesis.split(','), ...plugin, ...command.args].map(
-    (word) => fileWithWord(word)?.from,
+    (arg) => fileWithWord(arg)?.from,
   )
   const named = [...code, ...command.args, baseline && baselineFile(baseline), configFile(), ...further]
   const paths = named.flatMap((path) =>

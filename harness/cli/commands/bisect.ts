@@ -1,4 +1,4 @@
-/** `ordeal bisect`: finds the versions or images at which the verdict of a run or of a directed scenario changes. */
+/** `ordeal bisect` finds the versions or images at which the verdict of a run or of a directed scenario changes. */
 
 import { UsageError } from '../../core/errors.ts'
 import { indexRuns } from '../../execute/write-reports.ts'
@@ -28,8 +28,8 @@ export type BisectOptions = Cell['options'] & {
 
 const ATTEMPTS_MAX = 10_000
 
-/** Resolves with 0 if it found a change, 1 if there is none, 5 if a version that it needed stayed undecided. */
-export async function bisect(words: readonly string[], options: BisectOptions): Promise<number> {
+/** Resolves with exit code 0 if the verdict changes, 1 if it does not, and 5 if a needed version stayed undecided. */
+export async function bisect(args: readonly string[], options: BisectOptions): Promise<number> {
   const {
     versions,
     images,
@@ -54,13 +54,13 @@ export async function bisect(words: readonly string[], options: BisectOptions): 
   const given = { ...rest, ...(set && { settings: parseSettings(set) }) }
   const seeded = seed !== undefined && { firstSeed: integer('seed', seed, 0, SEED_MAX) }
   const subjects: Subject[] = []
-  for (const word of words.length > 0 ? words : [undefined]) {
+  for (const subjectName of args.length > 0 ? args : [undefined]) {
     const runners = new Map<string, Runner>()
     for (const each of list) {
       const tested = images === undefined ? { version: each } : { image: each }
-      runners.set(each, { ...(await runnerOf(word, given, tested, trustPlugins)), ...seeded })
+      runners.set(each, { ...(await runnerOf(subjectName, given, tested, trustPlugins)), ...seeded })
     }
-    subjects.push({ name: word ?? 'run', runners })
+    subjects.push({ name: subjectName ?? 'run', runners })
   }
   const branches = oneBranch === true ? new Map([['', list]]) : releaseBranches(list)
   if (branches.size === list.length)

@@ -1,6 +1,6 @@
 /**
- * `ordeal bugs`: the kill table. Each deliberate defect of raft-kv is put to the test twice: by its directed script, and by a
- * seed of random search; with the defect switched off both must be silent.
+ * `ordeal bugs` prints which test catches each deliberate bug of raft-kv. Each bug must be caught twice, by its
+ * directed script and by a random case. Both must pass when the bug is switched off.
  */
 
 import { availableParallelism } from 'node:os'
@@ -23,7 +23,7 @@ export type BugsOptions = {
 const BUDGET_DEFAULT = '20000'
 const BUDGET_MAX = 10_000_000
 
-/** Exit 0 if every one is caught both ways and nothing fires without it, 1 if not. */
+/** Resolves with exit code 0 if every bug is caught both ways and both tests pass without it, and otherwise with 1. */
 export async function bugs(names: readonly string[], options: BugsOptions): Promise<number> {
   const asked = names.length === 0 ? BUGS : names.map(bugNamed)
   const budget = integer('budget', options.budget ?? BUDGET_DEFAULT, 1, BUDGET_MAX)

@@ -1,6 +1,6 @@
 /**
- * The part of `ordeal check` that is about files of other tools: whether one is in ordeal's own format and of a register,
- * which all checkers judge, or in another, or of another object, which porcupine-ts judges by itself.
+ * This part of `ordeal check` decides who judges a file. All checkers judge a register history in ordeal's own format.
+ * porcupine-ts alone judges files in other formats, and histories of other objects.
  */
 import { closeSync, openSync, readSync } from 'node:fs'
 import { checkFileText, checkFileTextInWorkers, formatOfFile, readFileText } from '../../../checkers/history-file.ts'
@@ -11,15 +11,17 @@ import { integer } from '../../scenario/option-values.ts'
 import { print } from '../terminal/output.ts'
 import type { CheckOptions } from './check-options.ts'
 
-/** So much of a file tells its format. */
+/** This many bytes at the start of a file are enough to detect its format. */
 const START_BYTES = 1 << 16
-/** Upper bound: a larger number is almost certainly a typo. */
+/** A larger number of workers is almost certainly a typo. */
 const WORKERS_MAX = 256
 
-/** Whether all checkers are to judge it. Reads no more than how the file begins. */
+/**
+ * Returns true if the file is in ordeal's own format and all checkers can judge it. Reads only the start of the file.
+ */
 export function isOwnHistory(path: string, { model, format, initial }: CheckOptions): boolean {
   const start = startOf(path)
-  // Packed, or in an encoding of more than a byte a letter.
+  // The first bytes reveal a gzipped file, or an encoding with more than one byte per character.
   if (initial !== undefined || start.startsWith('\u{1f}') || start.slice(0, 4).includes('\0')) return false
   if (formatOfFile(format, start) !== 'jsonl') return false
   return (
@@ -29,12 +31,15 @@ export function isOwnHistory(path: string, { model, format, initial }: CheckOpti
   )
 }
 
-/** Whether a plugin brought it. */
+/** Returns true if a plugin defined the model. */
 export function isOwnModel(model: string | undefined): boolean {
   return OWN_MODELS.some(({ name }) => name === model)
 }
 
-/** Prints the answer; the exit code. Rejects with UsageError, also for `--checker`, since only linearizability is judged. */
+/**
+ * Checks the file with porcupine-ts, prints the answer and resolves with the exit code. Rejects with UsageError if
+ * `--checker` names any checker but linearizability.
+ */
 export async function checkFile(
   path: string,
   { checker, workers, trustPlugins: _, plugin: __, verbose: ___, ...options }: CheckOptions,

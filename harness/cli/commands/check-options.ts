@@ -4,29 +4,29 @@ import { type Budget, DEFAULT_BUDGET } from '../../contracts/checker.ts'
 import { UsageError } from '../../core/errors.ts'
 import type { History } from '../../core/history/history.ts'
 import type { ParsedHistory } from '../../core/history/history-file.ts'
-import { say } from '../terminal/output.ts'
+import { printMessage } from '../terminal/output.ts'
 
 export type CheckOptions = {
   readonly checker?: readonly string[]
   readonly model?: string
-  /** The level that transactions must keep. */
+  /** The isolation level that the transactions must keep. */
   readonly isolation?: string
-  /** Of a file; see checkers/porcupine-ts/src/formats. Absent or `auto`: found out. */
+  /** The format of a file, as in checkers/porcupine-ts/src/formats. It is detected if this is absent or `auto`. */
   readonly format?: string
   readonly json?: boolean
-  /** Of a run. The answer for a file is always whole. */
+  /** This flag prints the full report of a run. The answer for a file is always printed in full. */
   readonly verbose?: boolean
-  /** Executes the plugins in a run's folder, whoever wrote them. */
+  /** This flag executes the plugins in a run's folder, even if another machine made the run. */
   readonly trustPlugins?: boolean
-  /** What holds a model or checker of the user's. */
+  /** The files or packages that hold a model or checker of the user's. */
   readonly plugin?: readonly string[]
-  /** Of a file: false leaves out the replay of a legal order. */
+  /** If this is false, the linearization found for a file is not replayed against the model. */
   readonly validate?: boolean
-  /** Of a file: so many threads decide its keys. */
+  /** The number of threads that check the keys of a file. */
   readonly workers?: string
-  /** Of a file: the first state, as JSON or EDN. */
+  /** The initial state of the model for a file, as JSON or EDN. */
   readonly initial?: string
-  /** The budget, as it is typed. */
+  /** This option and the next two give the budget of the search, as the user typed them. */
   readonly steps?: string
   readonly memory?: string
   readonly timeLimit?: string
@@ -76,7 +76,7 @@ export function refuseWorkers({ workers }: CheckOptions): void {
 
 export function wholeLines(path: string, { history, tornBytes }: ParsedHistory): History {
   if (tornBytes > 0)
-    say(
+    printMessage(
       `note: the last line of ${path} is torn (${tornBytes} bytes): the run was cut off. The ops before it are judged.`,
     )
   return history

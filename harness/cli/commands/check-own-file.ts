@@ -2,7 +2,7 @@
 import { jsonReport } from '../../../reports/json.ts'
 import type { Budget } from '../../contracts/checker.ts'
 import { UsageError } from '../../core/errors.ts'
-import { foreignRecord, foreignText } from '../../execute/check/history-record.ts'
+import { historyFileText, recordOfHistory } from '../../execute/check/history-record.ts'
 import { readHistoryFile } from '../../run/store-reader.ts'
 import { exitCodeOf } from '../exit-codes.ts'
 import { coloursOn, print, printColoured } from '../terminal/output.ts'
@@ -20,9 +20,9 @@ export function checkOwnFile(path: string, options: CheckOptions, budget: Budget
   refuseWorkers(options)
   const history = wholeLines(path, read)
   const leftOut = read.tornBytes > 0 ? ['the last line, which was cut short'] : []
-  const record = foreignRecord(path, history, model, checker, budget, leftOut)
+  const record = recordOfHistory(path, history, model, checker, budget, leftOut)
   if (json === true) print(jsonReport(record))
-  else printColoured(foreignText(path, record, history, coloursOn(process.stdout)))
+  else printColoured(historyFileText(path, record, history, coloursOn(process.stdout)))
   return exitCodeOf(record)
 }
 

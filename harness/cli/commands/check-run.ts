@@ -20,7 +20,7 @@ import { HISTORY_FILE } from '../../run/store.ts'
 import { isRun, readHistoryFile, readRun, type StoredRun } from '../../run/store-reader.ts'
 import { isKnownWorkload, workloadNamed } from '../../workloads/index.ts'
 import { EXIT, exitCodeOf } from '../exit-codes.ts'
-import { coloursOn, print, printColoured, say } from '../terminal/output.ts'
+import { coloursOn, print, printColoured, printMessage } from '../terminal/output.ts'
 import { isOwnModel } from './check-file.ts'
 import { assertOptionNames, type CheckOptions, refuseWorkers, wholeLines, withinBudget } from './check-options.ts'
 
@@ -48,12 +48,12 @@ async function checkRun(run: StoredRun, path: string, options: CheckOptions, bud
     })
   }
   const { directory, scenario } = run
-  // The stored record has no verdict for another level.
+  // Another isolation level needs the run's plugins, because the stored record has no verdict for that level.
   if (options.isolation !== undefined && options.trustPlugins !== true && !isKnownWorkload(scenario.workload))
     requireTrust(directory)
   const canJudge =
     isKnownWorkload(scenario.workload) || (await loadKept(directory, scenario.plugins, options.trustPlugins))
-  if (canJudge) checker?.forEach(checkerNamed) // the run's plugins may bring one
+  if (canJudge) checker?.forEach(checkerNamed) // A plugin of the run may define the checker.
   const history = wholeLines(path, readHistoryFile(path))
   const record = canJudge ? judgeAgain(atLevel(run, options), history, checker, budget) : storedRecord(run)
   const reportPath = join(directory, 'report.html')
@@ -66,7 +66,7 @@ async function checkRun(run: StoredRun, path: string, options: CheckOptions, bud
   return exitCodeOf(record)
 }
 
-/** The run as if it had been started with `--set check=LEVEL`. */
+/** Returns the run as if it had been started with `--set check=LEVEL`. */
 function atLevel(run: StoredRun, { isolation, checker }: CheckOptions): StoredRun {
   if (isolation === undefined) return run
   if (checker?.includes('isolation') === false)
@@ -84,18 +84,20 @@ function atLevel(run: StoredRun, { isolation, checker }: CheckOptions): StoredRu
   }
 }
 
-/** Loads the plugins that a folder holds. False, and told, where their code may not be executed. */
+/** Loads the plugins stored in a run's folder. If they are not trusted, it prints a note and returns false. */
 async function loadKept(directory: string, plugins: readonly string[] = [], trustPlugins = false): Promise<boolean> {
   if (!trustPlugins && !isTrusted(directory)) {
-    say('note: this is the stored record: the run was made elsewhere, and judging it again would execute its plugins.')
-    say('  Read the files in its folder plugins; --trust-plugins executes them.')
+    printMessage(
+      'note: this is the stored record: the run was made elsewhere, and judging it again would execute its plugins.',
+    )
+    printMessage('  Read the files in its folder plugins; --trust-plugins executes them.')
     return false
   }
   await loadPlugins(plugins, codeKeptIn(directory, 'plugins'))
   return true
 }
 
-/** A play of a directed scenario: its facts are judged again from its evidence. */
+/** Judges the facts of a stored attempt of a directed scenario again, from its evidence. */
 async function checkAttempt(directory: string, options: CheckOptions): Promise<number> {
   const { checker, model, format, initial, json } = options
   if ([checker, model, format, initial, options.isolation].some((option) => option !== undefined))

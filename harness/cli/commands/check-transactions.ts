@@ -1,4 +1,4 @@
-/** `ordeal check FILE --isolation LEVEL`. */
+/** This part of `ordeal check` judges a file of transactions against the level that `--isolation` names. */
 import { type Anomaly, type History, type Initial, MalformedHistory, nameOf } from 'isolation-ts'
 import { initialIn } from '../../../checkers/history-file.ts'
 import { anomalyName } from '../../../checkers/isolation/anomalies.ts'
@@ -13,7 +13,7 @@ import { EXIT } from '../exit-codes.ts'
 import { print } from '../terminal/output.ts'
 import type { CheckOptions } from './check-options.ts'
 
-/** Of an anomaly without a cycle. */
+/** The text for an anomaly without a cycle names at most this many transactions. */
 const TRANSACTIONS_NAMED = 12
 
 /** Prints the answer and returns the exit code. */
@@ -48,7 +48,7 @@ export function checkTransactions(path: string, isolation: string, options: Chec
   }
 }
 
-/** A list gives the values of the keys 0, 1, 2 and so on. */
+/** Parses `--initial`. A list gives the initial values of the keys 0, 1, 2 and so on. */
 function initialValues({ initial: text }: CheckOptions): Initial | undefined {
   const initial = initialIn(text)
   if (typeof initial !== 'object' || initial === null) return initial

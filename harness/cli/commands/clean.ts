@@ -1,4 +1,4 @@
-/** `ordeal clean`: removes what runs left in the engine and in the folder for temporary files. */
+/** `ordeal clean` removes what runs left behind in the container engine and in the folder for temporary files. */
 
 import { table } from '../../../reports/text/table.ts'
 import { EnvironmentError, messageOf, UsageError } from '../../core/errors.ts'
@@ -11,7 +11,7 @@ import { removeClusters } from '../../runtime/docker/reaper.ts'
 import { removeDeadFolders } from '../../runtime/docker/temporary-folders.ts'
 import { duration } from '../../scenario/option-values.ts'
 import { EXIT } from '../exit-codes.ts'
-import { MESSAGES, print, say } from '../terminal/output.ts'
+import { MESSAGES, print, printMessage } from '../terminal/output.ts'
 
 type Docker = Awaited<ReturnType<typeof connectEngine>>['docker']
 
@@ -47,7 +47,7 @@ export async function clean(runs: readonly string[], options: CleanOptions): Pro
 
 function endWith(failures: readonly string[]): void {
   if (failures.length === 0) return
-  for (const failure of failures) say(`not removed: ${failure}`)
+  for (const failure of failures) printMessage(`not removed: ${failure}`)
   throw new EnvironmentError(
     'NOT_CLEAN',
     `${failures.length === 1 ? '1 item' : `${failures.length} items`} could not be removed`,
@@ -62,8 +62,8 @@ const MB = 1e6
 const UNTAGGED = 'build stage, or replaced by a newer build'
 
 /**
- * `ordeal clean --images`: lists the images of ordeal that no container uses, and removes them.
- * Resolves with sentences on what could not be removed.
+ * Lists and removes the images of ordeal that no container uses. Resolves with a line for each image that could not be
+ * removed.
  */
 async function removeUnusedImages(docker: Docker): Promise<readonly string[]> {
   const images = await findUnusedImages(docker)
@@ -75,7 +75,7 @@ async function removeUnusedImages(docker: Docker): Promise<readonly string[]> {
   print(table(images.map(({ name, isTagged, sizeBytes }) => [name, megabytes(sizeBytes), isTagged ? '' : UNTAGGED])))
   const failures: string[] = []
   const removed = new Set<string>()
-  // One after the other: an image goes before the one that it was built on.
+  // The images are removed in order, because an image must go before the image that it was built on.
   for (const { name, remove } of images) {
     try {
       await remove()

@@ -1,6 +1,6 @@
 /**
- * `ordeal client-check`: a user's own client, a command that speaks JSON lines, put through the client check.
- * Exit 0 if it is honest, 1 if not, 5 if that could not be seen.
+ * `ordeal client-check` tests a user's client, which is a command that reads and writes JSON lines. It exits with 0 if
+ * the client reports all outcomes correctly, 1 if it does not, and 5 if the test was inconclusive.
  */
 import { checkClient, honestyOf, honestyText } from '../../client-check.ts'
 import { commandClients } from '../../command-client/command-client.ts'
@@ -10,7 +10,7 @@ import { EXIT } from '../exit-codes.ts'
 import { interruptible } from '../terminal/interruptible.ts'
 import { print } from '../terminal/output.ts'
 
-export type ClientCheckWords = {
+export type ClientCheckCommandOptions = {
   readonly system?: string
   readonly version?: string
   readonly image?: string
@@ -21,11 +21,11 @@ export type ClientCheckWords = {
 }
 
 const DEADLINE_MS_MIN = 100
-/** A command's timers are its own, and it answers through a pipe: how late those are on a busy machine nobody can tell. */
+/** A client may miss its deadline by this much, because its timers and its pipe can be late on a busy machine. */
 const SLACK_MS = 250
 
-export async function clientCheck(command: readonly string[], words: ClientCheckWords): Promise<number> {
-  const { functions, deadline, json, ...server } = words
+export async function clientCheck(command: readonly string[], options: ClientCheckCommandOptions): Promise<number> {
+  const { functions, deadline, json, ...server } = options
   const deadlineMs = parseDurationMs(deadline)
   if (deadlineMs === undefined || deadlineMs < DEADLINE_MS_MIN)
     throw new UsageError('DEADLINE', `'${deadline}' is no deadline`, {

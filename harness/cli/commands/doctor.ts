@@ -1,7 +1,4 @@
-/**
- * `ordeal doctor`: what this machine can do, what it lacks, and what follows from that. Each question is a small function
- * that answers with a finding; nothing is changed.
- */
+/** `ordeal doctor` prints which prerequisites this machine has, which it lacks, and which features need them. */
 
 import { wrapped } from '../../../reports/format.ts'
 import { examineMachine } from '../../execute/machine/examine-machine.ts'
@@ -12,7 +9,7 @@ import { print } from '../terminal/output.ts'
 
 const WIDTH = 80
 
-/** Always exit 0: a machine without an engine is a smaller one, not a broken one. On an old Node we are not even here. */
+/** Always resolves with exit code 0, because a machine without a container engine can still run simulated systems. */
 export async function doctor(): Promise<number> {
   const findings = await examineMachine(() => interruptible(tryLinks, () => 'removing the container that tries links'))
   for (const { state, what, follows } of findings) {

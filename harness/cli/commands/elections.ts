@@ -1,4 +1,4 @@
-/** `ordeal elections`: runs the workload `leadership` on several systems, and writes the comparison. */
+/** `ordeal elections` runs the workload `leadership` on several systems, and writes a table that compares them. */
 
 import { join } from 'node:path'
 import { electionsText } from '../../../reports/elections/tables.ts'
@@ -18,7 +18,7 @@ import {
 import type { RunPlan } from '../../scenario/run-plan.ts'
 import { EXIT, worstExitCode } from '../exit-codes.ts'
 import { interruptible, keptIn } from '../terminal/interruptible.ts'
-import { MESSAGES, print, sayError } from '../terminal/output.ts'
+import { MESSAGES, print, printError } from '../terminal/output.ts'
 import { executeAtTerminal } from '../terminal/run-at-terminal.ts'
 
 /** Resolves with the exit code. A planted defect that was not found counts as unknown. */
@@ -27,10 +27,10 @@ export async function elections(systems: readonly string[], options: ElectionOpt
   const plan = await planElections(systems, options)
   createTableFolder(out)
   const { rows, defects } = await interruptible((terminal) => runMixed(plan.mixed, terminal), keptIn(out))
-  for (const planned of plan.singles) {
-    // Real tools take minutes, so an interrupted command keeps what it has measured.
+  for (const single of plan.singles) {
+    // Real tools take minutes, so the table is saved before each run in case the command is interrupted.
     if (rows.length > 0) writeTable(out, tableOf(plan, rows, defects))
-    rows.push(await runSingle(planned, out))
+    rows.push(await runSingle(single, out))
   }
   const table = tableOf(plan, rows, defects)
   writeTable(out, table)
@@ -49,7 +49,7 @@ async function runSingle(plan: RunPlan, out: string): Promise<ElectionRow> {
     return reportedRow(await executeAtTerminal(plan, out), out, MESSAGES)
   } catch (error) {
     if (!(error instanceof EnvironmentError)) throw error
-    sayError(error)
+    printError(error)
     return failedRow(plan, error)
   }
 }

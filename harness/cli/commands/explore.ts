@@ -1,6 +1,6 @@
 /**
- * `ordeal explore`: a campaign: many cases of a simulated system, each drawn from a seed, on all cores. Seeds are told in
- * order, so the result is the same whatever their number.
+ * `ordeal explore` runs a campaign on all cores: many cases of a simulated system, each drawn from a seed. Seeds are
+ * reported in order, so the result does not depend on the number of cores.
  */
 
 import { availableParallelism } from 'node:os'
@@ -34,7 +34,7 @@ const SEEDS_DEFAULT = '1000'
 const SEEDS_MAX = 100_000_000
 const WORKERS_MAX = 256
 
-/** However it ends, by a signal or an error too, the tally of the seeds until then is printed. */
+/** Prints the tally of the seeds that have run, even if a signal or an error ends the campaign early. */
 export async function explore(options: ExploreOptions): Promise<number> {
   const campaign = campaignOf(options)
   const expected = options.expect === undefined ? undefined : expectationOf(options.expect)

@@ -1,6 +1,6 @@
 /**
- * `ordeal guarantees`: plays directed scenarios, and prints what was reached and what held, with the facts.
- * A play in containers is container-plays.ts, a simulated one simulated-play.ts.
+ * `ordeal guarantees` runs directed scenarios. It prints whether each one reached its situation and whether the
+ * guarantee held, with the facts that show it.
  */
 
 import { join } from 'node:path'
@@ -27,21 +27,22 @@ const REPEAT_MAX = 100_000
 
 const LINES_ABOVE_TABLE = 20
 
-/** Plays what the names ask for, each form `repeat` times. Resolves with the exit code. */
-export async function guarantees(words: readonly string[], typed: GuaranteesOptions): Promise<number> {
-  const { names, options } = await loadNamedScripts(words, typed)
-  const planned = planScripts(names, options, randomSeed())
+/** Makes `repeat` attempts of each form of the named scenarios. Resolves with the exit code. */
+export async function guarantees(args: readonly string[], typed: GuaranteesOptions): Promise<number> {
+  const { names, options } = await loadNamedScripts(args, typed)
+  const plans = planScripts(names, options, randomSeed())
   const repeat = integer('repeat', options.repeat ?? '1', 1, REPEAT_MAX)
   const forms: FormResult[] = []
   const colour = coloursOn(process.stdout)
   await interruptible(
     async (terminal) => {
-      for await (const form of runForms(planned, { repeat, out: options.out }, terminal)) {
+      for await (const form of runForms(plans, { repeat, out: options.out }, terminal)) {
         forms.push(form)
         terminal.status.clear()
         if (options.json === true) continue
-        // Of many forms, only the first that does not hold shows its facts. The table at the end has all.
-        if (planned.length === 1) printColoured(formText(form.attempts, colour))
+        // With several forms, only the first that does not hold prints its facts. The table at the end lists every
+        // form.
+        if (plans.length === 1) printColoured(formText(form.attempts, colour))
         else if (forms.find(({ attempts }) => !isHeld(attempts)) === form)
           printColoured(formText(form.attempts, colour, LINES_ABOVE_TABLE))
       }
@@ -50,7 +51,7 @@ export async function guarantees(words: readonly string[], typed: GuaranteesOpti
   )
   indexRuns(options.out, MESSAGES)
   const attempts = forms.map((form) => form.attempts)
-  if (options.json !== true && planned.length > 1) {
+  if (options.json !== true && plans.length > 1) {
     printColoured(formsTable(attempts, colour))
     print(`reports: ${displayPath(join(options.out, INDEX_FILE))}\n`)
   }

@@ -1,6 +1,6 @@
 /**
- * `ordeal images build|list`: container images made from packages. Each is named by all that goes into it, so one that is
- * there is built again only if that is asked for.
+ * `ordeal images` builds and lists container images. An image's tag depends on all of its inputs, so an existing image
+ * is built again only on request.
  */
 
 import { table } from '../../../reports/text/table.ts'
@@ -11,17 +11,17 @@ import { type Renewed, renewImages } from '../../runtime/docker/images/renew-ima
 import { EXIT } from '../exit-codes.ts'
 import { BuildLog } from '../terminal/build-log.ts'
 import { interruptible } from '../terminal/interruptible.ts'
-import { print, say } from '../terminal/output.ts'
+import { print, printMessage } from '../terminal/output.ts'
 import type { StatusLine } from '../terminal/status-line.ts'
 
-/** Where progress is printed line by line, one line in this time is enough: a build takes minutes. */
+/** Without a terminal, progress is printed only once in this interval, because a build takes minutes. */
 const PLAIN_INTERVAL_MS = 30_000
 
 export type BuildOptions = { readonly fresh?: boolean }
 
 /**
- * Builds what is missing; without names, the default version of every system. Helpers are always included. `fresh` builds
- * also what is there, and says which packages changed.
+ * Builds the missing images, always including the helper images. Without names, it builds the default version of every
+ * system. With `fresh`, it also rebuilds existing images and prints which packages changed.
  */
 export async function buildImages(names: readonly string[], { fresh = false }: BuildOptions = {}): Promise<number> {
   const recipes = recipesToBuild(names)
@@ -39,9 +39,9 @@ export async function buildImages(names: readonly string[], { fresh = false }: B
         else for (const recipe of recipes) show(`${await buildImage(docker, recipe, options)}\n`)
       } catch (error) {
         status.clear()
-        // After a signal nobody asks why the build ended.
+        // The log of a build that the user interrupted is not worth keeping.
         const kept = signal.aborted ? undefined : await log.keep()
-        if (kept !== undefined) say(`all that the build printed: ${kept}`)
+        if (kept !== undefined) printMessage(`all that the build printed: ${kept}`)
         throw error
       }
       await log.remove()
@@ -51,7 +51,7 @@ export async function buildImages(names: readonly string[], { fresh = false }: B
   return EXIT.valid
 }
 
-/** A person sees the newest line. */
+/** Returns a callback that writes each line of a build to the log, and shows the newest line as progress. */
 function showingOn(status: StatusLine, log: BuildLog): (line: string) => void {
   const startMs = performance.now()
   return (line) => {

@@ -1,6 +1,6 @@
 /**
- * `ordeal list`: what the registries hold, and one entry in detail.
- * Text is made from the registries' own data, so it cannot go stale.
+ * `ordeal list` prints the entries of a registry, or one entry in detail. The text is generated from the registries, so
+ * it cannot go stale.
  */
 
 import { FILE_MODELS } from '../../../checkers/history-file.ts'
@@ -26,12 +26,12 @@ import { anomalyRows } from './anomaly-rows.ts'
 
 const WIDTH = 80
 
-/** One kind of thing there is. `details` is absent where the summary says all. */
+/** One entry of a registry, such as a system. `details` is absent if the summary is all there is to print. */
 type Listing = {
   readonly name: string
   readonly summary: string
   readonly details?: string
-  /** With `--all`, in place of `details`. */
+  /** With `--all`, this text is printed in place of `details`. */
   readonly everything?: string
 }
 
@@ -45,7 +45,7 @@ const KINDS: Readonly<Record<string, () => readonly Listing[]>> = {
   models: () => [...FILE_MODELS, ...OWN_MODELS],
 }
 
-/** The same with the plugins that the folder's config names. */
+/** Loads the plugins that the working folder's config names, and then calls `list`. */
 export async function listAll(kind: string, name?: string, options: ListOptions = {}): Promise<number> {
   await loadNamed({})
   return list(kind, name, options)
@@ -109,7 +109,7 @@ function familyDetails(family: FaultFamily): string {
   ].join('')
 }
 
-/** For `ordeal list systems NAME`: what one needs to run it, on one screen. */
+/** Returns the text of `ordeal list systems NAME`, which fits what a user needs to run the system on one screen. */
 function systemSummary(system: System): string {
   const { name, nodes, functions, runtime } = system
   const promised = system.promises.filter(({ promised: kind }) => kind === 'promised').map(({ guarantee }) => guarantee)
@@ -149,7 +149,7 @@ function lines(text: string): string {
     .join('')
 }
 
-/** With `--all`: settings, promises with their sources, outcomes with theirs. */
+/** Returns the long text about a system: its settings, and its promises and error outcomes with their sources. */
 function systemDetails(system: System): string {
   const { nodes, functions } = system
   const settings = Object.entries(system.options).flatMap(([name, option]) => [
@@ -175,7 +175,7 @@ function promises(system: System): string {
   return table(rows)
 }
 
-/** An error's name may be long: it has a line of its own, so that the columns stay narrow. */
+/** Each error gets a line of its own, because a long name would make the columns too wide. */
 function outcomes(system: System): string {
   return system.outcomes.map(({ error, completion, source }) => `  ${error}: ${completion}\n    ${source}\n`).join('')
 }

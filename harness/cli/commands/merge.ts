@@ -1,4 +1,4 @@
-/** `ordeal merge`: one result from the folders of shards. */
+/** `ordeal merge` combines the folders of a suite's shards into one result. */
 
 import { existsSync } from 'node:fs'
 import { combine } from '../../suite/combine.ts'
@@ -6,16 +6,16 @@ import { copyShard } from '../../suite/copy-shard.ts'
 import { readJournals } from '../../suite/journal.ts'
 import { removeReports } from '../../suite/result-files.ts'
 import { EXIT } from '../exit-codes.ts'
-import { MESSAGES, say } from '../terminal/output.ts'
+import { MESSAGES, printMessage } from '../terminal/output.ts'
 import { publish, type ResultOptions, readBaseline } from './suite-result.ts'
 
 export function merge(folders: readonly string[], options: ResultOptions): number {
   const baseline = readBaseline(options)
   removeReports(options.out)
-  for (const folder of folders) if (!existsSync(folder)) say(`warning: there is no folder ${folder}`)
+  for (const folder of folders) if (!existsSync(folder)) printMessage(`warning: there is no folder ${folder}`)
   const [first, ...others] = readJournals(folders)
   if (first === undefined) {
-    say(`incomplete: all shards are missing. No --out folder of \`ordeal suite\` is in ${folders.join(', ')}.`)
+    printMessage(`incomplete: all shards are missing. No --out folder of \`ordeal suite\` is in ${folders.join(', ')}.`)
     return EXIT.unknown
   }
   const result = combine([first, ...others])

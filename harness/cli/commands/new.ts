@@ -1,4 +1,4 @@
-/** `ordeal new`: writes a file of one's own that works, with its test. */
+/** `ordeal new` writes a working example of a plugin, and a test for it. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { UsageError } from '../../core/errors.ts'
@@ -8,10 +8,10 @@ import { EXIT } from '../exit-codes.ts'
 import { print } from '../terminal/output.ts'
 
 const KINDS = ['system', 'workload', 'checker', 'model', 'nemesis', 'scenario']
-/** The name in the templates. */
+/** The templates use this name, which is replaced with the name that the user chose. */
 const PLACEHOLDER = /\bmine\b/g
 
-/** Throws UsageError for a kind or name that is none, and EXISTS rather than write over a file. */
+/** Throws UsageError for an unknown kind or an invalid name, and with the code EXISTS instead of overwriting a file. */
 export function makeNew(kind: string, name: string): number {
   if (!KINDS.includes(kind)) throw unknownName('UNKNOWN_KIND', 'kind of file', kind, KINDS)
   if (!/^[a-z][a-z0-9-]*$/.test(name))

@@ -1,4 +1,4 @@
-/** `ordeal replay`: runs a stored case again, and says whether it is the same run bit for bit. */
+/** `ordeal replay` runs a stored case again, and reports whether the new run is identical to the stored one. */
 import { replayText } from '../../../reports/text/replay.ts'
 import { replayCase } from '../../campaign/replay-case.ts'
 import { partsOf } from '../../execute/campaign/campaign-parts.ts'
@@ -8,7 +8,7 @@ import { print } from '../terminal/output.ts'
 
 export type ReplayOptions = { readonly json?: boolean }
 
-/** Exit 0 if it is the same, 1 if not. */
+/** Returns exit code 0 if the replay is identical to the stored case, and otherwise 1. */
 export function replay(directory: string, options: ReplayOptions): number {
   const stored = readCaseRun(directory)
   const { run, ...compared } = replayCase(stored, partsOf(stored.planned))

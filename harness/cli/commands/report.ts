@@ -1,6 +1,6 @@
 /**
- * `ordeal report`: writes the reports of a run again. They are a function of record and history, so this cannot change a
- * verdict; a run without a record, or with a part of its history, is judged first.
+ * `ordeal report` writes the reports of a run again. Reports depend only on the record and the history, so this cannot
+ * change a verdict. A run that has no record, or only a part of its history, is judged first.
  */
 
 import { join } from 'node:path'
@@ -10,7 +10,7 @@ import { rewriteReports } from '../../execute/stored-run.ts'
 import { EXIT } from '../exit-codes.ts'
 import { print } from '../terminal/output.ts'
 
-/** With `index` of the folder of all runs, and nothing else. */
+/** With `index`, the argument is the folder of all runs, and only the index page is written. */
 export async function report(
   run: string | undefined,
   { index = false }: { readonly index?: boolean },

@@ -17,7 +17,7 @@ import { planStoredRun, type RunPlan, runPlanner } from '../../scenario/run-plan
 import type { ScenarioOptions } from '../../scenario/scenario-options.ts'
 import { exitCodeOf, worstExitCode } from '../exit-codes.ts'
 import { interruptible } from '../terminal/interruptible.ts'
-import { coloursOn, MESSAGES, print, printColoured, say } from '../terminal/output.ts'
+import { coloursOn, MESSAGES, print, printColoured, printMessage } from '../terminal/output.ts'
 import { executeAtTerminal } from '../terminal/run-at-terminal.ts'
 
 export type RunCommandOptions = ScenarioOptions &
@@ -26,7 +26,7 @@ export type RunCommandOptions = ScenarioOptions &
     readonly json?: boolean
     readonly verbose?: boolean
     readonly confirm?: string
-    /** Executes the plugins of a run's folder, whoever wrote them. */
+    /** This flag executes the plugins in a run's folder, even if another machine made the run. */
     readonly trustPlugins?: boolean
   }
 
@@ -64,9 +64,9 @@ async function planFromOptions(options: ScenarioOptions & AttachOptions): Promis
     () => 'removing the container that tries links',
   )
   const { scenario } = plan
-  say(`fault rotation (${scenario.intensity}): ${scenario.nemeses.map(({ family }) => family).join(', ')}`)
+  printMessage(`fault rotation (${scenario.intensity}): ${scenario.nemeses.map(({ family }) => family).join(', ')}`)
   const { leftOut } = allFamilies(systemNamed(scenario.system), scenario)
-  if (leftOut.length > 0) say(`left out of 'all': ${leftOut.join('; ')}`)
+  if (leftOut.length > 0) printMessage(`left out of 'all': ${leftOut.join('; ')}`)
   return plan
 }
 
@@ -93,7 +93,7 @@ async function tryToBundle(directory: string): Promise<string | undefined> {
     const { bundleRun } = await import('../../execute/bundle-run.ts')
     return displayPath(await bundleRun(directory))
   } catch (error) {
-    say(`warning: the bundle was not written: ${messageOf(error)}`)
+    printMessage(`warning: the bundle was not written: ${messageOf(error)}`)
     return undefined
   }
 }

@@ -1,7 +1,4 @@
-/**
- * `ordeal shrink`: makes the case of a run that is invalid as small as can be; what is kept shows the same anomaly by the
- * same checker.
- */
+/** `ordeal shrink` reduces an invalid case to a minimal one in which the same checker still finds the same anomaly. */
 
 import { counted } from '../../../reports/format.ts'
 import { jsonReport } from '../../../reports/json.ts'
@@ -15,15 +12,15 @@ import { displayPath } from '../../execute/display-path.ts'
 import { duration } from '../../scenario/option-values.ts'
 import { EXIT } from '../exit-codes.ts'
 import { interruptible } from '../terminal/interruptible.ts'
-import { coloursOn, MESSAGES, print, printColoured, say } from '../terminal/output.ts'
+import { coloursOn, MESSAGES, print, printColoured, printMessage } from '../terminal/output.ts'
 
 export type ShrinkOptions = { readonly time?: string; readonly out: string; readonly json?: boolean }
 
 const TIME_DEFAULT = '60s'
 
 /**
- * Exit 0 when a smaller case was found or there is none. Throws UsageError NOTHING_TO_SHRINK for a run that is not invalid,
- * and NOT_REPRODUCED for one whose case shows its anomaly no more.
+ * Resolves with exit code 0 whether or not a smaller case exists. Throws UsageError NOTHING_TO_SHRINK if the run is not
+ * invalid, and NOT_REPRODUCED if its case no longer shows the anomaly.
  */
 export async function shrink(directory: string, options: ShrinkOptions): Promise<number> {
   const timeMs = duration('time', options.time ?? TIME_DEFAULT)
@@ -52,11 +49,11 @@ export async function shrink(directory: string, options: ShrinkOptions): Promise
       hint: 'It was run by another version; `ordeal replay` shows where the two runs differ.',
       facts: { directory, checker: anomaly.checker, anomaly: anomaly.name },
     })
-  say(shrinkText(planned, found, (performance.now() - started) / 1000))
+  printMessage(shrinkText(planned, found, (performance.now() - started) / 1000))
   const { record, history, directory: folder, reportPath } = keepShrunk(found.smallest, options.out, MESSAGES)
   const page = reportPath === undefined ? {} : { reportPath }
   if (options.json === true) print(jsonReport(record))
   else printColoured(textReport(record, history, { colour: coloursOn(process.stdout), ...page }))
-  say(`kept in ${displayPath(folder)}`)
+  printMessage(`kept in ${displayPath(folder)}`)
   return EXIT.valid
 }

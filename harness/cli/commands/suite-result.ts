@@ -13,27 +13,29 @@ import { readParsed } from '../../run/store-reader.ts'
 import { type Baseline, changesSince, parseBaseline } from '../../suite/baseline.ts'
 import { baselineFile, resultJson, writeResultFiles } from '../../suite/result-files.ts'
 import { EXIT } from '../exit-codes.ts'
-import { annotate, MESSAGES, print, say } from '../terminal/output.ts'
+import { annotate, MESSAGES, print, printMessage } from '../terminal/output.ts'
 
 export type ResultOptions = { readonly out: string; readonly baseline?: string; readonly json?: boolean }
 
 const EXIT_CODES = { passed: EXIT.valid, failed: EXIT.invalid, unknown: EXIT.unknown, incomplete: EXIT.unknown }
 
-/** A missing one is only a warning: the first run of a CI job has none. */
+/** A missing baseline causes only a warning, because the first run of a CI job has none. */
 export function readBaseline({ baseline }: ResultOptions): Baseline | undefined {
   if (baseline === undefined) return undefined
   const path = baselineFile(baseline)
   if (existsSync(path)) return readParsed(path, parseBaseline)
-  say(`warning: there is no baseline ${path}, so nothing is compared`)
+  printMessage(`warning: there is no baseline ${path}, so nothing is compared`)
   return undefined
 }
 
-/** Returns the exit code. A report that cannot be written does not change it. */
+/**
+ * Writes and prints the result, and returns the exit code. A report that cannot be written does not change the code.
+ */
 export function publish(found: SuiteResult, baseline: Baseline | undefined, { out, json }: ResultOptions): number {
   const result = { ...found, ...(baseline && { changes: changesSince(baseline, found) }) }
   writeResultFiles(out, result, MESSAGES)
   print(json === true ? resultJson(result) : suiteText(result, displayPath(join(out, INDEX_FILE))))
-  // For shards, the merge does this once.
+  // A single shard writes no annotations and no step summary, because `ordeal merge` does that once for all shards.
   if (result.shard === undefined) {
     if (process.env['GITHUB_ACTIONS'] === 'true') annotationsOf(result).forEach(annotate)
     addStepSummary(suiteSummary(result))
@@ -47,6 +49,6 @@ export function addStepSummary(markdown: string): void {
   try {
     appendFileSync(file, markdown)
   } catch (error) {
-    say(`warning: ${displayPath(file)} was not written: ${messageOf(error)}`)
+    printMessage(`warning: ${displayPath(file)} was not written: ${messageOf(error)}`)
   }
 }

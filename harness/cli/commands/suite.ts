@@ -1,4 +1,4 @@
-/** `ordeal suite`: runs the cells of a suite, or one shard of them, within a budget. */
+/** `ordeal suite` runs the cells of a suite, or of one shard, within a time budget. */
 
 import { randomInt, randomUUID } from 'node:crypto'
 import { join } from 'node:path'
@@ -19,7 +19,7 @@ import { requiredRuns, shardOf } from '../../suite/shard.ts'
 import { type PlanOptions, planSuite, type ReadySuite } from '../../suite/suite-plan.ts'
 import { EXIT } from '../exit-codes.ts'
 import { interruptible } from '../terminal/interruptible.ts'
-import { print, say } from '../terminal/output.ts'
+import { print, printMessage } from '../terminal/output.ts'
 import { publish, type ResultOptions, readBaseline } from './suite-result.ts'
 
 export type SuiteOptions = PlanOptions &
@@ -42,7 +42,7 @@ export async function suite(path: string, options: SuiteOptions): Promise<number
   const { plan, cells, budgetMs } = ready
   const share = shareOf(ready, shard)
   if (share.length === 0)
-    say(`warning: shard ${shardText(shard)} has nothing to do: the suite has more shards than runs`)
+    printMessage(`warning: shard ${shardText(shard)} has nothing to do: the suite has more shards than runs`)
   if (options.list === true) {
     print(table(share))
     return EXIT.valid
@@ -50,7 +50,7 @@ export async function suite(path: string, options: SuiteOptions): Promise<number
   const baseline = readBaseline(options)
   const time = new Date().toISOString().replace(/[-:.]/g, '')
   const id = `shard-${shard.index}-of-${shard.total}-${time}-${randomUUID().slice(0, 6)}`
-  // Shards may share one folder, so each writes its reports into its own.
+  // Several shards may share one `--out` folder, so each writes its reports into a subfolder of its own.
   const only = shard.total > 1 ? shard : undefined
   const out = only ? join(options.out, id) : options.out
   removeReports(out)
@@ -59,7 +59,7 @@ export async function suite(path: string, options: SuiteOptions): Promise<number
     appendToJournal(directory, { finished: true })
     return EXIT.valid
   }
-  say(
+  printMessage(
     `suite ${plan.name}${only ? `, shard ${shardText(shard)}` : ''}: ${counted(share.length, 'cell')}, in ${displayPath(directory)}`,
   )
   const report = () => {
@@ -83,7 +83,7 @@ export async function suite(path: string, options: SuiteOptions): Promise<number
   return options.exitZero === true ? EXIT.valid : exitCode
 }
 
-/** The cells of the shard, each with its seeds in words. */
+/** Returns a row for each cell that this shard runs, with a description of its seeds. */
 function shareOf({ cells, budgetMs }: ReadySuite, shard: Shard): readonly (readonly string[])[] {
   const required = requiredRuns(cells, shard.total)
   return cells.flatMap(({ name, seeds }, i) => {

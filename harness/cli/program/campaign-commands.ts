@@ -1,4 +1,4 @@
-/** The words of the commands that run, repeat and shrink simulated cases: explore, replay, shrink, bugs. */
+/** Declares the options and help of the commands for simulated cases: explore, replay, shrink and bugs. */
 import type { Command } from 'commander'
 import { DEFAULTS } from '../../scenario/defaults.ts'
 import { collect } from './collect.ts'

@@ -1,4 +1,4 @@
-/** The words of `ordeal client-check`; what it does is in ../client-check.ts. */
+/** Declares the options and help of `ordeal client-check`, which ../commands/client-check.ts implements. */
 import type { Command } from 'commander'
 import type { Ended } from './ended.ts'
 
@@ -21,7 +21,7 @@ export function addClientCheck(program: Command, ended: Ended): void {
     .option('--functions <names>', 'functions to test: read, write, cas', 'read,write')
     .option('--deadline <duration>', 'deadline of each operation', '1s')
     .option('--json', 'print the report as JSON')
-    .action(async (command, words) =>
-      ended(await (await import('../commands/client-check.ts')).clientCheck(command, words)),
+    .action(async (command, options) =>
+      ended(await (await import('../commands/client-check.ts')).clientCheck(command, options)),
     )
 }

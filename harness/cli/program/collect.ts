@@ -1,4 +1,4 @@
-/** For an option that may be given several times: all of its values, in order. */
+/** Collects all values of a repeatable option, in the order in which they were given. */
 export function collect(value: string, before: readonly string[] | undefined): readonly string[] {
   return [...(before ?? []), value]
 }

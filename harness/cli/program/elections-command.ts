@@ -1,4 +1,4 @@
-/** The options of `ordeal elections`; what it does is in ../elections/. */
+/** Declares the options and help of `ordeal elections`, which ../commands/elections.ts implements. */
 import type { Command } from 'commander'
 import type { Ended } from './ended.ts'
 

@@ -1,2 +1,2 @@
-/** Hears the exit code of the command that was run. */
+/** This callback receives the exit code of the command that ran. */
 export type Ended = (exitCode: number) => void

@@ -1,4 +1,4 @@
-/** The words of `ordeal guarantees`; what it does is in ../guarantees.ts. */
+/** Declares the options and help of `ordeal guarantees`, which ../commands/guarantees.ts implements. */
 import type { Command } from 'commander'
 import { LIMITS_HELP } from '../../scenario/defaults.ts'
 import { collect } from './collect.ts'

@@ -1,4 +1,4 @@
-/** The words of the commands about ordeal itself and the machine it runs on: list, images, doctor, clean. */
+/** Declares the options and help of the commands list, new, images, doctor and clean. */
 import { type Command, Option } from 'commander'
 import type { Ended } from './ended.ts'
 

@@ -1,10 +1,10 @@
 /**
- * The command line: each command with its options and its help. What a command does is in a file of its own, loaded only when
- * it is called, so that help is quick.
+ * Declares every command with its options and its help. A command's implementation is loaded only when the command is
+ * called, so that help appears quickly.
  */
 import { Command } from 'commander'
 import { ordealVersion } from '../../execute/version.ts'
-import { print, say } from '../terminal/output.ts'
+import { print, printMessage } from '../terminal/output.ts'
 import { addCampaigns } from './campaign-commands.ts'
 import { addClientCheck } from './client-check-command.ts'
 import { addElections } from './elections-command.ts'
@@ -15,12 +15,11 @@ import { addRun } from './run-command.ts'
 import { addCheck, addReports } from './stored-run-commands.ts'
 import { addBeside, addBisect, addSuite } from './suite-commands.ts'
 
-/** The commands with their options. */
 export function createProgram(ended: Ended): Command {
   const program = new Command('ordeal')
     .description('Tests distributed systems: runs clients and faults, records every operation, and checks the history.')
     .version(ordealVersion(), '-V, --version', 'print the version of ordeal')
-    .configureOutput({ writeOut: print, writeErr: (text) => say(text.trimEnd()) })
+    .configureOutput({ writeOut: print, writeErr: (text) => printMessage(text.trimEnd()) })
     .enablePositionalOptions()
     .exitOverride()
     .configureHelp({ subcommandTerm: (command) => command.name() })

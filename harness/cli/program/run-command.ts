@@ -1,4 +1,4 @@
-/** The words of `ordeal run`; what it does is in ../run.ts. */
+/** Declares the options and help of `ordeal run`, which ../commands/run.ts implements. */
 import { type Command, Help } from 'commander'
 import { DEFAULTS, LIMITS_HELP } from '../../scenario/defaults.ts'
 import { collect } from './collect.ts'
@@ -34,7 +34,7 @@ function addTested(command: Command): void {
     .option('--plugin <file>', 'file with systems, workloads or checkers of your own; repeatable', collect)
 }
 
-/** For a cluster that was running before. */
+/** Adds the options for testing a cluster that is already running. */
 function addRunningCluster(command: Command): void {
   command
     .optionsGroup('Cluster that is already running:')
@@ -95,7 +95,7 @@ function addNodeLimits(command: Command): void {
     .option('--node-log <size>', LIMITS_HELP.log)
 }
 
-/** What most runs need. */
+/** Most runs need only these options, so the short help lists no others. */
 const COMMON = [
   'system',
   'set',
@@ -112,7 +112,7 @@ const COMMON = [
   'help-all',
 ]
 
-/** `--help` shows the common options, `--help-all` every one, and so does the page in docs/generated. */
+/** Makes `--help` show only the common options. `--help-all` and the page in docs/generated show all of them. */
 function shortenHelp(command: Command): void {
   let [isPrinted, isWhole] = [false, false]
   command

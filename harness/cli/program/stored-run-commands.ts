@@ -1,4 +1,4 @@
-/** The words of the commands that work on what a run left: check, report, bundle. */
+/** Declares the options and help of the commands that work on stored runs: check, report and bundle. */
 import type { Command } from 'commander'
 import { collect } from './collect.ts'
 import type { Ended } from './ended.ts'

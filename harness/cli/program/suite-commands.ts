@@ -1,4 +1,4 @@
-/** The words of the commands for many runs and other machines: suite, merge, bisect, beside. */
+/** Declares the options and help of the commands suite, merge, bisect and beside. */
 import type { Command } from 'commander'
 import { collect } from './collect.ts'
 import type { Ended } from './ended.ts'
@@ -9,7 +9,8 @@ export function addSuite(program: Command, ended: Ended): void {
     .command('suite')
     .summary('run a matrix of systems, faults and seeds, with one report')
     .description(
-      'Runs every cell of a suite, continues after errors, and writes one page, one JUnit file and one summary. Exit 1 if a run failed, else 5 if one is unknown or was not run.',
+      'Runs every cell of a suite, continues after errors, and writes one page, one JUnit file and one summary. ' +
+        'Exit 1 if a run failed, else 5 if one is unknown or was not run.',
     )
     .argument('<file>', 'the suite, in YAML, JSON or TypeScript')
     .option('--budget <duration>', 'time for this shard, such as 20m; cells without seeds draw them until it is up')
@@ -42,7 +43,8 @@ export function addBisect(program: Command, ended: Ended): void {
     .command('bisect')
     .summary('find the version that introduced or fixed a failure')
     .description(
-      'Finds where the verdict changes in a list of versions or images, on each release branch. Exit 0 if it changes, 1 if it does not, 5 if a version stayed undecided.',
+      'Finds where the verdict changes in a list of versions or images, on each release branch. ' +
+        'Exit 0 if it changes, 1 if it does not, 5 if a version stayed undecided.',
     )
     .argument(
       '[subjects...]',
@@ -76,7 +78,8 @@ export function addBeside(program: Command, ended: Ended): void {
     .command('beside')
     .summary('run a command in a container beside the nodes (remote engines)')
     .description(
-      'Runs a command of ordeal, with its clients, in a container on the engine, and copies its results back. For remote and rootless engines and Docker Desktop. The container gets the socket and the network of the engine.',
+      'Runs a command of ordeal, with its clients, in a container on the engine, and copies its results back. ' +
+        'For remote and rootless engines and Docker Desktop. The container gets the socket and the network of the engine.',
     )
     .argument('<command...>', 'such as: run --system etcd')
     .option(
@@ -90,7 +93,7 @@ export function addBeside(program: Command, ended: Ended): void {
       "the engine's socket on its own machine (default: the local one in use, else /var/run/docker.sock)",
     )
     .passThroughOptions()
-    .action(async (words, options) =>
-      ended(await (await import('../commands/beside.ts')).beside(words, options, program.commands)),
+    .action(async (args, options) =>
+      ended(await (await import('../commands/beside.ts')).beside(args, options, program.commands)),
     )
 }

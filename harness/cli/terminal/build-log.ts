@@ -1,4 +1,4 @@
-/** All that the builds of one command print, in a file that stays only if one of them fails. */
+/** Collects the output of a command's image builds in a file, which is kept only if a build fails. */
 import { appendFileSync } from 'node:fs'
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -17,7 +17,10 @@ export class BuildLog {
     this.remove = folder === undefined ? async () => {} : undoLater(() => rm(folder, { recursive: true, force: true }))
   }
 
-  /** A log that cannot be written, on a full disk say, must not stop a build: the error of the build has its last lines. */
+  /**
+   * A log that cannot be written, for example on a full disk, must not stop a build. A build's error still has its last
+   * lines.
+   */
   static async open(): Promise<BuildLog> {
     return new BuildLog(await makeTemporaryFolder('log').catch(() => undefined))
   }
@@ -28,15 +31,15 @@ export class BuildLog {
       appendFileSync(join(this.#folder, FILE), `${line}\n`, { mode: 0o600 })
       this.#isWritten = true
     } catch {
-      // see open()
+      // A log that cannot be written must not stop the build.
     }
   }
 
-  /** Resolves with the path at which a person can read it for a week; undefined if there is nothing to read. */
+  /** Keeps the log for a week and resolves with its path, or with undefined if there is no log to read. */
   async keep(): Promise<string | undefined> {
     const kept =
       this.#folder !== undefined && this.#isWritten
-        ? await keepTemporaryFolder(this.#folder).catch(() => undefined) // see open()
+        ? await keepTemporaryFolder(this.#folder).catch(() => undefined) // A log that cannot be kept must not hide the build's error.
         : undefined
     await this.remove()
     return kept === undefined ? undefined : join(kept, FILE)

@@ -1,6 +1,6 @@
 /**
- * How this process ends before its work is done: by a signal, or by an error that nobody caught. Either way everything that
- * was made is removed first, what could not be removed is named, and the exit code is never 0.
+ * Handles a signal or an uncaught error that ends the process early. In both cases the process first removes everything
+ * that it created, prints what it could not remove, and exits with a code other than 0.
  */
 
 import { EnvironmentError } from '../../core/errors.ts'
@@ -8,23 +8,26 @@ import { displayPath } from '../../execute/display-path.ts'
 import type { Observer } from '../../execute/observer.ts'
 import { endProcess, nothingToUndo, undoOnSignals, unlessEnding } from '../../runtime/docker/cleanup.ts'
 import { exitCodeOfError } from '../exit-codes.ts'
-import { say, sayError } from './output.ts'
+import { printError, printMessage } from './output.ts'
 import { StatusLine } from './status-line.ts'
 
-/** The work under way: how it is told to end, and what becomes of what it has begun. */
+/** The work in progress. `abort` ends it, and `left` returns the message about what it leaves behind. */
 type Work = { readonly abort: (reason: Error) => void; readonly left: () => string; readonly isKillable: boolean }
 
 /** The observer that the command line passes to the application. It shows progress on the status line. */
 export type Terminal = Required<Omit<Observer, 'onBegun'>> & { readonly status: StatusLine }
 
 let current: Work | undefined
-/** Takes the handlers of signals off. They stay on between two runs of one command and while reports are written. */
-let noMoreSignals: (() => void) | undefined
+/**
+ * This function removes the signal handlers. They stay installed between the runs of a command, and while reports are
+ * written.
+ */
+let removeHandlers: (() => void) | undefined
 
 /**
- * Does work that a person may interrupt: it gets a status line, and a signal that aborts. After a signal `left` tells what
- * becomes of what was begun, and this never settles: the process ends with the signal's exit code.
- * With `isKillable: false` a signal waits for synchronous work, so that `left` is always called.
+ * Runs work that the user may interrupt, and gives it a status line and an abort signal. After a signal, the text from
+ * `left` is printed and the promise never settles, because the process exits with the signal's exit code. With
+ * `isKillable: false`, a signal waits for synchronous work to finish, so that `left` is always called.
  */
 export async function interruptible<Result>(
   work: (terminal: Terminal) => Promise<Result>,
@@ -38,7 +41,7 @@ export async function interruptible<Result>(
     interrupted.abort(reason)
   }
   current = { abort, left, isKillable }
-  heedSignals()
+  handleSignals()
   try {
     return await work({
       status,
@@ -47,18 +50,19 @@ export async function interruptible<Result>(
       onProgress: (text) => status.progress(text),
       onMessage: (line) => {
         status.clear()
-        say(line)
+        printMessage(line)
       },
       compute: killable,
     })
   } finally {
-    await unlessEnding() // an error on the way to the end is no news
+    // If the process is already ending, this wait keeps errors that the abort caused from being printed.
+    await unlessEnding()
     status.clear()
     current = undefined
   }
 }
 
-/** Where nothing was started that must be removed. */
+/** Returns the message for a signal that interrupts work without clusters, so that nothing has to be removed. */
 export function keptIn(out: string): () => string {
   return () => `what was kept until now stays in ${displayPath(out)}`
 }
@@ -69,44 +73,44 @@ export function removingAndKeptIn(out: string): string {
 }
 
 /**
- * Does long synchronous work, during which no handler of a signal could run: where nothing is to be undone, a signal ends the
- * process at once.
+ * Runs long synchronous work, during which no signal handler could run. If nothing has to be cleaned up, it removes the
+ * handlers meanwhile, so that a signal ends the process at once.
  */
 export async function killable<Result>(work: () => Result): Promise<Result> {
-  if (noMoreSignals === undefined) return work()
+  if (removeHandlers === undefined) return work()
   await unlessEnding()
   if (current?.isKillable === false || !nothingToUndo()) return work()
   ignoreSignals()
   try {
     return work()
   } finally {
-    heedSignals()
+    handleSignals()
   }
 }
 
-/** From now on an error that nobody caught, a plugin's say, ends the process as a signal does. */
+/** Makes an uncaught error, for example from a plugin, clean up and end the process as a signal does. */
 export function endOnErrors(): void {
   process.on('uncaughtException', (error) => {
     current?.abort(new EnvironmentError('INTERRUPTED', 'interrupted by an error'))
-    sayError(error)
-    endProcess(exitCodeOfError(error), sayLeft)
+    printError(error)
+    endProcess(exitCodeOfError(error), printNotRemoved)
   })
 }
 
-export function sayLeft(left: readonly string[]): void {
-  for (const each of left) say(`not removed: ${each}`)
+export function printNotRemoved(left: readonly string[]): void {
+  for (const each of left) printMessage(`not removed: ${each}`)
 }
 
-function heedSignals(): void {
-  noMoreSignals ??= undoOnSignals((signal) => {
+function handleSignals(): void {
+  removeHandlers ??= undoOnSignals((signal) => {
     const work = current
     work?.abort(new EnvironmentError('INTERRUPTED', `interrupted by ${signal}`))
-    say(work === undefined ? signal : `${signal}: ${work.left()}`)
-  }, sayLeft)
+    printMessage(work === undefined ? signal : `${signal}: ${work.left()}`)
+  }, printNotRemoved)
 }
 
-/** Signals end the process at once again. */
+/** Removes the signal handlers, so that a signal ends the process at once again. */
 export function ignoreSignals(): void {
-  noMoreSignals?.()
-  noMoreSignals = undefined
+  removeHandlers?.()
+  removeHandlers = undefined
 }

@@ -1,7 +1,7 @@
 /**
- * The two streams of the command: results on stdout, everything said to a person meanwhile on stderr. All that the command
- * prints passes here or through StatusLine, and any of it may contain text of the system under test: `visible` makes sure that
- * no terminal and no CI system acts on it.
+ * Results go to stdout, and messages for the user go to stderr. All output passes through this file or through
+ * StatusLine. Any output may contain text from the system under test, so `visible` escapes whatever a terminal or a CI
+ * system would interpret.
  */
 
 import type { Annotation } from '../../../reports/suite/annotations.ts'
@@ -10,16 +10,19 @@ import { visible } from '../../core/visible.ts'
 import { errorText } from '../../execute/error-text.ts'
 import type { Observer } from '../../execute/observer.ts'
 
-/** Colours and styles of our own reports (ECMA-48, SGR), which keep them out of foreign text themselves. */
+/**
+ * This matches the colour and style codes (ECMA-48, SGR) of ordeal's reports, which escape such codes in third-party
+ * text.
+ */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: that is how a style begins
 const STYLE = /(\u001b\[(?:\d;)?\d{1,2}m)/
 
-/** Writes a result. */
+/** Writes a result to stdout. */
 export function print(text: string): void {
   writeResult(visible(text))
 }
 
-/** Writes a result that has colours where `coloursOn` said so. */
+/** Writes a result to stdout, and keeps its colours if `coloursOn` allows them. */
 export function printColoured(text: string): void {
   if (!coloursOn(process.stdout)) print(text)
   else
@@ -35,19 +38,23 @@ function writeResult(text: string): void {
   try {
     process.stdout.write(text)
   } catch (error) {
-    exceptClosed(error as NodeJS.ErrnoException) // Node 22 throws errors of files here, newer versions emit them
+    // Node 22 throws a file's write errors here, and newer versions emit them.
+    exceptClosed(error as NodeJS.ErrnoException)
   }
 }
 
-/** Prints lines for the person who waits. */
-export function say(text: string): void {
+/** Prints a message for the user on stderr. */
+export function printMessage(text: string): void {
   writeIfPossible(process.stderr, `${visible(text)}\n`)
 }
 
 /** This observer prints the messages of short work, which needs no status line. */
-export const MESSAGES: Observer = { onMessage: say }
+export const MESSAGES: Observer = { onMessage: printMessage }
 
-/** An error at a line of a file, for GitHub (actions/toolkit, command.ts). It reads stderr too, so stdout may still be JSON. */
+/**
+ * Prints an error annotation for GitHub Actions (actions/toolkit, command.ts). It uses stderr, so that stdout can stay
+ * JSON.
+ */
 export function annotate({ file, line, title, message }: Annotation): void {
   const data = (text: string) => visible(text).replace(/[%\n]/g, encodeURIComponent)
   const property = (text: string) => data(text).replace(/[:,]/g, encodeURIComponent)
@@ -57,34 +64,37 @@ export function annotate({ file, line, title, message }: Annotation): void {
   )
 }
 
-/** Passes on what another process of ordeal printed, which has made it harmless already. */
+/** Passes on the output of another ordeal process, which has already escaped it. */
 export function relay(channel: 'stdout' | 'stderr', text: string): void {
   if (channel === 'stdout') writeResult(text)
   else writeIfPossible(process.stderr, text)
 }
 
-/** Prints what went wrong. */
-export function sayError(error: unknown): void {
+/** Prints an error as readable text on stderr. */
+export function printError(error: unknown): void {
   writeIfPossible(process.stderr, errorText(error, coloursOn(process.stderr)))
 }
 
-/** For text that no result depends on. A full disk, or a terminal that was closed, must not keep a run from its removal. */
+/**
+ * Writes text that no result depends on, and ignores errors. A full disk or a closed terminal must not prevent the
+ * clean-up of a run.
+ */
 export function writeIfPossible(stream: Pick<NodeJS.WriteStream, 'write'>, text: string): void {
   try {
     stream.write(text)
   } catch {
-    // as in writeResult; emitted errors are ignored, too
+    // Node 22 throws a file's write errors here. They are ignored, as emitted errors are.
   }
 }
 
-/** Whether a result on stdout may carry colours: a terminal, and the person did not turn them off (no-color.org). */
+/** Returns true if the stream is a terminal and the user has not turned colours off (no-color.org). */
 export function coloursOn(stream: NodeJS.WriteStream): boolean {
   return stream.isTTY === true && (process.env['NO_COLOR'] ?? '') === '' && process.env['TERM'] !== 'dumb'
 }
 
 /**
- * `ordeal list | head`: the reader has gone, which is no error; the verdict still decides the exit code. The same holds for a
- * terminal that was closed (EIO), and for every error of stderr, since there is nowhere left to report it.
+ * Ignores a closed pipe, as in `ordeal list | head`, and a closed terminal (EIO), so that the verdict still decides the
+ * exit code. Every error of stderr is ignored too, because there is nowhere left to report it.
  */
 export function tolerateClosedOutput(): void {
   if (!process.stdout.listeners('error').includes(exceptClosed)) process.stdout.on('error', exceptClosed)

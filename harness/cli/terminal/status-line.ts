@@ -1,6 +1,6 @@
 /**
- * How a run is doing, on stderr: one line rewritten in place on a terminal, else a plain line every five seconds.
- * The text is a pure function of the status; the writer knows only a stream and a clock.
+ * Shows the progress of a run on stderr. On a terminal it rewrites one line in place, and otherwise it prints a plain
+ * line every five seconds.
  */
 
 import { visibleLine } from '../../../reports/visible.ts'
@@ -8,11 +8,11 @@ import { coloursOn, writeIfPossible } from './output.ts'
 
 const PLAIN_INTERVAL_MS = 5_000
 const LIVE_INTERVAL_MS = 100
-/** Of a terminal that does not say how wide it is, or says 0. */
+/** This width is assumed for a terminal that reports no width, or a width of 0. */
 const COLUMNS_DEFAULT = 80
 const CLEAR_LINE = '\r\u001b[K'
 
-/** Cut to the terminal's width: a line that wraps could not be rewritten. */
+/** Cuts the text to the terminal's width, because a line that wraps cannot be rewritten in place. */
 export function fitted(text: string, columns: number): string {
   return text.length < columns ? text : `${text.slice(0, Math.max(0, columns - 2))}…`
 }
@@ -27,7 +27,7 @@ export class StatusLine {
   #shown = ''
   readonly #steps = new Set<string>()
 
-  /** `nowMs` is monotonic. */
+  /** `nowMs` must be a monotonic clock. */
   constructor(stream: StatusStream, nowMs: () => number, live: boolean = coloursOn(stream as NodeJS.WriteStream)) {
     this.#stream = stream
     this.#nowMs = nowMs
@@ -42,20 +42,20 @@ export class StatusLine {
     this.#show(text())
   }
 
-  /** Shows one step of what comes before or after the run, at once. Where lines stay, each is printed once. */
+  /** Shows a step before or after the run at once. Without a terminal, each distinct step is printed only once. */
   step(text: string): void {
     if (this.#live || !this.#steps.has(text)) this.#show(text)
     this.#steps.add(text)
   }
 
-  /** Takes the line off the terminal, so that what is printed next stands alone. */
+  /** Erases the status line from the terminal, so that the next output starts on a clean line. */
   clear(): void {
     if (this.#live && this.#shown !== '') writeIfPossible(this.#stream, CLEAR_LINE)
     this.#shown = ''
   }
 
-  #show(said: string): void {
-    const text = visibleLine(said)
+  #show(raw: string): void {
+    const text = visibleLine(raw)
     if (text === this.#shown) return
     this.#shown = text
     if (this.#live)

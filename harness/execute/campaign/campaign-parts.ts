@@ -1,4 +1,4 @@
-/** What campaigns are made of, by the names in a case. */
+/** Looks up the parts of a campaign, such as the system and the workload, by the names that a case stores. */
 
 import { compose } from '../../../checkers/compose.ts'
 import { FAULT_FAMILIES, faultFamily } from '../../../nemesis/index.ts'
@@ -16,10 +16,10 @@ import { unknownName } from '../../core/nearest.ts'
 import { parseSettings } from '../../scenario/option-values.ts'
 import { workloadNamed } from '../../workloads/index.ts'
 
-/** A case has few operations a register; what needs more than this is worth another seed, not a minute. */
+/** A case has few operations per register. If its check needs more steps, the time is better spent on another seed. */
 const BUDGET: Budget = { ...DEFAULT_BUDGET, steps: 2_000_000 }
 
-/** Throws UsageError UNKNOWN_SYSTEM, NOT_SIMULATED for one that lives in containers, or WORKLOAD_UNSUPPORTED. */
+/** Throws UsageError UNKNOWN_SYSTEM, WORKLOAD_UNSUPPORTED, or NOT_SIMULATED for a system that runs in containers. */
 export function simulatedSystem(name: string): SimSystem {
   const system = systemNamed(name)
   if (system.runtime !== 'sim')
@@ -34,8 +34,8 @@ export function simulatedSystem(name: string): SimSystem {
 }
 
 /**
- * Settings that every case is to have: those given, and with a bug those without which it cannot show. Throws UsageError
- * UNKNOWN_SETTING, SETTING_VALUE or UNKNOWN_BUG.
+ * Returns the settings that every case gets: the given ones, and those that the bug needs in order to show. Throws
+ * UsageError UNKNOWN_SETTING, SETTING_VALUE or UNKNOWN_BUG.
  */
 export function settingsFromOptions(system: SimSystem, given: readonly string[], bug: string | undefined): Settings {
   const settings = parseSettings(given)
@@ -45,7 +45,10 @@ export function settingsFromOptions(system: SimSystem, given: readonly string[],
   return { ...neededBy(bug), ...settings, [BUG_SETTING]: bug }
 }
 
-/** Names of the settings that a case must keep when it is made smaller: its bug, and what the bug needs. */
+/**
+ * Returns the names of the settings that shrinking must not change: the case's bug, and the settings that the bug
+ * needs.
+ */
 export function settingsNeeded({ settings }: Pick<Case, 'settings'>): readonly string[] {
   return [BUG_SETTING, ...Object.keys(neededBy(settings[BUG_SETTING]))]
 }
@@ -58,7 +61,10 @@ function neededBy(bug: string | undefined): Settings {
   return BUGS.find(({ name }) => name === bug)?.settings ?? {}
 }
 
-/** What campaigns draw from, in this order. A further one shifts every draw: search the seeds anew (`npm run seeds`). */
+/**
+ * Campaigns draw from these fault families, in this order. Adding one changes every draw, so the known failing seeds
+ * must then be searched again (`npm run seeds`).
+ */
 const DRAWN_FAMILIES = [
   'kill',
   'pause',

@@ -1,19 +1,19 @@
-/** One seed of a campaign: a function of the seed and of what was wished for. */
+/** Runs one seed of a campaign. The result depends only on the seed and the campaign's options. */
 import { drawCase } from '../../campaign/draw/draw-case.ts'
 import type { DrawOptions } from '../../campaign/draw/draw-options.ts'
 import { runCase } from '../../campaign/run-case.ts'
 import type { CaseResult } from '../../core/results/case-result.ts'
 import { partsOf, subjectOf } from './campaign-parts.ts'
 
-/** Plain data, for worker threads. */
+/** A task is plain data, so that it can be sent to a worker thread. */
 export type ExploreTask = { readonly system: string; readonly seed: number; readonly draw: DrawOptions }
 export type Explored = { readonly seed: number; readonly result: CaseResult }
 
-/** Throws what runs throw, with the seed in front of the message. */
+/** Rethrows any error of the run, with the seed in front of its message. */
 export function exploreSeed({ system, seed, draw }: ExploreTask): Explored {
   try {
-    const planned = drawCase(seed, subjectOf(system), draw)
-    return { seed, result: runCase(planned, partsOf(planned)).result }
+    const drawn = drawCase(seed, subjectOf(system), draw)
+    return { seed, result: runCase(drawn, partsOf(drawn)).result }
   } catch (error) {
     if (error instanceof Error) error.message = `seed ${seed}: ${error.message}`
     throw error

@@ -1,4 +1,4 @@
-/** A worker thread of a campaign: a seed in, what its case came to out. */
+/** This worker thread of a campaign receives seeds, and returns the result of each seed's case. */
 import { serveTasks } from '../../campaign/pool-worker.ts'
 import { exploreSeed } from './explore-seed.ts'
 

@@ -23,7 +23,10 @@ const SYSTEM = 'raft-kv'
 /** A search tries at most `budget` seeds, on this many worker threads. */
 export type SeedSearch = { readonly budget: number; readonly workers: number }
 
-/** Returns the bug's row of the kill table. Without `search`, it tries the seed that is known to expose the bug. */
+/**
+ * Returns the bug's row in the table of `ordeal bugs`. Without `search`, it tries the seed that is known to expose the
+ * bug.
+ */
 export async function huntBug(bug: Bug, search: SeedSearch | undefined, observer: Observer): Promise<KillRow> {
   observer.onStep?.(`${bug.name}: script`)
   const system = simulatedSystem(SYSTEM)
@@ -75,11 +78,10 @@ function settingsWith({ name }: Bug) {
 }
 
 function trySeed(bug: Bug, seed: number): SeedKill {
-  const planned = drawCase(seed, subjectOf(SYSTEM), { settings: settingsWith(bug) })
-  const parts = partsOf(planned)
-  const { result } = runCase(planned, parts)
-  const healthy = runCase({ ...planned, settings: { ...planned.settings, [BUG_SETTING]: NO_BUG } }, parts).result
-    .verdict
+  const drawn = drawCase(seed, subjectOf(SYSTEM), { settings: settingsWith(bug) })
+  const parts = partsOf(drawn)
+  const { result } = runCase(drawn, parts)
+  const healthy = runCase({ ...drawn, settings: { ...drawn.settings, [BUG_SETTING]: NO_BUG } }, parts).result.verdict
   const anomaly = anomaliesOf(result)[0]
   const caughtBy = anomaly === undefined ? {} : { caughtBy: { checker: anomaly.checker, anomaly: anomaly.name } }
   return { seed, verdict: result.verdict, ...caughtBy, healthy }

@@ -1,4 +1,4 @@
-/** Searches for the smallest case that shows the same anomaly to the same checker. */
+/** Searches for the smallest case in which the same checker still finds the same anomaly. */
 import { setImmediate } from 'node:timers/promises'
 import { campaignName } from '../../campaign/case-record.ts'
 import { runCase } from '../../campaign/run-case.ts'
@@ -39,7 +39,7 @@ export async function searchSmallest(
       }
       return shows(candidate, anomaly)
     },
-    goesOn: () => performance.now() < untilMs && !signal.aborted,
+    shouldContinue: () => performance.now() < untilMs && !signal.aborted,
     onTry,
   })
   signal.throwIfAborted()

@@ -1,5 +1,6 @@
 /**
- * The folder of a case that was run: that of any run, with the case beside it, what it came to, and the prints of its events.
+ * Writes and reads the folder of a case. Besides the files of any run, it holds the case, its result, and the
+ * fingerprints of its events.
  */
 
 import { existsSync, readFileSync } from 'node:fs'
@@ -28,7 +29,7 @@ const CASE_FILE = 'case.json'
 const RESULT_FILE = 'result.json'
 const PRINTS_FILE = 'event-prints.txt'
 
-/** Runs the case again and keeps all of it but the reports in a folder of its own below `out`, named `name`. */
+/** Runs the case again, and writes all its files except the reports into a new folder below `out`. */
 export function keepCase(planned: Case, parts: CaseParts, out: string, name: string): FinishedRun {
   const startedAt = new Date()
   const prints = new EventPrints()
@@ -67,7 +68,7 @@ export function keepCase(planned: Case, parts: CaseParts, out: string, name: str
   }
 }
 
-/** Whether a folder is that of a case. */
+/** Returns true if the folder holds a stored case. */
 export function isCaseRun(directory: string): boolean {
   return existsSync(join(directory, CASE_FILE))
 }
@@ -79,7 +80,7 @@ function wholeCase(json: unknown): Case {
   return planned
 }
 
-/** Throws UsageError NOT_A_CASE, CASE_FORMAT, or UNKNOWN_OPTION for a knob of its world. */
+/** Throws UsageError NOT_A_CASE or CASE_FORMAT, or UNKNOWN_OPTION if the case has an unknown simulator parameter. */
 export function readCaseRun(directory: string): StoredRunOfCase {
   if (!isCaseRun(directory)) {
     throw new UsageError('NOT_A_CASE', `${directory} is not the folder of a case: it has no ${CASE_FILE}`, {

@@ -1,6 +1,6 @@
 /**
- * Judging a history that another tool recorded: nothing is known of its system, faults and end, so only what the history
- * shows by itself is judged, and only what is known is printed.
+ * Judges and prints a history file that belongs to no run. Its system, its faults and its end are unknown, so only what
+ * the history shows by itself is judged.
  */
 import { basename } from 'node:path'
 import { styleText } from 'node:util'
@@ -17,7 +17,7 @@ import { judge } from '../../run/judge.ts'
 
 const WITNESSES_MAX = 3
 
-export function foreignRecord(
+export function recordOfHistory(
   path: string,
   history: History,
   model: string | undefined,
@@ -27,7 +27,7 @@ export function foreignRecord(
 ): RunRecord {
   if (model !== undefined) modelNamed(model)
   const facts = { schema: {}, requestedFaults: [], expectsFinalPhase: false, ...(model === undefined ? {} : { model }) }
-  return judge(foreignScenario(path, history, model), history, compose(only, history, facts, budget), {
+  return judge(placeholderScenario(path, history, model), history, compose(only, history, facts, budget), {
     versions: {},
     startedAt: 'unknown',
     leftOut,
@@ -35,8 +35,8 @@ export function foreignRecord(
   })
 }
 
-/** A record needs a scenario; of this one every field says that nothing is known. */
-function foreignScenario(path: string, history: History, model: string | undefined): Scenario {
+/** Every record needs a scenario, so this function makes a placeholder for a history that belongs to no run. */
+function placeholderScenario(path: string, history: History, model: string | undefined): Scenario {
   const { process, nodes, time } = history.columns
   const clients = new Set(process)
   clients.delete(NEMESIS)
@@ -58,10 +58,10 @@ function foreignScenario(path: string, history: History, model: string | undefin
 
 const COLOUR = { good: 'green', bad: 'red', doubtful: 'yellow' } as const
 
-export function foreignText(path: string, record: RunRecord, history: History, colour: boolean): string {
+export function historyFileText(path: string, record: RunRecord, history: History, colour: boolean): string {
   const { ok, fail, info } = record.counts.all
-  const word = `${VERDICT_SYMBOL[record.verdict]} ${record.verdict.toUpperCase()}`
-  const headline = colour ? styleText(['bold', COLOUR[outcomeOf(record)]], word, { validateStream: false }) : word
+  const label = `${VERDICT_SYMBOL[record.verdict]} ${record.verdict.toUpperCase()}`
+  const headline = colour ? styleText(['bold', COLOUR[outcomeOf(record)]], label, { validateStream: false }) : label
   const results = record.results.map(({ checker, verdict, reason }) => {
     return visibleLine(`  ${checker}: ${verdict}${reason === undefined ? '' : ` (${reason})`}`)
   })

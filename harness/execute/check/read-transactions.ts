@@ -17,9 +17,12 @@ import { firstBalances, jepsenTransactions } from '../../../checkers/isolation/j
 import { unknownName } from '../../core/nearest.ts'
 
 const FORMATS = ['auto', 'jsonl', 'jepsen-edn', 'jepsen-json', 'jepsen-log', 'dbcop', 'cobra', 'plume', 'awdit']
-/** What a folder of one of these tools holds. Any other folder is Cobra's, with a log for each session. */
+/**
+ * A folder with one of these files is read through that file. Any other folder is taken for Cobra's, with a log for
+ * each session.
+ */
 const FILES_IN_FOLDER = ['history.bincode', 'history.edn', 'history.jsonl', 'history.json', 'history.txt']
-/** As for files of text. */
+/** Binary files have the same size limit as text files. */
 const BYTES_MAX = 500 * 2 ** 20
 
 export type TransactionFile = {

@@ -1,4 +1,4 @@
-/** Plays of directed scenarios on clusters in containers, one after the other. */
+/** Runs an attempt of a directed scenario in containers, and stores and judges each of its tries. */
 
 import type { Tries } from '../../../reports/text/guarantees.ts'
 import { writeScriptReports } from '../../../reports/write.ts'
@@ -18,16 +18,16 @@ import { ownVersions } from '../version.ts'
 import { warnOfUnwritten } from '../write-reports.ts'
 import { type AttemptPlan, replayOf } from './plan-attempts.ts'
 
-/** All tries of one play. Rejects as runs do, and with the signal's reason. */
+/** Repeats the attempt until it reaches its situation, and resolves with all tries. Rejects as `executeRun` does. */
 export function attemptInContainers(
-  planned: AttemptPlan,
+  attemptPlan: AttemptPlan,
   system: ContainerSystem,
   out: string,
   observer: Observer,
 ): Promise<Tries> {
   return tryUntilReached((attempt) => {
     const onStep = (step: string) => observer.onStep?.(`${attempt === 1 ? '' : `, try ${attempt}`}: ${step}`)
-    return tryOnce({ ...planned, plan: { ...planned.plan, attempt } }, system, out, { ...observer, onStep })
+    return tryOnce({ ...attemptPlan, plan: { ...attemptPlan.plan, attempt } }, system, out, { ...observer, onStep })
   })
 }
 

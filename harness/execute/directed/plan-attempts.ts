@@ -1,6 +1,6 @@
 /**
- * From the words of `ordeal guarantees` to the plays they ask for: each a scenario, one of its forms, and every choice made.
- * Pure.
+ * Turns the arguments of `ordeal guarantees` into plans for attempts. Each plan names a scenario and one of its forms,
+ * and fixes every other choice.
  */
 
 import { systemNamed } from '../../../systems/index.ts'
@@ -19,7 +19,7 @@ import { type LimitOptions, limitsOf, versionOf } from '../../scenario/scenario-
 import { workloadNamed } from '../../workloads/index.ts'
 
 export type ScriptOptions = LimitOptions & {
-  /** Files or packages that hold scenarios or systems of the user's. They are loaded. */
+  /** The files or packages that hold the user's scenarios or systems. The caller has already loaded them. */
   readonly plugin?: readonly string[]
   readonly system?: string
   readonly version?: string
@@ -32,19 +32,19 @@ export type ScriptOptions = LimitOptions & {
 export type AttemptPlan = {
   readonly scenario: DirectedScenario
   readonly system: System
-  /** Of the first play, and its first attempt. */
+  /** The plan for the first try of the first attempt. */
   readonly plan: ScriptPlan
 }
 
 const DEFAULT_SYSTEM = 'etcd'
 const WAYS: readonly ScenarioForm['by'][] = ['messages', 'packets', 'clients']
-/** The setting by which a system in containers puts its proxy between its nodes. */
+/** This setting makes a system in containers route the messages between its nodes through a proxy. */
 const PROXIED: Settings = { peers: 'proxied' }
 
 /**
- * Without names, every form of every scenario about a guarantee that the system can do, in order. `randomSeed` is that of a
- * simulated system where none was given. Throws UsageError for a name, form, system or setting that there is not, and where
- * nothing is left to play.
+ * Plans the named scenarios. Without names, it plans every form of every guarantee that the system can run. A simulated
+ * system uses `randomSeed` unless the options give a seed. Throws UsageError for an unknown name, form, system or
+ * setting, and if no form is left to run.
  */
 export function planScripts(
   names: readonly string[],
@@ -60,30 +60,33 @@ export function planScripts(
       hint: 'A scenario for a known bug runs only if you name it. `ordeal list scenarios NAME` shows the forms of one.',
     })
   const choices = choicesOf(system, options, randomSeed)
-  return chosen.map(({ scenario, form }) => plannedOn(system, scenario, form, options, choices))
+  return chosen.map(({ scenario, form }) => planAttempt(system, scenario, form, options, choices))
 }
 
 type Chosen = { readonly scenario: DirectedScenario; readonly form: ScenarioForm }
 
-/** What was planned so before. Throws UsageError for a scenario or system that there is not. */
-export function plannedAgain(plan: ScriptPlan): AttemptPlan {
+/** Looks up the scenario and the system that a stored plan names. Throws UsageError if either is unknown. */
+export function attemptPlanOf(plan: ScriptPlan): AttemptPlan {
   return { scenario: scenarioNamed(plan.scenario), system: systemNamed(plan.system), plan }
 }
 
-/** The command that plays it again. */
+/** Returns the command line that repeats the attempt. */
 export function replayOf(plan: ScriptPlan): string {
   const { plugins = [], scenario, form, system, version, image, settings, limits, seed } = plan
-  const words = ['ordeal', 'guarantees', `${scenario}:${form}`, ...plugins.flatMap((path) => ['--plugin', path])]
-  words.push('--system', system)
-  if (version !== undefined) words.push('--version', version)
-  if (image !== undefined) words.push('--image', image)
-  for (const [name, value] of Object.entries(settings)) words.push('--set', `${name}=${value}`)
-  words.push(...limitArgs(limits))
-  if (seed !== undefined) words.push('--seed', String(seed))
-  return words.join(' ')
+  const args = ['ordeal', 'guarantees', `${scenario}:${form}`, ...plugins.flatMap((path) => ['--plugin', path])]
+  args.push('--system', system)
+  if (version !== undefined) args.push('--version', version)
+  if (image !== undefined) args.push('--image', image)
+  for (const [name, value] of Object.entries(settings)) args.push('--set', `${name}=${value}`)
+  args.push(...limitArgs(limits))
+  if (seed !== undefined) args.push('--seed', String(seed))
+  return args.join(' ')
 }
 
-/** Those that the system can do. Scenarios about an upstream issue are asked for by name. */
+/**
+ * Returns the forms that the system can run. Scenarios about an upstream issue are left out, since they run only by
+ * name.
+ */
 function formsOfGuarantees(system: System): readonly Chosen[] {
   return SCENARIOS.filter(({ upstream }) => upstream === undefined)
     .flatMap(allForms)
@@ -94,7 +97,9 @@ function allForms(scenario: DirectedScenario): readonly Chosen[] {
   return scenario.forms.map((form) => ({ scenario, form }))
 }
 
-/** 'leader-crash-after-commit', or with one of its forms 'leader-crash-after-commit:full'. */
+/**
+ * Returns all forms for a name such as 'leader-crash-after-commit', and one form for 'leader-crash-after-commit:full'.
+ */
 function formsNamed(text: string): readonly Chosen[] {
   const [name = '', form, ...more] = text.split(':')
   const scenario = scenarioNamed(name)
@@ -112,7 +117,7 @@ function formsNamed(text: string): readonly Chosen[] {
   return found
 }
 
-/** Throws UsageError UNKNOWN_SCENARIO with the nearest spelling. */
+/** Throws UsageError UNKNOWN_SCENARIO, which suggests the most similar name. */
 export function scenarioNamed(name: string): DirectedScenario {
   const found = SCENARIOS.find((scenario) => scenario.name === name)
   if (found === undefined)
@@ -132,7 +137,7 @@ function wayNamed(text: string | undefined): ScenarioForm['by'] | undefined {
   return way
 }
 
-/** Of a simulated system the seed; of one in containers what runs in them. */
+/** Returns the seed for a simulated system, and the version, image and limits for a system in containers. */
 function choicesOf(
   system: System,
   options: ScriptOptions,
@@ -154,7 +159,7 @@ function choicesOf(
   return runs
 }
 
-function plannedOn(
+function planAttempt(
   system: System,
   scenario: DirectedScenario,
   form: ScenarioForm,

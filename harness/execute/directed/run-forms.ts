@@ -1,4 +1,4 @@
-/** The one way to run directed scenarios, for the command line, suites, vitest and bisect. */
+/** The command line, suites, vitest and bisect all run directed scenarios through this file. */
 import { countsOf, type FormAttempts, formOf, type Tries } from '../../../reports/text/guarantees.ts'
 import type { Observer } from '../observer.ts'
 import { attemptInContainers } from './container-attempts.ts'

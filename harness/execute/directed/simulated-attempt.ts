@@ -1,6 +1,6 @@
 /**
- * One play of a directed scenario on a simulated system: a function of its plan. So worker threads may judge thousands and
- * hand back what each came to, and a play that is to be kept is played again where files are written.
+ * Runs one attempt of a directed scenario on a simulated system. The attempt depends only on its plan, so worker
+ * threads can judge thousands and return just the outcomes. An attempt whose files are wanted is simply run again.
  */
 
 import { writeScriptReports } from '../../../reports/write.ts'
@@ -21,56 +21,58 @@ import { displayPath } from '../display-path.ts'
 import type { Observer } from '../observer.ts'
 import { ownVersions } from '../version.ts'
 import { warnOfUnwritten } from '../write-reports.ts'
-import { type AttemptPlan, plannedAgain, replayOf } from './plan-attempts.ts'
+import { type AttemptPlan, attemptPlanOf, replayOf } from './plan-attempts.ts'
 
-/** What a play came to; `tries` of them, the last of which counts. */
+/** The result of a simulated attempt. It took `tries` tries, and the last of them decided the outcome. */
 export type SimulatedAttempt = Pick<ScriptRecord, 'outcome' | 'verdict'> & {
   readonly tries: number
-  /** Simulated. */
+  /** The duration of the last try, in simulated seconds. */
   readonly seconds: number
 }
 
-/** `count` plays of the plan, with the seeds that follow its own after `first` others. Plain data, for worker threads. */
+/**
+ * A task for a worker thread: `count` attempts of the plan, with seeds that count up from the plan's seed plus `first`.
+ */
 export type SimulationTask = { readonly plan: ScriptPlan; readonly first: number; readonly count: number }
 
 export async function serveSimulations({ plan, first, count }: SimulationTask): Promise<readonly SimulatedAttempt[]> {
-  await loadPlugins(plan.plugins ?? []) // a thread has loaded none
-  return Array.from({ length: count }, (_, i) => simulate(plannedAgain(nthAttempt(plan, first + i))))
+  await loadPlugins(plan.plugins ?? []) // A new worker thread has no plugins loaded yet.
+  return Array.from({ length: count }, (_, i) => simulate(attemptPlanOf(nthAttempt(plan, first + i))))
 }
 
-/** The plan of the play that is `i`-th after this one. */
+/** Returns the plan of the attempt that comes `i` attempts later, whose seed is higher by `i`. */
 export function nthAttempt(plan: ScriptPlan, i: number): ScriptPlan {
   return { ...plan, seed: ((plan.seed ?? 0) + i) % (SEED_MAX + 1) }
 }
 
-/** Plays it, again from further seeds until it is reached. */
-export function simulate(planned: AttemptPlan): SimulatedAttempt {
+/** Simulates an attempt, and retries it with derived seeds until it reaches its situation. */
+export function simulate(attemptPlan: AttemptPlan): SimulatedAttempt {
   return simulateUntilReached((attempt) => {
-    const played = simulateTry({ ...planned, plan: { ...planned.plan, attempt } })
-    const { outcome, verdict } = judgeAttempt(played)
-    return { outcome, verdict, tries: attempt, seconds: played.play.timings.scriptMs / 1000 }
+    const finished = simulateTry({ ...attemptPlan, plan: { ...attemptPlan.plan, attempt } })
+    const { outcome, verdict } = judgeAttempt(finished)
+    return { outcome, verdict, tries: attempt, seconds: finished.details.timings.scriptMs / 1000 }
   })
 }
 
-/** Plays this attempt and keeps it as files with their reports, below `out`. */
+/** Simulates one try, and writes its files and reports into a new folder below `out`. */
 export function simulateAndKeep(
-  planned: AttemptPlan,
+  attemptPlan: AttemptPlan,
   out: string,
   observer: Observer,
 ): { readonly record: ScriptRecord; readonly folder: string } {
   const startedAt = new Date()
-  const { scenario, plan } = planned
-  const played = simulateTry(planned, startedAt, ownVersions())
+  const { scenario, plan } = attemptPlan
+  const finished = simulateTry(attemptPlan, startedAt, ownVersions())
   const name = `${scenario.name}-${plan.form}`
   const store = RunStore.createNamed(out, name, `${plan.seed}-try${plan.attempt}`, startedAt)
   try {
-    storeAttempt(played, store)
+    storeAttempt(finished, store)
     keepSigned(store, { plugins: codeOf(plan.plugins ?? []) })
   } finally {
     store.close()
   }
-  const record = recordOf(played)
-  warnOfUnwritten(store.directory, writeScriptReports(store.directory, record, played.evidence.history), observer)
+  const record = recordOf(finished)
+  warnOfUnwritten(store.directory, writeScriptReports(store.directory, record, finished.evidence.history), observer)
   return { record, folder: displayPath(store.directory) }
 }
 

@@ -1,4 +1,4 @@
-/** A worker thread that plays directed scenarios on simulated systems. */
+/** This worker thread runs attempts of directed scenarios on simulated systems. */
 import { serveTasks } from '../../campaign/pool-worker.ts'
 import { serveSimulations } from './simulated-attempt.ts'
 

@@ -1,6 +1,6 @@
 /**
- * Many plays of directed scenarios on simulated systems: dealt out in parcels to worker threads, in order whatever their
- * number; and those that a person will want to look at kept as files.
+ * Runs many simulated attempts of directed scenarios in batches on worker threads. Results arrive in order, whatever
+ * the number of threads. Only the attempts that a user may want to inspect are kept as files.
  */
 
 import { availableParallelism } from 'node:os'
@@ -17,38 +17,38 @@ import {
   simulateAndKeep,
 } from './simulated-attempt.ts'
 
-/** Plays in a parcel: some 100 ms of work. */
+/** A worker thread gets this many attempts at a time, which is about 100 ms of work. */
 const PARCEL = 20
-/** Fewer plays than this are done before threads have started. */
+/** With fewer attempts than this, the main thread finishes them before worker threads could start. */
 const ATTEMPTS_FOR_THREADS = 200
-/** Plays of a form that are kept as files; the others can be played again from their seeds. */
+/** At most this many attempts of a form are kept as files. The others can be repeated from their seeds. */
 const KEPT_MAX = 20
 
 export type SimulatedForm = FormAttempts & {
-  /** All tries of each play that was kept. */
+  /** The tries of each attempt that was kept as files. */
   readonly kept: readonly Tries[]
 }
 
 export type SimulatedOptions = {
-  /** Plays of each form. */
+  /** The number of attempts of each form. */
   readonly repeat: number
-  /** Where plays are kept. */
+  /** The folder below which attempts are kept. */
   readonly out: string
 }
 
 /**
- * The plays of each form, whose seeds count up from the plan's own. Kept are the first, and those that did not hold at their
- * first try. Throws as plays do, and with the signal's reason between two of them.
+ * Yields the attempts of each form, whose seeds count up from the plan's seed. It keeps the files of the first attempt,
+ * and of those that did not hold at their first try. Throws an attempt's error, or the signal's reason.
  */
 export async function* simulatedForms(
-  planned: readonly AttemptPlan[],
+  plans: readonly AttemptPlan[],
   { repeat, out }: SimulatedOptions,
   observer: Observer,
 ): AsyncGenerator<SimulatedForm, void, void> {
-  const forms = planned.map((each) => ({ each, results: [] as SimulatedAttempt[], kept: [] as Tries[] }))
+  const forms = plans.map((each) => ({ each, results: [] as SimulatedAttempt[], kept: [] as Tries[] }))
   const current = forms.values()
   let form = current.next().value
-  for await (const result of attemptsOf(planned, repeat, observer.signal)) {
+  for await (const result of attemptsOf(plans, repeat, observer.signal)) {
     if (form === undefined) return
     const { each, results, kept } = form
     const isOfInterest = results.length === 0 || result.verdict !== 'valid' || result.tries > 1
@@ -63,18 +63,18 @@ export async function* simulatedForms(
   }
 }
 
-function keepAttempt(planned: AttemptPlan, tries: number, out: string, observer: Observer): Tries {
+function keepAttempt(plans: AttemptPlan, tries: number, out: string, observer: Observer): Tries {
   return Array.from({ length: tries }, (_, i) =>
-    simulateAndKeep({ ...planned, plan: { ...planned.plan, attempt: i + 1 } }, out, observer),
+    simulateAndKeep({ ...plans, plan: { ...plans.plan, attempt: i + 1 } }, out, observer),
   )
 }
 
-/** What the plays came to, those of a form one after the other. */
-async function* attemptsOf(planned: readonly AttemptPlan[], repeat: number, signal: AbortSignal | undefined) {
+/** Yields the result of every attempt, one form after the other. */
+async function* attemptsOf(plans: readonly AttemptPlan[], repeat: number, signal: AbortSignal | undefined) {
   const parcels =
-    planned.length * repeat < ATTEMPTS_FOR_THREADS
-      ? servedHere(tasksOf(planned, repeat, 1), signal)
-      : inOrder<SimulationTask, readonly SimulatedAttempt[]>(tasksOf(planned, repeat, PARCEL), {
+    plans.length * repeat < ATTEMPTS_FOR_THREADS
+      ? servedHere(tasksOf(plans, repeat, 1), signal)
+      : inOrder<SimulationTask, readonly SimulatedAttempt[]>(tasksOf(plans, repeat, PARCEL), {
           module: workerModule(import.meta.url, './simulated-attempts-worker'),
           workers: availableParallelism(),
           ...(signal && { signal }),
@@ -82,8 +82,8 @@ async function* attemptsOf(planned: readonly AttemptPlan[], repeat: number, sign
   for await (const parcel of parcels) yield* parcel
 }
 
-function* tasksOf(planned: readonly AttemptPlan[], repeat: number, parcel: number): Generator<SimulationTask> {
-  for (const { plan } of planned)
+function* tasksOf(plans: readonly AttemptPlan[], repeat: number, parcel: number): Generator<SimulationTask> {
+  for (const { plan } of plans)
     for (let first = 0; first < repeat; first += parcel) yield { plan, first, count: Math.min(parcel, repeat - first) }
 }
 
@@ -91,6 +91,6 @@ async function* servedHere(tasks: Iterable<SimulationTask>, signal: AbortSignal 
   for (const task of tasks) {
     signal?.throwIfAborted()
     yield await serveSimulations(task)
-    await setImmediate() // a signal is heard between two plays
+    await setImmediate() // This lets signal handlers run between two attempts.
   }
 }

@@ -1,4 +1,4 @@
-/** A stored play of a directed scenario, judged by its scenario and its system's reader. */
+/** Judges a stored attempt of a directed scenario, after looking up its scenario and its system's log reader. */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { SYSTEMS, systemNamed } from '../../../systems/index.ts'
@@ -13,8 +13,8 @@ import { raftLogOf } from '../checkers-of-run.ts'
 import { scenarioNamed } from './plan-attempts.ts'
 
 /**
- * Executes nothing of a user's: where a plugin that is not loaded holds the scenario or the system, this is the stored record.
- * Throws UsageError for a folder that holds no whole play, and for a scenario or system that there is not.
+ * Judges the attempt without loading plugins. If its scenario or system comes from a plugin that is not loaded, it
+ * returns the stored record. Throws UsageError for an incomplete attempt, and for an unknown scenario or system.
  */
 export function judgeStored(directory: string): JudgedScript {
   const { plan } = readAttempt(directory)
@@ -22,7 +22,7 @@ export function judgeStored(directory: string): JudgedScript {
   return judgeStoredAttempt(directory, scenarioNamed(plan.scenario), raftLogOf(systemNamed(plan.system)).raftLog)
 }
 
-/** Whether its scenario or system is in a plugin that is not loaded. */
+/** Returns true if the plan's scenario or system comes from a plugin that is not loaded. */
 export function lacksPlugins({ plugins, scenario, system }: ScriptPlan): boolean {
   const isNamed = (name: string) => (known: { readonly name: string }) => known.name === name
   return plugins !== undefined && !(SCENARIOS.some(isNamed(scenario)) && SYSTEMS.some(isNamed(system)))

@@ -1,4 +1,4 @@
-/** Runs many seeds of the simulated algorithms on all cores, and searches for their planted defects with the same seeds. */
+/** Runs many seeds of the simulated election algorithms on all cores, and searches for their planted defects. */
 
 import { availableParallelism } from 'node:os'
 import type { Algorithm } from '../../../systems/elections/algorithm.ts'
@@ -15,9 +15,9 @@ export type MixedPlan = {
   readonly searchesDefects: boolean
 }
 
-/** A defect that these do not find counts as not found. */
+/** The search for a planted defect gives up after this many seeds. */
 export const DEFECT_SEEDS = 1_000
-/** About half a second of work. */
+/** This many seeds take a worker thread about half a second. */
 const SEEDS_PER_TASK = 25
 
 export async function runMixed(plan: MixedPlan, { signal, onProgress }: Observer) {

@@ -1,4 +1,6 @@
-/** From the options of `ordeal elections` to its runs. Every wrong option is refused here, before anything runs. */
+/**
+ * Turns the options of `ordeal elections` into planned runs. Every wrong option is refused here, before anything runs.
+ */
 import { FAULT_FAMILIES } from '../../../nemesis/index.ts'
 import { ALGORITHMS } from '../../../systems/elections/index.ts'
 import { SYSTEMS, systemNamed } from '../../../systems/index.ts'
@@ -27,7 +29,7 @@ export type ElectionOptions = {
 export type ElectionPlan = {
   readonly faults: readonly string[]
   readonly mixed: MixedPlan
-  /** One run each, with one fault family at the leader. */
+  /** Each of these runs tests one system with one fault family, which targets the leader. */
   readonly singles: readonly RunPlan[]
   readonly leftOut: readonly string[]
 }
@@ -74,7 +76,7 @@ export async function planElections(named: readonly string[], options: ElectionO
 
 function faultsOf(list: string): readonly string[] {
   const valid = [MIXED, ...FAULT_FAMILIES.filter(({ targets }) => targets.includes('leader')).map(({ type }) => type)]
-  const faults = [...new Set(list.split(',').map((word) => word.trim()))]
+  const faults = [...new Set(list.split(',').map((name) => name.trim()))]
   const wrong = faults.find((fault) => !valid.includes(fault))
   if (wrong !== undefined) throw unknownName('BAD_OPTION', 'value of --faults:', wrong, valid)
   return faults

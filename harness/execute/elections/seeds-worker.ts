@@ -1,4 +1,4 @@
-/** A worker thread that runs simulated elections. */
+/** This worker thread runs simulated elections. */
 import { serveTasks } from '../../campaign/pool-worker.ts'
 import { runSeeds } from './seeds.ts'
 

@@ -1,4 +1,7 @@
-/** Simulated elections under mixed faults, without files. Each is the same run that its `ordeal run` command makes. */
+/**
+ * Simulates elections under mixed faults, and writes no files. The `ordeal run` command of each seed repeats the same
+ * run.
+ */
 import { compose } from '../../../checkers/compose.ts'
 import { faultFamily } from '../../../nemesis/index.ts'
 import { systemNamed } from '../../../systems/index.ts'
@@ -22,10 +25,10 @@ const FAMILIES_MAX = 3
 
 export type SeedsTask = {
   readonly system: string
-  /** With a defect, the task ends at the first violation. */
+  /** The planted defect to switch on. If there is one, the task ends at the first violation. */
   readonly defect?: string
   readonly first: number
-  /** At least 1. */
+  /** The number of seeds to run, which is at least 1. */
   readonly count: number
 }
 
@@ -41,8 +44,8 @@ export function runSeeds({ system, defect, first, count }: SeedsTask): ElectionR
 }
 
 /**
- * A seed draws a few families, not all (swarm testing): some promises hold only without certain faults. Together the faults may take
- * out a majority, since safety must not depend on one.
+ * Draws only a few fault families for each seed (swarm testing), because some promises hold only without certain
+ * faults. Together the faults may disable a majority of nodes, since safety must not depend on a majority.
  */
 export function mixedScenario(system: string, seed: number, defect?: string): Scenario {
   const random = Random.stream(seed, 'election faults')

@@ -12,7 +12,7 @@ import type { ElectionRow, ElectionTable } from '../../core/results/election-tab
 import { hideSecrets } from '../../core/secrets.ts'
 import type { RunPlan } from '../../scenario/run-plan.ts'
 import { displayPath } from '../display-path.ts'
-import { errorWords } from '../error-text.ts'
+import { errorForReport } from '../error-text.ts'
 import type { FinishedRun } from '../finished-run.ts'
 import type { Observer } from '../observer.ts'
 import { writeRunReports } from '../write-reports.ts'
@@ -29,12 +29,12 @@ export function reportedRow(run: FinishedRun, out: string, observer: Observer): 
   }
 }
 
-/** Returns the unknown row of a run that the environment ended. */
+/** Returns a row with the verdict unknown, for a run that ended with an environment error. */
 export function failedRow({ scenario }: RunPlan, error: EnvironmentError): ElectionRow {
   return {
     ...rowOfRun(scenario, faultsOf(scenario), []),
     reason: hideSecrets(error.message, process.env).replace(/\n.*/s, ''),
-    error: hideSecrets(errorWords(error), process.env),
+    error: hideSecrets(errorForReport(error), process.env),
   }
 }
 

@@ -17,10 +17,16 @@ import type { Observer } from '../observer.ts'
 
 type Docker = Engine['docker']
 
-/** A maker whose connection broke makes it again within half a second; a lease is lost if it still is after this. */
+/**
+ * A live process restores a broken lease connection within half a second. A lease still lost after this time is
+ * abandoned.
+ */
 const RECONNECTED_MS = 2_000
 
-/** A lease is taken as soon as it is created; one that is not taken after this time belongs to a process that died in between. */
+/**
+ * A process takes its lease right after creating it. If the lease is not taken after this time, the process died in
+ * between.
+ */
 const TAKEN_MS = 60_000
 
 /** A choice holds the clusters to remove, and a line for each cluster that stays. */
@@ -81,7 +87,9 @@ function makerOf({ maker }: FoundCluster): string {
   return maker === undefined ? 'an unknown process' : processOf(maker)
 }
 
-/** Clusters by what a person typed. A name that fits several runs is refused: the others may be in use. */
+/**
+ * Chooses the clusters that the user named. A name that matches several runs is refused, because some may be in use.
+ */
 export function chooseNamed(clusters: readonly FoundCluster[], names: readonly string[]): Choice {
   const found = names.map((typed) => {
     const name = nameFrom(typed)
@@ -105,17 +113,19 @@ export function chooseNamed(clusters: readonly FoundCluster[], names: readonly s
   }
 }
 
-/** A path, also that of a link such as runs/latest, stands for the name of its folder. */
+/**
+ * Returns the name of the run that the user meant. A path, or a link such as runs/latest, stands for its folder's name.
+ */
 function nameFrom(typed: string): string {
   if (!typed.includes('/')) return typed
   try {
     return basename(realpathSync(typed))
   } catch {
-    return basename(typed) // removed, or on another machine
+    return basename(typed) // The folder was removed, or is on another machine.
   }
 }
 
-/** The folder's name is followed by the process number and a random part; see startContainers in runtime/start.ts. */
+/** A cluster's name is its folder's name, a process id and a random suffix. See startContainers in runtime/start.ts. */
 function isNamed({ run, containers, leaseContainer, networks, volumes }: FoundCluster, name: string): boolean {
   if (run.startsWith(`${name}-`) && /^-\d+-[0-9a-f]{4}$/.test(run.slice(name.length))) return true
   const objects = [...containers, ...networks, ...volumes, ...(leaseContainer === undefined ? [] : [leaseContainer])]

@@ -15,13 +15,13 @@ export type MachineFinding = {
   readonly state: 'good' | 'lacking'
   readonly what: string
   readonly follows?: string
-  /** What a person must do before any system can run in containers. */
+  /** The step that the user must take before any system can run in containers. */
   readonly todo?: string
 }
 
 const GIB = 2 ** 30
 
-/** Five etcd nodes with their helpers, and the history beside them. */
+/** This much memory holds five etcd nodes, their helper containers and the history. */
 const MEMORY_WANTED = 2 * GIB
 
 /** `tryLinks` starts a container that probes the engine's kernel, so the caller decides how it can be interrupted. */
@@ -79,7 +79,7 @@ async function routeFinding({ docker }: Engine): Promise<MachineFinding> {
   }
 }
 
-/** Delays, losses and rates need more of the kernel than cuts do. */
+/** Tests whether links can be made slow and lossy, which needs more kernel support than a partition does. */
 async function badLinksFinding(hasLinksImage: boolean, tryLinks: () => Promise<unknown>): Promise<MachineFinding> {
   if (!hasLinksImage)
     return {
@@ -93,7 +93,9 @@ async function badLinksFinding(hasLinksImage: boolean, tryLinks: () => Promise<u
   return { state: 'lacking', what: reasons.join('; '), follows: 'Faults of such links are left out of runs.' }
 }
 
-/** Partitions are packet filters in the nodes' own networks: asked of the engine's kernel, which may not be this one. */
+/**
+ * Partitions use packet filters in the nodes' networks. This asks the engine, whose kernel may not be this machine's.
+ */
 async function packetFilterFinding({ docker }: Engine): Promise<MachineFinding> {
   const info = (await docker.info()) as { readonly SecurityOptions?: readonly string[] }
   const rootless = (info.SecurityOptions ?? []).some((option) => option.includes('name=rootless'))
@@ -105,7 +107,7 @@ async function packetFilterFinding({ docker }: Engine): Promise<MachineFinding> 
   }
 }
 
-/** Tried on a process of our own. */
+/** Tests whether wall clocks can be skewed, by trying it on a process of ordeal's own. */
 function wallClockFinding(): MachineFinding {
   const refusal = wallClockRefusal()
   if (refusal === undefined) return { state: 'good', what: 'wall clocks of nodes can be skewed' }

@@ -8,12 +8,15 @@ import { imageExists } from '../../runtime/docker/images/images.ts'
 import { LINKS_IMAGE } from '../../runtime/docker/images/links-image.ts'
 import { RUNNER, runnerImage } from '../../runtime/docker/images/runner-image.ts'
 
-/** Every cluster in containers needs this one beside its system's. */
+/** Every cluster in containers needs these images in addition to the image of its system. */
 const HELPERS: readonly ImageRecipe[] = [LINKS_IMAGE]
 
 const CONTAINER_SYSTEMS = SYSTEMS.filter(hasImages)
 
-/** What can be built, by the names `ordeal images build` takes: 'etcd' is its default version, 'etcd:3.5.16' another. */
+/**
+ * Returns the recipes by the names that `ordeal images build` takes, such as 'etcd:3.5.16', or 'etcd' for the default
+ * version.
+ */
 function recipesByName(names: readonly string[] = []): ReadonlyMap<string, ImageRecipe> {
   const recipes = new Map<string, ImageRecipe>()
   for (const system of CONTAINER_SYSTEMS) {

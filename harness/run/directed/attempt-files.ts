@@ -1,6 +1,6 @@
 /**
- * The files of a script's folder beside history and evidence: script.json (the plan), play.json (how it went, with the
- * story).
+ * Writes and reads two files in the folder of an attempt. script.json holds the plan, and play.json holds the
+ * circumstances of the attempt and the script's notes.
  */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -14,17 +14,17 @@ import type { RunStore } from '../store.ts'
 const PLAN_FILE = 'script.json'
 const ATTEMPT_FILE = 'play.json'
 
-/** How a play went, beside its story. */
+/** The circumstances of an attempt, which play.json stores together with the script's notes. */
 export type AttemptFacts = {
   readonly startedAt: string
   readonly versions: { readonly [name: string]: string }
   readonly replay: string
   readonly timings: ScriptTimings
-  /** Evidence that could not be had, and why. */
+  /** A line for each piece of evidence that could not be collected, with the reason. */
   readonly leftOut: readonly string[]
-  /** Why the script stopped short, if it did. */
+  /** The reason why the script stopped early. It is absent if the script ran to its end. */
   readonly stopped?: string
-  /** Of a simulated system: where its own code threw. */
+  /** The exceptions that the code of a simulated system threw. */
   readonly failures?: readonly SystemFailure[]
 }
 
@@ -32,16 +32,19 @@ export function writePlan(store: RunStore, plan: ScriptPlan): void {
   store.writeJson(PLAN_FILE, plan as unknown as Json)
 }
 
-export function writeAttempt(store: RunStore, facts: AttemptFacts, story: ScriptNotes): void {
-  store.writeJson(ATTEMPT_FILE, { ...facts, story } as unknown as Json)
+export function writeAttempt(store: RunStore, facts: AttemptFacts, notes: ScriptNotes): void {
+  store.writeJson(ATTEMPT_FILE, { ...facts, story: notes } as unknown as Json)
 }
 
-/** Whether a folder is that of a script. */
+/** Returns true if the folder holds an attempt of a directed scenario. */
 export function isScriptRun(directory: string): boolean {
   return existsSync(join(directory, PLAN_FILE))
 }
 
-export type StoredAttempt = { readonly plan: ScriptPlan; readonly play: AttemptFacts & { readonly story: ScriptNotes } }
+export type StoredAttempt = {
+  readonly plan: ScriptPlan
+  readonly details: AttemptFacts & { readonly story: ScriptNotes }
+}
 
 /** Throws UsageError NOT_A_SCRIPT, SCRIPT_CUT_OFF or RECORD_FORMAT. */
 export function readAttempt(directory: string): StoredAttempt {
@@ -61,7 +64,7 @@ export function readAttempt(directory: string): StoredAttempt {
         facts: { directory },
       },
     )
-  return { plan, play: readJson(directory, ATTEMPT_FILE) as StoredAttempt['play'] }
+  return { plan, details: readJson(directory, ATTEMPT_FILE) as StoredAttempt['details'] }
 }
 
 function readJson(directory: string, name: string): unknown {

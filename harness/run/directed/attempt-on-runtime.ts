@@ -1,8 +1,10 @@
 /**
- * One play of a directed scenario on a running cluster, the same on both runtimes:
- *   main      the scenario's own script; if it stops short, that is noted and the play continues
- *   recovery  everything is healed
- *   final     what is known is made durable, and every node is read
+ * Runs one attempt of a directed scenario on a running cluster. Containers and the simulator share these phases:
+ *
+ * 1. The main phase runs the scenario's script. If the script stops early, the reason is noted and the attempt
+ *    continues.
+ * 2. The recovery phase heals all faults.
+ * 3. The final phase makes the commit index durable, and reads from every node.
  */
 
 import { ScriptConductor } from '../../conductor/script-conductor.ts'
@@ -30,10 +32,10 @@ import type { Op } from '../../core/history/op.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 import { directedObject } from '../../workloads/directed.ts'
 
-/** For all parts of a play together; the longest takes a third of it. */
-const PLAY_DEADLINE_MS = 180_000
+/** This deadline covers all phases of an attempt. The longest scenario needs a third of it. */
+const ATTEMPT_DEADLINE_MS = 180_000
 const READY_MS = 60_000
-/** A key of its own, so that the script's keeps what the script wrote. */
+/** The closing writes use a separate key, so that they do not overwrite what the script wrote. */
 const FLUSH_KEY = 'flush'
 
 export type AttemptParts = {
@@ -45,8 +47,8 @@ export type AttemptParts = {
 }
 
 export type AttemptTrace = {
-  readonly story: ScriptNotes
-  /** Why parts of it stopped short. */
+  readonly notes: ScriptNotes
+  /** A reason for each phase that stopped early. */
   readonly reasons: readonly string[]
   readonly conductor: ScriptConductor
 }
@@ -58,24 +60,29 @@ export function* runAttemptOnRuntime({ scenario, form, runtime, record, onStep }
     runtime,
     schema: directedObject(scenario).schema,
     record,
-    deadlineMs: PLAY_DEADLINE_MS,
+    deadlineMs: ATTEMPT_DEADLINE_MS,
     ...(object === undefined ? {} : { ready: object.ready }),
   })
-  const { story, tell } = newNotes()
+  const { notes, tell } = newNotes()
   const context = { nodes, form, tell }
   const reasons: string[] = []
   conductor.phase('main')
   onStep?.('the script')
-  yield* play('the script', scenario.script(context), conductor, reasons)
+  yield* runPhase('the script', scenario.script(context), conductor, reasons)
   conductor.phase('recovery')
   onStep?.('healing')
   const { members } = conductor.faults
-  const isHealed = yield* play('healing', heal(members, conductor.faults, messages !== undefined), conductor, reasons)
+  const isHealed = yield* runPhase(
+    'healing',
+    heal(members, conductor.faults, messages !== undefined),
+    conductor,
+    reasons,
+  )
   conductor.phase('final')
-  // Even where the script stopped short: what clients see in the end may show a violation that stands by itself.
+  // The final reads happen even if the script stopped early, because they may show a violation by themselves.
   if (isHealed) {
     onStep?.('the closing reads')
-    yield* play(
+    yield* runPhase(
       'the closing reads',
       (object?.closing ?? (scenario.workload === undefined ? closingReads : finalReads))({
         ...context,
@@ -85,16 +92,16 @@ export function* runAttemptOnRuntime({ scenario, form, runtime, record, onStep }
       reasons,
     )
   }
-  return { story, reasons, conductor }
+  return { notes, reasons, conductor }
 }
 
 /**
- * Whether the script came to its end; if not, the reason is added. No closure: V8 keeps what a generator's closure refers to,
- * here a whole simulated cluster, until its next full collection.
+ * Runs a script and returns true if it finished. Otherwise it adds the reason to `reasons`. This is not a closure,
+ * because V8 would keep the captured simulated cluster alive until its next full garbage collection.
  */
-function* play(step: string, script: Script, conductor: ScriptConductor, reasons: string[]): Steps<boolean> {
+function* runPhase(step: string, script: Script, conductor: ScriptConductor, reasons: string[]): Steps<boolean> {
   try {
-    yield* conductor.play(script)
+    yield* conductor.run(script)
     return true
   } catch (error) {
     if (!(error instanceof NotReached)) throw error
@@ -103,8 +110,10 @@ function* play(step: string, script: Script, conductor: ScriptConductor, reasons
   }
 }
 
-/** A story and who tells it. It can be kept also where the script stopped short. */
-function newNotes(): { readonly story: ScriptNotes; readonly tell: NoteRecorder } {
+/**
+ * Creates empty notes, and the recorder with which a script fills them. The notes survive a script that stops early.
+ */
+function newNotes(): { readonly notes: ScriptNotes; readonly tell: NoteRecorder } {
   const roles: Record<string, string> = {}
   const numbers: Record<string, number> = {}
   const operations: Record<string, number> = {}
@@ -123,10 +132,13 @@ function newNotes(): { readonly story: ScriptNotes; readonly tell: NoteRecorder 
       moments.push({ name, timeNs, ...(sentence !== undefined && { sentence }) })
     },
   }
-  return { story: { roles, numbers, operations, moments }, tell }
+  return { notes: { roles, numbers, operations, moments }, tell }
 }
 
-/** `byMessages`: the cluster knows message rules. `dead` and `paused`: nodes that are so still. */
+/**
+ * Heals every fault, and waits until the nodes are ready. `byMessages` is true if the cluster has message rules to
+ * clear.
+ */
 function* heal(
   nodes: readonly string[],
   { dead, paused }: { readonly dead: readonly string[]; readonly paused: readonly string[] },
@@ -140,8 +152,8 @@ function* heal(
 }
 
 /**
- * Two writes, one after the other: a member writes what it knows to be committed to its log, but syncs that only with the
- * next entries (etcd: server/storage/wal Save, MustSync), so the second makes the first one's commit durable everywhere.
+ * Writes twice before the final reads. A member logs its commit index, but syncs it only with the next entries (etcd:
+ * server/storage/wal Save, MustSync). So the second write makes the first one's commit durable everywhere.
  */
 function* closingReads({ nodes, tell }: Pick<ScriptContext, 'nodes' | 'tell'>): Step<void> {
   const [first = ''] = nodes

@@ -1,10 +1,10 @@
 /**
- * One play of a directed scenario, on a cluster of its own:
- *   1. start the cluster
- *   2. play the script; if it stops short, that is noted and the play continues
- *   3. heal everything, make what is known durable, read every node
- *   4. close every client, ask the nodes for their states, kill them, copy their logs
- *   5. remove the cluster; what was recorded is in files, and is judged from there (judge-script.ts)
+ * Runs one attempt of a directed scenario on its own cluster in containers:
+ *
+ * 1. It starts the cluster.
+ * 2. It runs the script, heals all faults, and reads from every node (attempt-on-runtime.ts).
+ * 3. It closes every client, asks the nodes for their states, kills them, and copies their logs.
+ * 4. It removes the cluster. judge-stored-attempt.ts then judges the attempt from its files.
  */
 
 import type { AsyncCluster } from '../../contracts/cluster.ts'
@@ -24,13 +24,13 @@ export type ContainerAttemptParts = {
   start(): Promise<AsyncCluster>
   readonly versions: { readonly [name: string]: string }
   readonly replay: string
-  /** The machine's monotonic clock in ns. */
+  /** This function reads the machine's monotonic clock, in nanoseconds. */
   readonly monotonicNs: () => bigint
   readonly onStep?: (text: string) => void
   readonly signal: AbortSignal
 }
 
-/** Plays it. Rejects as runs do (EnvironmentError, PluginError, the signal's reason); the cluster is always removed. */
+/** Rejects with EnvironmentError, PluginError or the signal's reason. The cluster is removed in every case. */
 export async function runContainerAttempt(parts: ContainerAttemptParts): Promise<void> {
   const { store, monotonicNs } = parts
   const began = monotonicNs()
@@ -38,21 +38,21 @@ export async function runContainerAttempt(parts: ContainerAttemptParts): Promise
   try {
     cluster = await parts.start()
     const startMs = elapsedMs(began, monotonicNs())
-    const { story, ...facts } = await playOn(cluster, parts, startMs)
-    writeAttempt(store, facts, story)
+    const { story: notes, ...facts } = await runOnCluster(cluster, parts, startMs)
+    writeAttempt(store, facts, notes)
   } finally {
-    // For people alone, above all where the play broke off; no verdict depends on them.
+    // The nodes' logs only help a person to debug a broken attempt. No verdict depends on them, so errors are ignored.
     await cluster?.saveLogs(store.path('nodes')).catch(() => {})
     await cluster?.stop()
     store.close()
   }
 }
 
-async function playOn(
+async function runOnCluster(
   cluster: AsyncCluster,
   parts: ContainerAttemptParts,
   startMs: number,
-): Promise<StoredAttempt['play']> {
+): Promise<StoredAttempt['details']> {
   const { scenario, plan, store, monotonicNs } = parts
   const signal = cluster.lost === undefined ? parts.signal : AbortSignal.any([parts.signal, cluster.lost])
   const startNs = monotonicNs()
@@ -62,9 +62,10 @@ async function playOn(
     store.flush()
     parts.onStep?.(text)
   }
-  const playing = runAttemptOnRuntime({ scenario, form: plan.form, runtime, record: (op) => store.append(op), onStep })
-  const { story, reasons, conductor } = await runtime.run(playing).finally(() => runtime.close())
-  // A node that died so was not where the script had it.
+  const running = runAttemptOnRuntime({ scenario, form: plan.form, runtime, record: (op) => store.append(op), onStep })
+  const { notes, reasons, conductor } = await runtime.run(running).finally(() => runtime.close())
+  // A node that died at a resource limit was not in the state that the script assumed, so the attempt counts as
+  // stopped.
   const stopped = [...reasons, ...(cluster.limitsReached?.() ?? [])].join('; ')
   const scriptMs = nowNs() / 1e6
   onStep('collecting evidence')
@@ -77,7 +78,7 @@ async function playOn(
     timings: { startMs, scriptMs, evidenceMs: nowNs() / 1e6 - scriptMs },
     leftOut,
     ...(stopped === '' ? {} : { stopped }),
-    story,
+    story: notes,
   }
 }
 

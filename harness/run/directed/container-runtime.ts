@@ -1,6 +1,6 @@
 /**
- * Scripts on a cluster in containers: by promises and one monotonic clock. Deadlines are the harness's own, so that no client
- * library can hold up a play forever.
+ * Runs scripts on a cluster in containers, with promises and one monotonic clock. The harness enforces deadlines
+ * itself, so that no client library can block an attempt forever.
  */
 
 import { setTimeout } from 'node:timers/promises'
@@ -11,7 +11,7 @@ import type { Call, MessageLook, ScriptRuntime, Steps } from '../../contracts/sc
 import { PluginError } from '../../core/errors.ts'
 import type { MessagePattern } from '../../core/raft/message.ts'
 
-/** Beyond the deadline that a client was given, before it is no longer waited for. */
+/** The harness waits this long past a client's deadline before it gives up on the answer. */
 const GRACE_MS = 100
 
 export class ContainerRuntime implements ScriptRuntime {
@@ -20,10 +20,13 @@ export class ContainerRuntime implements ScriptRuntime {
   readonly #signal: AbortSignal
   readonly #startNs: number
   readonly #calls: Promise<void>[] = []
-  /** Why an operation could not be carried out at all. Kept, since nobody may be waiting for that operation. */
+  /**
+   * The error of an operation that could not be executed at all. It is stored because no step may be awaiting that
+   * operation.
+   */
   #failed: { readonly error: unknown } | undefined
 
-  /** `signal` ends the play at once where it is. `startNs`: the run's start by the clock of the trace. */
+  /** `signal` ends the attempt immediately. `startNs` is the start of the attempt on the clock of the message trace. */
   constructor(cluster: AsyncCluster, nowNs: () => number, signal: AbortSignal, startNs = 0) {
     this.#startNs = startNs
     this.cluster = cluster
@@ -31,7 +34,10 @@ export class ContainerRuntime implements ScriptRuntime {
     this.#signal = signal
   }
 
-  /** Rejects with what the steps throw, the signal's reason, and a client's error even if no step waits for that client. */
+  /**
+   * Rejects with a step's error or the signal's reason. It also rejects if a client throws, even one that no step
+   * awaits.
+   */
   async run<Result>(steps: Steps<Result>): Promise<Result> {
     let step = steps.next()
     while (step.done !== true) {
@@ -50,8 +56,8 @@ export class ContainerRuntime implements ScriptRuntime {
   }
 
   /**
-   * Waits for all operations under way and until their clients are closed: from then on nothing is on its way to the
-   * cluster. Rejects if one of them could not be carried out.
+   * Waits until all pending operations have ended and their clients are closed, so that no more requests can reach the
+   * cluster. Rejects if an operation could not be executed.
    */
   async close(): Promise<void> {
     await Promise.all(this.#calls)
@@ -97,7 +103,10 @@ export class ContainerRuntime implements ScriptRuntime {
     return messages && ((leftMs) => messages.awaitMessages(shifted, 0, leftMs))
   }
 
-  /** Never rejects for what the system does; a client that throws is broken. */
+  /**
+   * Rejects only if the client itself throws, which is a bug in the client. A failure of the system becomes a
+   * completion.
+   */
   async #invoke(call: Call, done: (completion: Completion) => void): Promise<void> {
     const { node, request, deadlineMs } = call
     const client = this.cluster.open(node)
@@ -127,7 +136,7 @@ async function answerOf(client: AsyncClient, { node, request, deadlineMs }: Call
   }
 }
 
-/** Resolves early when the signal comes; whoever waits looks at it. */
+/** Resolves early if the signal aborts. The caller must check the signal afterwards. */
 function wait(ms: number, signal: AbortSignal): Promise<void> {
   return setTimeout(ms, undefined, { signal }).catch(() => {})
 }

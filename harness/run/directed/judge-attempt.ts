@@ -1,6 +1,6 @@
 /**
- * From what a play left to its record: facts from the story and the evidence, checkers from the clients' history.
- * Pure.
+ * Turns a finished attempt into its record. The facts are judged from the script's notes and the evidence, and the
+ * checkers judge the clients' history.
  */
 import { compose } from '../../../checkers/compose.ts'
 import type { DirectedScenario, ScriptEvidence } from '../../contracts/script.ts'
@@ -17,17 +17,17 @@ import { messageExcerpt } from './message-excerpt.ts'
 export type FinishedAttempt = {
   readonly scenario: DirectedScenario
   readonly plan: ScriptPlan
-  /** How it went, with the story that the script told. */
-  readonly play: AttemptFacts & { readonly story: ScriptNotes }
+  /** The circumstances of the attempt, and the notes that its script recorded. */
+  readonly details: AttemptFacts & { readonly story: ScriptNotes }
   readonly evidence: ScriptEvidence
 }
 
-/** What a play came to, without what is only for its report. */
+/** The result of an attempt, without the details that only its report needs. */
 export type Judgement = Pick<ScriptRecord, 'outcome' | 'verdict' | 'facts' | 'results'>
 
-export function judgeAttempt({ scenario, plan, play, evidence }: FinishedAttempt): Judgement {
-  const { story, stopped } = play
-  const facts = stopped === undefined ? scenario.facts(story, evidence, plan.form) : []
+export function judgeAttempt({ scenario, plan, details, evidence }: FinishedAttempt): Judgement {
+  const { story: notes, stopped } = details
+  const facts = stopped === undefined ? scenario.facts(notes, evidence, plan.form) : []
   const outcome = concludeFacts(facts)
   const { checkers, schema, model } = directedObject(scenario)
   const checked = compose(checkers, evidence.history, {
@@ -36,15 +36,15 @@ export function judgeAttempt({ scenario, plan, play, evidence }: FinishedAttempt
     requestedFaults: [],
     expectsFinalPhase: true,
   })
-  const results = [...failureRows(play.failures ?? []), ...checked]
+  const results = [...failureRows(details.failures ?? []), ...checked]
   return { outcome, verdict: verdictOf(outcome, results), facts, results }
 }
 
 export function recordOf(judged: FinishedAttempt): ScriptRecord {
-  const { scenario, plan, play, evidence } = judged
-  const { story, stopped, startedAt, versions, replay, timings } = play
+  const { scenario, plan, details, evidence } = judged
+  const { story: notes, stopped, startedAt, versions, replay, timings } = details
   const { outcome, verdict, facts, results } = judgeAttempt(judged)
-  const { messages, leftOut: messagesLeftOut } = messageExcerpt(story, evidence.raft.trace, facts)
+  const { messages, leftOut: messagesLeftOut } = messageExcerpt(notes, evidence.raft.trace, facts)
   return {
     format: SCRIPT_RECORD_FORMAT,
     plan,
@@ -55,9 +55,9 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
     ...(stopped === undefined ? {} : { stopped }),
     verdict,
     facts,
-    story,
+    story: notes,
     results,
-    logs: logMoments(story, evidence.raft),
+    logs: logMoments(notes, evidence.raft),
     messages,
     messagesLeftOut,
     versions,
@@ -66,7 +66,7 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
   }
 }
 
-/** A violation seen by clients stands even if the script was not reached. */
+/** A violation in the clients' history makes the verdict invalid, even if the script did not reach its situation. */
 function verdictOf(outcome: ScenarioOutcome, results: readonly CheckResult[]): Verdict {
   const ofFacts: Verdict = outcome === 'held' ? 'valid' : outcome === 'violated' ? 'invalid' : 'unknown'
   const ofClients = results.flatMap(({ verdict }) => (verdict === 'not-applicable' ? [] : [verdict]))

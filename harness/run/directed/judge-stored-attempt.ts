@@ -1,4 +1,7 @@
-/** From the files of a play to its record. The same code after a play and for stored folders. */
+/**
+ * Makes the record of an attempt from its files, both right after the attempt and when a stored folder is checked
+ * again.
+ */
 
 import { join } from 'node:path'
 import type { DirectedScenario, ScriptEvidence } from '../../contracts/script.ts'
@@ -14,19 +17,19 @@ import { recordOf } from './judge-attempt.ts'
 
 export type JudgedScript = { readonly record: ScriptRecord; readonly history: History }
 
-/** Logs that were not copied: every fact on them is unknown. */
+/** This empty evidence stands in when no logs were copied. Every fact that depends on the logs is then unknown. */
 const NOTHING: RaftEvidence = { members: [], atRest: false }
 
-/** Judges a folder. Throws what readAttempt and readHistoryFile throw. */
+/** Judges the attempt in a folder. Throws the errors of readAttempt and readHistoryFile. */
 export function judgeStoredAttempt(
   directory: string,
   scenario: DirectedScenario,
   reader: EvidenceReader | undefined,
 ): JudgedScript {
-  const { plan, play } = readAttempt(directory)
+  const { plan, details } = readAttempt(directory)
   const { history } = readHistoryFile(join(directory, HISTORY_FILE))
   const nodes = nodeNames(plan.nodes)
   const raft = (reader === undefined ? undefined : readEvidence(directory, nodes, reader)) ?? NOTHING
   const evidence: ScriptEvidence = { history, raft, logged: (request) => reader?.logged(request) }
-  return { record: recordOf({ scenario, plan, play, evidence }), history }
+  return { record: recordOf({ scenario, plan, details, evidence }), history }
 }

@@ -1,7 +1,6 @@
 /**
- * Logs of all members side by side, at the moments that matter. Logs have no clock: a moment is where each log itself enters
- * a term, before it writes anything of it; and the end.
- * Pure.
+ * Lays out the Raft logs of all members side by side. Logs have no timestamps, so they are compared at the point where
+ * each member enters a new term, before it writes anything in that term, and at the end.
  */
 import { LogReplay } from '../../../checkers/raft/log-view.ts'
 import type { MemberLog, RaftEvidence } from '../../core/raft/evidence.ts'
@@ -9,12 +8,15 @@ import { type LogEntry, type RaftLogEvent, writeText } from '../../core/raft/log
 import type { LogAtMoment, LogMoment } from '../../core/results/script-record.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 
-/** Entries shown of each log, from the one before the story's on. */
+/** At most this many entries of each log are shown, starting just before the entry that the script noted. */
 const ENTRIES_MAX = 7
-/** Moments shown: one for each term, and no script goes through more. */
+/** At most this many moments are shown. There is one for each term, and no script passes through more terms. */
 const MOMENTS_MAX = 8
 
-/** None where the story has no entry. Members whose log never came to a moment are absent from it. */
+/**
+ * Returns no moments if the notes name no log entry. A member that never reached a term is absent from that term's
+ * moment.
+ */
 export function logMoments({ numbers }: ScriptNotes, { members }: RaftEvidence): readonly LogMoment[] {
   const { T, i } = numbers
   if (T === undefined || i === undefined) return []
@@ -33,13 +35,16 @@ export function logMoments({ numbers }: ScriptNotes, { members }: RaftEvidence):
   return withoutRepetition([...moments, end])
 }
 
-/** The log before the first event of this term or a later one. */
+/** Returns the member's log as it was just before the member entered this term or a later one. */
 function atTerm(member: MemberLog, term: number, index: number): LogAtMoment | undefined {
   const at = member.events.findIndex((event) => (termOf(event) ?? 0) >= term)
   return at < 0 ? undefined : view(member, member.events.slice(0, at), index)
 }
 
-/** The term that a member was in when it wrote this: that of a hard state; entries may be older. */
+/**
+ * Returns the member's current term if the event is a hard state. Entries do not show it, since they may be from older
+ * terms.
+ */
 function termOf(event: RaftLogEvent): number | undefined {
   return event.type === 'hard-state' ? event.term : undefined
 }
@@ -65,7 +70,7 @@ function whatOf({ kind, request }: LogEntry): string {
   return write === undefined ? request.kind : writeText(write)
 }
 
-/** A moment that shows what the one before it showed says nothing new. */
+/** Drops each moment that shows the same logs as the moment before it. */
 function withoutRepetition(moments: readonly LogMoment[]): readonly LogMoment[] {
   return moments.filter((moment, i) => JSON.stringify(moment.members) !== JSON.stringify(moments[i - 1]?.members))
 }

@@ -1,18 +1,21 @@
 /**
- * The part of a trace that tells the story: what rules did, elections, the entry on its way and its acknowledgements.
- * Pure.
+ * Selects the messages of a trace that explain an attempt: those that rules affected, the elections, and the appends
+ * and acknowledgements of the scripted entry.
  */
 import type { Fact } from '../../core/fact.ts'
 import type { RaftMessage, Trace, TraceRecord } from '../../core/raft/message.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 
 const MESSAGES_MAX = 120
-/** Copies of a message shown, as a leader sends an append again and again. */
+/** At most this many copies of a message are shown, because a leader resends an append many times. */
 const COPIES_MAX = 1
 
 type Excerpt = { readonly messages: readonly TraceRecord[]; readonly leftOut: number }
 
-/** In order. Nothing from before the leader's term; of what repeats itself on one link the first; of reads what facts cite. */
+/**
+ * Returns the selected messages in order. It omits terms before the noted leader's term, and repeats on one link.
+ * Messages for reads appear only if a fact cites them.
+ */
 export function messageExcerpt(
   { numbers }: ScriptNotes,
   trace: Trace | undefined,
@@ -22,19 +25,20 @@ export function messageExcerpt(
   const { T = 0, i = 0 } = numbers
   const copies = new Map<string, number>()
   const cited = new Set(facts.flatMap(({ proofs }) => proofs.flatMap((proof) => ('trace' in proof ? proof.trace : []))))
-  const telling = trace.records.filter((record) => {
+  const relevant = trace.records.filter((record) => {
     if (record.message.readId !== undefined && cited.has(record.n)) return true
-    if (record.timeNs < 0 || !isTelling(record, T, i)) return false // before 0 the cluster was still being started
-    const says = saying(record)
-    const count = (copies.get(says) ?? 0) + 1
-    copies.set(says, count)
+    // A negative time means that the cluster was still starting.
+    if (record.timeNs < 0 || !isRelevant(record, T, i)) return false
+    const key = copyKey(record)
+    const count = (copies.get(key) ?? 0) + 1
+    copies.set(key, count)
     return count <= COPIES_MAX
   })
-  const messages = telling.slice(0, MESSAGES_MAX)
+  const messages = relevant.slice(0, MESSAGES_MAX)
   return { messages, leftOut: trace.records.length - messages.length }
 }
 
-function isTelling({ message, fate, delivered }: TraceRecord, term: number, index: number): boolean {
+function isRelevant({ message, fate, delivered }: TraceRecord, term: number, index: number): boolean {
   const { type } = message
   if (message.term < term) return false
   if (
@@ -54,8 +58,8 @@ function isTelling({ message, fate, delivered }: TraceRecord, term: number, inde
   return type === 'heartbeat' && fate === 'dropped'
 }
 
-/** What makes two messages copies of one another for a reader. */
-function saying({ message, fate }: TraceRecord): string {
+/** Returns a key that is equal for two messages if a reader would regard them as copies. */
+function copyKey({ message, fate }: TraceRecord): string {
   const { from, to, type, term, reject, commit, index }: RaftMessage = message
   const last = message.entries.at(-1)?.index ?? 0
   const body = type === 'append' ? `${last} ${commit}` : type === 'append-reply' ? index : ''

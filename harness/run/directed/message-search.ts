@@ -1,4 +1,7 @@
-/** Looks for messages in the trace of a simulated cluster: each record is looked at once, however often is asked. */
+/**
+ * Searches the trace of a simulated cluster for messages. Each record is examined only once, however often the search
+ * is polled.
+ */
 
 import type { SimMessages } from '../../contracts/cluster.ts'
 import type { MessagePattern, TraceRecord } from '../../core/raft/message.ts'
@@ -14,7 +17,7 @@ export class MessageSearch {
     this.#patterns = patterns
   }
 
-  /** The first record for each pattern; undefined if one has none yet. Cost: the records since the last look. */
+  /** Returns the first match of each pattern, or undefined while a pattern has none. It scans only the new records. */
   look(): readonly TraceRecord[] | undefined {
     const count = this.#messages.count()
     if (count > this.#seen) {

@@ -1,6 +1,6 @@
 /**
- * Scripts on a simulated cluster: every wait lets the world continue until there is nothing left to wait for.
- * Synchronous and deterministic. Throws InternalError SIM_STUCK if the world comes to a standstill.
+ * Runs scripts on a simulated cluster, synchronously and deterministically. Each wait advances the simulation until its
+ * condition holds. Throws InternalError SIM_STUCK if the simulation runs out of events.
  */
 
 import type { ClientRequest, Completion } from '../../contracts/client.ts'
@@ -27,7 +27,7 @@ export class SimRuntime implements ScriptRuntime {
     return step.value
   }
 
-  /** Waits until no operation is under way. */
+  /** Advances the simulation until no operation is pending. */
   close(): void {
     this.#advanceUntil(() => this.#calls === 0)
   }
@@ -39,7 +39,9 @@ export class SimRuntime implements ScriptRuntime {
     this.#advanceUntil(() => this.nowNs() >= endNs)
   }
 
-  /** One event of the world. It may have no other until `endNs`. */
+  /**
+   * Advances the simulation by one event. It schedules a wake-up at `endNs`, in case no other event comes before then.
+   */
   change(endNs: number): void {
     if (this.#wakeNs !== endNs) this.cluster.wakeAt(endNs, () => {})
     this.#wakeNs = endNs

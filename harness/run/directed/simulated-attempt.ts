@@ -1,7 +1,7 @@
 /**
- * One play of a directed scenario on a simulated cluster, from its first moment to the evidence, in memory. What it left can
- * be judged at once (judge-play.ts) and kept as the files that a play on containers leaves.
- * Deterministic: the plan, with the cluster made from its seed, fixes every byte but `startedAt`.
+ * Runs one attempt of a directed scenario on a simulated cluster, in memory. The result can be judged at once
+ * (judge-attempt.ts), or stored as the same files that an attempt in containers leaves. The plan and its seed determine
+ * every byte except `startedAt`.
  */
 
 import type { SimCluster } from '../../contracts/cluster.ts'
@@ -19,7 +19,7 @@ import { SimRuntime } from './sim-runtime.ts'
 export type SimulatedAttemptParts = {
   readonly scenario: DirectedScenario
   readonly plan: ScriptPlan
-  /** A cluster that answers. */
+  /** A cluster that has started and answers requests. */
   readonly cluster: SimCluster
   readonly logged: ScriptEvidence['logged']
   readonly startedAt: Date
@@ -27,15 +27,21 @@ export type SimulatedAttemptParts = {
   readonly replay: string
 }
 
-/** A cluster whose log cannot be read: every fact on it is unknown. */
+/**
+ * This empty evidence stands in when the cluster's logs cannot be read. Every fact that depends on them is then
+ * unknown.
+ */
 const NOTHING: RaftEvidence = { members: [], atRest: false }
 
-/** Plays it. Throws PluginError where script or system broke its contract, InternalError SIM_STUCK. */
+/**
+ * Throws PluginError if the script or the system breaks its contract, and InternalError SIM_STUCK if the simulation
+ * stalls.
+ */
 export function runSimulatedAttempt(parts: SimulatedAttemptParts): FinishedAttempt {
   const { scenario, plan, cluster, logged } = parts
   const builder = new HistoryBuilder()
   const runtime = new SimRuntime(cluster)
-  const { story, reasons, conductor } = runtime.run(
+  const { notes, reasons, conductor } = runtime.run(
     runAttemptOnRuntime({ scenario, form: plan.form, runtime, record: (op) => builder.add(op) }),
   )
   runtime.close()
@@ -45,7 +51,7 @@ export function runSimulatedAttempt(parts: SimulatedAttemptParts): FinishedAttem
   return {
     scenario,
     plan,
-    play: {
+    details: {
       startedAt: parts.startedAt.toISOString(),
       versions: { ...parts.versions, ...cluster.versions },
       replay: parts.replay,
@@ -53,18 +59,18 @@ export function runSimulatedAttempt(parts: SimulatedAttemptParts): FinishedAttem
       leftOut: [],
       ...(reasons.length === 0 ? {} : { stopped: reasons.join('; ') }),
       ...(failures.length === 0 ? {} : { failures }),
-      story,
+      story: notes,
     },
     evidence: { history: builder.finish(), raft, logged },
   }
 }
 
-/** Keeps a play as files: script.json, history.jsonl, play.json and evidence/. */
-export function storeAttempt({ plan, play, evidence }: FinishedAttempt, store: RunStore): void {
-  const { story, ...facts } = play
+/** Writes an attempt to its files: script.json, history.jsonl, play.json and evidence/. */
+export function storeAttempt({ plan, details, evidence }: FinishedAttempt, store: RunStore): void {
+  const { story: notes, ...facts } = details
   writePlan(store, plan)
   for (const op of evidence.history.ops()) store.append(op)
   store.flush()
   storeEvidence(evidence.raft, store)
-  writeAttempt(store, facts, story)
+  writeAttempt(store, facts, notes)
 }

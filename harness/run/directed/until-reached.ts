@@ -1,36 +1,36 @@
 /**
- * Plays a scenario again until it is reached: what was not reached says nothing about the guarantee, and timing differs from
- * one cluster to the next.
+ * Retries a directed scenario until it reaches its situation. A try that misses the situation shows nothing about the
+ * guarantee, and timing differs from one cluster to the next.
  */
 import type { ScriptRecord } from '../../core/results/script-record.ts'
 
-/** Plays in all, each on a fresh cluster. */
-const ATTEMPTS_MAX = 5
+/** An attempt takes at most this many tries, each on a fresh cluster. */
+const TRIES_MAX = 5
 
-/** What decides whether there is to be another attempt. */
+/** These fields of a record decide whether another try follows. */
 type Decisive = Pick<ScriptRecord, 'outcome' | 'verdict'>
 
-/** One play after the other, numbered from 1; all of them, the one that counts last. Rejects as `play` does. */
-export async function tryUntilReached<Played extends { readonly record: Decisive }>(
-  play: (attempt: number) => Promise<Played>,
-): Promise<readonly Played[]> {
-  const attempts: Played[] = []
-  for (let attempt = 1; attempt <= ATTEMPTS_MAX; attempt++) {
-    const played = await play(attempt)
-    attempts.push(played)
-    if (settles(played.record)) break
+/** Makes tries in sequence, numbered from 1, and returns all of them. The last one decides the outcome. */
+export async function tryUntilReached<Try extends { readonly record: Decisive }>(
+  tryOnce: (attempt: number) => Promise<Try>,
+): Promise<readonly Try[]> {
+  const tries: Try[] = []
+  for (let attempt = 1; attempt <= TRIES_MAX; attempt++) {
+    const result = await tryOnce(attempt)
+    tries.push(result)
+    if (settles(result.record)) break
   }
-  return attempts
+  return tries
 }
 
-/** The same at once, for simulated plays: the one that counts. */
-export function simulateUntilReached<Played extends Decisive>(play: (attempt: number) => Played): Played {
-  let played = play(1)
-  for (let attempt = 2; attempt <= ATTEMPTS_MAX && !settles(played); attempt++) played = play(attempt)
-  return played
+/** This is the synchronous form of `tryUntilReached`, for the simulator. It returns only the deciding try. */
+export function simulateUntilReached<Try extends Decisive>(tryOnce: (attempt: number) => Try): Try {
+  let result = tryOnce(1)
+  for (let attempt = 2; attempt <= TRIES_MAX && !settles(result); attempt++) result = tryOnce(attempt)
+  return result
 }
 
-/** A violation that clients saw stands, whether or not the script got where it wanted to. */
+/** A try is final if it reached its situation. A violation in the clients' history is final even if it did not. */
 function settles({ outcome, verdict }: Decisive): boolean {
   return outcome !== 'not reached' || verdict === 'invalid'
 }
