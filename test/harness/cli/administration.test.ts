@@ -11,7 +11,7 @@ import { etcd } from '../../../systems/etcd/system.ts'
 const scenario = (options: ScenarioOptions) =>
   scenarioFromOptions({ system: 'etcd', nemesis: 'upgrade', ...options }, 1)
 
-it('keeps the second version in the scenario and its replay command', () => {
+it('an upgrade run keeps its target version in the scenario and in the replay command', () => {
   expect(replayCommand(parseScenario(scenario({ upgradeTo: '3.6.17' })))).toContain('--upgrade-to 3.6.17')
 })
 
@@ -28,7 +28,7 @@ it.each<[ScenarioOptions, string]>([
   expect(() => scenario(options)).toThrow(message)
 })
 
-it('changes the members only of a cluster that ordeal starts', () => {
+it('allows membership changes only on a cluster that ordeal starts itself', () => {
   const own = scenario({ nemesis: 'members' })
   expect(possibleFamilies(own, etcd).families).toEqual([members])
   expect(possibleFamilies({ ...own, attached: { containers: ['a'] } }, etcd).families).toEqual([])
@@ -37,7 +37,7 @@ it('changes the members only of a cluster that ordeal starts', () => {
 it.each([
   ['etcd', ['n2', 'n3']],
   ['raft-kv', ['n1', 'n2', 'n3']],
-])('on %s, with n1 removed, a kill of all hits %j', (system, hit) => {
+])('on %s, after n1 was removed from the cluster, killing all nodes hits %j', (system, hit) => {
   const resolve = resolveTargets(scenario({ system, nemesis: 'members,kill' }), ['n1', 'n2', 'n3'], [members, kill])
   const planned = { id: 0, atNs: 0, durationNs: 1, fault: { type: 'members', target: 'one', parameters: {} } } as const
   expect(

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 import { unpacked } from '../../support/unpacked.ts'
 
-/** The bundle's README, and the names of its entries without the folder. */
+/** Returns the bundle's README and its file names, and checks that each file matches the original. */
 async function bundled(folder: string, target: string) {
   const entries = await unpacked(target)
   const prefix = `${basename(folder)}/`
@@ -15,7 +15,7 @@ async function bundled(folder: string, target: string) {
 }
 
 describe('ordeal bundle', () => {
-  it('packs a run beside its folder, and says where', async () => {
+  it('packs a run into an archive beside its folder, and prints the path', async () => {
     const out = temporaryFolder()
     await ordealHere(['run', '--nemesis', 'none', '--time', '1s', '--seed', '5', '--out', out])
     const folder = realpathSync(join(out, 'latest'))
@@ -36,7 +36,7 @@ describe('ordeal bundle', () => {
     expect(readme).toContain('  ordeal run .\n')
   })
 
-  it('packs a case, which is replayed, to where it is told', async () => {
+  it('packs a campaign case into the file that --out names, with its replay command in the README', async () => {
     const out = temporaryFolder()
     const seeds = ['--seeds', '1', '--first-seed', '3', '--workers', '1', '--keep']
     await ordealHere(['explore', ...seeds, '--out', out])
@@ -47,10 +47,10 @@ describe('ordeal bundle', () => {
     expect(readme).toContain('  ordeal replay .\n')
   })
 
-  it('packs a play of a directed scenario', async () => {
+  it('packs an attempt of a directed scenario', async () => {
     const out = temporaryFolder()
-    const words = ['guarantees', 'leader-crash-after-commit', '--system', 'raft-kv', '--seed', '1', '--out', out]
-    await ordealHere(words)
+    const args = ['guarantees', 'leader-crash-after-commit', '--system', 'raft-kv', '--seed', '1', '--out', out]
+    await ordealHere(args)
     const folder = realpathSync(join(out, 'latest'))
     expect(await ordealHere(['bundle', folder])).toMatchObject({ exitCode: 0 })
     const { files, readme } = await bundled(folder, `${folder}.tar.gz`)
@@ -58,7 +58,7 @@ describe('ordeal bundle', () => {
     expect(readme).toContain('Outcome: HELD')
   })
 
-  it('refuses what is no run', async () => {
+  it('refuses a folder that does not hold a run', async () => {
     const folder = temporaryFolder()
     expect(await ordealHere(['bundle', folder])).toMatchObject({
       exitCode: 2,

@@ -6,43 +6,44 @@ import type { CampaignRecord } from '../../../harness/core/results/campaign-reco
 import { BUGS } from '../../../systems/raft-kv/bugs/index.ts'
 import { ordeal, ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 
-/** Found by nearly every seed. */
+/** Nearly every seed finds this bug. */
 const BUG = 'ack-on-leader-write'
 
-async function campaign(...words: readonly string[]): Promise<CampaignRecord> {
-  const { stdout } = await ordealHere(['explore', '--json', '--out', temporaryFolder(), ...words])
+async function campaign(...args: readonly string[]): Promise<CampaignRecord> {
+  const { stdout } = await ordealHere(['explore', '--json', '--out', temporaryFolder(), ...args])
   return JSON.parse(stdout) as CampaignRecord
 }
 
-/** A kept run of the defect: its folder. */
+/** Runs a campaign until it finds the bug, and returns the folder of the failing run. */
 async function failing(): Promise<string> {
   const out = temporaryFolder()
-  const words = ['explore', '--bug', BUG, '--seeds', '50', '--until-failure', '--expect', 'invalid', '--out', out]
-  expect((await ordealHere(words)).exitCode).toBe(0)
+  const args = ['explore', '--bug', BUG, '--seeds', '50', '--until-failure', '--expect', 'invalid', '--out', out]
+  expect((await ordealHere(args)).exitCode).toBe(0)
   return realpathSync(join(out, `raft-kv-${BUG}`, 'latest'))
 }
 
 const caseIn = (run: string) => JSON.parse(readFileSync(join(run, 'case.json'), 'utf8')) as Case
 
 describe('ordeal explore', () => {
-  it('is the same whatever the number of workers, and in another process', async () => {
-    const words = ['--seeds', '12', '--first-seed', '40']
-    const one = await campaign(...words, '--workers', '1')
-    const three = await campaign(...words, '--workers', '3')
-    const other = await ordeal(['explore', '--json', '--out', temporaryFolder(), ...words])
+  it('gives the same result with any number of workers, and in another process', async () => {
+    const args = ['--seeds', '12', '--first-seed', '40']
+    const one = await campaign(...args, '--workers', '1')
+    const three = await campaign(...args, '--workers', '3')
+    const other = await ordeal(['explore', '--json', '--out', temporaryFolder(), ...args])
     const facts = ({ verdicts, marks, events, hash }: CampaignRecord) => ({ verdicts, marks, events, hash })
     expect(facts(one)).toEqual(facts(three))
     expect(facts(one)).toEqual(facts(JSON.parse(other.stdout) as CampaignRecord))
     expect(one.verdicts).toEqual({ valid: 12, invalid: 0, unknown: 0 })
   })
 
-  it('fails with a defect, keeps the run with all its files, and says which marks were never made', async () => {
+  it('fails with a planted bug, keeps all files of the run, and lists the coverage marks that were never hit', async () => {
     const out = temporaryFolder()
-    const words = ['explore', '--bug', BUG, '--seeds', '50', '--until-failure', '--out', out]
-    const { exitCode, stdout } = await ordealHere(words)
+    const args = ['explore', '--bug', BUG, '--seeds', '50', '--until-failure', '--out', out]
+    const { exitCode, stdout } = await ordealHere(args)
     expect(exitCode).toBe(1)
     expect(stdout).toMatch(/^✗ INVALID {2}[A-Z].*\n +raft-kv · bug=ack-on-leader-write · \d+ seeds?/m)
-    const lines = stdout.split('\n').filter((line) => !line.includes('/')) // a path is never broken
+    // Paths are never wrapped, so they may be longer.
+    const lines = stdout.split('\n').filter((line) => !line.includes('/'))
     expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(80)
     expect(stdout).toMatch(/^ {2}never /m)
     const run = join(out, `raft-kv-${BUG}`, 'latest')
@@ -52,17 +53,17 @@ describe('ordeal explore', () => {
   })
 
   it.each([
-    ['a bug that there is not', ['--bug', 'ack-on-leader'], 2, /UNKNOWN_BUG/],
+    ['an unknown bug', ['--bug', 'ack-on-leader'], 2, /UNKNOWN_BUG/],
     ['a system in containers', ['--system', 'etcd'], 2, /NOT_SIMULATED/],
     ['no seeds', ['--seeds', '0'], 2, /seeds/],
-  ])('refuses %s', async (_what, words, code, said) => {
-    const { exitCode, stderr } = await ordealHere(['explore', ...words])
-    expect([exitCode, stderr]).toEqual([code, expect.stringMatching(said)])
+  ])('refuses %s', async (_what, args, code, message) => {
+    const { exitCode, stderr } = await ordealHere(['explore', ...args])
+    expect([exitCode, stderr]).toEqual([code, expect.stringMatching(message)])
   })
 })
 
 describe('ordeal replay', () => {
-  it('finds the same run bit for bit; and of another case where it parts', async () => {
+  it('confirms an identical run, and reports the first differing event if the case was changed', async () => {
     const run = await failing()
     expect(await ordealHere(['replay', run])).toMatchObject({
       exitCode: 0,
@@ -77,7 +78,7 @@ describe('ordeal replay', () => {
 })
 
 describe('ordeal shrink', () => {
-  it('keeps a smaller run in which the same checker names the same anomaly', async () => {
+  it('keeps a smaller run in which the same checker finds the same anomaly', async () => {
     const run = await failing()
     const out = temporaryFolder()
     const { exitCode, stdout } = await ordealHere(['shrink', run, '--json', '--time', '20s', '--out', out])
@@ -90,7 +91,7 @@ describe('ordeal shrink', () => {
 })
 
 describe('ordeal bugs', () => {
-  it('catches every defect by its script and by the known seed, and finds nothing without it', async () => {
+  it('catches every planted bug by its script and by its known seed, and both pass without the bug', async () => {
     const { exitCode, stdout } = await ordealHere(['bugs'])
     expect(stdout).toContain(`${BUGS.length} of ${BUGS.length} bugs caught by script and by seed, and silent without`)
     expect(stdout).not.toContain('✗')

@@ -1,5 +1,6 @@
 /**
- * `ordeal check` of files in other formats and of other objects than registers, and the same by `porcupine-ts`.
+ * These tests give `ordeal check` and `porcupine-ts` files in other formats, and histories of objects other than
+ * registers.
  */
 import { spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
@@ -22,31 +23,31 @@ function fileOf(lines: readonly string[], name = 'history.edn'): string {
 }
 
 describe('ordeal check of a file', () => {
-  it('finds out the format, splits by key, and says which line cannot be explained', async () => {
+  it('detects the format, splits the history by key, and reports the line that cannot be explained', async () => {
     const { exitCode, stdout } = await ordealHere(['check', fileOf(STACK), '--model', 'stack'])
     expect(exitCode).toBe(1)
     expect(stdout).toContain('VIOLATION')
     expect(stdout).toContain('Key "a": no order explains the history up to line 4')
-    const legal = fileOf(STACK.with(3, STACK[3]?.replace('nil', '1') ?? ''))
-    expect((await ordealHere(['check', legal, '--model', 'stack', '--format', 'jepsen-edn'])).exitCode).toBe(0)
+    const valid = fileOf(STACK.with(3, STACK[3]?.replace('nil', '1') ?? ''))
+    expect((await ordealHere(['check', valid, '--model', 'stack', '--format', 'jepsen-edn'])).exitCode).toBe(0)
   })
 
-  it('decides the keys in threads on request, and only of such files', async () => {
+  it('checks keys in threads with --workers, but refuses that option for a register history in the native format', async () => {
     const path = fileOf(STACK)
-    const words = ['check', path, '--model', 'stack']
-    expect(await ordealHere([...words, '--workers', '2'])).toEqual(await ordealHere(words))
-    expect(await ordealHere([...words, '--workers', '0'])).toMatchObject({ exitCode: 2 })
+    const args = ['check', path, '--model', 'stack']
+    expect(await ordealHere([...args, '--workers', '2'])).toEqual(await ordealHere(args))
+    expect(await ordealHere([...args, '--workers', '0'])).toMatchObject({ exitCode: 2 })
     const own = fileOf(['{"process":0,"type":"invoke","f":"read","value":null}'], 'history.jsonl')
     const { exitCode, stderr } = await ordealHere(['check', own, '--model', 'register', '--workers', '2'])
     expect([exitCode, stderr]).toEqual([2, expect.stringContaining('WORKERS_OF_FILE')])
   })
 
-  it('prints one JSON object on request', async () => {
+  it('prints one JSON object with --json', async () => {
     const { stdout } = await ordealHere(['check', fileOf(STACK), '--model', 'stack', '--json'])
     expect(JSON.parse(stdout)).toMatchObject({ format: 'jepsen-edn', verdict: 'violation', failed: { completed: 4 } })
   })
 
-  it('takes its own format with models that are no registers', async () => {
+  it('accepts the native format with models that are not registers', async () => {
     const lines = [{ type: 'invoke' }, { type: 'ok' }].map((op) =>
       JSON.stringify({ process: 0, f: 'dequeue', value: op.type === 'ok' ? 7 : null, ...op }),
     )
@@ -105,7 +106,7 @@ describe('ordeal check of a file', () => {
       ],
     ],
     ['only the nemesis', 5, [['nemesis', 'info', null]]],
-  ])('judges its own format with %s', async (_, exitCode, ops) => {
+  ])('judges a history in the native format with %s', async (_, exitCode, ops) => {
     const lines = ops.map(([process, type, value, rest], at) => {
       const invoked = ops.slice(0, at + 1).findLast((op) => op[0] === process && op[1] === 'invoke')
       const f = process === 'nemesis' ? 'kill' : invoked?.[2] === null ? 'read' : 'write'
@@ -135,7 +136,7 @@ describe('ordeal check of a file', () => {
     expect(await ordealHere(['check', path])).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('--model') })
   })
 
-  it('leaves out a last line that was cut short, and says so, with any names of clients', async () => {
+  it('skips a truncated last line and reports that, with numbered and with named clients', async () => {
     for (const name of [0, '"c"']) {
       const lines = [
         '"type":"invoke","f":"write","value":1}',
@@ -153,11 +154,11 @@ describe('ordeal check of a file', () => {
     }
   })
 
-  it('has no use for --trust-plugins', async () => {
+  it('ignores --trust-plugins', async () => {
     expect((await ordealHere(['check', fileOf(STACK), '--model', 'stack', '--trust-plugins'])).exitCode).toBe(1)
   })
 
-  it('names the types of values that look alike', async () => {
+  it('names the types when a string is read but the equal-looking number was written', async () => {
     const ops = [1, 1, null, '1'].map((value, at) =>
       JSON.stringify({ process: 0, type: at % 2 === 0 ? 'invoke' : 'ok', f: at < 2 ? 'write' : 'read', value }),
     )
@@ -165,7 +166,7 @@ describe('ordeal check of a file', () => {
     expect(stdout).toContain('a string, but only the number 1 was written')
   })
 
-  it('tells 64-bit numbers apart', async () => {
+  it('distinguishes 64-bit numbers that differ by one', async () => {
     const lines = [
       'invoke write 9007199254740993',
       'ok write 9007199254740993',
@@ -173,23 +174,23 @@ describe('ordeal check of a file', () => {
       'ok read 9007199254740992',
     ]
     const ops = lines
-      .map((words) => words.split(' '))
+      .map((args) => args.split(' '))
       .map(([type, f, value]) => `{"process":0,"type":"${type}","f":"${f}","value":${value}}`)
     expect((await ordealHere(['check', fileOf(ops, 'h.jsonl'), '--model', 'register'])).exitCode).toBe(1)
   })
 
-  it('takes a first state, and says in `list models` what it looks like', async () => {
+  it('accepts an initial state with --initial, and `list models` shows an example of one', async () => {
     const lines = [
       '{"process":0,"type":"invoke","f":"read","value":null}',
       '{"process":0,"type":"ok","f":"read","value":5}',
     ]
-    const words = ['check', fileOf(lines, 'h.jsonl'), '--model', 'register']
-    expect((await ordealHere(words)).exitCode).toBe(1)
-    expect((await ordealHere([...words, '--initial', '5'])).exitCode).toBe(0)
+    const args = ['check', fileOf(lines, 'h.jsonl'), '--model', 'register']
+    expect((await ordealHere(args)).exitCode).toBe(1)
+    expect((await ordealHere([...args, '--initial', '5'])).exitCode).toBe(0)
     expect((await ordealHere(['list', 'models', 'multi-register'])).stdout).toContain(`--initial '{"x": 0, "y": 0}'`)
   })
 
-  it('ends with 5 and the reason when its budget is spent, in every format', async () => {
+  it('exits with 5 and the reason when the search budget is spent, in every format', async () => {
     const lines = Array.from({ length: 9 }, (_, process) => ({
       process,
       type: 'invoke',
@@ -212,8 +213,8 @@ describe('ordeal check of a file', () => {
     [['--model', 'stack'], STACK.slice(1), 'HISTORY_MALFORMED', 'line 1: process 0 completes what it did not invoke'],
     [['--model', 'stack', '--format', 'jsonl'], STACK, 'HISTORY_MALFORMED', 'line 1: not JSON'],
     [['--model', 'stack', '--checker', 'stats'], STACK, 'CHECKER_UNSUPPORTED', 'only linearizability'],
-  ])('with %j and exit code 2', async (words, lines, code, text) => {
-    const { exitCode, stdout, stderr } = await ordealHere(['check', fileOf(lines), ...words])
+  ])('exits with 2 for wrong input with the options %j', async (args, lines, code, text) => {
+    const { exitCode, stdout, stderr } = await ordealHere(['check', fileOf(lines), ...args])
     expect([exitCode, stdout]).toEqual([2, ''])
     expect(stderr).toContain(`(${code})`)
     expect(stderr).toContain(text)
@@ -221,20 +222,21 @@ describe('ordeal check of a file', () => {
 })
 
 describe('porcupine-ts check', () => {
-  const run = (...words: readonly string[]) => {
-    const command = [join(ROOT, 'checkers/porcupine-ts/bin/porcupine-ts.js'), ...words]
+  const run = (...args: readonly string[]) => {
+    const command = [join(ROOT, 'checkers/porcupine-ts/bin/porcupine-ts.js'), ...args]
     const { status, stdout, stderr } = spawnSync(process.execPath, command, { encoding: 'utf8' })
     return { status, stdout, stderr }
   }
 
-  it('says the same, with the same exit codes', async () => {
+  it('prints the same output as ordeal check, with the same exit code', async () => {
     const path = fileOf(STACK)
     const ours = await ordealHere(['check', path, '--model', 'stack'])
     expect(run('check', path, '--model', 'stack')).toEqual({ status: 1, stdout: ours.stdout, stderr: '' })
   })
 
-  it('shows progress on stderr once it has taken two seconds', () => {
-    // Whether some of forty crashed even increments sum up to an odd number: no shortcut is known for such sums.
+  it('shows progress on stderr once the check has taken two seconds', () => {
+    // The checker must decide if some of forty crashed even increments add up to an odd number, and it has no shortcut
+    // for that.
     const adds = Array.from({ length: 40 }, (_, i) => `${i}\t:invoke\t:add\t${2 * (7 ** 12 + i * 3 ** (i % 20))}`)
     const path = fileOf([...adds, '99\t:invoke\t:read\tnil', `99\t:ok\t:read\t${20 * 7 ** 12 + 1}`], 'history.txt')
     const { stdout, stderr } = run('check', path, '--model', 'counter', '--time-limit', '4s', '--steps', '1G')
@@ -242,16 +244,16 @@ describe('porcupine-ts check', () => {
     expect(stderr).toContain(`checking ${path}: 2 s`)
   })
 
-  it('names the line of what it cannot read, and what it wants, with exit code 2', () => {
+  it('exits with 2 for an unreadable line or wrong arguments, and explains the error', () => {
     const torn = run('check', fileOf(STACK.slice(1)), '--model', 'stack')
     expect(torn).toMatchObject({ status: 2, stdout: '', stderr: expect.stringContaining('error: line 1: process 0') })
-    for (const words of [[], ['check', 'nowhere', '--model', 'stack'], ['check', 'x'], ['check', 'x', '--nodel']])
-      expect(run(...words)).toMatchObject({ status: 2, stdout: '', stderr: expect.stringMatching(/^error: /) })
+    for (const args of [[], ['check', 'nowhere', '--model', 'stack'], ['check', 'x'], ['check', 'x', '--nodel']])
+      expect(run(...args)).toMatchObject({ status: 2, stdout: '', stderr: expect.stringMatching(/^error: /) })
     expect(run('--help')).toMatchObject({ status: 0, stdout: expect.stringContaining('semaphore:N') })
   })
 })
 
-it('is judged by a model of the user’s own, where it is in ordeal’s format', async () => {
+it('ordeal check judges a file with a model from a plugin, but only in the native format', async () => {
   const folder = temporaryFolder()
   const model = `export default {
   name: 'clock',

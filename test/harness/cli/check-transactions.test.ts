@@ -7,10 +7,10 @@ import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 type Files = { readonly [name: string]: string | Buffer }
 type Step = readonly [f: string, asked: string, answered?: string, type?: string]
 
-function check(files: Files, level = 'strict-serializable', ...words: string[]) {
+function check(files: Files, level = 'strict-serializable', ...args: string[]) {
   const folder = temporaryFolder()
   for (const [name, content] of Object.entries(files)) writeFileSync(join(folder, name), content)
-  return ordealHere(['check', 'file' in files ? join(folder, 'file') : folder, '--isolation', level, ...words])
+  return ordealHere(['check', 'file' in files ? join(folder, 'file') : folder, '--isolation', level, ...args])
 }
 
 function edn(...steps: readonly Step[]): Files {
@@ -127,7 +127,7 @@ describe('ordeal check --isolation', () => {
       '[8 [[:r 1 1]]]',
       'garbage-read',
     ],
-  ])('reads Jepsen’s %s', async (_, before, read, wrong, anomaly) => {
+  ])('reads this kind of Jepsen history and finds its anomaly: %s', async (_, before, read, wrong, anomaly) => {
     expect((await check(edn(...before, read))).exitCode).toBe(0)
     expect(await check(edn(...before, [read[0], read[1], wrong]))).toMatchObject({
       exitCode: 1,
@@ -135,13 +135,13 @@ describe('ordeal check --isolation', () => {
     })
   })
 
-  it('asks for the first balances of a bank', async () => {
+  it('asks for --initial if the initial balances of a bank history are unknown', async () => {
     const files = edn(TRANSFER, ['read', 'nil', '{0 7, 1 3}'])
     expect(await check(files)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('--initial') })
     expect((await check(files, 'serializable', '--initial', '{0 10}')).exitCode).toBe(0)
   })
 
-  it('checks a stored run at another level', async () => {
+  it('checks a stored run at another isolation level', async () => {
     const out = temporaryFolder()
     const run =
       'run --system txn-kv --workload append --set isolation=snapshot-isolation --nemesis none --time 3s --seed 1'
@@ -168,7 +168,7 @@ describe('ordeal check --isolation', () => {
     expect(unjudged).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('has no effect') })
   })
 
-  it('says unknown where nothing was read, or the budget ran out', async () => {
+  it('gives the verdict unknown if nothing was read or the budget ran out', async () => {
     expect((await check(edn(['txn', '[[:w 1 1]]']))).exitCode).toBe(5)
     expect((await check({ file: plume(1) }, 'serializable', '--steps', '1')).exitCode).toBe(5)
   })
@@ -181,7 +181,7 @@ describe('ordeal check --isolation', () => {
     [{}, ['causal'], 'no logs of Cobra'],
     [edn(['cas', '[1 2]']), ['causal'], "T1: 'cas' is none of"],
     [edn(['txn', '[[:w 1 1]]', '[[:w 1 2]]']), ['causal'], 'other statements than its invocation'],
-  ])('refuses wrong input %#', async (files, words, message) => {
-    expect(await check(files, ...words)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(message) })
+  ])('refuses wrong input %#', async (files, args, message) => {
+    expect(await check(files, ...args)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining(message) })
   })
 })

@@ -12,12 +12,17 @@ beforeEach(async () => {
 })
 afterEach(() => engine.close())
 
-const clean = (...words: readonly string[]) => ordealHere(['clean', ...words], env)
+const clean = (...args: readonly string[]) => ordealHere(['clean', ...args], env)
 const HOUR_MS = 3_600_000
-/** Temporary folders of other dead processes may be removed, too. */
+/**
+ * The expected summary omits the number of temporary folders, because those of other dead processes may be removed too.
+ */
 const SUMMARY = (containers: number) => `${containers} containers, 0 networks, 0 volumes and `
 
-/** Of another host's process 17. `lease`: the state of that container; absent as in clusters of earlier versions. */
+/**
+ * Adds a run of process 17 on another host. `lease` is the state of its lease container, which older releases did not
+ * create.
+ */
 function addRun(run: string, hoursAgo: number, lease?: 'created' | 'running' | 'exited'): void {
   const createdAtMs = Date.now() - hoursAgo * HOUR_MS
   const maker = { 'ordeal.pid': '17', 'ordeal.pid-start': '1', 'ordeal.boot': 'b', 'ordeal.host': 'ci-7/m/pid:[1]' }
@@ -31,7 +36,7 @@ function addRun(run: string, hoursAgo: number, lease?: 'created' | 'running' | '
 const runsLeft = () => [...new Set(engine.containers.map(({ labels }) => labels['ordeal.run']))]
 
 describe('ordeal clean --older-than', () => {
-  it('removes what killed runs of any host left, never a living run, and says why it skips the others', async () => {
+  it('removes the leftovers of killed runs of any host, never a live run, and explains why it skips the others', async () => {
     addRun('left', 3, 'exited')
     addRun('living', 3, 'running')
     addRun('recent', 1, 'exited')
@@ -50,7 +55,7 @@ describe('ordeal clean --older-than', () => {
     expect(runsLeft()).toEqual(['living', 'recent', 'unmarked'])
   })
 
-  it('leaves a run whose maker connects again', async () => {
+  it('keeps a run whose process reconnects to its lease', async () => {
     addRun('x', 3, 'exited')
     setTimeout(() => {
       engine.containers = engine.containers.map((each) => ({ ...each, state: 'running' }))
@@ -58,12 +63,12 @@ describe('ordeal clean --older-than', () => {
     expect((await clean('--older-than', '2h')).stdout).toContain('skipped x: in use')
   })
 
-  it('leaves a run that is starting, however short the time', async () => {
+  it('keeps a run that is still starting, however low the age limit is', async () => {
     addRun('x', 0.001, 'created')
     expect((await clean('--older-than', '1s')).stdout).toContain('skipped x: it may be starting')
   })
 
-  it('takes the lengths of time that other options take', async () => {
+  it('refuses a malformed duration, as other options do', async () => {
     expect(await clean('--older-than', '2 hours')).toMatchObject({
       exitCode: 2,
       stderr: expect.stringContaining('--older-than 2 hours: expected a length of time such as'),
@@ -72,7 +77,7 @@ describe('ordeal clean --older-than', () => {
 })
 
 describe('ordeal clean', () => {
-  it('leaves runs of other hosts, and names the command that removes them', async () => {
+  it('keeps the runs of other hosts, and prints the command that removes them', async () => {
     addRun('left', 3, 'exited')
     const { stdout } = await clean()
     expect(stdout).toContain(
@@ -87,7 +92,7 @@ describe('ordeal clean', () => {
     expect(runsLeft()).toEqual([])
   })
 
-  it('says on one line each what could not be removed and why, with exit code 3', async () => {
+  it('prints a line with the reason for each object that it could not remove, and exits with 3', async () => {
     addRun('a', 0)
     const labels = engine.containers[0]?.labels ?? {}
     engine.volumes.push({ name: 'data', labels })
@@ -102,8 +107,8 @@ describe('ordeal clean', () => {
     ['x', '--all'],
     ['x', '--older-than', '1h'],
     ['--all', '--older-than', '1h'],
-  ])('refuses %s with %s', async (...words) => {
-    expect(await clean(...words)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('only one of them') })
+  ])('refuses %s with %s', async (...args) => {
+    expect(await clean(...args)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('only one of them') })
   })
 })
 
@@ -111,14 +116,17 @@ describe('ordeal clean RUN', () => {
   const FOLDER = '20260101T000000-7'
   const RUN = `${FOLDER}-123-ab12`
 
-  it.each([RUN, FOLDER, `runs/x/${FOLDER}/`, `ordeal-${RUN}`, `ordeal-${RUN}-n1`])('takes %s', async (name) => {
-    addRun(RUN, 0, 'running')
-    addRun('other', 0, 'exited')
-    expect(await clean(name)).toMatchObject({ exitCode: 0, stdout: expect.stringContaining(SUMMARY(2)) })
-    expect(runsLeft()).toEqual(['other'])
-  })
+  it.each([RUN, FOLDER, `runs/x/${FOLDER}/`, `ordeal-${RUN}`, `ordeal-${RUN}-n1`])(
+    'removes the run when it is named as %s',
+    async (name) => {
+      addRun(RUN, 0, 'running')
+      addRun('other', 0, 'exited')
+      expect(await clean(name)).toMatchObject({ exitCode: 0, stdout: expect.stringContaining(SUMMARY(2)) })
+      expect(runsLeft()).toEqual(['other'])
+    },
+  )
 
-  it('takes a link to the folder', async () => {
+  it('accepts a symbolic link to the folder of the run', async () => {
     addRun(RUN, 0)
     const folder = temporaryFolder()
     mkdirSync(join(folder, FOLDER))
@@ -127,7 +135,7 @@ describe('ordeal clean RUN', () => {
     expect(runsLeft()).toEqual([])
   })
 
-  it('takes several, and says which are not there', async () => {
+  it('accepts several runs, and reports those that do not exist', async () => {
     addRun('a', 0)
     addRun('b', 0)
     addRun('c', 0)
@@ -137,7 +145,7 @@ describe('ordeal clean RUN', () => {
     expect(runsLeft()).toEqual(['c'])
   })
 
-  it('refuses the name of a folder that several jobs have', async () => {
+  it('refuses a folder name that matches several runs', async () => {
     addRun(RUN, 0)
     addRun(`${FOLDER}-9-00ff`, 0)
     expect(await clean(FOLDER)).toMatchObject({ exitCode: 2, stderr: expect.stringContaining('fits several runs') })
@@ -146,17 +154,17 @@ describe('ordeal clean RUN', () => {
 })
 
 describe('ordeal clean --images', () => {
-  it('lists and removes images and stages of ours that no container uses', async () => {
+  it('lists and removes the images and build stages of ordeal that no container uses', async () => {
     const debian = { id: 'i0', tag: 'ordeal/debian:trixie-0123456789ab', layers: ['a'] }
     const used = { id: 'i1', tag: 'ordeal/links:3-0123456789ab', layers: ['a', 'b'] }
     const unused = { id: 'i2', tag: 'ordeal/etcd:3.5.16-0123456789ab', layers: ['c'] }
     const built = { id: 'i3', tag: 'ordeal/x:1-0123456789ab', layers: ['c', 'd'] }
     const stage = { id: 'i4', labels: { 'ordeal.image': 'links' }, layers: ['a', 'e'] }
-    const foreign = [
+    const unrelated = [
       { id: 'i5', layers: ['f'] },
       { id: 'i6', tag: 'ordeal/mine:latest', layers: ['g'] },
     ]
-    engine.images = [debian, used, unused, built, stage, ...foreign]
+    engine.images = [debian, used, unused, built, stage, ...unrelated]
     engine.containers = [{ name: 'c', labels: {}, state: 'exited', image: 'i1' }]
     const removals: string[] = []
     engine.onRequest = (request) => void (request.startsWith('DELETE') && removals.push(request.slice(15)))
@@ -166,6 +174,6 @@ describe('ordeal clean --images', () => {
     expect(stdout).toContain('3 images removed')
     expect(removals.toSorted()).toEqual([built.tag, unused.tag, stage.id].sort())
     expect(removals.at(-1), 'after the image that is built on it').toBe(unused.tag)
-    expect(engine.images).toEqual([debian, used, ...foreign])
+    expect(engine.images).toEqual([debian, used, ...unrelated])
   })
 })

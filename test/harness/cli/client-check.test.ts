@@ -1,4 +1,7 @@
-/** `ordeal client-check` in front of a server of the user's own; test/containers/client-check has it start one. */
+/**
+ * These tests run `ordeal client-check` against a user's own server. In test/containers/client-check, the command
+ * starts the server.
+ */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
@@ -16,11 +19,11 @@ beforeEach(async () => {
 })
 afterEach(() => server.stop())
 
-const check = (words: readonly string[], command: readonly string[]) =>
-  ordealHere(['client-check', '--functions', 'write', '--deadline', '500ms', ...words, '--', ...command])
+const check = (args: readonly string[], command: readonly string[]) =>
+  ordealHere(['client-check', '--functions', 'write', '--deadline', '500ms', ...args, '--', ...command])
 
 describe('ordeal client-check', () => {
-  it('says of an honest client that it is, with what was seen in each mode, and exits with 0', async () => {
+  it('reports a correct client as honest, lists what it observed for each network failure, and exits with 0', async () => {
     const { exitCode, stdout, stderr } = await check(['--target', server.target], [...CLIENT, 'none'])
     expect(stdout).toContain('HONEST: every answer of the client was true')
     expect(stdout).toMatch(/write {2}reply-lost +info {2}1x {4}\?/)
@@ -28,7 +31,7 @@ describe('ordeal client-check', () => {
     expect(exitCode).toBe(0)
   })
 
-  it('says what a dishonest client did, and exits with 1', async () => {
+  it('reports a client that sends a request twice, and exits with 1', async () => {
     const { exitCode, stdout } = await check(['--target', server.target], [...CLIENT, 'resends'])
     expect(stdout).toContain('DISHONEST')
     expect(stdout).toContain(
@@ -37,7 +40,7 @@ describe('ordeal client-check', () => {
     expect(exitCode).toBe(1)
   })
 
-  it('without a view of the server takes its delivery of a request for proof against a fail', async () => {
+  it('without access to the data of the server, treats a delivered request as proof that the answer fail was wrong', async () => {
     const { exitCode, stdout } = await check(['--target', server.target, '--json'], [...CLIENT, 'lost-is-fail'])
     const report = JSON.parse(stdout)
     expect(report).toMatchObject({ honest: false, observations: expect.arrayContaining([]) })
@@ -48,38 +51,38 @@ describe('ordeal client-check', () => {
   })
 })
 
-describe('a signal', () => {
-  it('ends the client too, even one that hears no end of its input', async () => {
+describe('a signal to ordeal client-check', () => {
+  it('also ends the client process, even if that process ignores the end of its input', async () => {
     const ordeal = join(import.meta.dirname, '../../../harness/cli/ordeal.js')
-    const tells = `require('node:net').connect(PORT, '127.0.0.1').write(String(process.pid))`
+    const sendsPid = `require('node:net').connect(PORT, '127.0.0.1').write(String(process.pid))`
     const numbers = createServer().listen(0, '127.0.0.1')
     await once(numbers, 'listening')
     const { port } = numbers.address() as AddressInfo
-    const words = [
+    const args = [
       'client-check',
       '--target',
       server.target,
       '--',
       process.execPath,
       '-e',
-      tells.replace('PORT', `${port}`),
+      sendsPid.replace('PORT', `${port}`),
     ]
-    const running = spawn(process.execPath, [ordeal, ...words], { stdio: 'ignore' })
+    const running = spawn(process.execPath, [ordeal, ...args], { stdio: 'ignore' })
     const [socket] = (await once(numbers, 'connection')) as [Socket]
-    socket.on('error', () => {}) // reset, as it is killed
+    socket.on('error', () => {}) // The connection is reset when the client is killed.
     const [pid] = (await once(socket, 'data')) as [Buffer]
-    const gone = once(socket, 'close') // the kernel closes it when the client is dead
+    const gone = once(socket, 'close') // The kernel closes the socket when the client dies.
     const ended = once(running, 'exit')
     running.kill('SIGTERM')
     expect(await ended).toEqual([143, null])
     await gone
-    // Its sockets close before the kernel takes it off the list.
+    // The client's sockets close before its process disappears, so the test polls.
     await expect.poll(() => lookAt(Number(pid)), { timeout: 10_000 }).toBe('none')
     numbers.close()
   })
 })
 
-describe('a mistake', () => {
+describe('a wrong use of ordeal client-check', () => {
   const node = (code: string) => [process.execPath, '-e', code]
   it.each<[string, readonly string[], readonly string[], string]>([
     ['no server', [], CLIENT, 'WHICH_SERVER'],
@@ -94,22 +97,27 @@ describe('a mistake', () => {
       'Valid values: read, write, cas',
     ],
     ['a deadline too short', ['--target', 'SERVER', '--deadline', '5ms'], CLIENT, 'DEADLINE'],
-    ['a command that is not there', ['--target', 'SERVER'], ['no-such-command-of-mine'], 'CLIENT_NOT_STARTED'],
+    ['a command that does not exist', ['--target', 'SERVER'], ['no-such-command-of-mine'], 'CLIENT_NOT_STARTED'],
     ['a command that dies', ['--target', 'SERVER'], node('throw new Error("my own mistake")'), 'my own mistake'],
-    ['a command that talks', ['--target', 'SERVER'], node('console.log("ready!")'), 'not JSON: ready!'],
-  ])('%s is told, with exit code 2', async (_, words, command, text) => {
-    const given = words.map((word) => (word === 'SERVER' ? server.target : word))
+    [
+      'a command that prints other text than JSON',
+      ['--target', 'SERVER'],
+      node('console.log("ready!")'),
+      'not JSON: ready!',
+    ],
+  ])('is reported with exit code 2: %s', async (_, args, command, text) => {
+    const given = args.map((arg) => (arg === 'SERVER' ? server.target : arg))
     const { exitCode, stderr } = await check(given, command)
     expect(stderr).toContain(text)
     expect(exitCode).toBe(2)
   })
 
-  it('no command is told, with exit code 2', async () => {
+  it('is reported with exit code 2 if the client command is missing', async () => {
     const { exitCode, stderr } = await ordealHere(['client-check', '--target', server.target])
     expect([exitCode, stderr]).toEqual([2, expect.stringContaining("missing required argument 'command'")])
   })
 
-  it('no server at the address is told, with exit code 3', async () => {
+  it('is reported with exit code 3 if no server listens at the address', async () => {
     const { target } = server
     await server.stop()
     const { exitCode, stderr } = await check(['--target', target], CLIENT)

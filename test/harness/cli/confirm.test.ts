@@ -8,7 +8,7 @@ import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 import { invalidRun, validRun } from '../../support/sample-run.ts'
 import { unpacked } from '../../support/unpacked.ts'
 
-/** The simulated register with reads that may be stale: invalid for sure. */
+/** This simulated run allows stale reads, so its verdict is invalid. */
 const STALE = ['run', '--system', 'raft-kv', '--set', 'reads=serializable', '--nemesis', 'partition', '--time', '3s']
 
 function folderWith(history: string): string {
@@ -18,10 +18,10 @@ function folderWith(history: string): string {
   return directory
 }
 
-describe('running again', () => {
+describe('re-running an invalid scenario', () => {
   const { record } = invalidRun()
 
-  it('counts the runs that show the same anomaly, and continues after one that fails', async () => {
+  it('records which re-runs show the same anomaly, and continues after a re-run that ends in an error', async () => {
     const onMessage = vi.fn()
     const directory = folderWith('')
     const other: RunRecord = { ...record, results: record.results.map((result) => ({ ...result, checker: 'other' })) }
@@ -46,7 +46,7 @@ describe('running again', () => {
     expect(onMessage).toHaveBeenCalledWith('invalid: re-running, 4 of 4')
   })
 
-  it('does not hide a mistake of ours', async () => {
+  it('rethrows an internal error', async () => {
     const again = runAgain(
       { record, directory: folderWith(''), simulated: false },
       1,
@@ -60,8 +60,8 @@ describe('running again', () => {
 
   it.each([
     ['the same bytes', 'a\n', true],
-    ['others', 'b\n', false],
-  ])('once is enough in the simulator, and the history is compared: %s', async (_, history, sameHistory) => {
+    ['different bytes', 'b\n', false],
+  ])('repeats a simulated run only once, and compares the two histories: %s', async (_, history, sameHistory) => {
     const run = { record, directory: folderWith('a\n'), simulated: true }
     const reruns = await runAgain(run, 5, async () => ({ record, directory: folderWith(history) }), {})
     expect(reruns).toMatchObject([{ same: true, sameHistory }])
@@ -69,7 +69,7 @@ describe('running again', () => {
 })
 
 describe('ordeal run --confirm', () => {
-  it('tells what confirms an invalid run, keeps it, and packs all into a bundle that can be checked', async () => {
+  it('prints and stores the recheck and the re-runs of an invalid run, and packs them into a bundle that can be checked', async () => {
     const out = temporaryFolder()
     const { exitCode, stdout } = await ordealHere([...STALE, '--seed', '1', '--confirm', '2', '--out', out])
     expect(exitCode).toBe(1)
@@ -82,7 +82,7 @@ describe('ordeal run --confirm', () => {
       twin: expect.arrayContaining([expect.objectContaining({ opinion: 'agrees' })]),
       reruns: [{ verdict: 'invalid', same: true, sameHistory: true }],
     })
-    // The further run is in the folder of the first, and `latest` still is the first.
+    // The re-run is stored inside the folder of the first run, and `latest` still points to the first.
     expect(readdirSync(join(out, 'latest', 'reruns'))).toContain('raft-kv-register-partition')
 
     const entries = await unpacked(`${folder}.tar.gz`)
@@ -98,7 +98,7 @@ describe('ordeal run --confirm', () => {
     expect([checked.exitCode, JSON.parse(checked.stdout)]).toEqual([1, record])
   })
 
-  it('asks the twin alone when it is not given, and nobody where the run is not invalid', async () => {
+  it('only rechecks an invalid run without the option, and neither rechecks nor repeats a valid run', async () => {
     const out = temporaryFolder()
     const { stdout } = await ordealHere([...STALE, '--seed', '1', '--out', out, '--json'])
     const { confirmation } = JSON.parse(stdout) as RunRecord
@@ -110,7 +110,7 @@ describe('ordeal run --confirm', () => {
     expect(JSON.parse(valid.stdout)).not.toHaveProperty('confirmation')
   })
 
-  it('wants a number', async () => {
+  it('refuses a value that is not a number', async () => {
     expect(await ordealHere(['run', '--confirm', 'often'])).toMatchObject({ exitCode: 2 })
   })
 })

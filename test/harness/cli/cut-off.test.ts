@@ -4,12 +4,12 @@ import { describe, expect, it } from 'vitest'
 import type { RunRecord } from '../../../harness/core/results/record.ts'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 
-/** A whole run, of which something is then taken away. */
+/** Makes a complete run, whose history the tests then truncate. */
 async function run(): Promise<string> {
   const out = temporaryFolder()
-  // One client, so that every second line completes an operation.
-  const words = ['run', '--time', '2s', '--nemesis', 'none', '--concurrency', '1', '--seed', '1', '--out', out]
-  expect((await ordealHere(words)).exitCode).toBe(0)
+  // With one client, every second line completes an operation.
+  const args = ['run', '--time', '2s', '--nemesis', 'none', '--concurrency', '1', '--seed', '1', '--out', out]
+  expect((await ordealHere(args)).exitCode).toBe(0)
   return join(out, 'latest')
 }
 
@@ -20,20 +20,20 @@ async function expectUnknown(folder: string, why: RegExp): Promise<void> {
   expect(await ordealHere(['report', folder])).toMatchObject({ exitCode: 0 })
   const { verdict, reasons } = recordIn(folder)
   expect([verdict, reasons.join()]).toEqual(['unknown', expect.stringMatching(why)])
-  // Told by the record from now on.
+  // The verdict stays unknown after `report` has rewritten the record.
   expect(await ordealHere(['check', folder])).toMatchObject({ exitCode: 5 })
 }
 
-/** Of the final reads some are left, so no checker misses anything. */
-describe('a history that was cut off in its last reads is unknown to `check` and `report`', () => {
-  it('within a line', async () => {
+/** Some final reads remain in each history, so no checker would notice the cut by itself. */
+describe('`check` and `report` give the verdict unknown to a history that was cut off during the final reads', () => {
+  it('in the middle of a line', async () => {
     const folder = await run()
     const path = join(folder, 'history.jsonl')
     writeFileSync(path, readFileSync(path, 'utf8').slice(0, -30))
     await expectUnknown(folder, /history: .*1 operations were still under way/)
   })
 
-  it('between two lines, as the record of the run tells', async () => {
+  it('between two lines, so that it has fewer operations than its record counts', async () => {
     const folder = await run()
     const path = join(folder, 'history.jsonl')
     const lines = readFileSync(path, 'utf8').split('\n')
@@ -41,7 +41,7 @@ describe('a history that was cut off in its last reads is unknown to `check` and
     await expectUnknown(folder, /history: .*it has \d+ of the \d+ operations/)
   })
 
-  it('with an operation under way, and no record', async () => {
+  it('with an operation still pending, and without a record', async () => {
     const folder = await run()
     const path = join(folder, 'history.jsonl')
     const lines = readFileSync(path, 'utf8').split('\n')

@@ -15,7 +15,7 @@ import { ordeal, ordealHere, temporaryFolder } from '../../support/ordeal-comman
 vi.mock('../../../harness/execute/trace-run.ts', { spy: true })
 
 describe('ordeal elections', { timeout: 180_000 }, () => {
-  it('writes a table whose commands repeat its figures and findings', async () => {
+  it('writes a table whose commands reproduce its figures and findings', async () => {
     const out = temporaryFolder()
     const run = async (command = '') =>
       JSON.parse((await ordeal([...command.split(' ').slice(1), '--out', out, '--json'])).stdout)
@@ -38,8 +38,8 @@ describe('ordeal elections', { timeout: 180_000 }, () => {
   it('keeps the log lines of a node that did not start, without secrets', async () => {
     const out = temporaryFolder()
     vi.mocked(runTraced).mockRejectedValueOnce(new EnvironmentError('NODE_DIED', 'n2 refused sesame\n  no table'))
-    const words = ['elections', 'bully', '--faults', 'kill', '--out', out]
-    expect(await ordealHere(words, { DB_PASSWORD: 'sesame' })).toMatchObject({ exitCode: 5 })
+    const args = ['elections', 'bully', '--faults', 'kill', '--out', out]
+    expect(await ordealHere(args, { DB_PASSWORD: 'sesame' })).toMatchObject({ exitCode: 5 })
     for (const file of ['elections.html', 'elections.json']) {
       const text = readFileSync(join(out, file), 'utf8')
       expect([text.includes('no table'), text.includes('sesame')], file).toEqual([true, false])
@@ -55,13 +55,13 @@ describe('ordeal elections', { timeout: 180_000 }, () => {
     ['--image mine', 'exactly one system'],
     ['etcd --faults mixed', 'simulated algorithms'],
     ['etcd --time 5s', '--time 14s'],
-  ])('refuses %s before it runs anything', async (words, message) => {
+  ])('refuses %s before it runs anything', async (args, message) => {
     const out = join(temporaryFolder(), 'runs')
-    const { exitCode, stderr } = await ordealHere(['elections', ...words.split(' '), '--out', out])
+    const { exitCode, stderr } = await ordealHere(['elections', ...args.split(' '), '--out', out])
     expect([exitCode, stderr, existsSync(out)]).toEqual([2, expect.stringContaining(message), false])
   })
 
-  it('names a folder that it cannot write to', async () => {
+  it('exits with 3 and points to --out if it cannot write to that folder', async () => {
     const file = join(temporaryFolder(), 'file')
     writeFileSync(file, '')
     expect(await ordealHere(['elections', '--out', file])).toMatchObject({
@@ -71,7 +71,7 @@ describe('ordeal elections', { timeout: 180_000 }, () => {
   })
 })
 
-describe('the table', () => {
+describe('the election table', () => {
   const row: ElectionRow = {
     system: '<b>a|b',
     faults: 'kill',
@@ -83,13 +83,13 @@ describe('the table', () => {
   }
   const table: ElectionTable = { format: 1, rows: [row], defects: [], promises: [], leftOut: [] }
 
-  it('shows a tool that did not run as unknown, and its name as text', () => {
+  it('shows a tool that did not run as unknown, and escapes its name', () => {
     expect(electionsText(table)).toContain('is unknown: no image')
     expect(electionsMarkdown(table)).toContain('\\<b\\>a\\|b')
     expect(electionsPage(table)).toContain('&lt;b&gt;a|b')
   })
 
-  it('divides by faults and leaders, and never rounds an overlap to zero', () => {
+  it('averages its figures per fault and per election, and never rounds an overlap of leaders down to zero', () => {
     const times = { observedMs: 600_000, overlapMs: 1, leaderlessMs: 900, longestLeaderlessMs: 500 }
     const figures = { ...times, elections: 4, messages: 48, effects: 9, staleEffectsUnfenced: 3, staleEffectsFenced: 2 }
     const measured = { ...row, figures: { ...figures, faultCount: 3, faultTimeMs: 1_800, longestCommitGapMs: 700 } }
@@ -98,7 +98,7 @@ describe('the table', () => {
   })
 })
 
-it('a system of the user declares its election', () => {
+it('defineSystem accepts and validates the election facts of a system', () => {
   const define = (election: object) =>
     defineSystem({ name: 'mine', image: 'mine', port: 1, start: () => ['x'], client: () => {}, election } as never)
   expect(define({ hasHolders: true }).election?.({})).toMatchObject({ hasHolders: true, hasUniqueTokens: true })

@@ -1,6 +1,6 @@
 /**
- * Text of the system under test, wherever it is printed: it stays text for terminals and for CI systems. Who reads a line, and
- * what it takes for a command, is written here once more, after the sources of those systems.
+ * Text from the system under test must never be interpreted by a terminal or a CI system, wherever it is printed. This
+ * file has its own model of what those programs treat as a command, written from their sources.
  */
 import { spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { inspect } from 'node:util'
 import fc from 'fast-check'
 import { describe, expect, it, vi } from 'vitest'
-import { print, printColoured, say, sayError } from '../../../harness/cli/terminal/output.ts'
+import { print, printColoured, printError, printMessage } from '../../../harness/cli/terminal/output.ts'
 import { StatusLine } from '../../../harness/cli/terminal/status-line.ts'
 import { EnvironmentError } from '../../../harness/core/errors.ts'
 import type { Json } from '../../../harness/core/json.ts'
@@ -20,7 +20,7 @@ import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 import { hostileRun } from '../../support/sample-hostile.ts'
 import { ROOT } from '../../support/source-files.ts'
 
-/** What a terminal or a CI system would do because of this text. */
+/** Returns the control characters and CI commands in the text that a terminal or a CI system would act on. */
 function actsOn(text: string): readonly string[] {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: finding them is the purpose
   const control = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u202e]/.exec(text)
@@ -78,7 +78,7 @@ function forAll(numRuns: number, check: (text: string) => void): void {
   fc.assert(fc.property(nasty, check), { seed: SEED, numRuns })
 }
 
-/** What `write` prints; `isTerminal`: on one with colours. */
+/** Captures what `write` prints. With `isTerminal`, the streams pretend to be a terminal with colours. */
 function printed(write: () => void, isTerminal = false): string {
   vi.stubEnv('NO_COLOR', isTerminal ? '' : '1')
   vi.stubEnv('TERM', 'xterm')
@@ -101,20 +101,20 @@ function printed(write: () => void, isTerminal = false): string {
   return texts.join('')
 }
 
-/** Our own colours, of which each text ends with a reset. */
+/** Removes ordeal's own colour codes, including the reset at the end of each coloured text. */
 function withoutColours(text: string): string {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: that is how a colour begins
   return text.replaceAll(/\u001b\[(?:1;)?(?:[0-2]|22|3[1-9])m/g, '')
 }
 
-describe('foreign text that is printed', () => {
-  it('would act on a terminal or a CI system if nobody looked', () => {
+describe('third-party text that is printed', () => {
+  it('can contain terminal and CI commands, which the detector of these tests recognises', () => {
     for (const text of ['::error::x', ' \u00a0::Error::x', 'a ##[error]x', '##vso[a]', '\u001b[2J'])
       expect(actsOn(text)).not.toEqual([])
     expect(actsOn('std::vector ::1 # [x] ## a')).toEqual([])
   })
 
-  it('does nothing as a result, as a word to a person, or as an error', () => {
+  it('is escaped in results, in messages and in errors', () => {
     forAll(500, (text) => {
       const error = new EnvironmentError('X', `node n1 ended:\n  ${text}`, {
         hint: text,
@@ -122,17 +122,17 @@ describe('foreign text that is printed', () => {
         facts: { [text]: [text] },
       })
       expect(actsOn(printed(() => print(text)))).toEqual([])
-      expect(actsOn(printed(() => say(text)))).toEqual([])
-      expect(actsOn(printed(() => sayError(error)))).toEqual([])
-      expect(actsOn(printed(() => sayError(new TypeError(text))))).toEqual([])
-      // As a test runner prints it.
+      expect(actsOn(printed(() => printMessage(text)))).toEqual([])
+      expect(actsOn(printed(() => printError(error)))).toEqual([])
+      expect(actsOn(printed(() => printError(new TypeError(text))))).toEqual([])
+      // A test runner would print these parts of an error.
       expect(
         actsOn(`${error.stack}\n${String(error.cause)}\n${JSON.stringify(error.facts)}\n${inspect(error)}`),
       ).toEqual([])
     })
   })
 
-  it('does nothing as progress, on one line', () => {
+  it('is escaped in the progress line, and stays on one line', () => {
     forAll(1000, (text) => {
       const [live, plain] = [true, false].map((isLive) => {
         const texts: string[] = []
@@ -147,7 +147,7 @@ describe('foreign text that is printed', () => {
     })
   })
 
-  it('is the same value in JSON', () => {
+  it('keeps its value in JSON output', () => {
     forAll(3000, (text) => {
       const value: Json = { [text]: [text, { a: `\\${text}` }] }
       const json = printed(() => print(`${JSON.stringify(value, null, 2)}\n`))
@@ -156,7 +156,7 @@ describe('foreign text that is printed', () => {
     })
   })
 
-  it('does nothing in reports, whose colours are ours alone', () => {
+  it('is escaped in reports, which contain only the colour codes of ordeal', () => {
     forAll(100, (text) => {
       const { record, history } = hostileRun(text)
       const plain = printed(() => printColoured(textReport(record, history, { colour: false })))
@@ -169,7 +169,7 @@ describe('foreign text that is printed', () => {
     })
   })
 
-  it('is left as it is where it is harmless, however long', () => {
+  it('is left unchanged if it is harmless, and is escaped quickly however long it is', () => {
     const text = 'std::vector<int> ::1 ::ffff:127.0.0.1 # a ## b [error] 😀\n\tindented\n'
     expect(visible(text)).toBe(text)
     const start = performance.now()
@@ -178,10 +178,10 @@ describe('foreign text that is printed', () => {
   })
 })
 
-describe('the command', () => {
+describe('the command line', () => {
   const BAD = '::error::x\r##[error]\u001b[2J'
 
-  it('prints a history whose server answered with commands', async () => {
+  it('escapes terminal and CI commands in the values of a history', async () => {
     const file = join(temporaryFolder(), 'history.jsonl')
     const op = { process: 0, f: 'read', value: null }
     const lines = [
@@ -197,7 +197,7 @@ describe('the command', () => {
     expect(JSON.parse(json.stdout)).toMatchObject({ verdict: 'invalid' })
   })
 
-  it('of porcupine-ts does so too', () => {
+  it('of porcupine-ts also escapes terminal and CI commands', () => {
     const file = join(temporaryFolder(), 'history.jsonl')
     const op = { process: 0, f: 'read', value: `\n${BAD}` }
     const lines = [
@@ -206,8 +206,8 @@ describe('the command', () => {
     ]
     writeFileSync(file, lines.map((line) => `${JSON.stringify(line)}\n`).join(''))
     const command = ['--conditions=ordeal-source', join(ROOT, 'checkers/porcupine-ts/bin/porcupine-ts.js'), 'check']
-    for (const words of [[file], [file, '--json'], [`${file}\n${BAD}`]]) {
-      const all = [...command, ...words, '--model', 'register']
+    for (const args of [[file], [file, '--json'], [`${file}\n${BAD}`]]) {
+      const all = [...command, ...args, '--model', 'register']
       const { stdout, stderr } = spawnSync(process.execPath, all, { encoding: 'utf8' })
       expect(stdout + stderr).toContain('\\u0023#[error]')
       expect(actsOn(stdout + stderr)).toEqual([])
@@ -215,9 +215,9 @@ describe('the command', () => {
   })
 
   it.each([['run', '--system', `\n${BAD}`], ['run', `--\n${BAD}`], [`\n${BAD}`]])(
-    'refuses wrong words that are commands: %j',
-    async (...words) => {
-      const { exitCode, stdout, stderr } = await ordeal(words)
+    'escapes terminal and CI commands when it refuses the arguments %j',
+    async (...args) => {
+      const { exitCode, stdout, stderr } = await ordeal(args)
       expect([exitCode, actsOn(stdout + stderr)]).toEqual([2, []])
     },
   )

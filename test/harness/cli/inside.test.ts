@@ -15,7 +15,7 @@ async function ran(command: string) {
   return { text: stdout.replaceAll(/\s+/g, ' '), folder, page, record }
 }
 
-describe('what happened inside a simulated run', () => {
+describe('the account of what happened inside a simulated run', () => {
   it.each([POWER_FAILS, `${POWER_FAILS} --stop-on-violation`])(
     'names the fault and the log entry: %s',
     async (command) => {
@@ -36,7 +36,7 @@ describe('what happened inside a simulated run', () => {
     },
   )
 
-  it('is the cause that a campaign prints', async () => {
+  it('supplies the cause that a campaign prints for a failing seed', async () => {
     const { text } = await ran('explore --bug vote-without-log-check --first-seed 9 --seeds 1 --workers 1')
     expect(text).toMatch(/why .*became leader/)
   })

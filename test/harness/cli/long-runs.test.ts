@@ -6,24 +6,24 @@ const snapshots = (options: Parameters<typeof scenarioFromOptions>[0]) =>
   scenarioFromOptions(options, 1).settings['snapshots']
 
 describe('a long run', () => {
-  it('compacts the logs of its nodes, unless told otherwise; a short one is as it always was', () => {
+  it('compacts the logs of its nodes by default, while a short run does not', () => {
     expect(snapshots({ time: '2h' })).toBe('1000')
     expect(snapshots({ time: '2h', set: ['snapshots=never'] })).toBe('never')
     expect(snapshots({ time: '500s' })).toBe('never')
     expect(snapshots({ time: '10s', rate: '100000' })).toBe('1000')
   })
 
-  // Before, 60 s of it took 300 MB and ever more.
-  it('needs memory for the state of its nodes, not for its length', { timeout: 180_000 }, async () => {
-    const words = ['run', '--time', '60s', '--nemesis', 'none', '--set', 'snapshots=1000', '--out', temporaryFolder()]
-    const { exitCode, stdout } = await ordeal(words, { env: { NODE_OPTIONS: '--max-old-space-size=120' } })
+  // Without compaction, a run of 60 s needs about 300 MB, and more as it continues.
+  it('stays within a small heap if its logs are compacted', { timeout: 180_000 }, async () => {
+    const args = ['run', '--time', '60s', '--nemesis', 'none', '--set', 'snapshots=1000', '--out', temporaryFolder()]
+    const { exitCode, stdout } = await ordeal(args, { env: { NODE_OPTIONS: '--max-old-space-size=120' } })
     expect([exitCode, stdout]).toEqual([0, expect.stringContaining('VALID')])
   })
 
-  it('says when it did not reach the rate that was asked for', async () => {
-    const words = ['run', '--time', '1s', '--nemesis', 'none', '--seed', '1', '--out', temporaryFolder()]
-    const slow = await ordealHere([...words, '--rate', '50000', '--concurrency', '2'])
+  it('reports that it did not reach the requested rate', async () => {
+    const args = ['run', '--time', '1s', '--nemesis', 'none', '--seed', '1', '--out', temporaryFolder()]
+    const slow = await ordealHere([...args, '--rate', '50000', '--concurrency', '2'])
     expect(slow.stdout).toMatch(/left out +\d+ operations per second instead of 50000: 2 clients waited/)
-    expect((await ordealHere([...words, '--rate', '200'])).stdout).not.toContain('left out')
+    expect((await ordealHere([...args, '--rate', '200'])).stdout).not.toContain('left out')
   })
 })

@@ -1,4 +1,6 @@
-/** A command whose messages cannot be written any more: its terminal was closed, or its log is on a full disk. */
+/**
+ * These tests run a command that can no longer write its output, because its terminal was closed or the disk is full.
+ */
 import { spawn, spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -8,22 +10,22 @@ import { SHIM, temporaryFolder } from '../../support/ordeal-command.ts'
 
 const COMMAND = [process.execPath, SHIM]
 
-it('keeps its exit code when stderr is on a full disk', () => {
-  const words = ['-c', '"$@" 2>/dev/full', 'sh', ...COMMAND, 'run', '--system', 'nosuch']
-  expect(spawnSync('sh', words, { timeout: 20_000 }).status).toBe(2)
+it('a command keeps its exit code when stderr is on a full disk', () => {
+  const args = ['-c', '"$@" 2>/dev/full', 'sh', ...COMMAND, 'run', '--system', 'nosuch']
+  expect(spawnSync('sh', args, { timeout: 20_000 }).status).toBe(2)
 })
 
-it('fails when its result cannot be written', () => {
-  const words = ['-c', '"$@" >/dev/full', 'sh', ...COMMAND, 'list', 'systems']
-  const { status, stderr } = spawnSync('sh', words, { timeout: 20_000, encoding: 'utf8' })
+it('a command exits with 3 when its result cannot be written', () => {
+  const args = ['-c', '"$@" >/dev/full', 'sh', ...COMMAND, 'list', 'systems']
+  const { status, stderr } = spawnSync('sh', args, { timeout: 20_000, encoding: 'utf8' })
   expect([status, stderr]).toEqual([3, expect.stringContaining('no space left on device')])
 })
 
-it('ends when its terminal is closed', async () => {
+it('a run ends when its terminal is closed', async () => {
   const folder = temporaryFolder()
   const run = [...COMMAND, 'run', '--system', 'raft-kv', '--time', '2000s', '--out', folder].join(' ')
   const file = join(folder, 'pid')
-  // `script` (util-linux) runs it in a terminal of its own, which closes when `script` is killed.
+  // `script` (util-linux) runs the command in a terminal of its own, which closes when `script` is killed.
   const terminal = spawn('script', ['-qc', `echo $$ > ${file}; exec ${run}`, '/dev/null'], { stdio: 'pipe' })
   let screen = ''
   terminal.stdout.on('data', (text) => (screen += String(text)))

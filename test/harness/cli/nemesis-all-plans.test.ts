@@ -1,4 +1,4 @@
-/** `--nemesis all` is a plan of faults for every system, version, workload and size of a cluster. */
+/** `--nemesis all` must yield a fault schedule for every system, version, workload and cluster size. */
 import { describe, expect, it } from 'vitest'
 import { resolveSettings } from '../../../harness/contracts/options.ts'
 import { isLocal } from '../../../harness/contracts/system.ts'
@@ -10,7 +10,7 @@ import { faultFamily } from '../../../nemesis/index.ts'
 import { planFaults } from '../../../nemesis/plan-faults.ts'
 import { SYSTEMS } from '../../../systems/index.ts'
 
-/** These algorithms promise nothing under pauses or faults of the network. */
+/** These election algorithms promise nothing under pauses or network faults. */
 const NEEDS_RELIABLE_LINKS = ['bully', 'ring']
 
 const CASES = SYSTEMS.flatMap((system) =>
@@ -28,10 +28,10 @@ describe.each(CASES)('$system.name $version with the workload $workload', ({ sys
     system: system.name,
     workload,
     ...(version === undefined ? {} : { version }),
-    // A log of RabbitMQ is a stream; without it the run is refused, and says so.
+    // On RabbitMQ, the workload log needs streams. Without this setting the run is refused.
     ...(system.name === 'rabbitmq' && workload === 'log' ? { set: ['queue-type=stream'] } : {}),
     nemesis: 'all',
-    // There each fault outlasts a lease, and they come one at a time.
+    // In the workload leadership, each fault outlasts a lease and faults come one at a time, so the run must be long.
     time: workload === 'leadership' ? '20m' : '120s',
   }
 
@@ -39,7 +39,7 @@ describe.each(CASES)('$system.name $version with the workload $workload', ({ sys
     system.roles
       ? [system.roles.length]
       : [1, 3, 5].filter((nodes) => system.nodes.min <= nodes && nodes <= system.nodes.max),
-  )('has faults of every family that fits, on %i nodes', (nodes) => {
+  )('gets a fault of every supported family from --nemesis all, on %i nodes', (nodes) => {
     const scenario = scenarioFromOptions(system.roles ? options : { ...options, nodes: String(nodes) }, 7)
     const types = scenario.nemeses.map(({ family }) => family)
     const requests = types.map((type) => ({ family: faultFamily(type) }))
@@ -52,7 +52,7 @@ describe.each(CASES)('$system.name $version with the workload $workload', ({ sys
   })
 })
 
-it.each(SYSTEMS)('every setting of $name leaves some families, or the nearest promise is no help', (system) => {
+it.each(SYSTEMS)('--nemesis all finds enough fault families for every setting of $name', (system) => {
   for (const [name, { values }] of Object.entries(system.options))
     for (const value of values) {
       const settings = resolveSettings(system.options, { [name]: value })

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest'
 import type { RunRecord } from '../../../harness/core/results/record.ts'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 
-async function recordOf(...words: readonly string[]): Promise<RunRecord> {
+async function recordOf(...args: readonly string[]): Promise<RunRecord> {
   const fixed = ['run', '--nodes', '5', '--rate', '20', '--out', temporaryFolder(), '--json']
-  const { stdout } = await ordealHere([...fixed, ...words])
+  const { stdout } = await ordealHere([...fixed, ...args])
   return JSON.parse(stdout) as RunRecord
 }
 
@@ -14,13 +14,13 @@ const notInForce = ({ scenario, faults }: RunRecord): readonly string[] =>
     .filter((family) => !faults.some(({ type, phases }) => type === family && phases.verified !== undefined))
 
 describe('ordeal run --nemesis all in the simulator', () => {
-  it.each([1, 2, 3])('is valid over 180 s with every family in force, seed %i', async (seed) => {
+  it.each([1, 2, 3])('is valid over 180 s and applies every fault family, with seed %i', async (seed) => {
     const record = await recordOf('--nemesis', 'all', '--time', '180s', '--seed', String(seed))
     expect([notInForce(record), record.reasons, record.verdict]).toEqual([[], [], 'valid'])
     expect(record.scenario.nemeses.length).toBeGreaterThan(15)
   })
 
-  it('never has more than a minority killed, paused or cut off by faults that hit fewer, each alone', async () => {
+  it('never lets overlapping faults hit a majority if each of them targets a minority', async () => {
     const { faults } = await recordOf(
       '--nemesis',
       'kill,partition,disk',

@@ -7,10 +7,10 @@ vi.mock('../../../harness/run/bundle.ts', () => ({
   writeBundle: () => Promise.reject(new EnvironmentError('STORE_FULL', 'no space left')),
 }))
 
-it('a bundle that cannot be written changes no verdict', async () => {
-  const words = ['--system', 'raft-kv', '--set', 'reads=serializable', '--nemesis', 'none', '--time', '2s']
+it('a bundle that cannot be written causes a warning and does not change the verdict', async () => {
+  const args = ['--system', 'raft-kv', '--set', 'reads=serializable', '--nemesis', 'none', '--time', '2s']
   const out = temporaryFolder()
-  const run = await ordealHere(['run', ...words, '--seed', '1', '--confirm', '1', '--out', out])
+  const run = await ordealHere(['run', ...args, '--seed', '1', '--confirm', '1', '--out', out])
   expect(run.exitCode).toBe(1)
   expect(run.stdout).toContain('✗ INVALID')
   expect(run.stdout).not.toContain('bundle')

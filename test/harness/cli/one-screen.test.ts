@@ -3,15 +3,15 @@ import { scenarioFromOptions } from '../../../harness/scenario/scenario-options.
 import { SYSTEMS } from '../../../systems/index.ts'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 
-/** 40 lines of 80 columns at most. */
+/** One screen has at most 40 lines of 80 columns. */
 const ONE_SCREEN = expect.stringMatching(/^(.{0,80}\n){1,40}$/)
 
 describe('the help', () => {
-  it.each([[['--help']], [['run', '--help']]])('%j fits one screen', async (words) => {
-    expect(await ordealHere(words)).toMatchObject({ exitCode: 0, stdout: ONE_SCREEN })
+  it.each([[['--help']], [['run', '--help']]])('%j fits one screen', async (args) => {
+    expect(await ordealHere(args)).toMatchObject({ exitCode: 0, stdout: ONE_SCREEN })
   })
 
-  it('names the defaults that options have', async () => {
+  it('shows the actual defaults of the options', async () => {
     const { stdout } = await ordealHere(['run', '--help-all'])
     const { nodes, rate } = scenarioFromOptions({}, 0)
     expect(stdout).toContain(`(default: ${nodes})`)
@@ -20,12 +20,12 @@ describe('the help', () => {
 })
 
 describe('ordeal list systems', () => {
-  it.each(SYSTEMS.map(({ name }) => name))('sums %s up on one screen', async (name) => {
+  it.each(SYSTEMS.map(({ name }) => name))('summarizes %s on one screen', async (name) => {
     expect(await ordealHere(['list', 'systems', name])).toMatchObject({ stdout: ONE_SCREEN })
   })
 })
 
-describe('a failure', () => {
+describe('the output for a failure', () => {
   it.each([
     'run --set bug=log-before-fsync --nemesis power:all --rate 50 --time 10s --seed 1',
     'explore --bug ack-on-leader-write --seeds 4 --workers 1',

@@ -19,7 +19,7 @@ import { isRecent } from '../../../harness/cli/find-node.js'
 import { ordeal, ordealHere, SHIM, temporaryFolder } from '../../support/ordeal-command.ts'
 import { ROOT } from '../../support/source-files.ts'
 
-/** A short run in the simulator: five nodes, both faults. */
+/** This is a short simulated run on five nodes, with kills and partitions. */
 const RUN = [
   'run',
   '--system',
@@ -36,7 +36,7 @@ const RUN = [
 const NO_ENGINE = { DOCKER_HOST: 'unix:///nonexistent/ordeal.sock' }
 
 describe('ordeal run in the simulator', () => {
-  it('ends valid with every file of a run, and the same seed gives the same bytes in another process', async () => {
+  it('ends valid and writes all files, and the same seed gives the same history in another process', async () => {
     const out = temporaryFolder()
     const runs = await Promise.all(['a', 'b'].map((name) => ordeal([...RUN, '--out', join(out, name)])))
     const [first] = runs
@@ -50,7 +50,7 @@ describe('ordeal run in the simulator', () => {
     expect(history.equals(readFileSync(join(b, 'history.jsonl')))).toBe(true)
   })
 
-  it('runs a scenario again from its file or folder, with the same history, and judges stored histories alike', async () => {
+  it('repeats a scenario from its file or folder with the same history, and `check` gives the same record', async () => {
     const out = temporaryFolder()
     await ordealHere([...RUN, '--out', out])
     const folder = realpathSync(join(out, 'latest'))
@@ -68,7 +68,7 @@ describe('ordeal run in the simulator', () => {
     }
   })
 
-  it('with --json prints the record alone on stdout, and says all else on stderr', async () => {
+  it('prints only the record on stdout with --json', async () => {
     const out = temporaryFolder()
     const { exitCode, stdout } = await ordeal([...RUN, '--out', out, '--json'])
     expect([exitCode, JSON.parse(stdout).verdict]).toEqual([0, 'valid'])
@@ -79,12 +79,12 @@ describe('ordeal run in the simulator', () => {
     ['valid', 0],
     ['invalid', 1],
     ['invalid:stale-read', 1],
-  ])('that is valid exits, with --expect %s, with %i', async (expected, exitCode) => {
+  ])('with a valid verdict and --expect %s exits with %i', async (expected, exitCode) => {
     expect(await ordealHere([...RUN, '--out', temporaryFolder(), '--expect', expected])).toMatchObject({ exitCode })
   })
 
-  it('that is unknown, since no fault could be in force, exits with 5', async () => {
-    const words = [
+  it('exits with 5 if the verdict is unknown because no fault took effect', async () => {
+    const args = [
       'run',
       '--nemesis',
       'kill',
@@ -97,21 +97,21 @@ describe('ordeal run in the simulator', () => {
       '--out',
       temporaryFolder(),
     ]
-    expect(await ordealHere(words)).toMatchObject({ exitCode: 5, stdout: expect.stringContaining('UNKNOWN') })
+    expect(await ordealHere(args)).toMatchObject({ exitCode: 5, stdout: expect.stringContaining('UNKNOWN') })
   })
 
-  it('keeps the exit code of the verdict when nobody reads its output to the end', async () => {
+  it('keeps the exit code of the verdict when the reader closes its output early', async () => {
     const child = spawn(process.execPath, [SHIM, ...RUN, '--out', temporaryFolder()], { cwd: ROOT })
     child.stdout.destroy()
     child.stderr.destroy()
     expect(await new Promise((resolve) => child.on('exit', resolve))).toBe(0)
   })
 
-  it('prints all of it to a reader that takes its time', async () => {
+  it('delivers all of its output to a slow reader', async () => {
     const { fd, end, filled } = fullPipe()
     const child = spawn(process.execPath, [SHIM, '--help'], { cwd: ROOT, stdio: ['ignore', end, 'inherit'] })
     const ended = new Promise((resolve) => child.on('exit', resolve))
-    await Promise.race([ended, sleep(2_000)]) // it has long said what it has to say
+    await Promise.race([ended, sleep(2_000)]) // By now the command has printed everything.
     let printed = ''
     const read = () => {
       for (let chunk = readNow(fd); chunk !== ''; chunk = readNow(fd)) printed += chunk
@@ -124,7 +124,10 @@ describe('ordeal run in the simulator', () => {
   })
 })
 
-/** A pipe that takes nothing more: its own descriptor, one for a child, and how many characters are in it. */
+/**
+ * Creates a full pipe. Returns a descriptor to read it, a descriptor for a child to write to, and the number of
+ * characters in it.
+ */
 function fullPipe(): { readonly fd: number; readonly end: number; readonly filled: number } {
   const path = join(temporaryFolder(), 'pipe')
   execFileSync('mkfifo', [path])
@@ -137,7 +140,7 @@ function fullPipe(): { readonly fd: number; readonly end: number; readonly fille
     }
 }
 
-/** What is in it now. */
+/** Returns what can be read from the pipe without waiting. */
 function readNow(fd: number): string {
   const buffer = Buffer.alloc(65_536)
   try {
@@ -148,7 +151,7 @@ function readNow(fd: number): string {
 }
 
 describe('ordeal refuses', () => {
-  it.each<readonly [words: readonly string[], code: string]>([
+  it.each<readonly [args: readonly string[], code: string]>([
     [['run', '--system', 'etdc'], 'UNKNOWN_SYSTEM'],
     [['run', '--workload', 'rigister'], 'UNKNOWN_WORKLOAD'],
     [['run', '--nemesis', 'partiton'], 'UNKNOWN_NEMESIS'],
@@ -168,49 +171,49 @@ describe('ordeal refuses', () => {
     [['list', 'system'], 'UNKNOWN_KIND'],
     [['list', 'systems', 'etc'], 'UNKNOWN_NAME'],
     [['images', 'build', 'etdc'], 'UNKNOWN_IMAGE'],
-  ])('%j with %s and exit code 2, in a few lines without a stack', async (words, code) => {
-    const { exitCode, stdout, stderr } = await ordealHere(words, NO_ENGINE)
+  ])('%j with %s and exit code 2, in a few lines without a stack', async (args, code) => {
+    const { exitCode, stdout, stderr } = await ordealHere(args, NO_ENGINE)
     expect([exitCode, stdout]).toEqual([2, ''])
     expect(stderr).toContain(`(${code})`)
     expect(stderr.trim().split('\n').length).toBeLessThanOrEqual(3)
   })
 
   it.each([[['run', '--nodse', '3']], [['nothing']], [['check']], [[]]])(
-    'the words %j with exit code 2',
-    async (words) => {
-      expect((await ordealHere(words)).exitCode).toBe(2)
+    'the arguments %j with exit code 2',
+    async (args) => {
+      expect((await ordealHere(args)).exitCode).toBe(2)
     },
   )
 })
 
 describe('the command in a process of its own', () => {
-  it.each<readonly [words: readonly string[], exitCode: number, said: string]>([
+  it.each<readonly [args: readonly string[], exitCode: number, message: string]>([
     [['run', '--nemesis', 'partiton'], 2, "Did you mean 'partition'?"],
     [['run', '--system', 'etcd', '--time', '1s'], 3, 'scripts/engine'],
     [['check', 'package.json'], 2, 'line 1: not JSON'],
-  ])('%j ends with %i', async (words, exitCode, said) => {
-    const where = words[0] === 'run' ? ['--out', temporaryFolder()] : []
-    expect(await ordeal([...words, ...where], { env: NO_ENGINE })).toMatchObject({
+  ])('explains the error for %j and exits with %i', async (args, exitCode, message) => {
+    const where = args[0] === 'run' ? ['--out', temporaryFolder()] : []
+    expect(await ordeal([...args, ...where], { env: NO_ENGINE })).toMatchObject({
       exitCode,
       stdout: '',
-      stderr: expect.stringContaining(said),
+      stderr: expect.stringContaining(message),
     })
   })
 })
 
 describe('without a container engine', () => {
   it.each([[['run', '--system', 'etcd', '--time', '1s']], [['images', 'build']], [['images', 'list']], [['clean']]])(
-    '%j says how to get one, with exit code 3',
-    async (words) => {
-      const where = words[0] === 'run' ? ['--out', temporaryFolder()] : []
-      const { exitCode, stderr } = await ordealHere([...words, ...where], NO_ENGINE)
+    '%j explains how to get an engine, and exits with 3',
+    async (args) => {
+      const where = args[0] === 'run' ? ['--out', temporaryFolder()] : []
+      const { exitCode, stderr } = await ordealHere([...args, ...where], NO_ENGINE)
       expect(exitCode).toBe(3)
       expect(stderr).toContain('(NO_ENGINE)')
       expect(stderr).toContain('scripts/engine')
     },
   )
 
-  it('doctor says what follows from that, with exit code 0', async () => {
+  it('doctor reports that only simulated systems can run, and exits with 0', async () => {
     const { exitCode, stdout } = await ordealHere(['doctor'], NO_ENGINE)
     expect(exitCode).toBe(0)
     expect(stdout).toContain('✗ no container engine answers')
@@ -219,7 +222,7 @@ describe('without a container engine', () => {
   })
 })
 
-describe('ordeal check of a foreign history', () => {
+describe('ordeal check of a third-party history', () => {
   const STALE = [
     { process: 0, type: 'invoke', f: 'write', value: 1 },
     { process: 0, type: 'ok', f: 'write', value: 1 },
@@ -234,14 +237,14 @@ describe('ordeal check of a foreign history', () => {
     return path
   }
 
-  it('finds what no order of its operations explains, and names it', async () => {
+  it('reports a stale read as a violation of linearizability', async () => {
     const { exitCode, stdout } = await ordealHere(['check', fileOf(STALE), '--model', 'register'])
     expect(exitCode).toBe(1)
     expect(stdout).toContain('INVALID')
     expect(stdout).toContain('linearizability')
   })
 
-  it('is content with one that has an order', async () => {
+  it('accepts a linearizable history', async () => {
     const fine = STALE.map((op, i) => (i === 5 ? { ...op, value: 2 } : op))
     const { exitCode } = await ordealHere([
       'check',
@@ -254,11 +257,11 @@ describe('ordeal check of a foreign history', () => {
     expect(exitCode).toBe(0)
   })
 
-  it('says nothing where no model was named: unknown, never green', async () => {
+  it('gives the verdict unknown, not valid, if no model is named', async () => {
     expect((await ordealHere(['check', fileOf(STALE)])).exitCode).toBe(5)
   })
 
-  it('judges what is before a torn line, and says so', async () => {
+  it('judges the ops before a torn last line, and reports that line', async () => {
     const path = fileOf(STALE.slice(0, 4), '{"process":0,"ty')
     const { exitCode, stderr } = await ordealHere([
       'check',
@@ -272,17 +275,17 @@ describe('ordeal check of a foreign history', () => {
     expect(stderr).toContain('torn (16 bytes)')
   })
 
-  it('refuses a model that nobody knows', async () => {
+  it('refuses an unknown model and suggests a similar name', async () => {
     const { exitCode, stderr } = await ordealHere(['check', fileOf(STALE), '--model', 'registre'])
     expect([exitCode, stderr]).toEqual([2, expect.stringContaining("Did you mean 'register'?")])
   })
 })
 
 describe('a run that was killed', () => {
-  it('leaves a history that is readable to its last whole line, which check and report judge', async () => {
+  it('leaves a history that is readable up to its last whole line, and that check and report can judge', async () => {
     const out = temporaryFolder()
-    const words = ['run', '--nodes', '5', '--time', '1h', '--seed', '7', '--out', out]
-    const child = spawn(process.execPath, [SHIM, ...words], { cwd: ROOT, stdio: ['ignore', 'ignore', 'pipe'] })
+    const args = ['run', '--nodes', '5', '--time', '1h', '--seed', '7', '--out', out]
+    const child = spawn(process.execPath, [SHIM, ...args], { cwd: ROOT, stdio: ['ignore', 'ignore', 'pipe'] })
     // The first status line is written after the first flush.
     await new Promise<void>((resolve) => {
       child.stderr.on('data', (text: Buffer) => text.includes('left ·') && resolve())
@@ -298,7 +301,7 @@ describe('a run that was killed', () => {
   })
 })
 
-describe('the shim', () => {
+describe('the launcher ordeal.js', () => {
   it.each([
     ['v18.20.4', false],
     ['v20.20.2', false],
@@ -307,9 +310,11 @@ describe('the shim', () => {
     ['v23.11.0', false],
     ['v24.0.0', true],
     ['v26.1.0', true],
-  ])('takes Node %s: %s', (version, recent) => expect(isRecent(version)).toBe(recent))
+  ])('decides whether Node %s is recent enough: %s', (version, recent) => expect(isRecent(version)).toBe(recent))
 
-  /** A folder with the shim, and a `node` that says it is of some version and else does as told. */
+  /**
+   * Creates a folder with the launcher, and a fake `node` that reports this version and otherwise echoes its arguments.
+   */
   function cloneWith(version: string | undefined): string {
     const folder = temporaryFolder()
     cpSync(join(ROOT, 'harness/cli'), join(folder, 'harness/cli'), { recursive: true })
@@ -320,20 +325,20 @@ describe('the shim', () => {
     return folder
   }
 
-  /** Runs the folder's shim as if this Node were old. */
+  /** Runs the folder's launcher as if the running Node were too old. */
   function asOld(folder: string) {
     const pretend = `data:text/javascript,Object.defineProperty(process, 'version', { value: 'v20.1.0' })`
-    const words = ['--import', pretend, join(folder, 'harness/cli/ordeal.js'), 'list', 'systems']
-    return spawnSync(process.execPath, words, { encoding: 'utf8' })
+    const args = ['--import', pretend, join(folder, 'harness/cli/ordeal.js'), 'list', 'systems']
+    return spawnSync(process.execPath, args, { encoding: 'utf8' })
   }
 
-  it('on an old Node hands over to the one installed beside it, and ends as that does', () => {
+  it('hands over from an old Node to the one in node_modules, and passes on its exit code', () => {
     const { status, stdout } = asOld(cloneWith('v24.21.0'))
     expect([status, stdout]).toEqual([42, 'recent node: list systems\n'])
   })
 
   it.each([undefined, 'v20.9.0'])(
-    'on an old Node beside one of version %s says what to do, with exit code 3',
+    'explains what to do and exits with 3, on an old Node with version %s in node_modules',
     (version) => {
       const { status, stderr } = asOld(cloneWith(version))
       expect([status, stderr]).toEqual([3, expect.stringContaining('ordeal needs Node 22.22 or newer')])
@@ -341,7 +346,7 @@ describe('the shim', () => {
     },
   )
 
-  it('installed in a project it does not speak of `npm ci`, which needs a lock file of its own', () => {
+  it('suggests `npm install` instead of `npm ci` when ordeal is installed as a dependency', () => {
     const folder = join(temporaryFolder(), 'node_modules', 'ordeal')
     cpSync(cloneWith(undefined), folder, { recursive: true })
     const { status, stderr } = asOld(folder)
@@ -349,7 +354,7 @@ describe('the shim', () => {
     expect(stderr).not.toContain('npm ci')
   })
 
-  it('works by a link, as npm makes one', () => {
+  it('works through a symbolic link, as npm creates one', () => {
     const link = join(temporaryFolder(), 'ordeal')
     symlinkSync(SHIM, link)
     const { status, stdout } = spawnSync(process.execPath, [link, '--version'], { encoding: 'utf8' })
@@ -359,7 +364,7 @@ describe('the shim', () => {
 
 describe('ordeal list', () => {
   it.each(['systems', 'workloads', 'nemeses', 'checkers', 'models'])(
-    '%s names each, and each in detail',
+    '%s lists the entries, and shows one of them in detail',
     async (kind) => {
       const { exitCode, stdout } = await ordealHere(['list', kind])
       const names = stdout.split('\n').flatMap((line) => /^ {2}(\S+)/.exec(line)?.[1] ?? [])
@@ -372,7 +377,7 @@ describe('ordeal list', () => {
     },
   )
 
-  it('of a system tells its settings, promises and outcomes', async () => {
+  it('shows the settings, promises and outcomes of a system with --all', async () => {
     const { stdout } = await ordealHere(['list', 'systems', 'etcd', '--all'])
     for (const part of ['reads', 'linearizable (default), serializable', 'promises', 'outcomes', '3.7.3'])
       expect(stdout).toContain(part)

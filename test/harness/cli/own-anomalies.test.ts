@@ -1,4 +1,6 @@
-/** What a user's checker declares about its anomalies reaches every place that explains them. */
+/**
+ * The descriptions that a user's checker declares for its anomalies must appear wherever those anomalies are explained.
+ */
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
@@ -32,7 +34,7 @@ export default [
 }
 
 describe("the anomalies of a user's checker", () => {
-  it('head the report and are explained in it, also where the plugin is not executed', async () => {
+  it('give the report its headline and explanation, even when the report is written without executing the plugin', async () => {
     const cwd = folderWith({ overdraft: OVERDRAFT })
     expect((await ordeal(RUN, { cwd })).stdout).toContain(HEADLINE)
     for (const file of ['executed', 'ledger.mjs', 'runs/latest/report.html']) rmSync(join(cwd, file))
@@ -43,7 +45,7 @@ describe("the anomalies of a user's checker", () => {
     expect(existsSync(join(cwd, 'executed'))).toBe(false)
   })
 
-  it('are found again in a run, by the kept checker or by a changed one', async () => {
+  it('are found again by `check`, with the stored copy of the checker or with a changed one', async () => {
     const cwd = folderWith({ overdraft: OVERDRAFT })
     await ordeal(RUN, { cwd })
     const file = join(cwd, 'ledger.mjs')
@@ -53,11 +55,11 @@ describe("the anomalies of a user's checker", () => {
     expect((await ordeal([...check, '--plugin', './ledger.mjs'], { cwd })).stdout).toContain('A new headline')
   })
 
-  it('need no declaration', async () => {
+  it('get a generic headline if the checker does not declare them', async () => {
     expect((await ordeal(RUN, { cwd: folderWith(undefined) })).stdout).toContain('A guarantee is broken: overdraft')
   })
 
-  it('are listed with their samples, and its model among the models', async () => {
+  it('are shown with their samples by `list checkers`, and `list models` shows the model of the plugin', async () => {
     const cwd = folderWith({ overdraft: OVERDRAFT })
     writeFileSync(join(cwd, 'ordeal.config.ts'), "export default { plugins: ['./ledger.mjs'] }")
     const { stdout } = await ordeal(['list', 'checkers', 'ledger'], { cwd })
@@ -70,7 +72,7 @@ describe("the anomalies of a user's checker", () => {
     ['meaning', { meaning: undefined }],
     ['samples', { samples: [] }],
     ['samples.0.invalid.0', { samples: [{ invalid: [{ returns: 1 }], valid: [] }] }],
-  ])('are refused before the run where %s is wrong', async (field, wrong) => {
+  ])('are refused before the run if the declared field %s is wrong', async (field, wrong) => {
     const cwd = folderWith({ overdraft: { ...OVERDRAFT, ...wrong } })
     const { exitCode, stderr } = await ordeal(RUN, { cwd })
     expect([exitCode, stderr]).toEqual([4, expect.stringContaining(`anomalies.overdraft.${field}`)])

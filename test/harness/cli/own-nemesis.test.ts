@@ -9,7 +9,7 @@ import { loadOwnNemeses } from '../../../harness/plugins/load-nemeses.ts'
 import { ordeal, ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 import { unpacked } from '../../support/unpacked.ts'
 
-/** A family in a file that kills like kill. */
+/** This is the source of a correct fault family, which kills nodes as the built-in `kill` does. */
 const SOUND = `
 const family = {
   type: 'mine',
@@ -33,8 +33,8 @@ const loaded = async (code: string): Promise<readonly FaultFamily[]> => {
   return (await loadOwnNemeses([file])).get(file) ?? []
 }
 
-describe('a nemesis of a user’s own', () => {
-  it('is one family, or several, by the path as typed', async () => {
+describe('a nemesis from a user’s file', () => {
+  it('can export one fault family or several', async () => {
     expect((await loaded(`${SOUND} export default family`)).map(({ type }) => type)).toEqual(['mine'])
     const two = await loaded(`${SOUND} export default [family, { ...family, type: 'yours', minNodes: 3 }]`)
     expect(two.map(({ type }) => type)).toEqual(['mine', 'yours'])
@@ -55,13 +55,13 @@ describe('a nemesis of a user’s own', () => {
     ],
     [`${SOUND} export default [family, family]`, 'NEMESIS_TWICE', "'mine'"],
     [`${SOUND} export default { ...family, type: 'kill' }`, 'NEMESIS_TWICE', "'kill'"],
-  ])('%j is refused with %s', async (code, error, words) => {
+  ])('%j is refused with %s', async (code, error, args) => {
     const failing = loaded(code)
     await expect(failing).rejects.toThrow(PluginError)
-    await expect(failing).rejects.toMatchObject({ code: error, message: expect.stringContaining(words) })
+    await expect(failing).rejects.toMatchObject({ code: error, message: expect.stringContaining(args) })
   })
 
-  it('is refused where there is no file, or none of JavaScript', async () => {
+  it('is refused if the file is missing or is not a script', async () => {
     await expect(loadOwnNemeses(['./nowhere.ts'])).rejects.toMatchObject({ code: 'NEMESIS_FILE_MISSING' })
     await expect(loadOwnNemeses(['./README'])).rejects.toMatchObject({ code: 'NEMESIS_FILE' })
   })
@@ -90,7 +90,7 @@ describe('a nemesis of a user’s own', () => {
     ["verify: () => [{ port: 'prozess' }]", 'verify', 'NEMESIS_SHAPE'],
     ['verify: () => []', 'verify', 'NEMESIS_SHAPE'],
     ['heal: () => [7]', 'heal', 'NEMESIS_SHAPE'],
-  ])('with %s is told so when it is asked', async (field, name, code) => {
+  ])('with %s throws an error that names the broken method when that method is called', async (field, name, code) => {
     const [family] = await loaded(`${SOUND} export default { ...family, ${field} }`)
     const fault = { type: 'mine', target: 'one', parameters: {} } as const
     const applied = { id: 0, fault, hit: ['n1'], nodes: ['n1'] }
@@ -101,11 +101,11 @@ describe('a nemesis of a user’s own', () => {
     expect(ask).toThrow(expect.objectContaining({ code, message: expect.stringContaining(`mine: ${name}()`) }))
   })
 
-  it('runs, in TypeScript, and again from the scenario of its run', async () => {
+  it('runs from a TypeScript file, and runs again from the stored scenario', async () => {
     const code = `import type { FaultFamily } from 'ordeal'\n${SOUND.replace('const family', 'const family: FaultFamily')} export default family`
     const file = written(code, 'mine.mts')
     const out = temporaryFolder()
-    const words = [
+    const args = [
       'run',
       '--nemesis',
       `${file}:leader,pause`,
@@ -118,19 +118,19 @@ describe('a nemesis of a user’s own', () => {
       '--out',
       out,
     ]
-    const first = await ordeal(words)
+    const first = await ordeal(args)
     expect([first.exitCode, first.stderr]).toEqual([0, expect.any(String)])
     expect(first.stdout).toMatch(/mine +\d/)
     const again = await ordeal(['run', join(out, 'latest'), '--out', out])
     expect([again.exitCode, again.stdout]).toEqual([0, expect.stringMatching(/mine +\d/)])
   })
 
-  it('is kept with its run and in the bundle, and repeats the run where the file is gone', async () => {
+  it('is stored with its run and in the bundle, so the run can be repeated after the original file is deleted', async () => {
     const code = `${SOUND} export default family`
     const file = written(code)
     const out = temporaryFolder()
-    const words = ['--set', 'reads=serializable', '--nemesis', `${file},partition`, '--time', '3s', '--seed', '1']
-    const first = await ordeal(['run', ...words, '--confirm', '1', '--out', out])
+    const args = ['--set', 'reads=serializable', '--nemesis', `${file},partition`, '--time', '3s', '--seed', '1']
+    const first = await ordeal(['run', ...args, '--confirm', '1', '--out', out])
     expect([first.exitCode, first.stdout]).toEqual([1, expect.stringContaining('the same history byte for byte')])
     rmSync(file)
 

@@ -4,31 +4,31 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 
-describe('a directed scenario of a user’s own', () => {
+describe('a directed scenario from a user’s file', () => {
   const folder = mkdtempSync(join(tmpdir(), 'ordeal-test-'))
   afterAll(() => rmSync(folder, { recursive: true }))
   let attempt: string
 
   beforeAll(async () => {
     await ordeal(['new', 'scenario', 'mine'], { cwd: folder })
-    const played = await ordeal(['guarantees', './mine.ts:kill', '--system', 'raft-kv', '--seed', '5'], { cwd: folder })
-    expect([played.exitCode, played.stdout], played.stderr).toEqual([0, expect.stringContaining('held 1/1')])
+    const result = await ordeal(['guarantees', './mine.ts:kill', '--system', 'raft-kv', '--seed', '5'], { cwd: folder })
+    expect([result.exitCode, result.stdout], result.stderr).toEqual([0, expect.stringContaining('held 1/1')])
     attempt = join('runs/mine-kill', readdirSync(join(folder, 'runs/mine-kill'))[0] ?? '')
     rmSync(join(folder, 'mine.ts'))
   })
 
-  it('is played in worker threads, too', async () => {
+  it('also runs in worker threads', async () => {
     await ordeal(['new', 'scenario', 'many'], { cwd: folder })
-    const words = ['guarantees', './many.ts', '--system', 'raft-kv', '--repeat', '200']
-    expect((await ordeal(words, { cwd: folder })).stdout).toContain('held 200/200')
+    const args = ['guarantees', './many.ts', '--system', 'raft-kv', '--repeat', '200']
+    expect((await ordeal(args, { cwd: folder })).stdout).toContain('held 200/200')
   })
 
-  it('is checked by the file that the attempt kept, when its own is gone', async () => {
+  it('is checked with the copy that the attempt stored, after the original file is deleted', async () => {
     const { exitCode, stdout, stderr } = await ordeal(['check', attempt], { cwd: folder })
     expect([exitCode, stdout, stderr]).toEqual([0, expect.stringContaining('read-from-the-next-leader'), ''])
   })
 
-  it('of another machine is not executed: the stored record is shown, and said to be', async () => {
+  it('is not executed if the attempt came from another machine, and the stored record is shown with a note', async () => {
     const state = { XDG_STATE_HOME: temporaryFolder() }
     const { exitCode, stdout, stderr } = await ordeal(['check', attempt], { cwd: folder, env: state })
     expect([exitCode, stdout]).toEqual([0, expect.stringContaining('read-from-the-next-leader')])
@@ -37,12 +37,12 @@ describe('a directed scenario of a user’s own', () => {
     expect([report.exitCode, report.stderr]).toEqual([0, ''])
   })
 
-  it('is named in the command that plays it again', () => {
+  it('is named in the replay command of its attempt', () => {
     const { replay } = JSON.parse(readFileSync(join(folder, attempt, 'record.json'), 'utf8'))
     expect(replay).toContain('ordeal guarantees mine:kill --plugin ./mine.ts --system raft-kv')
   })
 
-  it('is refused where a file holds none, or a part of one is missing', async () => {
+  it('is refused if the file exports no directed scenario', async () => {
     await ordeal(['new', 'checker', 'other'], { cwd: folder })
     const none = await ordeal(['guarantees', './other.ts', '--system', 'raft-kv'], { cwd: folder })
     expect([none.exitCode, none.stderr]).toEqual([2, expect.stringContaining('holds no directed scenario')])

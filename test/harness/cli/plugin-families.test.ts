@@ -1,4 +1,4 @@
-/** Fault families come in by the same ways as all other plugins. */
+/** Fault families can be loaded in the same ways as all other plugins. */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
@@ -12,18 +12,21 @@ export default { ...pause, type: 'nap', plan: (...given) => ({ ...pause.plan(...
 const RUN = ['run', '--time', '5s', '--seed', '1', '--nemesis']
 
 describe('a fault family of a plugin', () => {
-  it.each(['nap:leader', './nap.mjs'])('is known as %s from the config, and is kept with the run', async (word) => {
-    const cwd = temporaryFolder()
-    writeFileSync(join(cwd, 'nap.mjs'), family())
-    writeFileSync(join(cwd, 'ordeal.config.ts'), "export default { plugins: ['./nap.mjs'] }")
-    expect((await ordeal(['list', 'nemeses'], { cwd })).stdout).toMatch(/^ +nap /m)
-    expect(await ordeal([...RUN, word], { cwd })).toMatchObject({ exitCode: 0 })
-    for (const file of ['nap.mjs', 'ordeal.config.ts']) rmSync(join(cwd, file))
-    expect(await ordeal(['run', 'runs/latest'], { cwd })).toMatchObject({ exitCode: 0 })
-    expect(readFileSync(join(cwd, 'runs/latest/history.jsonl'), 'utf8')).toContain('"f":"nap"')
-  })
+  it.each(['nap:leader', './nap.mjs'])(
+    'is loaded from the config, can be named as %s, and is stored with the run',
+    async (arg) => {
+      const cwd = temporaryFolder()
+      writeFileSync(join(cwd, 'nap.mjs'), family())
+      writeFileSync(join(cwd, 'ordeal.config.ts'), "export default { plugins: ['./nap.mjs'] }")
+      expect((await ordeal(['list', 'nemeses'], { cwd })).stdout).toMatch(/^ +nap /m)
+      expect(await ordeal([...RUN, arg], { cwd })).toMatchObject({ exitCode: 0 })
+      for (const file of ['nap.mjs', 'ordeal.config.ts']) rmSync(join(cwd, file))
+      expect(await ordeal(['run', 'runs/latest'], { cwd })).toMatchObject({ exitCode: 0 })
+      expect(readFileSync(join(cwd, 'runs/latest/history.jsonl'), 'utf8')).toContain('"f":"nap"')
+    },
+  )
 
-  it('comes from a package', async () => {
+  it('can be loaded from a package', async () => {
     const cwd = temporaryFolder()
     mkdirSync(join(cwd, 'node_modules/naps'), { recursive: true })
     writeFileSync(join(cwd, 'node_modules/naps/package.json'), '{ "main": "nap.mjs" }')
@@ -44,7 +47,7 @@ describe('a fault family of a plugin', () => {
   })
 })
 
-it('--nemesis all has the usual faults for a system that declares no promises', () => {
+it('--nemesis all uses the usual faults for a system that declares no promises', () => {
   const types = allFamilies({ ...raftKv, promises: [] }, { settings: {}, nodes: 3 }).families.map(({ type }) => type)
   expect(types).toEqual(expect.arrayContaining(['kill', 'pause', 'partition']))
   expect(types).not.toContain('lying-disk')

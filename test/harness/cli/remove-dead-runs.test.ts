@@ -1,4 +1,4 @@
-/** What the start of a run says about the things that dead runs left. */
+/** These tests cover the messages that a starting run prints about the leftovers of dead runs. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { afterEach, expect, it, vi } from 'vitest'
@@ -13,7 +13,7 @@ afterEach(() => {
   vi.unstubAllEnvs()
 })
 
-it('names in one line each what could not be removed, and why', async () => {
+it('a starting run prints a line with the reason for each leftover that it could not remove', async () => {
   const child = spawn('true')
   await once(child, 'exit')
   const maker = { ...ownIdentity(), pid: child.pid ?? 0, start: '1' }
@@ -25,9 +25,9 @@ it('names in one line each what could not be removed, and why', async () => {
   engine.networks = [{ name: 'ordeal-r', labels }]
   engine.volumes = [{ name: 'ordeal-r-n1-data0', labels }]
   vi.stubEnv('DOCKER_HOST', await engine.listen())
-  const said: string[] = []
-  await removeDeadRuns((text) => said.push(text))
-  expect(said).toEqual([
+  const output: string[] = []
+  await removeDeadRuns((text) => output.push(text))
+  expect(output).toEqual([
     'removed 1 containers that dead runs left',
     'not removed, left by a dead run: ordeal-r: network ordeal-r has active endpoints',
     'not removed, left by a dead run: ordeal-r-n1-data0: remove ordeal-r-n1-data0: volume is in use - [c1]',

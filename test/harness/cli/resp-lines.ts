@@ -1,4 +1,6 @@
-/** The command of the tests of `ordeal client-check`: a client of RespServer that lies as its argument says. */
+/**
+ * The tests of `ordeal client-check` run this client of RespServer. Its argument chooses how it misreports outcomes.
+ */
 import { type Lie, respClient } from '../../support/resp-client.ts'
 import { serveLines } from '../../support/serve-lines.ts'
 

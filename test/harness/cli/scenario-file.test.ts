@@ -22,11 +22,14 @@ describe('ordeal run mine.json', () => {
     ],
     ['a setting', { ...SCENARIO, settings: { read: 'lease' } }, /mine\.json: unknown setting 'read'.*\n.*'reads'/],
     ['a system', { ...SCENARIO, system: 'raft-kw' }, /mine\.json: unknown system 'raft-kw'.*\n.*'raft-kv'/],
-  ])('names the file and what was meant by %s that there is not', async (_what, scenario, said) => {
-    expect(await runFile(JSON.stringify(scenario))).toMatchObject({ exitCode: 2, stderr: expect.stringMatching(said) })
+  ])('names the file and suggests the right spelling for %s that is misspelt', async (_what, scenario, message) => {
+    expect(await runFile(JSON.stringify(scenario))).toMatchObject({
+      exitCode: 2,
+      stderr: expect.stringMatching(message),
+    })
   })
 
-  it('reads a file as editors write it that put a byte order mark first', async () => {
+  it('reads a file that starts with a byte order mark', async () => {
     expect((await runFile(`\uFEFF${JSON.stringify(SCENARIO, null, 2)}\r\n`)).exitCode).toBe(0)
   })
 })

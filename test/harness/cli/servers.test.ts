@@ -1,4 +1,4 @@
-/** `ordeal run --servers`: servers that are processes of this machine, killed and started by commands. */
+/** `ordeal run --servers` tests servers that are local processes, which the user's commands kill and start. */
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { createServer } from 'node:net'
@@ -19,10 +19,10 @@ function freePort(): Promise<number> {
   })
 }
 
-/** Words for a running store; `FILE=...` makes it keep its data. */
+/** Starts a store, and returns the arguments for a run against it. With `FILE=...` the store persists its data. */
 async function store(environment: string) {
   const [folder, port] = [temporaryFolder(), await freePort()]
-  // Not in the folder, which is gone before the server is to be ended.
+  // The pid file lies outside the test's folder, which is removed before the server is stopped.
   const pid = join(mkdtempSync(join(tmpdir(), 'ordeal-test-')), 'pid')
   const start = `PORT=${port} ${environment.replace('FOLDER', folder)} '${process.execPath}' ${HERE}/store.mjs & echo $! > ${pid}`
   const kill = `kill -9 $(cat ${pid})`
@@ -32,18 +32,18 @@ async function store(environment: string) {
     rmSync(dirname(pid), { recursive: true })
   })
   const client = `'${process.execPath}' ${HERE}/client.mjs`
-  const words = ['run', '--servers', `127.0.0.1:${port}`, '--client', client, '--kill', kill, '--start', start]
+  const args = ['run', '--servers', `127.0.0.1:${port}`, '--client', client, '--kill', kill, '--start', start]
   const isRunning = () => fetch(`http://127.0.0.1:${port}/x`).then(() => true)
-  return { folder, words: [...words, '--out', folder, '--time', '6s', '--rate', '100', '--seed', '1'], isRunning }
+  return { folder, args: [...args, '--out', folder, '--time', '6s', '--rate', '100', '--seed', '1'], isRunning }
 }
 
 const recordIn = (out: string) => JSON.parse(readFileSync(join(out, 'latest', 'record.json'), 'utf8')) as RunRecord
 
 describe('ordeal run --servers', () => {
-  it('finds the writes that a killed server lost, and leaves it running', async () => {
-    const { folder, words, isRunning } = await store('')
+  it('finds the writes that a killed server lost, and leaves the server running', async () => {
+    const { folder, args, isRunning } = await store('')
     const before = `echo emptied > ${folder}/before`
-    const { exitCode, stdout, stderr } = await ordeal([...words, '--nemesis', 'kill,pause', '--before', before])
+    const { exitCode, stdout, stderr } = await ordeal([...args, '--nemesis', 'kill,pause', '--before', before])
     expect(exitCode, stdout + stderr).toBe(1)
     const { faults, versions, leftOut } = recordIn(folder)
     expect(faults.filter(({ phases }) => phases.verified !== undefined)).not.toEqual([])
@@ -53,17 +53,18 @@ describe('ordeal run --servers', () => {
     expect(await isRunning()).toBe(true)
   })
 
-  it('finds nothing where each write is on disk before its answer', async () => {
-    const { words } = await store('FILE=FOLDER/data')
-    const { exitCode, stdout, stderr } = await ordeal(words) // kills, since nothing else can be done
+  it('finds no violation if the server persists each write before it answers', async () => {
+    const { args } = await store('FILE=FOLDER/data')
+    // The default nemesis here is kill, the only possible fault.
+    const { exitCode, stdout, stderr } = await ordeal(args)
     expect(exitCode, stdout + stderr).toBe(0)
     expect(stderr).toMatch(/^client {5}checked: 4 answers are as documented/m)
   })
 
-  it('stores no secret of its commands, and asks for it when the run is repeated', async () => {
-    const { folder, words } = await store('')
-    const withPassword = words.map((word) =>
-      word.endsWith('client.mjs') ? `PASSWORD=hunter22; [ \${#PASSWORD} = 8 ] && exec ${word}` : word,
+  it('stores no secrets from its commands, and asks for them when the run is repeated', async () => {
+    const { folder, args } = await store('')
+    const withPassword = args.map((arg) =>
+      arg.endsWith('client.mjs') ? `PASSWORD=hunter22; [ \${#PASSWORD} = 8 ] && exec ${arg}` : arg,
     )
     const before = ['--before', `echo open-sesame | tee ${folder}/before`]
     const env = { STORE_TOKEN: 'open-sesame' }
@@ -84,18 +85,18 @@ describe('ordeal run --servers', () => {
   })
 
   it('runs transactions twice on one server, each time on fresh keys', async () => {
-    const { words } = await store('')
+    const { args } = await store('')
     const more = '--workload append --set check=strict-serializable --nemesis none --concurrency 2 --time 1s'.split(' ')
     for (const run of ['first', 'second']) {
-      const { exitCode, stdout, stderr } = await ordealHere([...words, ...more])
+      const { exitCode, stdout, stderr } = await ordealHere([...args, ...more])
       expect(exitCode, run + stdout + stderr).toBe(0)
       expect(stderr).toMatch(/^client {5}checked/m)
     }
   })
 
-  it('says at once that there is no such client', async () => {
-    const { words } = await store('')
-    const wrong = words.map((word) => (word.endsWith('client.mjs') ? 'no-such-client' : word))
+  it('reports at once that the client command does not exist', async () => {
+    const { args } = await store('')
+    const wrong = args.map((arg) => (arg.endsWith('client.mjs') ? 'no-such-client' : arg))
     const { exitCode, stderr } = await ordeal(wrong)
     expect([exitCode, stderr]).toEqual([4, expect.stringContaining('CLIENT_NOT_STARTED')])
   })
@@ -107,8 +108,8 @@ describe('ordeal run --servers', () => {
     [['--servers', 'localhost:1', '--others', 'w-1'], '--others names containers'],
     [['--attach', 'a', '--servers', 'localhost:1'], 'give only one of --attach and --servers'],
     [[], '--client needs a running cluster'],
-  ])('refuses %j before anything starts', async (words, message) => {
-    const { exitCode, stderr } = await ordealHere(['run', '--client', 'cat', ...words])
+  ])('refuses %j before anything starts', async (args, message) => {
+    const { exitCode, stderr } = await ordealHere(['run', '--client', 'cat', ...args])
     expect([exitCode, stderr]).toEqual([2, expect.stringContaining(message)])
   })
 })

@@ -28,12 +28,12 @@ const write = (file: string, text: string) => writeFileSync(join(folder, file), 
 const read = (file: string) => readFileSync(join(folder, file), 'utf8')
 const result = () => JSON.parse(read('out/result.json')) as SuiteResult
 
-/** ~ stands for the test's folder. No engine answers. */
+/** Runs a command line without a container engine. In the line, ~ stands for the test's folder. */
 async function exitOf(line: string, env = {}) {
   const usual = { DOCKER_HOST: `unix://${folder}/none.sock`, GITHUB_STEP_SUMMARY: '' }
   return (await ordealHere(line.replaceAll('~', folder).split(' '), { ...usual, ...env })).exitCode
 }
-const suite = (words: string, env = {}) => exitOf(`suite ~/a.yaml --out ~/out ${words}`, env)
+const suite = (args: string, env = {}) => exitOf(`suite ~/a.yaml --out ~/out ${args}`, env)
 const merge = () => exitOf('merge ~/out --out ~/out')
 const spawned = (line: string, env = {}) =>
   ordeal(line.split(' '), { cwd: folder, env: { GITHUB_STEP_SUMMARY: '', ...env } })
@@ -52,7 +52,7 @@ describe('an error in a suite', { timeout: 300_000 }, () => {
   it.each([
     ['fails if its history is invalid', SKEW, 1, 1],
     ['is retried if its history is valid', QUICK, 0, 2],
-  ])('after a run %s', async (_, text, exitCode, attempts) => {
+  ])('that comes after a run has recorded its history %s', async (_, text, exitCode, attempts) => {
     write('a.yaml', text)
     vi.mocked(runTraced).mockImplementationOnce((_, parts) =>
       runScenario({ ...parts, check: () => Promise.reject(NOT_REMOVED) }),
@@ -85,7 +85,7 @@ describe('an error in a suite', { timeout: 300_000 }, () => {
 })
 
 describe('a run that the budget stops', { timeout: 300_000 }, () => {
-  /** Returns a function that ends the budget of one hour. */
+  /** Returns a function that makes the one-hour budget run out at once. */
   function mockBudget() {
     const budget = new AbortController()
     const timeout = AbortSignal.timeout.bind(AbortSignal)
@@ -123,9 +123,9 @@ describe('a run that the budget stops', { timeout: 300_000 }, () => {
   })
 })
 
-describe('the folder of a suite', { timeout: 300_000 }, () => {
+describe('the output folder of a suite', { timeout: 300_000 }, () => {
   it.each(['index.html', 'summary.md', 'junit.xml', 'result.json', 'code-quality.json'])(
-    "keeps the user's own %s",
+    'is refused if a report would overwrite the user’s own %s',
     async (file) => {
       write(file, 'mine')
       for (const line of ['merge ~/typo', 'suite ~/a.yaml', 'beside suite ~/a.yaml'])
@@ -137,19 +137,20 @@ describe('the folder of a suite', { timeout: 300_000 }, () => {
   it.each([
     ['--seeds 2', {}],
     ['--seeds 1', { ORDEAL_JOB_ID: 'today' }],
-  ])('has no old report after merge refused %s %j', async (words, env) => {
+  ])('keeps no stale report after merge refused shards that differ by %s %j', async (args, env) => {
     await suite('--seeds 1')
-    expect(await suite(words, env)).toBe(0)
+    expect(await suite(args, env)).toBe(0)
     expect([await merge(), existsSync(join(folder, 'out/junit.xml'))]).toEqual([2, false])
   })
 
-  it('has the journal of a shard without runs', async () => {
+  it('gets a journal even from a shard that has no runs', async () => {
     for (const i of [1, 2]) expect(await suite(`--seeds 1 --shard ${i}/2`)).toBe(0)
     expect(await merge()).toBe(0)
   })
 
-  it('has reports after a signal during a check', async () => {
-    // Preloaded: a process that has loaded a plugin outlives this signal in any case.
+  it('gets its reports even if a signal arrives during a check', async () => {
+    // The hook is preloaded instead of being a plugin, because a process that has loaded a plugin survives this signal
+    // anyway.
     write(
       'signal.mjs',
       `import { checkerNamed } from '${new URL('../../../checkers/index.ts', import.meta.url)}'
@@ -164,7 +165,7 @@ describe('the folder of a suite', { timeout: 300_000 }, () => {
     expect(result().status).toBe('incomplete')
   })
 
-  it("stays as it is when a failure of a plugin's campaign is repeated", async () => {
+  it('is not changed by the command that repeats a failure of a campaign on a plugin system', async () => {
     write(
       'mine.mjs',
       "import { SYSTEMS } from 'ordeal'\nexport default { ...SYSTEMS.find(({ name }) => name === 'raft-kv'), name: 'mine' }",

@@ -22,7 +22,7 @@ const read = (...path: string[]) => readFileSync(at(...path), 'utf8')
 const resultIn = (out: string) => JSON.parse(read(out, 'result.json')) as SuiteResult
 const runsIn = (out: string) => resultIn(out).cells.flatMap(({ runs }) => runs)
 
-/** ~ stands for the test's folder. No engine answers. */
+/** Runs a command line without a container engine. In the line, ~ stands for the test's folder. */
 function command(line: string, env = {}) {
   const usual = {
     DOCKER_HOST: `unix://${at('none.sock')}`,
@@ -33,7 +33,7 @@ function command(line: string, env = {}) {
 }
 
 describe('ordeal suite', { timeout: 300_000 }, () => {
-  it('continues after errors and failures, and reports all in one result', async () => {
+  it('continues after errors and failures, and reports all cells in one result', async () => {
     const cells = [
       'system: etcd, seeds: 1..3',
       `${SKEW}, name: 'skew: 1%, or so'`,
@@ -70,7 +70,7 @@ describe('ordeal suite', { timeout: 300_000 }, () => {
     expect([exitCode, stdout]).toEqual([5, expect.stringContaining('2 runs not run: the budget was too short')])
   })
 
-  it('draws seeds from the share of its shard, and reports them after a signal', async () => {
+  it('draws only the seeds of its own shard, and reports the finished runs after a signal', async () => {
     writeFileSync(at('a.yaml'), QUICK)
     const child = spawn(
       process.execPath,
@@ -88,7 +88,7 @@ describe('ordeal suite', { timeout: 300_000 }, () => {
     expect(resultIn(out)).toMatchObject({ status: 'incomplete', problems: ['shard 2/4 did not finish'] })
   })
 
-  it('takes systems of the user as files and as values, with commands that repeat their failures', async () => {
+  it('accepts user-defined systems as files and as objects, and prints commands that repeat their failures', async () => {
     const system = (name: string) => `{ ...SYSTEMS.find(({ name }) => name === 'txn-kv'), name: '${name}' }`
     const head = "import { defineSuite, SYSTEMS } from 'ordeal'\nexport default"
     mkdirSync(at('tests'))
@@ -107,7 +107,7 @@ describe('ordeal suite', { timeout: 300_000 }, () => {
     ])
   })
 
-  it('takes the ready files for CI systems', async () => {
+  it('accepts the example suite, and the commands in the example CI files are valid', async () => {
     const examples = join(ROOT, 'docs/examples/ci')
     expect(await ordealHere(['suite', join(examples, 'suite.yaml'), '--list'])).toMatchObject({ exitCode: 0 })
     const lines = ['github.yml', 'gitlab.yml'].flatMap((file) =>
@@ -122,7 +122,7 @@ describe('ordeal suite', { timeout: 300_000 }, () => {
 })
 
 describe('ordeal merge', { timeout: 300_000 }, () => {
-  it('names what is missing, and in the end has the runs of the unsharded suite', async () => {
+  it('names the missing shards and seeds, and once all are there has the same runs as the unsharded suite', async () => {
     writeFileSync(at('a.yaml'), `${QUICK}seeds: 1..6`)
     const shard = (i: number) =>
       command(`suite ~/a.yaml --out ~/shards/${i}`, { CI_NODE_INDEX: `${i}`, CI_NODE_TOTAL: '3' })
@@ -151,10 +151,10 @@ describe('ordeal merge', { timeout: 300_000 }, () => {
     ['--shard 2/2 --seeds 1,5', {}, 'seeds'],
     ['--shard 2/3', {}, 'number of shards (2 and 3)'],
     ['--shard 2/2', { ORDEAL_COMMIT: 'abc' }, 'commit'],
-  ])('refuses a shard with %s %j', async (words, env, difference) => {
+  ])('refuses a shard that ran a different plan, with %s %j', async (args, env, difference) => {
     writeFileSync(at('a.yaml'), `${QUICK}seeds: 1..2`)
     await command('suite ~/a.yaml --out ~/shards --shard 1/2')
-    await command(`suite ~/a.yaml --out ~/shards ${words}`, env)
+    await command(`suite ~/a.yaml --out ~/shards ${args}`, env)
     expect(await command('merge ~/shards --out ~/merged')).toMatchObject({
       exitCode: 2,
       stderr: expect.stringContaining(`They differ in: ${difference}`),

@@ -8,7 +8,7 @@ import type { RunStatus } from '../../../harness/run/progress.ts'
 import { statusText } from '../../../harness/run/progress.ts'
 import { table } from '../../../reports/text/table.ts'
 
-describe('lengths of time', () => {
+describe('a duration', () => {
   it.each([
     ['500ms', 500, '500ms'],
     ['60s', 60_000, '60s'],
@@ -23,7 +23,7 @@ describe('lengths of time', () => {
     ['1 s', undefined, ''],
     ['1d', undefined, ''],
     ['999999999999h', undefined, ''],
-  ])('%j are %j ms, written as %j', (text, ms, written) => {
+  ])('written as %j parses to %j ms, and is formatted as %j', (text, ms, written) => {
     expect(parseDurationMs(text)).toBe(ms)
     if (ms !== undefined) expect(formatDurationMs(ms)).toBe(written)
   })
@@ -40,7 +40,7 @@ describe('the exit code', () => {
     ['valid', false, 1],
     ['invalid', false, 1],
     ['unknown', false, 5],
-  ] as const)('of %s with the expectation met: %s is %i', (verdict, expectationMet, code) => {
+  ] as const)('for the verdict %s, with expectationMet %s, is %i', (verdict, expectationMet, code) => {
     expect(exitCodeOf(expectationMet === undefined ? { verdict } : { verdict, expectationMet })).toBe(code)
   })
 
@@ -53,17 +53,17 @@ describe('the exit code', () => {
 })
 
 describe('the text of an error', () => {
-  it('says what, why and what to do', () => {
+  it('gives the message, the cause and the hint', () => {
     const error = new EnvironmentError('X', 'no engine', { hint: 'start one\nor two', cause: new Error('ENOENT') })
     expect(errorText(error, false)).toBe('error: no engine (X)\n  why: ENOENT\n  start one\n  or two\n')
   })
 
-  it('does not say the cause twice', () => {
+  it('does not repeat a cause that the message already contains', () => {
     const error = new EnvironmentError('X', 'no engine: ENOENT', { cause: new Error('ENOENT') })
     expect(errorText(error, false)).toBe('error: no engine: ENOENT (X)\n')
   })
 
-  it('lists the breaches of a plugin, the first ten', () => {
+  it('lists the first ten contract breaches of a plugin', () => {
     const breaches = Array.from({ length: 12 }, (_, i) => (i === 0 ? 'op 0: twice' : { op: i }))
     const lines = errorText(new PluginError('BREACH', 'broke it', { facts: { breaches } }), false).split('\n')
     expect(lines.slice(0, 3)).toEqual(['error: broke it (BREACH)', '  - op 0: twice', '  - {"op":1}'])
@@ -71,7 +71,7 @@ describe('the text of an error', () => {
   })
 
   it.each([new InternalError('INVARIANT', 'broken invariant'), new TypeError('x is not a function')])(
-    'asks for a report with the stack where the mistake is ours: %s',
+    'shows the stack and asks for a bug report if the error is internal: %s',
     (error) => {
       const text = errorText(error, false)
       expect(text).toContain(`internal error: ${error.stack}`)
@@ -79,9 +79,10 @@ describe('the text of an error', () => {
     },
   )
 
-  it('takes what is no error at all', () => expect(errorText('odd', false)).toContain('internal error: odd\n'))
+  it('handles a thrown value that is not an Error', () =>
+    expect(errorText('odd', false)).toContain('internal error: odd\n'))
 
-  it('has colours only where they are wanted', () => {
+  it('has colours only on request', () => {
     const error = new UsageError('X', 'wrong')
     expect(errorText(error, true)).toContain('\u001b[31m')
     expect(errorText(error, false)).not.toContain('\u001b')
@@ -89,7 +90,7 @@ describe('the text of an error', () => {
 })
 
 describe('a table', () => {
-  it('has columns as wide as their widest cell, and no blanks at the end of a line', () => {
+  it('has columns as wide as their widest cell, and no trailing spaces', () => {
     expect(table([['a', 'b'], ['long', ''], ['x']])).toBe('  a     b\n  long\n  x\n')
     expect(table([])).toBe('')
   })
@@ -127,7 +128,7 @@ describe('the status line', () => {
     return Object.assign(state, { line: new StatusLine(stream as never, () => state.at, live) })
   }
 
-  it('is rewritten in place on a terminal, at most ten times a second, and leaves nothing behind', () => {
+  it('is rewritten in place on a terminal at most ten times a second, and is erased at the end', () => {
     const screen = written(true)
     screen.line.step('starting 3 nodes')
     screen.line.progress(() => statusText(STATUS))
@@ -145,7 +146,7 @@ describe('the status line', () => {
     ])
   })
 
-  it('is a plain line every five seconds elsewhere, and steps are told at once', () => {
+  it('is a plain line every five seconds without a terminal, while steps are printed at once', () => {
     const screen = written(false)
     screen.line.step('starting 3 nodes')
     screen.line.progress(() => statusText({ ...STATUS, inForce: [] }))

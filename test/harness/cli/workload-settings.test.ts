@@ -1,4 +1,4 @@
-/** The settings of a workload, on their way from `--set` to lists, reports and the replay command. */
+/** These tests follow the settings of a workload from `--set` to lists, reports and the replay command. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
@@ -14,13 +14,13 @@ function addWorkload(name: string, size: object): void {
   addParts([{ ...workloadNamed('bank'), name, options: { size } }], 'mine.ts')
 }
 
-it('are listed with their defaults', async () => {
+it('the settings of a workload are listed with their defaults', async () => {
   const { stdout } = await ordealHere(['list', 'workloads', 'append'])
   expect(stdout).toMatch(/key-choice +uniform \(default\), hot\n +hot: a few keys/)
   expect(stdout.split('\n').filter(({ length }) => length > 80)).toEqual([])
 })
 
-it('are reported unless they have their default, and are replayed', async () => {
+it('reports show only the workload settings that differ from their default, and the replay command has all of them', async () => {
   const out = temporaryFolder()
   const file = (name: string) => readFileSync(join(out, name), 'utf8')
   const run = (line: string) => ordealHere([...line.split(' ').slice(1), '--out', out])
@@ -37,11 +37,11 @@ it('are reported unless they have their default, and are replayed', async () => 
   expect(file('latest/history.jsonl')).toBe(history)
 })
 
-it('are unknown to other workloads', () => {
+it('the settings of one workload are refused for another workload', () => {
   expect(() => scenarioFromOptions({ system: 'etcd', set: ['keys=3'] }, 1)).toThrow("unknown setting 'keys'")
 })
 
-it('can have another default in long runs', () => {
+it('a workload setting can have a different default in long runs', () => {
   addWorkload('long', { ...SIZE, defaultOfLongRuns: '2' })
   expect(scenarioFromOptions({ system: 'txn-kv', workload: 'long', time: '600s' }, 1).settings['size']).toBe('2')
 })
@@ -49,6 +49,6 @@ it('can have another default in long runs', () => {
 it.each([
   ['numbers', { values: [1, 2] }, 'options.size.values.0: '],
   ['other-default', { default: '3' }, 'options.size: the default must be one of the values'],
-])('of a plugin are validated: %s', (name, wrong, words) => {
-  expect(() => addWorkload(name, { ...SIZE, ...wrong })).toThrow(words)
+])('the settings that a plugin workload declares are validated: %s', (name, wrong, args) => {
+  expect(() => addWorkload(name, { ...SIZE, ...wrong })).toThrow(args)
 })

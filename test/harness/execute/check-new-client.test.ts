@@ -1,4 +1,4 @@
-/** What is asked of a user's client before a run, and what comes of its answers. */
+/** These tests cover the check of a user's client before a run, and what each kind of answer leads to. */
 import { readdirSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import type { AsyncClient } from '../../../harness/contracts/client.ts'
@@ -11,7 +11,10 @@ import type { ClientOpener } from '../../../harness/plugins/system-definition.ts
 import { workloadOn } from '../../../harness/workloads/index.ts'
 import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 
-/** Connects for each operation. Without a connection it says `refused`, a JavaScript expression. */
+/**
+ * Returns a client that connects for each operation. If it cannot connect, it answers with the JavaScript expression
+ * `refused`.
+ */
 function connecting(refused: string): ClientOpener {
   const code = `
     const [host, port] = process.env.ORDEAL_TARGET.split(':')
@@ -24,7 +27,7 @@ function connecting(refused: string): ClientOpener {
 }
 const HONEST = connecting(`f === 'read' ? 'fail' : 'info'`)
 
-/** Starts a cluster whose client answers every read with `seen`; resolves with what happened. */
+/** Starts a fake cluster whose client answers every read with `seen`. Resolves with a log of what happened. */
 async function start(client: ClientOpener, seen: Json, workload = 'register') {
   const happened: string[] = []
   const answering: AsyncClient = {
@@ -56,7 +59,7 @@ async function start(client: ClientOpener, seen: Json, workload = 'register') {
 
 const TRUSTED = 'client     checked: 4 answers are as documented (ordeal client-check finds more)'
 
-it('a client that tells what happened is trusted, in one line', async () => {
+it('a client that reports outcomes correctly passes the check, which prints one line', async () => {
   expect(await start(HONEST, 1)).toEqual(['started', TRUSTED])
 })
 
@@ -64,7 +67,7 @@ it.each([
   ['read', `'ok'`],
   ['write', `f === 'read' ? 'fail' : 'ok'`],
 ])(
-  'a client that says ok to a %s though nothing listens ends the run before the cluster starts',
+  'a client that answers ok to a %s although no server listens ends the run before the cluster starts',
   async (f, refused) => {
     expect(await start(connecting(refused), 1)).toEqual([
       expect.stringMatching(
@@ -74,17 +77,17 @@ it.each([
   },
 )
 
-it('nothing of the user is touched before the client is checked', async () => {
+it('the --before command does not run if the client fails its check', async () => {
   const out = temporaryFolder()
-  // It answers ok to everything.
+  // This client answers ok to everything.
   const client = `sed -u 's/,.*/,"type":"ok"}/'`
-  const words = ['--servers', '127.0.0.1:1', '--client', client, '--before', `touch '${out}/before'`, '--out', out]
-  const { exitCode, stderr } = await ordealHere(['run', '--nemesis', 'none', ...words])
+  const args = ['--servers', '127.0.0.1:1', '--client', client, '--before', `touch '${out}/before'`, '--out', out]
+  const { exitCode, stderr } = await ordealHere(['run', '--nemesis', 'none', ...args])
   expect([exitCode, stderr]).toEqual([4, expect.stringContaining('where no server listens (CLIENT_FALSE_OK)')])
   expect(readdirSync(out)).not.toContain('before')
 })
 
-it('a client that gives text for a number ends the run, and the cluster', async () => {
+it('a client that returns a string instead of a number ends the run, and the cluster is stopped', async () => {
   expect(await start(HONEST, '1')).toEqual([
     'started',
     'stopped',
@@ -92,7 +95,7 @@ it('a client that gives text for a number ends the run, and the cluster', async 
   ])
 })
 
-it('a value that is not read back may be the mistake of the system, so the run continues', async () => {
+it('a value that is not read back only causes a warning, because the system may be at fault', async () => {
   expect(await start(HONEST, null)).toEqual([
     'started',
     expect.stringContaining('client     doubtful: a read returned null after the write of 1, without any fault'),
@@ -105,7 +108,7 @@ it.each([
   ['list', [1]],
   ['plain-queue', 1],
   ['stack', 1],
-])('the client of a %s is asked in its own functions', async (workload, seen) => {
+])('the client of the workload %s is checked with the functions of that workload', async (workload, seen) => {
   const opened: ClientOpener = () => ({
     invoke: async ({ value }) => ({ type: 'fail', value, error: { code: 'refused', message: '' } }),
     close: async () => {},
@@ -114,7 +117,7 @@ it.each([
 })
 
 it.each(['append', 'rw-register', 'bank'])(
-  'a client that does not fill in the reads of %s is doubtful',
+  'a client that does not fill in the read values of %s is reported as doubtful',
   async (workload) => {
     expect(await start(HONEST, null, workload)).toEqual([
       'started',

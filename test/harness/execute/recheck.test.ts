@@ -22,7 +22,7 @@ function expectRecheckIn(out) {
   expect(page).toContain('an independent checker finds no valid order')
 }
 
-describe('the record and the page of an invalid run have a recheck', () => {
+describe('the record and the report of an invalid run include a recheck', () => {
   it.each([
     ['a run', { ...STALE_READS, seeds: [1] }],
     [

@@ -23,7 +23,7 @@ function historyOf(parts: readonly (Part | readonly [time: number, phase: FaultP
   return builder.finish()
 }
 
-/** With two clients. */
+/** Computes the availability of a history with two clients. */
 const availability = (history: History) => {
   const { faults, durationNs } = summarize(history)
   return availabilityOf(history, faults, 2, durationNs)
@@ -46,7 +46,7 @@ const FAULTY = [
 ] as const
 
 describe('availability under a fault', () => {
-  it('is told of the window from its application to its healing', () => {
+  it('is measured from when the fault is applied until it is healed', () => {
     expect(availability(historyOf(FAULTY))).toEqual([
       {
         fault: 0,
@@ -55,23 +55,23 @@ describe('availability under a fault', () => {
         toNs: 30,
         byFunction: { read: { ok: 1, all: 1 }, write: { ok: 0, all: 1 } },
         longestGapNs: 10,
-        // Client 0 continues as process 2 after its info; client 1 never had an ok again.
+        // Client 0 continues as process 2 after its info. Client 1 never gets another ok.
         recoveryNs: [7, null],
       },
     ])
   })
 
-  it('is told up to the end of the run of one that was never healed', () => {
+  it('is measured until the end of the run if the fault was never healed', () => {
     const parts = FAULTY.filter((part) => !('length' in part && part[1] === 'healed'))
     expect(availability(historyOf(parts))).toMatchObject([{ toNs: 37, longestGapNs: 17, recoveryNs: [] }])
   })
 
-  it.each(['impugned', 'skipped'] as const)('is not told of a fault that was %s', (phase) => {
+  it.each(['impugned', 'skipped'] as const)('is not reported for a fault with the phase %s', (phase) => {
     const parts = FAULTY.map((part) => ('length' in part && part[1] === 'verified' ? ([12, phase] as const) : part))
     expect(availability(historyOf(parts))).toEqual([])
   })
 
-  it('counts as plain filters over the ops do', () => {
+  it('matches a naive computation on random histories', () => {
     fc.assert(
       fc.property(
         fc.array(fc.nat(3), { minLength: 4, maxLength: 40 }),
@@ -109,7 +109,7 @@ describe('availability under a fault', () => {
   })
 })
 
-it('classes errors by code and completion, the most frequent first, each with its first example', () => {
+it('errors are grouped by code and outcome, most frequent first, each with its first example', () => {
   const error = (code: string, message: string) => ({ error: { code, message } })
   const history = historyOf([
     { time: 0, process: 0, type: 'invoke' },

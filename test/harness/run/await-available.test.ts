@@ -1,8 +1,8 @@
-/** Waiting for a cluster to be available, by a clock that moves only while it sleeps. */
+/** These tests wait for a cluster to become available, with a fake clock that advances only during sleeps. */
 import { expect, it } from 'vitest'
 import { awaitAvailable } from '../../../harness/run/await-available.ts'
 
-/** `hangsFor`: so many questions are answered with a node that hangs. */
+/** The first `hangsFor` polls report a stuck node. */
 function waited(hangsFor: number) {
   let nowNs = 1e9
   let questions = 0
@@ -13,11 +13,11 @@ function waited(hangsFor: number) {
   return awaitAvailable({ withinMs: 1_000, stuck }, () => nowNs, sleep)
 }
 
-it('ends as soon as nobody hangs', async () => {
+it('waiting for availability ends as soon as no node is stuck', async () => {
   expect(await waited(0)).toEqual({ withinMs: 1_000, askedNs: 1e9, nowNs: 1e9, stuck: [] })
   expect(await waited(3)).toMatchObject({ nowNs: 1.75e9, stuck: [] })
 })
 
-it('ends with who hangs when the bound is over', async () => {
+it('waiting for availability ends at the time limit, and reports the stuck nodes', async () => {
   expect(await waited(99)).toMatchObject({ nowNs: 2e9, stuck: [{ node: 'n2', reason: 'hangs' }] })
 })

@@ -5,7 +5,7 @@ import { filesOf, writeBundle } from '../../../harness/run/bundle.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 import { unpacked } from '../../support/unpacked.ts'
 
-/** A folder with text, bytes, an empty file, one in a folder whose path is long, and a link. */
+/** Creates a folder with a text file, an empty file, a binary file under a long path, and a link. */
 function folder(): string {
   const directory = join(temporaryFolder(), 'a-run')
   const deep = join('evidence', 'n'.repeat(120), 'wal')
@@ -18,7 +18,7 @@ function folder(): string {
 }
 
 describe('a bundle', () => {
-  it('holds every file of the folder as it is, and the README', async () => {
+  it('holds the README and every file of the folder, unchanged', async () => {
     const directory = folder()
     const files = filesOf(directory)
     expect(files).toEqual(['empty', join('evidence', 'n'.repeat(120), 'wal', '0.wal'), 'history.jsonl'])
@@ -31,7 +31,7 @@ describe('a bundle', () => {
       expect(entries.get(`a-run/${file}`)?.equals(readFileSync(join(directory, file)))).toBe(true)
   })
 
-  it('is whole or not there', async () => {
+  it('leaves no partial archive if writing fails', async () => {
     const directory = folder()
     const target = join(directory, 'nowhere', 'x.tar.gz')
     await expect(writeBundle(directory, filesOf(directory), '', target)).rejects.toMatchObject({

@@ -11,7 +11,7 @@ import { rollingRestart } from '../../../nemesis/restarts.ts'
 
 const SCHEMA = { put: { invoke: v.number(), ok: v.number(), keyed: false } }
 
-/** `count` operations put 1, put 2, ... by whichever client is free. */
+/** Generates `count` operations, put 1, put 2 and so on, each for any free client. */
 function puts(count: number, given = 0): Generator {
   const generator: Generator = {
     next({ free }: Context): Step {
@@ -27,18 +27,18 @@ function puts(count: number, given = 0): Generator {
 
 const ok: Completion = { type: 'ok', value: 0 }
 
-type Played = {
+type SetUp = {
   readonly ops: Op[]
   readonly opened: string[]
   readonly drive: AsyncDrive
-  readonly play: () => Promise<unknown>
+  readonly run: () => Promise<unknown>
 }
 
 function setUp(
   generator: Generator,
   invoke: (value: number, ops: readonly Op[]) => Promise<Completion>,
   overrides: Partial<AsyncDrive> = {},
-): Played {
+): SetUp {
   const ops: Op[] = []
   const opened: string[] = []
   const open = (node: string): AsyncClient => {
@@ -60,63 +60,63 @@ function setUp(
     nowNs: () => Number(process.hrtime.bigint() - start),
     ...overrides,
   }
-  return { ops, opened, drive, play: () => driveAsync(drive) }
+  return { ops, opened, drive, run: () => driveAsync(drive) }
 }
 
 const shown = (ops: readonly Op[]) =>
   ops.map(({ process, type, value }) => `${process} ${type} ${JSON.stringify(value)}`)
 
 describe('the driver of asynchronous clusters', () => {
-  it('has recorded the invocation when the client is called', async () => {
+  it('records the invocation before it calls the client', async () => {
     const seen: (string | undefined)[] = []
-    const { play } = setUp(puts(2), async (_, ops) => {
+    const { run } = setUp(puts(2), async (_, ops) => {
       seen.push(shown(ops).at(-1))
       return ok
     })
-    await play()
+    await run()
     expect(seen).toEqual(['0 invoke 1', '0 invoke 2'])
   })
 
-  it('calls the outcome unknown when a client never answers, and continues with a fresh process and client', async () => {
-    const { play, ops, opened } = setUp(puts(2), (value) =>
+  it('records an unknown outcome if a client never answers, and continues with a fresh process and client', async () => {
+    const { run, ops, opened } = setUp(puts(2), (value) =>
       value === 1 ? new Promise(() => undefined) : Promise.resolve(ok),
     )
-    await play()
+    await run()
     expect(shown(ops).slice(1)).toEqual(['0 invoke 1', '0 info 1', '1 invoke 2', '1 ok 0'])
     expect(opened).toEqual(['n1', 'n1'])
   })
 
-  it('forgets an answer that comes after the deadline', async () => {
+  it('ignores an answer that arrives after the deadline', async () => {
     const late = Promise.withResolvers<Completion>()
-    const { play, ops } = setUp(puts(2), (value) => {
+    const { run, ops } = setUp(puts(2), (value) => {
       if (value === 1) return late.promise
       late.resolve({ type: 'ok', value: 99 })
       return Promise.resolve(ok)
     })
-    await play()
+    await run()
     expect(shown(ops).slice(1)).toEqual(['0 invoke 1', '0 info 1', '1 invoke 2', '1 ok 0'])
   })
 
-  it('blames a client that throws', async () => {
-    const { play } = setUp(puts(1), () => Promise.reject(new Error('socket hang up')))
-    await expect(play()).rejects.toMatchObject({ code: 'CLIENT_THREW', exitCode: 4 })
+  it('rejects with CLIENT_THREW if a client throws', async () => {
+    const { run } = setUp(puts(1), () => Promise.reject(new Error('socket hang up')))
+    await expect(run()).rejects.toMatchObject({ code: 'CLIENT_THREW', exitCode: 4 })
   })
 
-  it('ends although a client is never closed', async () => {
+  it('finishes even if closing a client hangs', async () => {
     const client: AsyncClient = { invoke: async () => ok, close: () => new Promise(() => {}) }
     const { cluster } = setUp(puts(1), async () => ok).drive
-    const { play, ops } = setUp(puts(1), async () => ok, { cluster: { ...cluster, open: () => client } })
-    await play()
+    const { run, ops } = setUp(puts(1), async () => ok, { cluster: { ...cluster, open: () => client } })
+    await run()
     expect(ops.map(({ type }) => type)).toEqual(['info', 'invoke', 'ok'])
   })
 
-  it('lets time pass within a fault, and waits for all nodes no longer than the fault says', async () => {
+  it('runs a rolling restart, and waits for ready nodes only as long as the fault specifies', async () => {
     const parameters = { order: 3, downMs: 1 }
     const fault = { type: 'rolling-restart', target: 'all', parameters } as const
     const schedule = [{ id: 0, atNs: 0, durationNs: 1, fault }]
     const nodes = ['n1', 'n2', 'n3']
     const done: string[] = []
-    const { play, ops } = setUp(nemesisGenerator(schedule), async () => ok, {
+    const { run, ops } = setUp(nemesisGenerator(schedule), async () => ok, {
       nemesis: new Nemesis(schedule, [rollingRestart], nodes, () => nodes),
       cluster: {
         open: () => ({ invoke: async () => ok, close: async () => undefined }),
@@ -131,7 +131,7 @@ describe('the driver of asynchronous clusters', () => {
         },
       },
     })
-    await play()
+    await run()
     const turn = ['kill', 'start', 'ready within 5000']
     expect(done).toEqual([...turn, ...turn, 'kill', 'start'])
     const phases = ops.flatMap(({ f, value }) => (f === 'rolling-restart' ? [value as { phase: string }] : []))
@@ -139,30 +139,30 @@ describe('the driver of asynchronous clusters', () => {
     expect(JSON.stringify(phases)).toContain('"not all answer: n9 does not answer"')
   })
 
-  it('ends with the reason of its signal', async () => {
+  it('rejects with the reason of its signal', async () => {
     const abort = new AbortController()
-    const { play } = setUp(puts(1), () => new Promise(() => undefined), { signal: abort.signal })
-    const played = play()
+    const { run } = setUp(puts(1), () => new Promise(() => undefined), { signal: abort.signal })
+    const result = run()
     abort.abort(new Error('interrupted'))
-    await expect(played).rejects.toThrow('interrupted')
+    await expect(result).rejects.toThrow('interrupted')
   })
 
-  it('lets timers run beside a client that answers at once', async () => {
+  it('does not starve timers when a client answers immediately', async () => {
     let ticked = 0
     const timer = setInterval(() => ticked++, 1)
-    const { play, ops } = setUp(puts(20_000), async () => ok)
-    await play()
+    const { run, ops } = setUp(puts(20_000), async () => ok)
+    await run()
     clearInterval(timer)
     expect(ops).toHaveLength(40_001)
     expect(ticked).toBeGreaterThan(0)
   })
 
-  it('ends with the error of the recorder, such as a full disk', async () => {
-    const { play } = setUp(puts(1), async () => ok, {
+  it('rejects with the error of the recorder, such as a full disk', async () => {
+    const { run } = setUp(puts(1), async () => ok, {
       record: () => {
         throw new Error('no space left')
       },
     })
-    await expect(play()).rejects.toThrow('no space left')
+    await expect(run()).rejects.toThrow('no space left')
   })
 })

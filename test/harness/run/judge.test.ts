@@ -24,12 +24,12 @@ function judged(checked: readonly CheckResult[], circumstances = CALM, scenario:
 
 describe('judging again from a record', () => {
   it.each<readonly [what: string, circumstances: RunCircumstances]>([
-    ['came back', CALM],
+    ['recovered', CALM],
     ['had leaders', { ...CALM, leaderChanges: 3, leaders: [{ timeNs: 5, leader: 'n1' }] }],
-    ['knows the wall clock', { ...CALM, zeroAt: '2026-08-05T14:13:12.000Z' }],
-    ['was looked at inside', { ...CALM, inside: INSIDE }],
-    ['had a node without memory', { ...CALM, limitsReached: ['n1 had no memory'] }],
-    ['did not come back', { ...CALM, notRecovered: 'n2 does not answer' }],
+    ['has a wall-clock start time', { ...CALM, zeroAt: '2026-08-05T14:13:12.000Z' }],
+    ['has events from inside the nodes', { ...CALM, inside: INSIDE }],
+    ['had a node run out of memory', { ...CALM, limitsReached: ['n1 had no memory'] }],
+    ['did not recover', { ...CALM, notRecovered: 'n2 does not answer' }],
   ])('a run that %s gives the same record', (_what, circumstances) => {
     const record = judged([VALID], circumstances)
     expect(circumstancesOf(record)).toEqual(circumstances)
@@ -38,7 +38,7 @@ describe('judging again from a record', () => {
 })
 
 describe('the verdict of a run', () => {
-  it('that did not come back is unknown and says so, but a witness against safety stands', () => {
+  it('that did not recover is unknown with the reason, unless a checker found a violation', () => {
     const away = { ...CALM, notRecovered: 'n2 does not answer' }
     expect(judged([VALID], away)).toMatchObject({
       verdict: 'unknown',
@@ -47,7 +47,7 @@ describe('the verdict of a run', () => {
     expect(judged([STALE], away).verdict).toBe('invalid')
   })
 
-  it('is not changed by a node that reached a limit, which the reader is told first', () => {
+  it('is not changed by a node that reached a resource limit, which is listed as the first reason', () => {
     const short = { ...CALM, limitsReached: ['n1 had no memory'] }
     expect(judged([VALID], short)).toMatchObject({ verdict: 'valid', reasons: ['n1 had no memory'] })
     expect(judged([STALE], short)).toMatchObject({ verdict: 'invalid', reasons: ['n1 had no memory'] })
@@ -55,7 +55,7 @@ describe('the verdict of a run', () => {
     expect(judged([VALID], { ...short, notRecovered: 'gone' })).toMatchObject({ verdict: 'unknown', reasons })
   })
 
-  it('is unknown where no checker applied', () => {
+  it('is unknown if no checker applied', () => {
     expect(judged([{ ...VALID, verdict: 'not-applicable', reason: 'no model' }]).verdict).toBe('unknown')
   })
 
@@ -64,31 +64,31 @@ describe('the verdict of a run', () => {
     [{ verdict: 'invalid', anomaly: 'stale-read' }, true],
     [{ verdict: 'invalid', anomaly: 'lost-write' }, false],
     [{ verdict: 'valid' }, false],
-  ] as const)('invalid by a stale read meets the expectation %j: %s', (expected, met) => {
+  ] as const)('with a stale read is compared with the expectation %j, and meets it: %s', (expected, met) => {
     expect(judged([STALE], CALM, { expect: expected }).expectationMet).toBe(met)
   })
 
-  it('says nothing about expectations where there was none', () => {
+  it('comes without expectationMet if there was no expectation', () => {
     expect('expectationMet' in judged([VALID])).toBe(false)
   })
 })
 
-it('expects no final reads of objects that cannot be read', () => {
+it('checkers expect final reads only from workloads whose objects can be read', () => {
   const expectsReads = (name: string) => runFacts(SCENARIO, workloadNamed(name)).expectsFinalPhase
   expect(['register', 'plain-queue', 'lock'].map(expectsReads)).toEqual([true, true, false])
 })
 
-describe('what checkers allow a system by its documentation', () => {
+describe('the documented exceptions that checkers allow a system', () => {
   const facts = (scenario: Partial<Scenario>) => runFacts({ ...SCENARIO, ...scenario }, workloadNamed('pubsub'))
   const rabbitmq = (metadata: string, version?: string) => {
     const scenario = { system: 'rabbitmq', settings: { metadata }, ...(version === undefined ? {} : { version }) }
     return facts(scenario).bindingsMayLag
   }
 
-  it('is that bindings may lag, where RabbitMQ keeps them in Khepri', () => {
+  it('include lagging bindings if RabbitMQ stores them in Khepri', () => {
     expect(rabbitmq('by-version', '4.3.6')).toBe(true)
     expect(rabbitmq('khepri', '4.0.5')).toBe(true)
-    expect(rabbitmq('by-version')).toBe(true) // an image of the user's, of any version
+    expect(rabbitmq('by-version')).toBe(true) // This is a user's image, which may hold any version.
     expect(rabbitmq('by-version', '4.0.5')).toBe(undefined)
     expect(rabbitmq('mnesia', '4.0.5')).toBe(undefined)
     expect(facts({ system: 'etcd', version: '3.5.16', settings: {} }).bindingsMayLag).toBe(undefined)

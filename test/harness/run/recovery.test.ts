@@ -1,4 +1,4 @@
-/** A whole run on a fake system that hangs after its faults: what the record says, and what the verdict is. */
+/** These tests run a fake system that hangs after its faults, and check the record and the verdict. */
 import { describe, expect, it } from 'vitest'
 import { Conductor } from '../../../harness/conductor/conductor.ts'
 import { Nemesis } from '../../../harness/conductor/nemesis-script.ts'
@@ -14,11 +14,11 @@ import { workloadNamed } from '../../../harness/workloads/index.ts'
 import { SCENARIO } from '../../support/simulate.ts'
 
 const NODES = ['n1', 'n2', 'n3']
-/** Of a workload without operations the phases remain. */
+/** This generator has no operations, so the run only passes through its phases. */
 const NOTHING: Generator = { next: () => DONE, update: () => NOTHING }
 const WORKLOAD = { ...workloadNamed('register'), generator: () => NOTHING, finalGenerator: () => NOTHING }
 
-/** `hangs`: nodes that hang until they are restarted; `forever`: whatever is done. */
+/** The nodes in `hangs` are stuck until they are restarted. Those in `forever` stay stuck. */
 async function run(hangs: readonly string[], forever: readonly string[] = []) {
   const hanging = new Set(hangs)
   const steps: string[] = []
@@ -63,14 +63,14 @@ async function run(hangs: readonly string[], forever: readonly string[] = []) {
 const VALID = { checker: 'linearizability', verdict: 'valid', anomalies: [], stats: {} } as const
 
 describe('a system that', () => {
-  it('comes back by itself is valid, and the record says when it was back', async () => {
+  it('recovers by itself is valid, and the record has the time of its recovery', async () => {
     const { record, steps, phases } = await run([])
     expect([record.verdict, steps, record.liveness?.steps]).toEqual(['valid', [], []])
     expect(record.liveness?.backNs).toBeGreaterThan(record.liveness?.healedNs ?? Infinity)
     expect(phases).toEqual(['main', 'recovery', 'final'].map((phase) => ({ phase })))
   })
 
-  it('hangs is valid all the same once the node is restarted: the step is no verdict of safety', async () => {
+  it('recovers only after a node is restarted is still valid, and the record lists the restart', async () => {
     const { record, steps } = await run(['n2'])
     expect(steps).toEqual(['kill n2', 'start n2'])
     expect(record).toMatchObject({
@@ -81,7 +81,7 @@ describe('a system that', () => {
     expect(record.liveness?.backNs).toBeGreaterThan(record.liveness?.steps[0]?.timeNs ?? Infinity)
   })
 
-  it('never comes back is unknown, with the reason and what was tried', async () => {
+  it('never recovers is unknown, with the reason and the restarts that were tried', async () => {
     const { record, steps } = await run([], ['n3'])
     expect(steps).toEqual(['kill n3', 'start n3'])
     expect(record.verdict).toBe('unknown')

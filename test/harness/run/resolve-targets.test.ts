@@ -20,7 +20,7 @@ const killed = (...hit: readonly string[]): InForce => ({
   planned: { id: 0, atNs: 0, durationNs: 1, fault: planned('kill', 'minority') },
 })
 
-/** All nodes that a hundred such faults hit while these are in force. */
+/** Resolves the target a hundred times while the given faults are active, and returns all nodes that were hit. */
 function hits(
   scenario: Scenario,
   type: string,
@@ -34,23 +34,23 @@ function hits(
   return [...new Set(all.flat())].sort()
 }
 
-describe('what targets mean in a run', () => {
+describe('the choice of nodes for a fault', () => {
   const inTurn = scenarioFromOptions({ nemesis: 'all', nodes: '5' }, 1)
   const beyond = scenarioFromOptions({ nemesis: 'all', nodes: '5', beyondPromises: true }, 1)
   const named = scenarioFromOptions({ nemesis: 'partition', nodes: '5' }, 1)
   const out = [killed('n1', 'n2')]
 
-  it('is together a minority, and what takes nobody out goes to those that are left', () => {
+  it('keeps disabling faults within one minority, and aims other faults at the remaining nodes', () => {
     expect(hits(inTurn, 'partition', 'one', out)).toEqual(['n1', 'n2'])
     expect(hits(inTurn, 'clock', 'one', out)).toEqual(['n3', 'n4', 'n5'])
     expect(hits(inTurn, 'partition', 'one', [])).toEqual(NODES)
   })
 
-  it('has no limit beyond promises', () => {
+  it('is not restricted with --beyond-promises', () => {
     expect(hits(beyond, 'partition', 'one', out)).toEqual(NODES)
   })
 
-  it('is limited to the nodes of a role, and followers to those of the leader', () => {
+  it('stays within the named role, and picks followers only from the role of the leader', () => {
     const roles = ['worker', 'worker', 'store', 'store', 'store'].map((role) => ({ role }))
     for (const scenario of [named, inTurn, beyond]) {
       expect(hits({ ...scenario, roles }, 'kill', 'one', [], 'worker')).toEqual(['n1', 'n2'])
@@ -65,7 +65,7 @@ describe('what targets mean in a run', () => {
     expect(hits(limited, 'kill', 'one', [killed('n1', 'n2', 'n3')], 'store')).toEqual(['n3'])
   })
 
-  it('is a node that clients call, where a fault comes between it and them', () => {
+  it('is restricted to nodes that clients call, if the fault disturbs client traffic', () => {
     const roles = NODES.map((_, i) => (i < 2 ? { role: 'worker', clients: false as const } : { role: 'store' }))
     for (const scenario of [named, inTurn]) {
       expect(hits({ ...scenario, roles }, 'client-cut', 'one', [])).toEqual(['n3', 'n4', 'n5'])
@@ -73,7 +73,7 @@ describe('what targets mean in a run', () => {
     }
   })
 
-  it('is drawn as ever for a family alone, whatever is in force', () => {
+  it('ignores the active faults if the run has only one fault family', () => {
     const resolve = resolveTargets(named, NODES, FAMILIES)
     const random = Random.stream(1, 'targets')
     for (const target of ['one', 'minority', 'majority', 'leader', 'all', 'one'] as const)

@@ -1,6 +1,4 @@
-/**
- * `ordeal run --stop-on-violation`: a run ends at the first violation, and otherwise as if it had not been asked to.
- */
+/** With `--stop-on-violation`, a run ends at the first violation. Without a violation, the option changes nothing. */
 import { readFileSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
@@ -13,11 +11,11 @@ const STOP = '--stop-on-violation'
 const RUN = ['run', '--system', 'raft-kv', '--nemesis', 'partition', '--nodes', '5', '--seed', '3']
 const textOf = (out: string, file: string) => readFileSync(join(realpathSync(join(out, 'latest')), file), 'utf8')
 
-describe('a system with a bug', () => {
-  it('is stopped at the violation, under a fault: healed, read at last, judged, and recorded', async () => {
+describe('with --stop-on-violation, a system with a bug', () => {
+  it('is stopped at the violation, and is then healed, read, judged and recorded as usual', async () => {
     const out = temporaryFolder()
-    const words = [...RUN, '--set', 'bug=apply-uncommitted', '--time', '20s', STOP, '--out', out]
-    const { exitCode, stdout } = await ordealHere(words)
+    const args = [...RUN, '--set', 'bug=apply-uncommitted', '--time', '20s', STOP, '--out', out]
+    const { exitCode, stdout } = await ordealHere(args)
     expect(exitCode).toBe(1)
     expect(stdout).toMatch(/stopped {4}by --stop-on-violation at 5\.\d+ s, op \d+: key 'k14': no order/)
     expect(stdout).toContain(STOP)
@@ -29,14 +27,14 @@ describe('a system with a bug', () => {
     expect(ops[stopped.op]).toMatchObject({ time: stopped.timeNs, type: 'ok', f: 'read', key: stopped.key })
     const rest = ops.slice(stopped.op)
     const phaseAt = (phase: string) => rest.findIndex((op) => isPhaseOp(op) && op.value.phase === phase)
-    // Nothing more is asked for after that moment; what was in force is healed before the last reads.
+    // No new operation starts after the violation, and the active faults are healed before the final reads.
     const asked = rest.slice(0, phaseAt('final')).filter(({ type }) => type === 'invoke')
     expect(asked.every(({ time }) => time === stopped.timeNs)).toBe(true)
     const healed = rest.findIndex((op) => isFaultOp(op) && op.value.phase === 'healed')
     expect(phaseAt('recovery')).toBeLessThan(healed)
     expect(healed).toBeLessThan(phaseAt('final'))
     expect(textOf(out, 'report.html')).toContain('<b>Stopped</b> by --stop-on-violation at 5.')
-    // From its files it is judged the same, and played the same.
+    // Checking the stored files gives the same result, and so does repeating the run.
     const again = await ordealHere(['check', join(out, 'latest'), '--json'])
     expect(JSON.parse(again.stdout).stopped).toEqual(stopped)
     const before = textOf(out, 'history.jsonl')
@@ -45,12 +43,12 @@ describe('a system with a bug', () => {
   })
 })
 
-describe('a healthy system', () => {
-  it('goes to its end, with the same history as without the option', async () => {
+describe('with --stop-on-violation, a correct system', () => {
+  it('runs to the end, with the same history as without the option', async () => {
     const out = temporaryFolder()
-    const words = [...RUN, '--time', '4s', '--rate', '300']
-    const runs = [await ordealHere([...words, '--out', join(out, 'a')])]
-    runs.push(await ordealHere([...words, STOP, '--out', join(out, 'b')]))
+    const args = [...RUN, '--time', '4s', '--rate', '300']
+    const runs = [await ordealHere([...args, '--out', join(out, 'a')])]
+    runs.push(await ordealHere([...args, STOP, '--out', join(out, 'b')]))
     expect(runs.map(({ exitCode }) => exitCode)).toEqual([0, 0])
     expect(textOf(join(out, 'b'), 'history.jsonl')).toBe(textOf(join(out, 'a'), 'history.jsonl'))
     expect(JSON.parse(textOf(join(out, 'b'), 'record.json'))).not.toHaveProperty('stopped')
@@ -58,7 +56,7 @@ describe('a healthy system', () => {
   })
 })
 
-it('is refused for a workload that is judged only at the end', async () => {
+it('--stop-on-violation is refused for a workload that can be judged only at the end', async () => {
   const { exitCode, stderr } = await ordealHere(['run', '--system', 'etcd', '--workload', 'set', STOP])
   expect(exitCode).toBe(2)
   expect(stderr).toContain('NOT_WATCHED')

@@ -14,15 +14,15 @@ function store(name: string): RunStore {
   return RunStore.createNamed(root, name, '1', new Date(0))
 }
 
-describe('logs of simulated nodes as files', () => {
-  it('are read again as they were', () => {
+describe('the stored Raft logs of simulated nodes', () => {
+  it('are read back unchanged', () => {
     const { events } = memberLog('n1', 'Ia E1:1=7 H1,1 E2:1 H2,1,b S9,3')
     const kept = store('whole')
     writeRaftLog(kept, 'evidence/n1', events)
     expect(readRaftLog(kept.path('evidence/n1'))).toEqual(events)
   })
 
-  it('that are not there, or were changed, cannot be read, which is no finding', () => {
+  it('throw LOG_UNREADABLE if the file is missing or corrupt', () => {
     const kept = store('broken')
     const unreadable = expect.objectContaining({ code: 'LOG_UNREADABLE' })
     expect(() => readRaftLog(kept.path('evidence/n1'))).toThrow(unreadable)
@@ -31,7 +31,7 @@ describe('logs of simulated nodes as files', () => {
     expect(() => readRaftLog(kept.path('evidence/n1'))).toThrow(unreadable)
   })
 
-  it('are evidence with all that goes with them: what could not be read, digests, the trace', () => {
+  it('are read back together with the rest of the evidence: problems, state hashes and the trace', () => {
     const kept = store('evidence')
     const evidence = {
       members: [memberLog('n1', 'E1:1=7 H1,1'), { node: 'n2', events: [], problem: 'the disk has no whole record' }],

@@ -33,7 +33,7 @@ const SCENARIO: Scenario = {
 }
 const AT = new Date('2026-08-05T14:13:12.345Z')
 
-/** An invocation or its completion, of a process of their own. */
+/** Returns an invocation for an even index and its completion for an odd one. Each pair has its own process. */
 function op(index: number): ClientOp {
   const type = index % 2 === 0 ? 'invoke' : 'ok'
   return { index, time: index, process: index >> 1, type, f: 'read', value: null, key: 'k'.repeat(40) }
@@ -43,7 +43,7 @@ function create(root: string, write?: WriteBytes, scenario = SCENARIO): RunStore
   return write === undefined ? RunStore.create(root, scenario, AT) : RunStore.create(root, scenario, AT, write)
 }
 
-/** Writes like the disk until `bytes` are used up, then fails as a disk does: the last write is short. */
+/** Returns a fake disk with room for `bytes`. Like a real disk, it makes a short write before it fails. */
 function diskOf(bytes: number, errno = 'ENOSPC'): WriteBytes {
   let left = bytes
   return (file, chunk) => {
@@ -65,7 +65,7 @@ function thrown(action: () => unknown): EnvironmentError {
 }
 
 describe('a run’s folder', () => {
-  it('is named by scenario, time and seed, begins with the scenario, and latest leads to it', () => {
+  it('is named by scenario, time and seed, holds scenario.json from the start, and is the target of the link latest', () => {
     const root = temporaryFolder()
     const store = create(root)
     store.close()
@@ -76,7 +76,7 @@ describe('a run’s folder', () => {
     expect(readlinkSync(join(root, 'latest'))).toBe('raft-kv-register-kill/20260805T141312Z-7')
   })
 
-  it('is never shared by runs of the same second and seed, and latest leads to the last', () => {
+  it('is never shared by runs with the same second and seed, and the link latest points to the newest', () => {
     const root = temporaryFolder()
     const stores = [create(root), create(root), create(root)]
     for (const store of stores) store.close()
@@ -84,13 +84,16 @@ describe('a run’s folder', () => {
     expect(realpathSync(join(root, 'latest'))).toBe(realpathSync(stores[2]?.directory ?? ''))
   })
 
-  it.skipIf(process.platform !== 'linux')('is refused where a file system knows no new names, as /proc', () => {
-    expect(thrown(() => create('/proc/no-runs/here')).code).toBe('STORE_UNWRITABLE')
-  })
+  it.skipIf(process.platform !== 'linux')(
+    'fails with STORE_UNWRITABLE on a file system that refuses new names, such as /proc',
+    () => {
+      expect(thrown(() => create('/proc/no-runs/here')).code).toBe('STORE_UNWRITABLE')
+    },
+  )
 
-  it('is made even where latest cannot be pointed at it, as on a file system without links', () => {
+  it('is created even if the link latest cannot be written', () => {
     const root = temporaryFolder()
-    mkdirSync(join(root, 'latest', 'taken'), { recursive: true }) // a folder with content cannot be replaced by renaming
+    mkdirSync(join(root, 'latest', 'taken'), { recursive: true }) // A non-empty folder cannot be replaced by renaming.
     const store = create(root)
     store.close()
     expect(readRun(store.directory).scenario).toEqual(SCENARIO)
@@ -102,13 +105,13 @@ describe('a run’s folder', () => {
     ['latest', 'latest-'],
     ['a b/ü', 'a-b-'],
     ['', '-'],
-  ])('of a scenario called %j is %j: never outside of the root, never the link', (name, folder) => {
+  ])('for a scenario named %j is %j, which neither leaves the root nor replaces the link latest', (name, folder) => {
     const root = temporaryFolder()
     create(root, undefined, { ...SCENARIO, name }).close()
     expect(readdirSync(root).sort()).toEqual([folder, 'latest'].sort())
   })
 
-  it('takes files in folders of their own, each whole or not at all', () => {
+  it('accepts files in subfolders, and leaves no temporary files', () => {
     const store = create(temporaryFolder())
     store.writeText('nodes/n1/server.log', 'x')
     store.writeJson('schedule.json', [])
@@ -120,7 +123,7 @@ describe('a run’s folder', () => {
 })
 
 describe('the history in the store', () => {
-  it('holds after a flush all ops until then, and before it only whole batches of whole lines', () => {
+  it('has all ops after a flush, and only whole batches of whole lines before it', () => {
     const store = create(temporaryFolder())
     const onDisk = () => readHistoryFile(store.path('history.jsonl'))
     for (let i = 0; i < 10; i++) store.append(op(i))
@@ -136,7 +139,7 @@ describe('the history in the store', () => {
     expect([...onDisk().history.ops()]).toEqual(Array.from({ length: 2_000 }, (_, i) => op(i)))
   })
 
-  it('writes nothing at a flush when there is nothing new, and closes twice without harm', () => {
+  it('is not written by a flush without new ops, and can be closed twice', () => {
     let writes = 0
     const store = create(temporaryFolder(), (file, bytes) => {
       writes++
@@ -150,7 +153,7 @@ describe('the history in the store', () => {
     expect(writes).toBe(1)
   })
 
-  it('is complete though the disk takes only some bytes at a time', () => {
+  it('is complete even if the disk accepts only a few bytes per write', () => {
     const store = create(temporaryFolder(), (file, bytes) => writeSync(file, bytes.subarray(0, 7)))
     for (let i = 0; i < 20; i++) store.append(op(i))
     store.close()
@@ -158,13 +161,13 @@ describe('the history in the store', () => {
   })
 })
 
-describe('a disk that refuses', () => {
+describe('a failing disk', () => {
   it.each([
     ['ENOSPC', 'STORE_FULL'],
     ['EDQUOT', 'STORE_FULL'],
     ['EIO', 'STORE_UNWRITABLE'],
     ['EROFS', 'STORE_UNWRITABLE'],
-  ])('with %s ends the run with %s; the history until then is kept and readable', (errno, code) => {
+  ])('with %s ends the run with %s, and the history so far stays readable', (errno, code) => {
     const store = create(temporaryFolder(), diskOf(1_000, errno))
     for (let i = 0; i < 20; i++) store.append(op(i))
     const error = thrown(() => store.flush())
@@ -178,7 +181,7 @@ describe('a disk that refuses', () => {
     expect(tornBytes).toBeGreaterThan(0)
   })
 
-  it('is noticed while ops are appended, when a batch is full', () => {
+  it('is detected during append, once a batch is full', () => {
     const store = create(temporaryFolder(), diskOf(0))
     expect(
       thrown(() => {
@@ -188,14 +191,14 @@ describe('a disk that refuses', () => {
     store.close()
   })
 
-  it('is noticed at the close, which still closes', () => {
+  it('is detected on close, and the store is still closed', () => {
     const store = create(temporaryFolder(), diskOf(0))
     store.append(op(0))
     expect(thrown(() => store.close()).code).toBe('STORE_FULL')
     store.close()
   })
 
-  it('where a file stands in the way, says which path and what to do', () => {
+  it('is reported with the path if a file blocks the folder of the run', () => {
     const root = join(temporaryFolder(), 'file')
     writeFileSync(root, '')
     expect(thrown(() => create(root))).toMatchObject({
@@ -204,7 +207,7 @@ describe('a disk that refuses', () => {
     })
   })
 
-  it('leaves no half of a file, and the file of that name as it was', () => {
+  it('leaves the previous version of a file intact', () => {
     const store = create(temporaryFolder())
     store.writeText('record.json', 'old')
     mkdirSync(`${store.path('record.json')}.unfinished`)
@@ -215,7 +218,7 @@ describe('a disk that refuses', () => {
 })
 
 describe('reading a run', () => {
-  it('gives scenario, schedule and record where they are, and says what is no run', () => {
+  it('returns the scenario, and the schedule and record if they exist, and refuses a folder that holds no run', () => {
     const store = create(temporaryFolder())
     store.close()
     expect(readRun(store.directory)).toEqual({
@@ -233,16 +236,16 @@ describe('reading a run', () => {
 
   it.each<readonly [what: string, file: string, text: string, code: string]>([
     ['a record of another format', 'record.json', '{"format":99}', 'RECORD_FORMAT'],
-    ['a record that is no object', 'record.json', 'null', 'RECORD_FORMAT'],
+    ['a record that is not an object', 'record.json', 'null', 'RECORD_FORMAT'],
     ['a record cut short', 'record.json', '{"format":', 'NOT_JSON'],
-    ['a scenario with a field too many', 'scenario.json', JSON.stringify({ ...SCENARIO, more: 1 }), 'SCENARIO_FORMAT'],
+    ['a scenario with an unknown field', 'scenario.json', JSON.stringify({ ...SCENARIO, more: 1 }), 'SCENARIO_FORMAT'],
     [
-      'a scenario with a field too few',
+      'a scenario with a missing field',
       'scenario.json',
       JSON.stringify({ ...SCENARIO, seed: undefined }),
       'SCENARIO_FORMAT',
     ],
-    ['a scenario for no nodes', 'scenario.json', JSON.stringify({ ...SCENARIO, nodes: 0 }), 'SCENARIO_FORMAT'],
+    ['a scenario with zero nodes', 'scenario.json', JSON.stringify({ ...SCENARIO, nodes: 0 }), 'SCENARIO_FORMAT'],
   ])('refuses %s', (_what, file, text, code) => {
     const store = create(temporaryFolder())
     store.writeText(file, text)

@@ -23,7 +23,7 @@ const kindsOf = (system: System, set: Readonly<Record<string, string>> = {}, nod
   }).families.map(({ type }) => type)
 
 describe('--nemesis all', () => {
-  it('is what the runtime can do and the system promises to bear, in turn', () => {
+  it('rotates through the faults that the runtime supports and the system promises to tolerate', () => {
     const { nemeses, intensity, beyondPromises, name } = made({ nemesis: 'all', nodes: '5' })
     expect(nemeses.map(({ family }) => family)).toEqual(kindsOf(raftKv))
     expect([intensity, beyondPromises, name]).toEqual(['normal', undefined, 'raft-kv-register-rotation-normal'])
@@ -35,13 +35,13 @@ describe('--nemesis all', () => {
     expect(kindsOf(etcd)).not.toContain('power')
   })
 
-  it('follows the promises under the settings at hand', () => {
+  it('follows the promises that apply under the chosen settings', () => {
     expect(kindsOf(raftKv, { reads: 'lease' })).toContain('clock')
     expect(kindsOf(raftKv, { reads: 'lease' })).not.toContain('clock-jump')
     expect(kindsOf(raftKv, { bug: 'vote-without-log-check' })).toEqual(kindsOf(raftKv))
   })
 
-  it('goes beyond promises on request, and says of every family that is left out why', () => {
+  it('adds unpromised faults on request, and gives a reason for every family that it leaves out', () => {
     expect(kindsOf(raftKv, {}, 5, true)).toContain('bit-flip')
     const settings = resolveSettings(etcd.options, {})
     const { families, leftOut } = allFamilies(etcd, { settings, nodes: 1 })
@@ -50,13 +50,13 @@ describe('--nemesis all', () => {
     expect(leftOut).toContain('partition: can hit nothing in a cluster of 1')
   })
 
-  it('lets several families take turns, and one alone keep its own pace', () => {
+  it('rotates several families, while a single family keeps its own pace', () => {
     expect(made({ nemesis: 'kill,partition:leader' }).intensity).toBe('normal')
     expect(made({ nemesis: 'kill,./mine.ts' }).intensity).toBe('normal')
     expect(made({ nemesis: 'kill,kill:leader' }).intensity).toBeUndefined()
   })
 
-  it('names a scenario after a few families, or after how they take turns', () => {
+  it('names a scenario after its fault families and its intensity', () => {
     expect(made({ nemesis: 'kill,partition' }).name).toBe('raft-kv-register-kill-partition')
     expect(made({ nemesis: 'kill,partition', intensity: 'harsh' }).name).toBe('raft-kv-register-kill-partition-harsh')
     for (const nemesis of ['none', '', '  ']) expect(made({ nemesis }).name).toBe('raft-kv-register-calm')
@@ -81,12 +81,15 @@ describe('--nemesis all', () => {
         ],
       },
     ],
-  ])('%j gives a scenario, which its file and its replay command give again', (options, part) => {
-    const scenario = made(options)
-    expect(scenario).toMatchObject(part)
-    expect(parseScenario(JSON.parse(JSON.stringify(scenario)))).toEqual(scenario)
-    expect(made(optionsOf(replayCommand(scenario)))).toEqual(scenario)
-  })
+  ])(
+    '%j gives a scenario that survives a round trip through its file and through its replay command',
+    (options, part) => {
+      const scenario = made(options)
+      expect(scenario).toMatchObject(part)
+      expect(parseScenario(JSON.parse(JSON.stringify(scenario)))).toEqual(scenario)
+      expect(made(optionsOf(replayCommand(scenario)))).toEqual(scenario)
+    },
+  )
 
   it.each<readonly [ScenarioOptions, string]>([
     [{ nemesis: 'kill,,pause' }, 'UNKNOWN_NEMESIS'],
@@ -98,27 +101,27 @@ describe('--nemesis all', () => {
     expect(() => made(options)).toThrow(expect.objectContaining({ code }))
   })
 
-  it('names the files to load', () => {
+  it('extracts the files to load from the option', () => {
     expect(nemesisFilesIn('kill,./a.ts:leader, ../b.mjs,all,sub/c.js')).toEqual(['./a.ts', '../b.mjs', 'sub/c.js'])
     expect(nemesisFilesIn('kill:leader,none')).toEqual([])
   })
 })
 
-/** What commander makes of a replay command, as far as these scenarios need. */
+/** Parses a replay command as commander would, as far as these scenarios need. */
 function optionsOf(command: string): ScenarioOptions {
-  const words = command.split(' ').slice(2)
+  const args = command.split(' ').slice(2)
   const options: Record<string, string | string[] | boolean> = {}
-  for (let i = 0; i < words.length; i++) {
-    const name = (words[i] as string).slice(2)
+  for (let i = 0; i < args.length; i++) {
+    const name = (args[i] as string).slice(2)
     if (name === 'beyond-promises') options['beyondPromises'] = true
-    else if (name === 'set') options[name] = [...((options[name] as string[] | undefined) ?? []), words[++i] as string]
-    else options[name] = words[++i] as string
+    else if (name === 'set') options[name] = [...((options[name] as string[] | undefined) ?? []), args[++i] as string]
+    else options[name] = args[++i] as string
   }
   return options
 }
 
-describe('the promises', () => {
-  it('speak of every family that is not beyond all of them, of each system whose runtime can do it', () => {
+describe('the promises of each system', () => {
+  it('mention every fault family that its runtime supports, except those that are beyond all promises', () => {
     const beyond = FAULT_FAMILIES.filter((family) => family.beyondPromises === true).map(({ type }) => type)
     for (const system of SYSTEMS) {
       const settings = resolveSettings(system.options, {})

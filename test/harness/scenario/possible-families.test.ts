@@ -9,19 +9,19 @@ const settings = resolveSettings(etcd.options, {})
 const asked = (...families: readonly string[]) => ({ settings, nemeses: families.map((family) => ({ family })) })
 
 describe('fault families of a run', () => {
-  it('are all that the simulator has ports for', () => {
+  it('include every family that the simulator has ports for', () => {
     const { families, leftOut } = possibleFamilies(asked('kill', 'power', 'packet', 'clock', 'disk', 'pause'), ECHO)
     expect(families.map(({ type }) => type)).toEqual(['kill', 'power', 'packet', 'clock', 'disk', 'pause'])
     expect(leftOut).toEqual([])
   })
 
-  it('leave out what containers cannot do, and say why', () => {
+  it('exclude the faults that containers do not support, with a reason', () => {
     const { families, leftOut } = possibleFamilies(asked('kill', 'power', 'pause', 'disk', 'disk'), etcd)
     expect(families.map(({ type }) => type)).toEqual(['kill', 'pause'])
     expect(leftOut).toEqual(["power: containers have no port 'disk'", "disk: containers have no port 'disk'"])
   })
 
-  it('leave out what treats packets by their sender where all come from a proxy', () => {
+  it('exclude faults that select packets by sender if all traffic passes through a proxy', () => {
     const behindProxy = { ...asked('packet', 'rate'), settings: resolveSettings(etcd.options, { peers: 'proxied' }) }
     expect(possibleFamilies(behindProxy, etcd).leftOut).toEqual([
       "packet: containers with a proxy between them have no port 'quality'",
@@ -29,7 +29,7 @@ describe('fault families of a run', () => {
     ])
   })
 
-  it('have wall clocks in the simulator, and on containers where this machine lets us', () => {
+  it('include wall-clock faults in the simulator, and in containers if this machine allows them', () => {
     const wallClocks = asked('wall-jump', 'wall-drift', 'wall-strobe')
     expect(possibleFamilies(wallClocks, ECHO).leftOut).toEqual([])
     const refusal = wallClockRefusal()
@@ -38,16 +38,16 @@ describe('fault families of a run', () => {
     expect(leftOut.every((line) => line === `${line.split(':')[0]}: ${refusal}`)).toBe(true)
   })
 
-  it('have monotonic clocks on containers only of systems that bear it', () => {
+  it('include monotonic-clock faults in containers only for systems that tolerate them', () => {
     const { bearsMonotonicSkew: _, ...others } = etcd
     expect(possibleFamilies(asked('clock'), others).leftOut).toEqual(["clock: containers have no port 'clock'"])
     const refusal = wallClockRefusal()
     expect(possibleFamilies(asked('clock'), etcd).leftOut).toEqual(refusal === undefined ? [] : [`clock: ${refusal}`])
   })
 
-  it('are left out with the reason where this machine does not let us', async () => {
+  it('exclude wall-clock faults, with a reason, if the engine is on another machine', async () => {
     vi.stubEnv('DOCKER_HOST', 'tcp://engine:2376')
-    vi.resetModules() // it is tried once in a process
+    vi.resetModules() // The probe's result is cached, so the module must be loaded again.
     const fresh = await import('../../../harness/scenario/possible-families.ts')
     const { families, leftOut } = fresh.possibleFamilies(asked('kill', 'wall-jump'), etcd)
     expect(families.map(({ type }) => type)).toEqual(['kill'])

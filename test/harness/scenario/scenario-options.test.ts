@@ -23,7 +23,7 @@ function refusal(action: () => unknown): UsageError {
 }
 
 describe('the scenario of `ordeal run`', () => {
-  it('has every choice made when no option is given', () => {
+  it('has a default for every choice when no option is given', () => {
     expect(made()).toEqual({
       format: 1,
       name: 'raft-kv-register-kill-partition',
@@ -93,9 +93,9 @@ describe('the scenario of `ordeal run`', () => {
     [{ expect: 'valid' }, { expect: { verdict: 'valid' } }],
     [{ expect: 'invalid:stale-read' }, { expect: { verdict: 'invalid', anomaly: 'stale-read' } }],
     [{ name: 'mine' }, { name: 'mine' }],
-  ])('of %j has %j', (options, part) => expect(made(options)).toMatchObject(part))
+  ])('with the options %j contains %j', (options, part) => expect(made(options)).toMatchObject(part))
 
-  it('with an image of one’s own has no version', () => {
+  it('has no version if the user names an image', () => {
     const scenario = made({ system: 'etcd', image: 'my/etcd:1' })
     expect([scenario.image, 'version' in scenario]).toEqual(['my/etcd:1', false])
   })
@@ -180,7 +180,7 @@ describe('a scenario from a file', () => {
     expect(refusal(() => checkScenario({ ...made(), ...part })).code).toBe(code)
   })
 
-  it('is checked against the election of its system, even if it stores none', () => {
+  it('is checked against the election timing of its system, even if the file does not store it', () => {
     const { election: _, ...stored } = scenarioFromOptions(
       { system: 'etcd', workload: 'leadership', nemesis: 'kill', time: '60s' },
       1,
@@ -188,7 +188,7 @@ describe('a scenario from a file', () => {
     expect(() => checkScenario({ ...stored, timeMs: 8_000 })).toThrow('each fault must last 8 s')
   })
 
-  it('is taken as it is where everything fits', () => expect(() => checkScenario(made())).not.toThrow())
+  it('is accepted if all of its values are valid', () => expect(() => checkScenario(made())).not.toThrow())
 })
 
 describe('the replay command', () => {
@@ -212,7 +212,7 @@ describe('the replay command', () => {
     )
     .map((options) => made(options as ScenarioOptions))
 
-  it('makes the same scenario again, whatever is chosen', () => {
+  it('reproduces the same scenario for random options', () => {
     fc.assert(
       fc.property(scenarios, (scenario) => {
         expect(scenarioFromOptions(optionsOf(replayCommand(scenario)), 0)).toEqual(scenario)
@@ -221,16 +221,16 @@ describe('the replay command', () => {
     )
   })
 
-  it('keeps what was said of the limits of nodes, and of no others', () => {
+  it('keeps exactly the node limits that were given', () => {
     const limited = made({ system: 'etcd', nodeMemory: '1.5g', nodeProcesses: '200', nodeLog: '100 MB' })
     expect(limited.limits).toEqual({ memoryBytes: 1.5 * 2 ** 30, processes: 200, logBytes: 100 * 2 ** 20 })
     expect(replayCommand(limited)).toContain(' --node-memory 1536m --node-processes 200 --node-log 100m ')
     const memoryAlone = made({ system: 'etcd', nodeMemory: '64m' })
     expect(memoryAlone.limits).toEqual({ memoryBytes: 64 * 2 ** 20 })
-    expect(made({ system: 'etcd' })).not.toHaveProperty('limits') // versions before these options read it
+    expect(made({ system: 'etcd' })).not.toHaveProperty('limits') // Older versions can then still read the scenario.
   })
 
-  it('keeps an image, and leaves out a name that follows from the rest', () => {
+  it('keeps an image, and omits the name if it is the default one', () => {
     const command = replayCommand(made({ system: 'etcd', image: 'my/etcd:1', seed: '7', nemesis: 'none' }))
     expect(command).toBe(
       'ordeal run --system etcd --image my/etcd:1 --set reads=linearizable --set fsync=on --set snapshots=rare ' +
@@ -241,17 +241,18 @@ describe('the replay command', () => {
   })
 })
 
-/** What a shell and commander make of a replay command: words, single quotes, and options with one value each. */
+/**
+ * Parses a replay command as a shell and commander would: arguments, single quotes, and options with one value each.
+ */
 function optionsOf(command: string): ScenarioOptions {
-  const all = [...command.matchAll(/(?:'[^']*'|\\'|[^\s'\\])+/g)].map(([word]) =>
-    word.replaceAll(/'([^']*)'|\\(')/g, (_all, quoted?: string, escaped?: string) => quoted ?? escaped ?? ''),
+  const all = [...command.matchAll(/(?:'[^']*'|\\'|[^\s'\\])+/g)].map(([arg]) =>
+    arg.replaceAll(/'([^']*)'|\\(')/g, (_all, quoted?: string, escaped?: string) => quoted ?? escaped ?? ''),
   )
-  const words = all.filter((word) => word !== '--stop-on-violation') // the one without a value
-  const options: Record<string, string | string[] | boolean> =
-    words.length < all.length ? { stopOnViolation: true } : {}
-  for (let i = 2; i < words.length; i += 2) {
-    const name = (words[i] as string).slice(2)
-    const value = words[i + 1] as string
+  const args = all.filter((arg) => arg !== '--stop-on-violation') // This is the only option without a value.
+  const options: Record<string, string | string[] | boolean> = args.length < all.length ? { stopOnViolation: true } : {}
+  for (let i = 2; i < args.length; i += 2) {
+    const name = (args[i] as string).slice(2)
+    const value = args[i + 1] as string
     options[name] = name === 'set' ? [...((options[name] as string[] | undefined) ?? []), value] : value
   }
   return options as ScenarioOptions

@@ -4,7 +4,7 @@ import { attemptsNeeded, bisectVersions, releaseBranches } from '../../../harnes
 
 const USUAL = { confidence: 0.95, maxAttempts: 100 }
 
-/** One character a version: x fails if `shows` says so, ? is unknown. */
+/** Each character is a version. A dot passes, ? is unknown, and x fails whenever `shows` returns true. */
 async function search(versions: string, shows = () => true) {
   let attempts = 0
   const { boundaries } = await bisectVersions(Object.keys(versions), USUAL, async (version) => {
@@ -28,7 +28,7 @@ describe('bisection', () => {
     ['...', ''],
     ['xxx', ''],
     ['x??', ''],
-  ])('of %s finds: %s', async (versions, found) => {
+  ])('of the versions %s (x fails, . passes, ? is unknown) finds: %s', async (versions, found) => {
     expect(await search(versions)).toMatchObject({ found })
   })
 
@@ -45,13 +45,13 @@ describe('bisection', () => {
     expect(right).toBeGreaterThanOrEqual(4000 * USUAL.confidence)
   })
 
-  it('asks for the attempts that the rate requires', () => {
+  it('computes the number of attempts from the reproduction rate', () => {
     const needed = (invalid: number, valid: number, rate?: number) =>
       attemptsNeeded({ invalid, valid }, { ...USUAL, ...(rate && { rate }) })
     expect([needed(3, 0), needed(3, 7), needed(0, 0), needed(0, 0, 0.3), needed(0, 0, 1)]).toEqual([3, 11, 19, 9, 1])
   })
 
-  it('lets no version pass with fewer attempts than it needs', async () => {
+  it('leaves a version undecided if it reaches the maximum before it has enough valid attempts', async () => {
     const { versions } = await bisectVersions(['a', 'b'], { ...USUAL, maxAttempts: 5 }, async () => 'valid')
     expect(versions.map(({ state }) => state)).toEqual(['undecided', 'undecided'])
   })

@@ -12,7 +12,7 @@ function planOf(name: string, content: string | Buffer) {
 }
 
 describe('the cells of a suite', () => {
-  it('are the matrix without the excluded cells, and the included ones', () => {
+  it('are the combinations of the matrix, minus the excluded cells, plus the included ones', () => {
     const { cells } = expandSuite({
       time: '1s',
       settings: { a: 1 },
@@ -51,7 +51,7 @@ describe('the cells of a suite', () => {
     ['utf-16.yml', Buffer.from(`\uFEFF${yaml.replaceAll('\n', '\r\n')}`, 'utf16le')],
     ['a.JSON', `\uFEFF${json}`],
     ['a.mjs', `export default ${json}`],
-  ])('have their lines in %s', async (name, content) => {
+  ])('know their line numbers in the file %s', async (name, content) => {
     expect((await planOf(name, content)).plan.cells).toEqual([
       { name: 'kill', line: 4 },
       { name: 'pause', line: 5 },
@@ -75,7 +75,7 @@ describe('the cells of a suite', () => {
     ['seeds: 0..4000000000', /more than 1000000 seeds/],
     ['time: 1s\ntime: 2s', /:2: Map keys must be unique/],
     ['', /a suite must be a mapping/],
-  ])('are refused: %j', async (text, message) => {
+  ])('are refused for the invalid suite %j', async (text, message) => {
     await expect(planOf('a.yaml', text)).rejects.toThrow(message)
   })
 })

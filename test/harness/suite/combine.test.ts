@@ -29,14 +29,18 @@ function journal(id: string, attempts: readonly Attempt[], seeds?: readonly numb
   return { id, directory: id, plan, shard: { index: 1, total: 1 }, attempts, isFinished: true }
 }
 
-describe('the result of journals', () => {
+describe('the combined result of shard journals', () => {
   it.each<[string, [Journal, ...Journal[]], string]>([
-    ['an error that a retry overcame', [journal('a', [ERROR, PASSED], [1])], 'passed'],
+    ['an error followed by a successful retry', [journal('a', [ERROR, PASSED], [1])], 'passed'],
     ['a given seed that was cut off', [journal('a', [PASSED, CUT_OFF], [1, 2])], 'incomplete'],
     ['a further drawn seed that was cut off', [journal('a', [PASSED, CUT_OFF])], 'passed'],
     ['the only drawn seed that was cut off', [journal('a', [CUT_OFF])], 'incomplete'],
     ['a drawn seed with an error', [journal('a', [ERROR, { ...PASSED, seed: 2 }])], 'incomplete'],
-    ['the same in a shard that ran again', [journal('a', [ERROR]), journal('b', [{ ...PASSED, seed: 2 }])], 'passed'],
+    [
+      'an error at a drawn seed, in a shard that ran again',
+      [journal('a', [ERROR]), journal('b', [{ ...PASSED, seed: 2 }])],
+      'passed',
+    ],
     [
       'an error of a plugin, and a rerun of its seed',
       [journal('a', [BROKEN], [1]), journal('b', [PASSED], [1])],
@@ -45,7 +49,7 @@ describe('the result of journals', () => {
     ['a drawn seed that hung', [journal('a', [PASSED, HUNG])], 'incomplete'],
     ['a drawn seed that hung, and a rerun', [journal('a', [HUNG]), journal('b', [PASSED])], 'incomplete'],
     ['a pass that a rerun did not reach', [journal('a', [PASSED], [1]), journal('b', [], [1])], 'incomplete'],
-    ['the same with drawn seeds', [journal('a', [PASSED]), journal('b', [])], 'incomplete'],
+    ['a pass at a drawn seed that a rerun did not reach', [journal('a', [PASSED]), journal('b', [])], 'incomplete'],
     ['a failure that a rerun did not reach', [journal('a', [failed('x')]), journal('b', [])], 'failed'],
     [
       'a pass of a killed shard, and a rerun',
@@ -60,13 +64,13 @@ describe('the result of journals', () => {
       [journal('a', [{ ...PASSED, fingerprint: 'x' }]), journal('b', [{ ...PASSED, fingerprint: 'y' }])],
       'unknown',
     ],
-  ])('with %s', (_, journals, status) => {
+  ])('has the right status with %s', (_, journals, status) => {
     const result = combine(journals)
     expect(result.status).toBe(status)
     expect(/<(failure|error)/.test(suiteJunit(result))).toBe(status !== 'passed')
   })
 
-  it('notes that a shard has several journals', () => {
+  it('notes that a shard ran more than once', () => {
     expect(combine([journal('a', [PASSED]), journal('b', [PASSED])]).notes).toEqual(['the suite ran 2 times: a, b'])
   })
 
@@ -84,12 +88,12 @@ describe('the result of journals', () => {
     [failed('x'), failed('x', 2), ['still fails']],
     [failed('x'), PASSED, ['no longer fails']],
     [failed('x'), ERROR, ['no longer complete']],
-  ])('is compared with a baseline: %#', (before, now, changes) => {
+  ])('reports the changes since a baseline: %#', (before, now, changes) => {
     const found = changesSince(combine([journal('a', [before])]), combine([journal('b', [now])]))
     expect(found.map(({ change }) => change)).toEqual(changes)
   })
 
-  it('keeps foreign text as text in every report', () => {
+  it('escapes third-party text in every report', () => {
     const text = 'a|b\n```\n<img src="x">[a](b)\u001b'
     const result = combine([journal('a', [failed(text), { ...ERROR, seed: 2, error: text }], [1, 2], text)])
     expect(suitePage(result)).not.toContain('<img')

@@ -4,7 +4,7 @@ import { UNSHARDED } from '../../../harness/suite/shard.ts'
 
 type Cell = { readonly seeds?: readonly number[]; readonly ms: number; readonly ending?: (turn: Turn) => Ending }
 
-/** The seeds that each cell attempts. */
+/** Runs the scheduler to its end, and returns the seeds that each cell attempted. */
 function attempted(cells: readonly Cell[], options: Partial<ScheduleOptions> = {}): readonly number[][] {
   const usual = { shard: UNSHARDED, budgetMs: undefined, retries: 2, firstSeed: 100 }
   const scheduler = new Scheduler(
@@ -27,7 +27,7 @@ describe('the scheduler', () => {
     expect(attempted([{ ms: 100 }, { ms: 10 }], { budgetMs: 2001 }).map(({ length }) => length)).toEqual([10, 100])
   })
 
-  it('runs given seeds once, and before further drawn ones', () => {
+  it('runs each given seed once, before any extra drawn seeds', () => {
     expect(attempted([{ ms: 10 }, { ms: 100, seeds: [1, 2, 3] }], { budgetMs: 321 })).toEqual([
       [100, 101],
       [1, 2, 3],
@@ -35,12 +35,12 @@ describe('the scheduler', () => {
     expect(attempted([{ ms: 1, seeds: [1] }], { budgetMs: 1000 })).toEqual([[1]])
   })
 
-  it('starts no run that does not fit, and gives each cell a run before any has two', () => {
+  it('starts no run that would exceed the budget, and gives each cell one run before any gets a second', () => {
     const cell = { ms: 100, seeds: [1, 2] }
     expect(attempted([cell, cell, { ms: 900 }], { budgetMs: 380 })).toEqual([[1, 2], [1], []])
   })
 
-  it('draws one seed without a budget, in one shard', () => {
+  it('draws only one seed for a cell if there is no budget, and runs it in one shard', () => {
     const shares = [1, 2].map((index) =>
       attempted([{ ms: 1, seeds: [1, 2, 3] }, { ms: 1 }], { shard: { index, total: 2 } }),
     )
@@ -51,11 +51,15 @@ describe('the scheduler', () => {
   })
 
   it.each<[string, (turn: Turn) => Ending, number[]]>([
-    ['passing errors', ({ errors }) => (errors === 0 ? 'environment error' : 'verdict'), [1, 1, 2, 2, 3, 3]],
-    ['an error of one seed', ({ seed }) => (seed === 1 ? 'environment error' : 'verdict'), [1, 1, 1, 2, 3]],
-    ['an error of the cell', () => 'environment error', [1, 1, 1, 2]],
+    [
+      'transient environment errors',
+      ({ errors }) => (errors === 0 ? 'environment error' : 'verdict'),
+      [1, 1, 2, 2, 3, 3],
+    ],
+    ['environment errors at one seed', ({ seed }) => (seed === 1 ? 'environment error' : 'verdict'), [1, 1, 1, 2, 3]],
+    ['environment errors at every seed', () => 'environment error', [1, 1, 1, 2]],
     ['errors of a plugin', () => 'other error', [1, 2, 3]],
-  ])('handles %s', (_, ending, seeds) => {
+  ])('retries the right seeds after %s', (_, ending, seeds) => {
     expect(
       attempted([
         { ms: 1, seeds: [1, 2, 3], ending },

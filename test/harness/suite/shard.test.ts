@@ -13,7 +13,7 @@ describe('a shard', () => {
     [{ JOB_COMPLETION_INDEX: '3', ORDEAL_SHARDS: '4' }, '4/4'],
     [{ ORDEAL_SWARM_SLOT: '3', ORDEAL_SHARDS: '4' }, '4/4'],
     [{ ORDEAL_SWARM_SLOT: 'eceaf0kq2m7x1b9t4w8z3n5yd', ORDEAL_SHARDS: '4' }, '1/4'],
-  ])('with %j is %s, unless the option names another', (variables, shard) => {
+  ])('with the variables %j is %s, unless --shard names another', (variables, shard) => {
     expect(shardText(shardOf(undefined, variables))).toBe(shard)
     expect(shardText(shardOf('5/7', variables))).toBe('5/7')
   })
@@ -24,11 +24,11 @@ describe('a shard', () => {
     { ORDEAL_SHARDS: '4' },
     { JOB_COMPLETION_INDEX: '0' },
     { ORDEAL_SWARM_SLOT: '{{.Task.Slot}}', ORDEAL_SHARDS: '4' },
-  ])('with %j is refused', (variables) => {
+  ])('with the variables %j is refused', (variables) => {
     expect(() => shardOf(undefined, variables)).toThrow(expect.objectContaining({ code: 'BAD_SHARD' }))
   })
 
-  it('draws no seed of another shard, wherever each starts', () => {
+  it('never draws a seed of another shard, whatever their first seeds are', () => {
     const seeds = [0, 7, SEED_COUNT - 9].flatMap((first, i) =>
       Array.from({ length: 50 }, (_, drawn) => drawnSeed({ index: i + 1, total: 3 }, first, drawn)),
     )

@@ -37,17 +37,17 @@ describe('a scenario as a test', () => {
     out: OUT,
   })
 
-  it('is refused at once when it names no system, or a time that is none', () => {
+  it('is refused at once if it names an unknown system or an invalid time', () => {
     expect(() => scenario('x', { system: 'raft-kw' })).toThrow(expect.objectContaining({ code: 'UNKNOWN_SYSTEM' }))
     expect(() => scenario('x', { time: 'long' })).toThrow(expect.objectContaining({ code: 'BAD_OPTION' }))
   })
 })
 
-describe('what a failed scenario says', () => {
+describe('the message of a failed scenario test', () => {
   const settings = resolveSettings(raftKv.options, { bug: 'leader-local-read', 'check-quorum': 'off' })
   const broken = play({ settings, nemeses: [{ family: 'partition', target: 'leader' }], timeMs: 30_000 })
 
-  it('is the verdict, the witness and the command that runs it again, in at most 15 lines', () => {
+  it('has the verdict, the witness and the replay command, in at most 15 lines', () => {
     const record = { ...broken.record, replay: 'ordeal run --seed 1' }
     const lines = scenarioText(record, broken.history, 'runs/x').split('\n')
     expect(lines.length).toBeLessThanOrEqual(15)
@@ -57,7 +57,7 @@ describe('what a failed scenario says', () => {
     expect(lines.slice(-2)).toEqual(['report  runs/x/report.html', 'replay  npx ordeal run --seed 1'])
   })
 
-  it('is why nothing is known, where that is so, and what was expected', () => {
+  it('has the expected verdict and the reasons if the verdict is unknown', () => {
     const { record, history } = play({ nemeses: [], timeMs: 1_000, rate: 1 })
     const doubtful = {
       ...record,

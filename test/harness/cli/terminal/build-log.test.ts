@@ -1,4 +1,7 @@
-/** What `ordeal images build` leaves in the folder for temporary files, on an engine that is never asked to build. */
+/**
+ * These tests check what `ordeal images build` leaves in the folder for temporary files. The fake engine never builds
+ * anything.
+ */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
@@ -23,7 +26,7 @@ afterEach(() => {
   vi.unstubAllEnvs()
 })
 
-/** Builds etcd with a Go compiler that does this. */
+/** Starts a build of etcd with a fake Go compiler that runs the given shell script. */
 async function build(go: string) {
   const tools = join(temporaryFolder(), 'tools')
   mkdirSync(tools)
@@ -35,19 +38,19 @@ async function build(go: string) {
   }
   const child = spawn(process.execPath, [SHIM, 'images', 'build', 'etcd:3.5.4'], { env })
   onTestFinished(() => void child.kill('SIGKILL'))
-  const said = { text: '' }
-  for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (said.text += String(text)))
-  return { child, said }
+  const output = { text: '' }
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (output.text += String(text)))
+  return { child, output }
 }
 
-/** Without the folders of this test. */
+/** Lists the temporary folder, without the folders that the test itself created. */
 function left(): readonly string[] {
   return readdirSync(temporary).filter((name) => !name.startsWith('ordeal-test-'))
 }
 
-it('is removed by ordeal clean after a SIGKILL', async () => {
-  const { child, said } = await build('echo compiling; while [ -e "$0" ]; do sleep 0.1; done; exit 1')
-  await expect.poll(() => said.text, { timeout: 30_000 }).toContain('building images')
+it('ordeal clean removes the temporary files of a build that was killed with SIGKILL', async () => {
+  const { child, output } = await build('echo compiling; while [ -e "$0" ]; do sleep 0.1; done; exit 1')
+  await expect.poll(() => output.text, { timeout: 30_000 }).toContain('building images')
   await expect.poll(() => left().length).toBe(2)
   child.kill('SIGKILL')
   await once(child, 'exit')
@@ -55,10 +58,10 @@ it('is removed by ordeal clean after a SIGKILL', async () => {
   expect(left()).toEqual([])
 })
 
-it('is the log alone after a build that failed, and ordeal clean leaves it', async () => {
-  const { child, said } = await build('echo why it fails; exit 1')
-  expect(await once(child, 'close'), said.text).toEqual([3, null])
-  const log = /^all that the build printed: (.*)$/m.exec(said.text)?.[1] ?? ''
+it('a failed build leaves only its log, and ordeal clean keeps that log', async () => {
+  const { child, output } = await build('echo why it fails; exit 1')
+  expect(await once(child, 'close'), output.text).toEqual([3, null])
+  const log = /^all that the build printed: (.*)$/m.exec(output.text)?.[1] ?? ''
   await removeDeadFolders()
   expect(left()).toEqual([basename(dirname(log))])
   expect(readFileSync(log, 'utf8')).toContain('why it fails\n')

@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { SCENARIOS } from '../../../../harness/directed/index.ts'
 import {
-  plannedAgain,
+  attemptPlanOf,
   planScripts,
   replayOf,
   type ScriptOptions,
@@ -13,33 +13,33 @@ import { ordealHere, temporaryFolder } from '../../../support/ordeal-command.ts'
 const shown = (names: readonly string[], options: ScriptOptions = {}) =>
   planScripts(names, options, 1).map(({ plan }) => `${plan.scenario}:${plan.form}`)
 
-describe('the plays of `ordeal guarantees`', () => {
-  it('without names are every form of every guarantee, and nothing that is about an upstream issue', () => {
+describe('the attempts that `ordeal guarantees` plans', () => {
+  it('cover every form of every guarantee if no name is given, but no scenario about an upstream issue', () => {
     const guarantees = SCENARIOS.filter(({ upstream, systems }) => upstream === undefined && systems === undefined)
     expect(guarantees.length).toBeLessThan(SCENARIOS.length)
     expect(shown([])).toEqual(guarantees.flatMap(({ name, forms }) => forms.map((form) => `${name}:${form.name}`)))
   })
 
-  it('are those that are named: one form, all forms, or an upstream issue', () => {
+  it('follow the given names: one form, all forms of a scenario, or an upstream issue', () => {
     expect(shown(['leader-crash-after-commit:full'])).toEqual(['leader-crash-after-commit:full'])
     expect(shown(['leader-crash-after-commit']).length).toBeGreaterThan(1)
     expect(shown(['watch-from-future-revision'], { version: '3.5.16' })).toHaveLength(1)
   })
 
-  it('may be narrowed to one way', () => {
+  it('can be restricted with --by to the forms that use packets', () => {
     const byPackets = shown([], { by: 'packets' })
     expect(byPackets).toContain('leader-crash-after-commit:packets')
     expect(byPackets).not.toContain('leader-crash-after-commit:small')
   })
 
-  it('have the proxy where they go by messages, and the setting that their form needs', () => {
+  it('use the proxy if their form controls messages, and get the settings that their form needs', () => {
     const [full] = planScripts(['leader-crash-after-commit:full'], {}, 1)
     expect(full?.plan).toMatchObject({ nodes: 5, attempt: 1, settings: { peers: 'proxied' } })
     const [packets] = planScripts(['leader-crash-after-commit:packets'], {}, 1)
     expect(packets?.plan).toMatchObject({ nodes: 3, settings: { peers: 'direct', elections: 'slow' } })
   })
 
-  it('have the newest version, another, or an image without one', () => {
+  it('use the newest version by default, or the given version, or an image without a version', () => {
     const [newest] = planScripts(['leader-crash-after-commit:full'], {}, 1)
     expect(newest?.plan.version).toBe(versions[0])
     const [older] = planScripts(['leader-crash-after-commit:full'], { version: '3.5.16' }, 1)
@@ -50,14 +50,14 @@ describe('the plays of `ordeal guarantees`', () => {
   })
 })
 
-describe('the plays on a simulated system', () => {
+describe('the attempts planned for a simulated system', () => {
   const SIMULATED = { system: 'raft-kv' }
 
-  it('are the same forms as on containers', () => {
+  it('cover the same forms as in containers', () => {
     expect(shown([], SIMULATED)).toEqual(shown([]))
   })
 
-  it('have a seed, the given one or the random one, and neither version nor proxy', () => {
+  it('have the given seed or a random one, and neither a version nor a proxy', () => {
     const [given] = planScripts(['leader-crash-after-commit:full'], { ...SIMULATED, seed: '7' }, 1)
     expect(given?.plan).toMatchObject({ system: 'raft-kv', nodes: 5, seed: 7 })
     expect(given?.plan).not.toHaveProperty('version')
@@ -65,20 +65,20 @@ describe('the plays on a simulated system', () => {
     expect(planScripts(['leader-crash-after-commit:full'], SIMULATED, 99)[0]?.plan.seed).toBe(99)
   })
 
-  it('are played again by a command with all that was chosen', () => {
-    const [planned] = planScripts(['leader-crash-after-commit:small'], { ...SIMULATED, seed: '7' }, 1)
-    if (planned === undefined) throw new Error('nothing was planned')
-    const words = replayOf(planned.plan).split(' ').slice(2)
-    expect(words).toContain('--seed')
-    const set = words.flatMap((word, i) => (word === '--set' ? (words[i + 1] ?? []) : []))
+  it('have a replay command that reproduces the whole plan', () => {
+    const [attemptPlan] = planScripts(['leader-crash-after-commit:small'], { ...SIMULATED, seed: '7' }, 1)
+    if (attemptPlan === undefined) throw new Error('nothing was planned')
+    const args = replayOf(attemptPlan.plan).split(' ').slice(2)
+    expect(args).toContain('--seed')
+    const set = args.flatMap((arg, i) => (arg === '--set' ? (args[i + 1] ?? []) : []))
     const again = planScripts(['leader-crash-after-commit:small'], { ...SIMULATED, seed: '7', set }, 1)
-    expect(again[0]?.plan).toEqual(planned.plan)
-    expect(plannedAgain(planned.plan).scenario).toBe(planned.scenario)
+    expect(again[0]?.plan).toEqual(attemptPlan.plan)
+    expect(attemptPlanOf(attemptPlan.plan).scenario).toBe(attemptPlan.scenario)
   })
 })
 
 describe('ordeal guarantees refuses', () => {
-  it.each<readonly [words: readonly string[], code: string, said: string]>([
+  it.each<readonly [args: readonly string[], code: string, message: string]>([
     [['leader-crash-after-comit'], 'UNKNOWN_SCENARIO', "'leader-crash-after-commit'"],
     [['leader-crash-after-commit:smal'], 'UNKNOWN_FORM', "'small'"],
     [['leader-crash-after-commit:small:more'], 'UNKNOWN_FORM', 'small:more'],
@@ -94,18 +94,18 @@ describe('ordeal guarantees refuses', () => {
     [['--system', 'etdc'], 'UNKNOWN_SYSTEM', 'etcd'],
     [['--repeat', '0'], 'BAD_OPTION', 'repeat'],
     [['--repeat', 'twice'], 'BAD_OPTION', 'repeat'],
-  ])('%j with %s and exit code 2, before anything is started or written', async (words, code, said) => {
+  ])('%j with %s and exit code 2, before anything is started or written', async (args, code, message) => {
     const out = temporaryFolder()
-    const { exitCode, stdout, stderr } = await ordealHere(['guarantees', ...words, '--out', out])
+    const { exitCode, stdout, stderr } = await ordealHere(['guarantees', ...args, '--out', out])
     expect([exitCode, stdout]).toEqual([2, ''])
     expect(stderr).toContain(`(${code})`)
-    expect(stderr).toContain(said)
+    expect(stderr).toContain(message)
     expect(readdirSync(out)).toEqual([])
   })
 })
 
 describe('ordeal list scenarios', () => {
-  it('names each with its guarantee, and one of them with its forms and what it is about', async () => {
+  it('lists each scenario with its guarantee, and shows the upstream issue of a named one', async () => {
     const all = await ordealHere(['list', 'scenarios'])
     for (const { name, summary } of SCENARIOS) expect(all.stdout).toMatch(new RegExp(`${name} +${escaped(summary)}`))
     const one = await ordealHere(['list', 'scenarios', 'watch-from-future-revision'])

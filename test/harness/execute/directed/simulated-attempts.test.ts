@@ -1,4 +1,4 @@
-/** Directed scenarios on the simulated Raft KV, as the command plays them. */
+/** These tests run directed scenarios on the simulated raft-kv, as `ordeal guarantees` does. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
@@ -22,7 +22,7 @@ describe('every form of every guarantee on raft-kv', () => {
     ({ name, forms: each }) => each.map((form) => `${name}:${form.name}`),
   )
 
-  it.each(names)('%s is reached at the first try, and held, from each of ten seeds', async (name) => {
+  it.each(names)('%s reaches its situation at the first try and holds, for each of ten seeds', async (name) => {
     const [form] = await forms([name], 10)
     expect(form?.results.map(({ outcome, verdict, tries }) => `${outcome} ${verdict} ${tries}`)).toEqual(
       Array.from({ length: 10 }, () => 'held valid 1'),
@@ -30,7 +30,7 @@ describe('every form of every guarantee on raft-kv', () => {
   })
 })
 
-describe('a bug that scenarios are about is violated in one of them, which names the entry', () => {
+describe('a directed scenario catches a planted bug and names the affected log entry', () => {
   it.each<readonly [bug: string, scenario: string, fact: string]>([
     ['commit-old-term-by-count', 'old-term-entry-overwritten:figure-8d', 'never-committed'],
     ['vote-without-log-check', 'leader-crash-after-commit:full', 'entry-survives'],
@@ -40,8 +40,8 @@ describe('a bug that scenarios are about is violated in one of them, which names
     ['apply-uncommitted', 'minority-write-rolled-back:client-deadline', 'never-seen'],
   ])('%s by %s', async (bug, scenario, name) => {
     const out = temporaryFolder()
-    const words = ['guarantees', scenario, '--system', 'raft-kv', '--set', `bug=${bug}`, '--seed', '1', '--out', out]
-    const { exitCode, stdout } = await ordealHere(words)
+    const args = ['guarantees', scenario, '--system', 'raft-kv', '--set', `bug=${bug}`, '--seed', '1', '--out', out]
+    const { exitCode, stdout } = await ordealHere(args)
     expect([exitCode, stdout]).toEqual([1, expect.stringContaining('VIOLATED 1/1')])
     const record = JSON.parse(readFileSync(join(out, 'latest', 'record.json'), 'utf8'))
     expect(record.outcome).toBe('violated')
@@ -52,23 +52,23 @@ describe('a bug that scenarios are about is violated in one of them, which names
   })
 })
 
-describe('simulated plays', () => {
-  it('come to the same from the same seed, and draw another for another try', () => {
-    const [planned] = planScripts([SMALL], { ...SYSTEM, seed: '7' }, 1)
-    if (planned === undefined) throw new Error('nothing was planned')
-    expect(simulate(planned)).toEqual(simulate(planned))
-    const other = { ...planned, plan: { ...planned.plan, seed: 8 } }
-    expect(simulate(other).seconds).not.toBe(simulate(planned).seconds)
+describe('simulated attempts', () => {
+  it('give the same result for the same seed, and a different duration for another seed', () => {
+    const [attemptPlan] = planScripts([SMALL], { ...SYSTEM, seed: '7' }, 1)
+    if (attemptPlan === undefined) throw new Error('nothing was planned')
+    expect(simulate(attemptPlan)).toEqual(simulate(attemptPlan))
+    const other = { ...attemptPlan, plan: { ...attemptPlan.plan, seed: 8 } }
+    expect(simulate(other).seconds).not.toBe(simulate(attemptPlan).seconds)
   })
 
-  it('come in the order of their seeds, by threads as without', async () => {
+  it('arrive in the order of their seeds, with and without worker threads', async () => {
     const [many] = await forms([SMALL], 210)
     const [few] = await forms([SMALL], 30)
     expect(many?.results).toHaveLength(210)
     expect(many?.results.slice(0, 30)).toEqual(few?.results)
   })
 
-  it('are kept as files: the first of each form, and those that did not hold', async () => {
+  it('keep only the files of the first attempt if all of them hold', async () => {
     const out = temporaryFolder()
     const [held] = await forms([SMALL], 3, out)
     expect(held?.kept).toHaveLength(1)
@@ -77,30 +77,30 @@ describe('simulated plays', () => {
     ])
   })
 
-  it.each([50, 400])('end between two of them when they are to, of %i', async (repeat) => {
+  it.each([50, 400])('stop early when the signal aborts a series of %i', async (repeat) => {
     const stop = new AbortController()
     const plans = planScripts([SMALL], SYSTEM, 1)
-    let played = 0
+    let finished = 0
     const onProgress = () => {
-      played++
+      finished++
       stop.abort(new Error('interrupted'))
     }
-    const playing = simulatedForms(
+    const running = simulatedForms(
       plans,
       { repeat, out: temporaryFolder() },
       { onProgress, signal: stop.signal },
     ).next()
-    await expect(playing).rejects.toThrow('interrupted')
-    expect(played).toBeLessThan(repeat < 200 ? 2 : repeat) // threads deliver parcels
+    await expect(running).rejects.toThrow('interrupted')
+    expect(finished).toBeLessThan(repeat < 200 ? 2 : repeat) // Worker threads deliver whole batches.
   })
 })
 
 describe('ordeal guarantees on a simulated system', () => {
-  it('prints what held, with the seed, and the folder is judged and shown again to the same', async () => {
+  it('prints the outcome with the seed, and checking or replaying the stored attempt gives the same result', async () => {
     const out = temporaryFolder()
-    const played = await ordealHere(['guarantees', SMALL, '--system', 'raft-kv', '--seed', '7', '--out', out])
-    expect([played.exitCode, played.stdout]).toEqual([0, expect.stringContaining('raft-kv, 3 nodes, seed 7')])
-    expect(played.stdout).toContain('reached 1/1 (first try 1) · held 1/1')
+    const finished = await ordealHere(['guarantees', SMALL, '--system', 'raft-kv', '--seed', '7', '--out', out])
+    expect([finished.exitCode, finished.stdout]).toEqual([0, expect.stringContaining('raft-kv, 3 nodes, seed 7')])
+    expect(finished.stdout).toContain('reached 1/1 (first try 1) · held 1/1')
     const folder = join(out, 'latest')
     const record = readFileSync(join(folder, 'record.json'), 'utf8')
     const checked = await ordealHere(['check', folder, '--json'])
@@ -108,12 +108,12 @@ describe('ordeal guarantees on a simulated system', () => {
     expect((await ordealHere(['report', folder])).exitCode).toBe(0)
     const { replay } = JSON.parse(record) as { readonly replay: string }
     const again = await ordealHere([...replay.split(' ').slice(1), '--out', out])
-    expect(again.stdout.split('  report')[0]).toBe(played.stdout.split('  report')[0])
+    expect(again.stdout.split('  report')[0]).toBe(finished.stdout.split('  report')[0])
   })
 
-  it('prints counts as JSON, and where what was kept is', async () => {
-    const words = ['guarantees', SMALL, '--system', 'raft-kv', '--seed', '7', '--repeat', '3', '--json']
-    const { stdout } = await ordealHere([...words, '--out', temporaryFolder()])
+  it('prints the counts and the folders of the kept attempts with --json', async () => {
+    const args = ['guarantees', SMALL, '--system', 'raft-kv', '--seed', '7', '--repeat', '3', '--json']
+    const { stdout } = await ordealHere([...args, '--out', temporaryFolder()])
     expect(JSON.parse(stdout)).toEqual([
       expect.objectContaining({ plays: 3, reached: 3, firstTry: 3, held: 3, violated: 0, kept: [expect.any(String)] }),
     ])

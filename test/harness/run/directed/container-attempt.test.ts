@@ -17,12 +17,12 @@ import { judgeStoredAttempt } from '../../../../harness/run/directed/judge-store
 import { RunStore } from '../../../../harness/run/store.ts'
 import { NOTATION_READER, type ScriptCluster, scriptCluster } from '../../../support/script-cluster.ts'
 
-const root = mkdtempSync(join(tmpdir(), 'ordeal-play-'))
+const root = mkdtempSync(join(tmpdir(), 'ordeal-attempt-'))
 afterAll(() => rmSync(root, { recursive: true }))
 
 const WRITE = { f: 'write', key: 'k', value: 2 }
 
-function* story({ nodes, tell }: ScriptContext): Script {
+function* sampleScript({ nodes, tell }: ScriptContext): Script {
   yield* ready(nodes, 1_000)
   const { node } = yield* leaderAmong(nodes, 0, 1_000)
   tell.role('L', node)
@@ -45,14 +45,14 @@ function scenario(
     forms: [],
     functions: ['write', 'read'],
     script,
-    facts: (told, { raft }) => [
-      { name: 'there', kind: 'reached', status: reached, sentence: `L is ${told.roles['L']}`, proofs: [] },
+    facts: (notes, { raft }) => [
+      { name: 'there', kind: 'reached', status: reached, sentence: `L is ${notes.roles['L']}`, proofs: [] },
       { name: 'kept', kind: 'held', status: held, sentence: `${raft.members[0]?.events.length} events`, proofs: [] },
     ],
   }
 }
 
-async function play(played: DirectedScenario, cluster: ScriptCluster = scriptCluster(3)) {
+async function attempt(directed: DirectedScenario, cluster: ScriptCluster = scriptCluster(3)) {
   const plan: ScriptPlan = {
     format: SCRIPT_RECORD_FORMAT,
     scenario: 'sample',
@@ -65,7 +65,7 @@ async function play(played: DirectedScenario, cluster: ScriptCluster = scriptClu
   const store = RunStore.createNamed(root, 'sample', 'try1', new Date(0))
   writePlan(store, plan)
   await runContainerAttempt({
-    scenario: played,
+    scenario: directed,
     plan,
     store,
     startedAt: new Date(0),
@@ -75,15 +75,16 @@ async function play(played: DirectedScenario, cluster: ScriptCluster = scriptClu
     monotonicNs: () => process.hrtime.bigint(),
     signal: new AbortController().signal,
   })
-  const { record, history } = judgeStoredAttempt(store.directory, played, NOTATION_READER)
+  const { record, history } = judgeStoredAttempt(store.directory, directed, NOTATION_READER)
   return { record, history, directory: store.directory, cluster }
 }
 
-describe('a play', () => {
-  it('is judged from its files: facts from story and evidence, the clients’ history by the checker', async () => {
-    const { record, directory, cluster } = await play(scenario(story))
+describe('an attempt in containers', () => {
+  it('is judged from its files: the facts from notes and evidence, and the client history by the checker', async () => {
+    const { record, directory, cluster } = await attempt(scenario(sampleScript))
     expect(record).toMatchObject({ outcome: 'held', verdict: 'valid', story: { roles: { L: 'n1' } } })
-    expect(record.facts[1]?.sentence).toBe('5 events') // one write, two to flush, a hard state, the end
+    // The events are one write, two flush writes, a hard state and the end.
+    expect(record.facts[1]?.sentence).toBe('5 events')
     expect(record.results.map(({ checker, verdict }) => [checker, verdict])).toEqual([['linearizability', 'valid']])
     expect(Object.keys(record.story.operations)).toEqual(['write', 'final-n1', 'final-n2', 'final-n3'])
     expect(isScriptRun(directory)).toBe(true)
@@ -96,12 +97,15 @@ describe('a play', () => {
     ['proved', 'unknown', 'undecided', 'unknown'],
     ['refuted', 'proved', 'not reached', 'unknown'],
     ['unknown', 'refuted', 'not reached', 'unknown'],
-  ])('reached %s and held %s is %s, which is %s', async (reached, held, outcome, verdict) => {
-    expect((await play(scenario(story, reached, held))).record).toMatchObject({ outcome, verdict })
-  })
+  ])(
+    'whose situation is %s and whose guarantee is %s has the outcome %s and the verdict %s',
+    async (reached, held, outcome, verdict) => {
+      expect((await attempt(scenario(sampleScript, reached, held))).record).toMatchObject({ outcome, verdict })
+    },
+  )
 
-  it('that stops short says why, is not reached, and leaves everything healed and removed', async () => {
-    const { record, cluster, history } = await play(
+  it('whose script stops early records the reason, counts as not reached, and still heals and removes the cluster', async () => {
+    const { record, cluster, history } = await attempt(
       scenario(function* ({ tell }) {
         tell.role('L', 'n1')
         yield* kill('n3')
@@ -118,42 +122,43 @@ describe('a play', () => {
     expect(cluster.stopped()).toBe(true)
   })
 
-  it('that stops short is read to its end all the same: what was lost by then is a violation', async () => {
+  it('whose script stops early still makes the final reads, and is invalid if they show a lost write', async () => {
     const stops: DirectedScenario['script'] = function* ({ tell }) {
       tell.operation('write', (yield* succeed('n1', WRITE, 1_000)).operation)
       throw new NotReached('no leader came')
     }
-    expect((await play(scenario(stops))).record).toMatchObject({ outcome: 'not reached', verdict: 'unknown' })
-    let answers = 0 // about the script's key, which has revision 1: the write itself, and then reads
+    expect((await attempt(scenario(stops))).record).toMatchObject({ outcome: 'not reached', verdict: 'unknown' })
+    let answers = 0 // This counts answers for the script's key at revision 1: first the write, and then the reads.
     const forgetful = scriptCluster(3, ({ type, value }) => ({
       type,
       value: Array.isArray(value) && value[0] === 1 && answers++ > 0 ? [0, null] : value,
     }))
-    const { record } = await play(scenario(stops), forgetful)
+    const { record } = await attempt(scenario(stops), forgetful)
     expect(record).toMatchObject({ outcome: 'not reached', verdict: 'invalid', stopped: 'the script: no leader came' })
   })
 
-  it('is invalid when clients saw what no register does, whatever the facts say', async () => {
-    // Three to be ready, the write, three when healed, two to flush: the tenth is the first closing read.
+  it('is invalid if the client history is not linearizable, whatever the facts show', async () => {
+    // The tenth answer is the first final read. Before it come three readiness reads, the write, three more reads and
+    // two flush writes.
     let answers = 0
     const stale = scriptCluster(3, (completion) =>
       completion.type === 'ok' && answers++ === 9 ? { type: 'ok', value: [0, null] } : completion,
     )
-    const { record } = await play(scenario(story, 'refuted'), stale)
+    const { record } = await attempt(scenario(sampleScript, 'refuted'), stale)
     expect(record).toMatchObject({ outcome: 'not reached', verdict: 'invalid' })
   })
 
-  it('rejects for a script that is broken, and removes the cluster all the same', async () => {
+  it('rejects if its script throws, and still removes the cluster', async () => {
     const cluster = scriptCluster(3)
     const broken = scenario(function* () {
       yield* kill('n1')
       throw new Error('a mistake in the script')
     })
-    await expect(play(broken, cluster)).rejects.toThrow('a mistake in the script')
+    await expect(attempt(broken, cluster)).rejects.toThrow('a mistake in the script')
     expect(cluster.stopped()).toBe(true)
   })
 
-  it('keeps the servers’ logs and removes the cluster when a play breaks off', async () => {
+  it('tries to save the server logs, and removes the cluster, if its script throws', async () => {
     const cluster = scriptCluster(3)
     const done: string[] = []
     const watched: ScriptCluster = {
@@ -170,24 +175,24 @@ describe('a play', () => {
       yield* kill('n1')
       throw new Error('a mistake in the script')
     })
-    await expect(play(broken, watched)).rejects.toThrow('a mistake in the script')
+    await expect(attempt(broken, watched)).rejects.toThrow('a mistake in the script')
     expect(done).toEqual(['nodes', 'stopped'])
   })
 
-  it('keeps the list of packages in the images', async () => {
+  it('stores the list of packages in the images', async () => {
     const cluster: ScriptCluster = { ...scriptCluster(3), packages: async () => '# image\nlib 1.0\n' }
-    const { directory } = await play(scenario(story), cluster)
+    const { directory } = await attempt(scenario(sampleScript), cluster)
     expect(readFileSync(join(directory, 'packages.txt'), 'utf8')).toBe('# image\nlib 1.0\n')
   })
 
-  it('that was cut off before its end is refused, not judged', async () => {
-    const { directory } = await play(scenario(story))
+  it('that was cut off before its end is refused instead of judged', async () => {
+    const { directory } = await attempt(scenario(sampleScript))
     rmSync(join(directory, 'play.json'))
     expect(() => readAttempt(directory)).toThrow(/cut off/)
   })
 
-  it('whose evidence is gone proves nothing of logs', async () => {
-    const { directory } = await play(scenario(story))
+  it('whose log could not be copied passes that problem to the facts instead of the events', async () => {
+    const { directory } = await attempt(scenario(sampleScript))
     const about = JSON.parse(readFileSync(join(directory, 'evidence', 'about.json'), 'utf8'))
     writeFileSync(
       join(directory, 'evidence', 'about.json'),
@@ -195,8 +200,8 @@ describe('a play', () => {
     )
     const seen: unknown[] = []
     const curious: DirectedScenario = {
-      ...scenario(story),
-      facts: (_story, { raft }) => {
+      ...scenario(sampleScript),
+      facts: (_notes, { raft }) => {
         seen.push(raft.members[0])
         return []
       },

@@ -23,11 +23,11 @@ const never = () => new Promise<Completion>(() => undefined)
 
 type SetUp = {
   readonly ops: Op[]
-  readonly driver: { play(script: Script): Promise<void>; close(): Promise<void> }
+  readonly driver: { run(script: Script): Promise<void>; close(): Promise<void> }
   readonly closed: () => number
 }
 
-/** A cluster whose clients do as they are told. */
+/** Sets up a fake cluster whose clients answer with the given function. */
 function setUp(
   client: AsyncClient['invoke'],
   { deadlineMs = 5_000, signal = new AbortController().signal } = {},
@@ -46,17 +46,17 @@ function setUp(
   const runtime = new ContainerRuntime({ ...scriptCluster(3), open, ...cluster }, nowNs, signal)
   const record = (op: Op) => void ops.push(op)
   const conductor = new ScriptConductor({ runtime, schema: DIRECTED_SCHEMA, record, deadlineMs })
-  const driver = { play: (script: Script) => runtime.run(conductor.play(script)), close: () => runtime.close() }
+  const driver = { run: (script: Script) => runtime.run(conductor.run(script)), close: () => runtime.close() }
   return { ops, driver, closed: () => closed }
 }
 
 const shown = (ops: readonly Op[]) => ops.map(({ process, type, f }) => `${process} ${type} ${f}`)
 
-describe('scripts on containers', () => {
-  it('continues while an operation is under way, and waits for it before it closes', async () => {
+describe('the script runtime for containers', () => {
+  it('lets the script continue while an operation is pending, and waits for that operation on close', async () => {
     const answer = Promise.withResolvers<Completion>()
     const { driver, ops, closed } = setUp(() => answer.promise)
-    await driver.play(
+    await driver.run(
       (function* (): Script {
         yield* begin('n1', WRITE, 1_000)
       })(),
@@ -67,10 +67,10 @@ describe('scripts on containers', () => {
     expect([shown(ops), closed()]).toEqual([['0 invoke write', '0 ok write'], 1])
   })
 
-  it('calls the outcome unknown when a client never answers', async () => {
+  it('records an unknown outcome if a client never answers', async () => {
     const { driver, ops, closed } = setUp(never)
     let seen: Completion | undefined
-    await driver.play(
+    await driver.run(
       (function* (): Script {
         seen = (yield* invoke('n1', WRITE, 20)).completion
       })(),
@@ -79,11 +79,11 @@ describe('scripts on containers', () => {
     expect([shown(ops), closed()]).toEqual([['0 invoke write', '0 info write'], 1])
   })
 
-  it('a step that must succeed stops the script with what the client said', async () => {
+  it('stops the script with the error of the client if a step that must succeed does not', async () => {
     const error = { code: 'UNAVAILABLE', message: 'no leader' }
     const { driver } = setUp(async ({ value }) => ({ type: 'info', value, error }))
     await expect(
-      driver.play(
+      driver.run(
         (function* (): Script {
           yield* succeed('n2', WRITE, 100)
         })(),
@@ -91,23 +91,23 @@ describe('scripts on containers', () => {
     ).rejects.toThrow('write at n2 ended info: no leader')
   })
 
-  it('blames a client that throws, though no one waits for its answer, and closes it', async () => {
+  it('reports a client that throws and closes it, even if no step awaits its answer', async () => {
     const { driver, closed } = setUp(() => Promise.reject(new Error('socket hang up')))
-    const playing = driver.play(
+    const running = driver.run(
       (function* (): Script {
         yield* begin('n1', WRITE, 1_000)
         for (;;) yield* sleep(5)
       })(),
     )
-    await expect(playing).rejects.toMatchObject({ code: 'CLIENT_THREW', exitCode: 4 })
+    await expect(running).rejects.toMatchObject({ code: 'CLIENT_THREW', exitCode: 4 })
     await expect(driver.close()).rejects.toMatchObject({ code: 'CLIENT_THREW' })
     expect(closed()).toBe(1)
   })
 
-  it('blames a client that throws after the script has ended', async () => {
+  it('reports a client that throws after the script has ended', async () => {
     const answer = Promise.withResolvers<Completion>()
     const { driver, closed } = setUp(() => answer.promise)
-    await driver.play(
+    await driver.run(
       (function* (): Script {
         yield* begin('n1', WRITE, 1_000)
       })(),
@@ -118,7 +118,7 @@ describe('scripts on containers', () => {
     expect(closed()).toBe(1)
   })
 
-  it('waits for a condition until it holds', async () => {
+  it('polls a condition until it holds', async () => {
     let looks = 0
     const status: AsyncCluster['status'] = async () => {
       const leader = ++looks < 3 ? undefined : 'n2'
@@ -126,7 +126,7 @@ describe('scripts on containers', () => {
     }
     const { driver } = setUp(never, {}, { status })
     let leader: string | undefined
-    await driver.play(
+    await driver.run(
       (function* (): Script {
         leader = (yield* leaderAmong(['n1', 'n2'], 3, 2_000)).node
       })(),
@@ -134,10 +134,10 @@ describe('scripts on containers', () => {
     expect([leader, looks]).toEqual(['n2', 3])
   })
 
-  it('says what was seen last of a condition that never held', async () => {
+  it('reports the last observed state if a condition never holds', async () => {
     const { driver } = setUp(never)
     await expect(
-      driver.play(
+      driver.run(
         (function* (): Script {
           yield* leaderAmong(['n2'], 0, 30)
         })(),
@@ -145,7 +145,7 @@ describe('scripts on containers', () => {
     ).rejects.toThrow('not within 30 ms: a leader among n2 in a term above 0; n1: leader n1, term 1, applied 0')
   })
 
-  it('looks for messages in the whole trace, and gives a record for each pattern', async () => {
+  it('searches the whole trace for messages, and returns a record for each pattern', async () => {
     const message = { from: 'n1', to: 'n2', term: 1, index: 1, logTerm: 1, commit: 0, reject: false, entries: [] }
     const record = { n: 7, timeNs: 0, message: { ...message, type: 'append' as const }, fate: 'passed' as const }
     const asked: number[] = []
@@ -158,7 +158,7 @@ describe('scripts on containers', () => {
     }
     const { driver } = setUp(never, {}, { messages: window })
     let n: number | undefined
-    await driver.play(
+    await driver.run(
       (function* (): Script {
         n = (yield* messages([{ type: 'append' }], 100))[0]?.n
       })(),
@@ -166,20 +166,20 @@ describe('scripts on containers', () => {
     expect([n, asked]).toEqual([7, [0]])
   })
 
-  it('rejects where the cluster knows no message rules', async () => {
+  it('rejects message rules if the cluster does not support them', async () => {
     const { driver } = setUp(never)
-    const playing = driver.play(
+    const running = driver.run(
       (function* (): Script {
         yield* rules({ action: { do: 'drop' } })
       })(),
     )
-    await expect(playing).rejects.toMatchObject({ code: expect.stringMatching(/RULES|PORT/) })
+    await expect(running).rejects.toMatchObject({ code: expect.stringMatching(/RULES|PORT/) })
   })
 
   it('stops a script that takes too long', async () => {
     const { driver } = setUp(never, { deadlineMs: 30 })
     await expect(
-      driver.play(
+      driver.run(
         (function* (): Script {
           for (;;) yield* sleep(5)
         })(),
@@ -187,22 +187,22 @@ describe('scripts on containers', () => {
     ).rejects.toThrow('the script took more than 30 ms')
   })
 
-  it('ends with the reason of its signal, even in a long wait', async () => {
+  it('rejects with the reason of its signal, even during a long wait', async () => {
     const abort = new AbortController()
     const { driver } = setUp(never, { signal: abort.signal })
-    const playing = driver.play(
+    const running = driver.run(
       (function* (): Script {
         yield* leaderAmong(['n2'], 0, 60_000)
       })(),
     )
     abort.abort(new Error('interrupted'))
-    await expect(playing).rejects.toThrow('interrupted')
+    await expect(running).rejects.toThrow('interrupted')
   })
 
-  it('does not close before what was given up is past its deadline: it may still reach the cluster', async () => {
+  it('waits on close until an abandoned operation is past its deadline, because it may still reach the cluster', async () => {
     const { driver, ops } = setUp(never)
     await expect(
-      driver.play(
+      driver.run(
         (function* (): Script {
           yield* begin('n1', WRITE, 40)
           throw new Error('stopped')
@@ -213,10 +213,10 @@ describe('scripts on containers', () => {
     expect(shown(ops)).toEqual(['0 invoke write', '0 info write'])
   })
 
-  it('gives a completion that has come already at once', async () => {
+  it('returns a completion at once if it has already arrived', async () => {
     const { driver } = setUp(async () => ({ type: 'ok', value: [1, 2] }))
     let seen: Completion | undefined
-    await driver.play(
+    await driver.run(
       (function* (): Script {
         const operation = yield* begin('n1', WRITE, 1_000)
         yield* sleep(10)

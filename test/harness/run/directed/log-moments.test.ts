@@ -7,12 +7,12 @@ const moments = (logs: { readonly [node: string]: string }) => {
   const { story, evidence } = forged({ ...OVERWRITTEN_8D, logs })
   return logMoments(story, evidence.raft)
 }
-/** 'n1 1:2' for an entry of term 1 at index 2. */
+/** Formats a log such as 'n1 1:2', which is an entry of term 1 at index 2. */
 const shown = ({ members }: ReturnType<typeof moments>[number]) =>
   members.map(({ node, entries }) => `${node} ${entries.map(({ term, index }) => `${term}:${index}`).join(' ')}`)
 
-describe('logs side by side', () => {
-  it('show Figure 8 as the paper does: who had what when each entered a term, and the end', () => {
+describe('the side-by-side Raft logs', () => {
+  it('reproduce Figure 8 of the Raft paper, with each log at the start of each term and at the end', () => {
     const figure = moments(OVERWRITTEN_8D.logs)
     expect(figure.map(({ title }) => title)).toEqual([
       'when each entered term 2',
@@ -26,7 +26,7 @@ describe('logs side by side', () => {
     expect(shown(figure[3] as never)).toEqual(['n1', 'n2', 'n3', 'n4', 'n5'].map((node) => `${node} 1:1 2:2 2:3 4:4`))
   })
 
-  it('tell the commit index of each log at its moment, and what an entry holds', () => {
+  it('show the commit index of each log at that moment, and the content of each entry', () => {
     const [moment] = moments({ n1: 'E1:1=1 H1,1 E1:2=2 H2,1' })
     expect(moment?.members).toEqual([
       {
@@ -41,7 +41,7 @@ describe('logs side by side', () => {
     ])
   })
 
-  it('leave out a member that never came to a moment, and a moment that shows nothing new', () => {
+  it('omit a member that never reached the term, and a moment that shows nothing new', () => {
     expect(moments({ n1: 'E1:1=1 H1,1 H2,1 E2:2 H2,2', n2: 'E1:1=1' })[0]?.members.map(({ node }) => node)).toEqual([
       'n1',
     ])
@@ -53,7 +53,7 @@ describe('logs side by side', () => {
     expect(moments({ n1: 'E1:1=1 H2,1' })).toHaveLength(2)
   })
 
-  it('are none for a story without an entry', () => {
+  it('are empty if the notes name no log entry', () => {
     const { story, evidence } = forged({ ...OVERWRITTEN_8D, numbers: {} })
     expect(logMoments(story, evidence.raft)).toEqual([])
   })

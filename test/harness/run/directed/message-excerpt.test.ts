@@ -2,16 +2,16 @@ import { describe, expect, it } from 'vitest'
 import { messageExcerpt } from '../../../../harness/run/directed/message-excerpt.ts'
 import { traceRecord } from '../../../support/raft-evidence.ts'
 
-const STORY = { roles: {}, numbers: { T: 2, i: 10 }, operations: {}, moments: [] }
+const NOTES = { roles: {}, numbers: { T: 2, i: 10 }, operations: {}, moments: [] }
 function excerpt(...records: readonly string[]) {
   const trace = { records: records.map(traceRecord), counts: {}, unknownFrames: 0, notKept: 0 }
-  const { messages, leftOut } = messageExcerpt(STORY, trace)
+  const { messages, leftOut } = messageExcerpt(NOTES, trace)
   return { shown: messages.map(({ n }) => records[n]), leftOut }
 }
 
-describe('the messages of a story', () => {
-  it('are the entry on its way, what rules did to it, its acknowledgements and elections', () => {
-    const telling = [
+describe('the message excerpt of an attempt', () => {
+  it('includes the appends and acknowledgements of the scripted entry, dropped messages, and elections', () => {
+    const relevant = [
       'append n1>n2 t2 i9 c9 e2:10',
       'append n1>n3 t2 i9 c9 e2:10 dropped',
       'append-reply n2>n1 t2 i10',
@@ -21,10 +21,10 @@ describe('the messages of a story', () => {
       'vote-reply n3>n2 t3',
       'snapshot n2>n3 t3 i10',
     ]
-    expect(excerpt(...telling)).toEqual({ shown: telling, leftOut: 0 })
+    expect(excerpt(...relevant)).toEqual({ shown: relevant, leftOut: 0 })
   })
 
-  it('are not what came before it, nor what everyone says all the time', () => {
+  it('omits earlier messages and routine heartbeats', () => {
     const other = [
       'append n1>n2 t1 i3 c2 e1:4',
       'append n1>n2 t2 i3 c2 e2:4',
@@ -36,7 +36,7 @@ describe('the messages of a story', () => {
     expect(excerpt(...other)).toEqual({ shown: [], leftOut: other.length })
   })
 
-  it('are told once, however often they are sent', () => {
+  it('shows a repeated message only once', () => {
     const again = 'append n1>n2 t2 i9 c9 e2:10 dropped'
     expect(excerpt(again, again, again, 'append n1>n2 t2 i9 c9 e2:10')).toMatchObject({
       shown: [again, 'append n1>n2 t2 i9 c9 e2:10'],
@@ -44,9 +44,9 @@ describe('the messages of a story', () => {
     })
   })
 
-  it('are bounded, and none without a trace', () => {
+  it('has a maximum length, and is empty without a trace', () => {
     const many = Array.from({ length: 500 }, (_, i) => `append-reply n2>n1 t2 i${i + 10}`)
     expect(excerpt(...many).shown.length).toBeLessThanOrEqual(120)
-    expect(messageExcerpt(STORY, undefined)).toEqual({ messages: [], leftOut: 0 })
+    expect(messageExcerpt(NOTES, undefined)).toEqual({ messages: [], leftOut: 0 })
   })
 })

@@ -21,7 +21,7 @@ function window(records: TraceRecord[], looked: number[]): SimMessages {
 }
 
 describe('a search for messages', () => {
-  it('finds the first record for each pattern, in the patterns’ order, whenever it came', () => {
+  it('returns the first match of each pattern in the order of the patterns, whenever the matches arrived', () => {
     const records: TraceRecord[] = []
     const search = new MessageSearch(window(records, []), [{ type: 'vote' }, { type: 'append' }])
     expect(search.look()).toBeUndefined()
@@ -32,7 +32,7 @@ describe('a search for messages', () => {
     expect(search.look()?.map(({ n }) => n)).toEqual([2, 0])
   })
 
-  it('looks at no record twice', () => {
+  it('examines no record twice', () => {
     const looked: number[] = []
     const records = [traceRecord('heartbeat n1>n2 t1', 0)]
     const search = new MessageSearch(window(records, looked), [{ type: 'vote' }])
@@ -43,7 +43,7 @@ describe('a search for messages', () => {
     expect(looked).toEqual([0, 1])
   })
 
-  it('for nothing is done at once', () => {
+  it('without patterns succeeds at once', () => {
     expect(new MessageSearch(window([], []), []).look()).toEqual([])
   })
 })

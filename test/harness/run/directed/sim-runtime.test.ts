@@ -31,21 +31,21 @@ function setUp(cluster: ScriptSimCluster = scriptSimCluster(3), deadlineMs = 60_
   const record = (op: Op) => void ops.push(op)
   const conductor = new ScriptConductor({ runtime, schema: DIRECTED_SCHEMA, record, deadlineMs })
   const timed = () => ops.map(({ process, type, f, time }) => `${process} ${type} ${f} @${time / MS}`)
-  return { runtime, timed, cluster, play: (script: () => Script) => runtime.run(conductor.play(script())) }
+  return { runtime, timed, cluster, run: (script: () => Script) => runtime.run(conductor.run(script())) }
 }
 
-describe('scripts in the simulator', () => {
-  it('lets the world continue until an operation is completed, and stamps its end with the simulated time', () => {
-    const { play, timed } = setUp()
-    play(function* () {
+describe('the script runtime for the simulator', () => {
+  it('advances the simulation until an operation completes, and stamps the completion with the simulated time', () => {
+    const { run, timed } = setUp()
+    run(function* () {
       yield* invoke('n1', WRITE, 1_000)
     })
     expect(timed()).toEqual(['0 invoke write @0', '0 ok write @2'])
   })
 
-  it('continues at once while an operation is under way, and waits for it before it closes', () => {
-    const { play, timed, runtime, cluster } = setUp()
-    play(function* () {
+  it('lets the script continue while an operation is pending, and waits for that operation on close', () => {
+    const { run, timed, runtime, cluster } = setUp()
+    run(function* () {
       yield* begin('n1', WRITE, 1_000)
     })
     expect([timed(), cluster.nowNs()]).toEqual([['0 invoke write @0'], 0])
@@ -53,19 +53,19 @@ describe('scripts in the simulator', () => {
     expect(timed()).toEqual(['0 invoke write @0', '0 ok write @2'])
   })
 
-  it('does not close before what was given up is past its deadline', () => {
-    const { play, timed, runtime } = setUp(scriptSimCluster(3, () => undefined))
-    play(function* () {
+  it('waits on close until an abandoned operation is past its deadline', () => {
+    const { run, timed, runtime } = setUp(scriptSimCluster(3, () => undefined))
+    run(function* () {
       yield* begin('n1', WRITE, 40)
     })
     runtime.close()
     expect(timed()).toEqual(['0 invoke write @0', '0 info write @40'])
   })
 
-  it('gives a completion that has come already at once', () => {
-    const { play, cluster } = setUp()
+  it('returns a completion at once if it has already arrived', () => {
+    const { run, cluster } = setUp()
     let seen: unknown
-    play(function* () {
+    run(function* () {
       const operation = yield* begin('n1', WRITE, 1_000)
       yield* sleep(10)
       seen = yield* finish(operation)
@@ -73,10 +73,10 @@ describe('scripts in the simulator', () => {
     expect([seen, cluster.nowNs()]).toEqual([{ type: 'ok', value: [1, 2] }, 10 * MS])
   })
 
-  it('sleeps to the microsecond, though nothing else happens', () => {
-    const { play } = setUp()
+  it('sleeps for exactly the requested time, even if no other event occurs', () => {
+    const { run } = setUp()
     const times: number[] = []
-    play(function* () {
+    run(function* () {
       times.push(yield* now())
       yield* sleep(0.25)
       times.push(yield* now())
@@ -86,79 +86,80 @@ describe('scripts in the simulator', () => {
     expect(times).toEqual([0, 0.25 * MS, 300.25 * MS])
   })
 
-  it('performs and measures faults without a delay', () => {
-    const { play, timed } = setUp()
-    play(function* () {
+  it('applies and measures faults without advancing time', () => {
+    const { run, timed } = setUp()
+    run(function* () {
       yield* kill('n2')
       yield* start('n2')
     })
     expect(timed()).toEqual(['nemesis info kill @0', 'nemesis info kill @0', 'nemesis info kill @0'])
   })
 
-  it('waits for a leader until the event that makes one', () => {
-    const { play, cluster } = setUp()
+  it('waits for a leader exactly until the event that elects one', () => {
+    const { run, cluster } = setUp()
     cluster.stand([])
     for (const ms of [3, 5, 8])
       cluster.at(ms * MS, () => {
         if (ms > 3) cluster.stand([{ node: 'n2', leader: 'n2', term: ms, lastIndex: 9, appliedIndex: 9 }])
       })
     let leader: unknown
-    play(function* () {
+    run(function* () {
       leader = yield* leaderAmong(['n1', 'n2'], 5, 2_000)
     })
     expect([leader, cluster.nowNs()]).toEqual([expect.objectContaining({ node: 'n2', term: 8 }), 8 * MS])
   })
 
-  it('says what was seen last of a condition that never held, at its deadline', () => {
-    const { play, cluster } = setUp()
+  it('reports the last observed state at the deadline if a condition never holds', () => {
+    const { run, cluster } = setUp()
     expect(() =>
-      play(function* () {
+      run(function* () {
         yield* leaderAmong(['n2'], 0, 30)
       }),
     ).toThrow('not within 30 ms: a leader among n2 in a term above 0; n1: leader n1, term 1, applied 0')
     expect(cluster.nowNs()).toBe(30 * MS)
   })
 
-  it('looks for messages in the whole trace, and gives the first record for each pattern', () => {
-    const { play, cluster } = setUp()
+  it('searches the whole trace for messages, and returns the first match of each pattern', () => {
+    const { run, cluster } = setUp()
     cluster.say(traceRecord('vote n1>n2 t1', 0))
     cluster.at(5 * MS, () => cluster.say(traceRecord('append n1>n2 t1 i1', 1)))
     cluster.at(6 * MS, () => cluster.say(traceRecord('append n1>n3 t1 i1', 2)))
     cluster.at(7 * MS, () => cluster.say(traceRecord('append n1>n3 t1 i2', 3)))
     let found: readonly number[] = []
-    play(function* () {
+    run(function* () {
       const patterns = [{ type: 'append', to: ['n3'] }, { type: 'vote' }] as const
       found = (yield* messages(patterns, 100)).map(({ n }) => n)
     })
     expect([found, cluster.nowNs()]).toEqual([[2, 0], 6 * MS])
   })
 
-  it('takes a node for ready that answers a real read, and asks again until all do', () => {
+  it('counts a node as ready once it answers a read, and retries until all nodes do', () => {
     let asked = 0
-    const { play, cluster } = setUp(
+    const { run, cluster } = setUp(
       scriptSimCluster(3, (completion, { value }) =>
         asked++ < 2 ? { type: 'fail', value, error: { code: 'no-leader', message: 'n2 knows no leader' } } : completion,
       ),
     )
-    play(function* () {
+    run(function* () {
       yield* ready(['n1', 'n2', 'n3'], 1_000)
     })
-    expect([asked, cluster.nowNs()]).toEqual([6, 54 * MS]) // 2 ms a round, 50 ms between them
+    // Each of the two rounds takes 2 ms, with 50 ms between them.
+    expect([asked, cluster.nowNs()]).toEqual([6, 54 * MS])
   })
 
-  it('says which nodes were not ready in time', () => {
-    const { play } = setUp(scriptSimCluster(3, () => undefined))
+  it('reports which nodes were not ready in time', () => {
+    const { run } = setUp(scriptSimCluster(3, () => undefined))
     expect(() =>
-      play(function* () {
+      run(function* () {
         yield* ready(['n1', 'n2'], 100)
       }),
     ).toThrow('not within 100 ms: n1, n2 serve; n1, n2 do not answer')
   })
 
-  it('answers how the nodes stand', () => {
-    const { play } = setUp()
+  it('returns the Raft status of a node', () => {
+    const { run } = setUp()
     let seen: unknown
-    play(function* () {
+    run(function* () {
       yield* invoke('n1', WRITE, 1_000)
       yield* caughtUp(['n1', 'n2'], 1, 100)
       seen = yield* statusOf('n2')
@@ -167,19 +168,19 @@ describe('scripts in the simulator', () => {
   })
 
   it('stops a script that takes too long in simulated time', () => {
-    const { play } = setUp(scriptSimCluster(3), 30)
+    const { run } = setUp(scriptSimCluster(3), 30)
     expect(() =>
-      play(function* () {
+      run(function* () {
         for (;;) yield* sleep(5)
       }),
     ).toThrow('the script took more than 30 ms')
   })
 
-  it('blames a world that comes to a standstill', () => {
+  it('throws SIM_STUCK if the simulation runs out of events', () => {
     const cluster = scriptSimCluster(3)
-    const { play } = setUp({ ...cluster, invoke: () => {} })
+    const { run } = setUp({ ...cluster, invoke: () => {} })
     expect(() =>
-      play(function* () {
+      run(function* () {
         yield* invoke('n1', WRITE, 1_000)
       }),
     ).toThrow(expect.objectContaining({ code: 'SIM_STUCK' }))

@@ -19,7 +19,7 @@ import { readRaftLog } from '../../../../harness/run/store-raft-log.ts'
 import { logged, traceRecord } from '../../../support/raft-evidence.ts'
 import { scriptSimCluster } from '../../../support/script-sim-cluster.ts'
 
-const root = mkdtempSync(join(tmpdir(), 'ordeal-play-sim-'))
+const root = mkdtempSync(join(tmpdir(), 'ordeal-attempt-sim-'))
 afterAll(() => rmSync(root, { recursive: true }))
 
 const WRITE = { f: 'write', key: 'k', value: 2 }
@@ -34,7 +34,7 @@ const PLAN: ScriptPlan = {
   attempt: 1,
 }
 
-function* story({ nodes, tell }: ScriptContext): Script {
+function* sampleScript({ nodes, tell }: ScriptContext): Script {
   yield* ready(nodes, 1_000)
   const { node } = yield* leaderAmong(nodes, 0, 1_000)
   tell.role('L', node)
@@ -53,8 +53,8 @@ function scenario(script: DirectedScenario['script']): DirectedScenario {
     forms: [],
     functions: ['write', 'read'],
     script,
-    facts: (told, { raft }) => [
-      { name: 'there', kind: 'reached', status: 'proved', sentence: `L is ${told.roles['L']}`, proofs: [] },
+    facts: (notes, { raft }) => [
+      { name: 'there', kind: 'reached', status: 'proved', sentence: `L is ${notes.roles['L']}`, proofs: [] },
       {
         name: 'kept',
         kind: 'held',
@@ -66,7 +66,7 @@ function scenario(script: DirectedScenario['script']): DirectedScenario {
   }
 }
 
-function play(script: DirectedScenario['script'], cluster = scriptSimCluster(3)) {
+function attempt(script: DirectedScenario['script'], cluster = scriptSimCluster(3)) {
   return runSimulatedAttempt({
     scenario: scenario(script),
     plan: PLAN,
@@ -78,38 +78,39 @@ function play(script: DirectedScenario['script'], cluster = scriptSimCluster(3))
   })
 }
 
-describe('a simulated play', () => {
-  it('is judged in memory: facts from story and evidence, the clients’ history by the checker', () => {
-    const played = play(story)
-    const record = recordOf(played)
+describe('a simulated attempt', () => {
+  it('is judged in memory: the facts from notes and evidence, and the client history by the checker', () => {
+    const finished = attempt(sampleScript)
+    const record = recordOf(finished)
     expect(record).toMatchObject({ outcome: 'held', verdict: 'valid', story: { roles: { L: 'n1' } } })
-    expect(judgeAttempt(played)).toEqual({
+    expect(judgeAttempt(finished)).toEqual({
       outcome: record.outcome,
       verdict: record.verdict,
       facts: record.facts,
       results: record.results,
     })
-    expect(record.facts[1]?.sentence).toBe('5 events') // one write, two to flush, a hard state, the end
+    // The events are one write, two flush writes, a hard state and the end.
+    expect(record.facts[1]?.sentence).toBe('5 events')
     expect(Object.keys(record.story.operations)).toEqual(['write', 'final-n1', 'final-n2', 'final-n3'])
     expect(record).toMatchObject({ versions: { ordeal: '0', register: 'simulated' }, timings: { startMs: 0 } })
-    expect(played.evidence.raft.atRest).toBe(true)
+    expect(finished.evidence.raft.atRest).toBe(true)
   })
 
-  it('lasts as long as the simulated time says, and twice the same', () => {
-    expect(play(story).play.timings.scriptMs).toBe(16) // eight calls of 2 ms one after the other
-    expect(play(story).play).toEqual(play(story).play)
+  it('reports its duration in simulated time, and repeats identically', () => {
+    expect(attempt(sampleScript).details.timings.scriptMs).toBe(16) // Eight sequential calls take 2 ms each.
+    expect(attempt(sampleScript).details).toEqual(attempt(sampleScript).details)
   })
 
-  it('kept as files is judged from them as it was in memory', () => {
+  it('gets the same record from its stored files as in memory', () => {
     const cluster = scriptSimCluster(3)
     cluster.say(traceRecord('append n1>n2 t1 i0 e1:1', 0))
-    const played = play(story, cluster)
+    const finished = attempt(sampleScript, cluster)
     const store = RunStore.createNamed(root, 'sample', '7-try1', new Date(0))
-    storeAttempt(played, store)
+    storeAttempt(finished, store)
     store.close()
-    const { record, history } = judgeStoredAttempt(store.directory, played.scenario, { read: readRaftLog, logged })
-    expect(record).toEqual(recordOf(played))
-    expect([...history.ops()]).toEqual([...played.evidence.history.ops()])
+    const { record, history } = judgeStoredAttempt(store.directory, finished.scenario, { read: readRaftLog, logged })
+    expect(record).toEqual(recordOf(finished))
+    expect([...history.ops()]).toEqual([...finished.evidence.history.ops()])
     expect(readdirSync(join(store.directory, 'evidence')).sort()).toEqual([
       'about.json',
       'n1',
@@ -121,9 +122,9 @@ describe('a simulated play', () => {
     expect(JSON.parse(first)).toMatchObject({ type: 'entry', term: 1, index: 1 })
   })
 
-  it('that stops short says why, is healed and read to its end', () => {
+  it('whose script stops early records the reason, and still heals and makes the final reads', () => {
     const record = recordOf(
-      play(function* ({ tell }) {
+      attempt(function* ({ tell }) {
         tell.role('L', 'n1')
         yield* kill('n3')
         throw new NotReached('no leader came')
@@ -133,10 +134,10 @@ describe('a simulated play', () => {
     expect(Object.keys(record.story.operations)).toEqual(['final-n1', 'final-n2', 'final-n3'])
   })
 
-  it('waits for operations under way before it collects evidence', () => {
+  it('waits for pending operations before it collects evidence', () => {
     const silent = (completion: Completion, { f, key }: { readonly f: string; readonly key?: string }) =>
       f === 'write' && key === 'k' ? undefined : completion
-    const { evidence } = play(
+    const { evidence } = attempt(
       function* () {
         yield* begin('n1', WRITE, 5_000)
       },
@@ -145,16 +146,16 @@ describe('a simulated play', () => {
     expect([...evidence.history.ops()].at(-1)).toMatchObject({ type: 'info', f: 'write', time: 5_000e6 })
   })
 
-  it('is a mistake where the system answers what is not the workload’s', () => {
+  it('throws CLIENT_BREACH if an answer does not match the schema of the workload', () => {
     const wrong = scriptSimCluster(3, (completion, { key }) =>
       key === 'k' ? { ...completion, value: 'two' } : completion,
     )
-    expect(() => play(story, wrong)).toThrow(expect.objectContaining({ code: 'CLIENT_BREACH' }))
+    expect(() => attempt(sampleScript, wrong)).toThrow(expect.objectContaining({ code: 'CLIENT_BREACH' }))
   })
 
-  it('is a mistake where the script is broken', () => {
+  it('rethrows an error of its script', () => {
     expect(() =>
-      play(function* () {
+      attempt(function* () {
         yield* kill('n1')
         throw new Error('a mistake in the script')
       }),

@@ -7,8 +7,8 @@ import { tryUntilReached } from '../../../../harness/run/directed/until-reached.
 const recordOf = (outcome: ScenarioOutcome, verdict: Verdict) => ({ outcome, verdict }) as ScriptRecord
 const missed = { record: recordOf('not reached', 'unknown') }
 
-describe('a scenario', () => {
-  it('that is never reached is played five times, and all of them are kept', async () => {
+describe('a directed scenario', () => {
+  it('that never reaches its situation is tried five times, and all tries are returned', async () => {
     const numbers: number[] = []
     const attempts = await tryUntilReached(async (attempt) => {
       numbers.push(attempt)
@@ -22,20 +22,20 @@ describe('a scenario', () => {
     ['held', 'valid'],
     ['violated', 'invalid'],
     ['undecided', 'unknown'],
-    ['not reached', 'invalid'], // clients saw a violation
-  ])('that was %s and is %s is not played again', async (outcome, verdict) => {
+    ['not reached', 'invalid'], // The clients saw a violation.
+  ])('with the outcome %s and the verdict %s is not tried again', async (outcome, verdict) => {
     const last = { record: recordOf(outcome, verdict) }
     const attempts = await tryUntilReached(async (attempt) => (attempt === 3 ? last : missed))
     expect(attempts).toEqual([missed, missed, last])
   })
 
-  it('is not played again when a play fails', async () => {
-    let plays = 0
+  it('is not tried again after a try that throws', async () => {
+    let tries = 0
     const failing = tryUntilReached(async () => {
-      plays++
+      tries++
       throw new Error('no engine')
     })
     await expect(failing).rejects.toThrow('no engine')
-    expect(plays).toBe(1)
+    expect(tries).toBe(1)
   })
 })
