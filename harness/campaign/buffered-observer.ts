@@ -8,32 +8,32 @@ import type { ClusterObserver } from '../../checkers/raft/monitor/watch.ts'
 
 export class BufferedObserver implements ClusterObserver {
   #observer: ClusterObserver | undefined
-  #kept: ((observer: ClusterObserver) => void)[] = []
+  #buffered: ((observer: ClusterObserver) => void)[] = []
 
   /** Passes the buffered events to `observer`. Later events go to it directly. */
-  tell(observer: ClusterObserver): void {
+  attach(observer: ClusterObserver): void {
     this.#observer = observer
-    for (const told of this.#kept) told(observer)
-    this.#kept = []
+    for (const deliver of this.#buffered) deliver(observer)
+    this.#buffered = []
   }
 
   step(node: string, state: unknown, timeUs: number): void {
-    if (this.#observer === undefined) this.#keep('step', node, state, timeUs)
+    if (this.#observer === undefined) this.#buffer('step', node, state, timeUs)
     else this.#observer.step(node, state, timeUs)
   }
 
   sent(from: string, to: string, message: unknown, timeUs: number): void {
-    if (this.#observer === undefined) this.#keep('sent', from, to, message, timeUs)
+    if (this.#observer === undefined) this.#buffer('sent', from, to, message, timeUs)
     else this.#observer.sent(from, to, message, timeUs)
   }
 
   started(node: string, timeUs: number): void {
-    if (this.#observer === undefined) this.#keep('started', node, timeUs)
+    if (this.#observer === undefined) this.#buffer('started', node, timeUs)
     else this.#observer.started(node, timeUs)
   }
 
   ended(node: string, timeUs: number, how: Ending): void {
-    if (this.#observer === undefined) this.#keep('ended', node, timeUs, how)
+    if (this.#observer === undefined) this.#buffer('ended', node, timeUs, how)
     else this.#observer.ended(node, timeUs, how)
   }
 
@@ -41,7 +41,7 @@ export class BufferedObserver implements ClusterObserver {
    * This is a separate method because a function that captures its arguments in a closure allocates on every call, even
    * if it skips the closure.
    */
-  #keep<Hook extends keyof ClusterObserver>(hook: Hook, ...told: Parameters<ClusterObserver[Hook]>): void {
-    this.#kept.push((observer) => (observer[hook] as (...told: unknown[]) => void)(...told))
+  #buffer<Hook extends keyof ClusterObserver>(hook: Hook, ...args: Parameters<ClusterObserver[Hook]>): void {
+    this.#buffered.push((observer) => (observer[hook] as (...args: unknown[]) => void)(...args))
   }
 }

@@ -3,9 +3,9 @@ import type { Completion } from '../contracts/client.ts'
 import type { SimEvent, SimRaft } from '../contracts/sim-system.ts'
 import type { SimObserver } from '../runtime/sim/observer.ts'
 
-export class EventWords implements SimObserver {
+export class EventText implements SimObserver {
   readonly #raft: Pick<SimRaft, 'describe'> | undefined
-  #words: string[] = []
+  #lines: string[] = []
 
   constructor(raft: Pick<SimRaft, 'describe'> | undefined) {
     this.#raft = raft
@@ -13,38 +13,38 @@ export class EventWords implements SimObserver {
 
   /** Returns the lines collected since the last call, in order. Their times are on the simulator's clock. */
   take(): readonly string[] {
-    const words = this.#words
-    this.#words = []
-    return words
+    const lines = this.#lines
+    this.#lines = []
+    return lines
   }
 
   step(node: string, _state: unknown, timeUs: number, event: SimEvent): void {
     const what = event.type === 'timer' ? `timer '${event.timer}'` : event.type
-    this.#tell(timeUs, `${node} takes a step: ${what}`)
+    this.#add(timeUs, `${node} takes a step: ${what}`)
   }
 
   sent(from: string, to: string, message: unknown, timeUs: number): void {
-    this.#tell(timeUs, `${from} sends ${this.#message(from, to, message)} to ${to}`)
+    this.#add(timeUs, `${from} sends ${this.#message(from, to, message)} to ${to}`)
   }
 
   delivered(from: string, to: string, message: unknown, timeUs: number): void {
-    this.#tell(timeUs, `${to} gets ${this.#message(from, to, message)} from ${from}`)
+    this.#add(timeUs, `${to} gets ${this.#message(from, to, message)} from ${from}`)
   }
 
   lost(from: string, to: string, message: unknown, timeUs: number, why: string): void {
-    this.#tell(timeUs, `${this.#message(from, to, message)} from ${from} to ${to} is lost (${why})`)
+    this.#add(timeUs, `${this.#message(from, to, message)} from ${from} to ${to} is lost (${why})`)
   }
 
   started(node: string, timeUs: number, life: number): void {
-    this.#tell(timeUs, `${node} starts, life ${life}`)
+    this.#add(timeUs, `${node} starts, life ${life}`)
   }
 
   ended(node: string, timeUs: number, how: string): void {
-    this.#tell(timeUs, `${node} ends (${how})`)
+    this.#add(timeUs, `${node} ends (${how})`)
   }
 
   completed(node: string, request: number, completion: Completion, timeUs: number): void {
-    this.#tell(timeUs, `request ${request} at ${node} is answered: ${JSON.stringify(completion)}`)
+    this.#add(timeUs, `request ${request} at ${node} is answered: ${JSON.stringify(completion)}`)
   }
 
   #message(from: string, to: string, message: unknown): string {
@@ -53,7 +53,7 @@ export class EventWords implements SimObserver {
     return `${type} (term ${term}, index ${index}, commit ${commit}, ${entries.length} entries)`
   }
 
-  #tell(timeUs: number, text: string): void {
-    this.#words.push(`${(timeUs / 1e6).toFixed(6)} s  ${text}`)
+  #add(timeUs: number, text: string): void {
+    this.#lines.push(`${(timeUs / 1e6).toFixed(6)} s  ${text}`)
   }
 }

@@ -21,7 +21,7 @@ import type { CaseParts } from './case-parts.ts'
  * use only one function or have no effective fault. Anything that `acknowledged-writes` finds, `linearizability` finds
  * too.
  */
-const NOT_OF_A_CASE: readonly string[] = ['stats', 'acknowledged-writes']
+const SKIPPED_CHECKERS: readonly string[] = ['stats', 'acknowledged-writes']
 
 export function judgeCase(
   { finalReads }: Pick<Case, 'finalReads'>,
@@ -38,7 +38,7 @@ export function judgeCase(
     expectsFinalPhase: finalReads,
     inside: { raft: { members: [], stateHashes, atRest: true }, logged: (request) => raft?.logged(request) },
   }
-  const names = workload.checkers.filter((name) => !NOT_OF_A_CASE.includes(name))
+  const names = workload.checkers.filter((name) => !SKIPPED_CHECKERS.includes(name))
   return check(stateHashes.length === 0 ? names : [...names, 'state-hash'], history, facts)
 }
 

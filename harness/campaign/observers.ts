@@ -8,7 +8,7 @@ export function together(observers: readonly SimObserver[]): SimObserver {
   const [only] = observers
   if (only !== undefined && observers.length === 1) return only
   // The object always has the same shape, which keeps the several lookups per event fast.
-  const told: { [hook in keyof SimObserver]-?: Hear | undefined } = {
+  const combined: { [hook in keyof SimObserver]-?: Listener | undefined } = {
     step: undefined,
     sent: undefined,
     delivered: undefined,
@@ -20,35 +20,35 @@ export function together(observers: readonly SimObserver[]): SimObserver {
     requested: undefined,
     completed: undefined,
   }
-  for (const hook of Object.keys(told) as (keyof SimObserver)[]) {
-    const hearers = hearersOf(observers, hook)
-    if (hearers.length > 0) told[hook] = tellAll(hearers)
+  for (const hook of Object.keys(combined) as (keyof SimObserver)[]) {
+    const listeners = listenersOf(observers, hook)
+    if (listeners.length > 0) combined[hook] = notifyAll(listeners)
   }
-  return told as SimObserver
+  return combined as SimObserver
 }
 
 /**
  * A hook takes at most five arguments. They are listed one by one, because a rest parameter would allocate an array per
  * event.
  */
-type Hear = (a: unknown, b: unknown, c: unknown, d: unknown, e: unknown) => void
+type Listener = (a: unknown, b: unknown, c: unknown, d: unknown, e: unknown) => void
 
-function hearersOf(observers: readonly SimObserver[], hook: keyof SimObserver): readonly Hear[] {
+function listenersOf(observers: readonly SimObserver[], hook: keyof SimObserver): readonly Listener[] {
   return observers.flatMap((observer) => {
-    const hear = observer[hook] as Hear | undefined
-    return hear === undefined ? [] : [hear.bind(observer)]
+    const listener = observer[hook] as Listener | undefined
+    return listener === undefined ? [] : [listener.bind(observer)]
   })
 }
 
-function tellAll(hearers: readonly Hear[]): Hear {
-  const [first, second] = hearers
-  if (first !== undefined && hearers.length === 1) return first
-  if (first !== undefined && second !== undefined && hearers.length === 2)
+function notifyAll(listeners: readonly Listener[]): Listener {
+  const [first, second] = listeners
+  if (first !== undefined && listeners.length === 1) return first
+  if (first !== undefined && second !== undefined && listeners.length === 2)
     return (a, b, c, d, e) => {
       first(a, b, c, d, e)
       second(a, b, c, d, e)
     }
   return (a, b, c, d, e) => {
-    for (const hear of hearers) hear(a, b, c, d, e)
+    for (const listener of listeners) listener(a, b, c, d, e)
   }
 }

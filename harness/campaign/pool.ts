@@ -47,7 +47,7 @@ export async function* inOrder<Task, Result>(
 ): AsyncGenerator<Result, void, void> {
   signal?.throwIfAborted()
   const threads = new Threads(module, workers)
-  const aborted = abortion(signal)
+  const aborted = abortPromise(signal)
   const due: Promise<Answer>[] = []
   const next = async (): Promise<Result> => {
     const answer = await Promise.race([due.shift() as Promise<Answer>, aborted.promise])
@@ -141,7 +141,10 @@ class Threads {
 }
 
 /** Returns a promise that rejects with the signal's reason on abort. Without a signal it never settles. */
-function abortion(signal: AbortSignal | undefined): { readonly promise: Promise<never>; readonly ignore: () => void } {
+function abortPromise(signal: AbortSignal | undefined): {
+  readonly promise: Promise<never>
+  readonly ignore: () => void
+} {
   let abort = () => {}
   const promise = new Promise<never>((_, reject) => {
     abort = () => reject(signal?.reason)

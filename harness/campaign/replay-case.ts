@@ -8,7 +8,7 @@ import { encodeOp } from '../core/history/history-file.ts'
 import type { CaseResult } from '../core/results/case-result.ts'
 import type { CaseParts } from './case-parts.ts'
 import { printOf } from './event-prints.ts'
-import { EventWords } from './event-text.ts'
+import { EventText } from './event-text.ts'
 import { type CaseRun, runCase } from './run-case.ts'
 
 /** The data that was stored from the first run. */
@@ -21,7 +21,7 @@ export type StoredRunOfCase = {
 }
 
 /** The point at which two runs diverge. `event` counts from 0 at the start of the run. */
-export type Parting = {
+export type Divergence = {
   readonly event: number
   /** A description of this event in the replay. It is empty if the replay ended before this event. */
   readonly words: readonly string[]
@@ -33,31 +33,31 @@ export type Replay = {
   readonly sameHistory: boolean
   readonly sameVerdict: boolean
   /** The point at which the runs diverge. It is absent if all events are identical. */
-  readonly parting?: Parting
+  readonly parting?: Divergence
 }
 
 export function replayCase(stored: StoredRunOfCase, parts: CaseParts): Replay {
   const { planned, result, prints, historyText } = stored
-  const words = new EventWords(parts.system.raft)
+  const describer = new EventText(parts.system.raft)
   let event = 0
-  let parting: Parting | undefined
+  let parting: Divergence | undefined
   const run = runCase(planned, {
     ...parts,
-    observe: words,
+    observe: describer,
     onEvent: (cluster) => {
-      const told = words.take()
-      if (parting === undefined && printOf(cluster) !== prints[event]) parting = { event, words: told }
+      const lines = describer.take()
+      if (parting === undefined && printOf(cluster) !== prints[event]) parting = { event, words: lines }
       event += 1
     },
   })
   const isShorter = parting === undefined && event < prints.length
-  const partingNow = isShorter ? { event, words: [] } : parting
+  const divergence = isShorter ? { event, words: [] } : parting
   return {
     run,
-    sameEvents: partingNow === undefined && run.result.eventHash === result.eventHash,
+    sameEvents: divergence === undefined && run.result.eventHash === result.eventHash,
     sameHistory: textOf(run.history) === historyText,
     sameVerdict: JSON.stringify(run.result.results) === JSON.stringify(result.results),
-    ...(partingNow === undefined ? {} : { parting: partingNow }),
+    ...(divergence === undefined ? {} : { parting: divergence }),
   }
 }
 

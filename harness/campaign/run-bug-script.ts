@@ -48,7 +48,7 @@ function firedOn(
   const { raft } = system
   if (raft === undefined) throw new UsageError('NOT_RAFT', `${system.name} does not let its log be understood`)
   const monitor = createRaftMonitor({ describeCommand: raft.words })
-  const played = runSimulatedAttempt({
+  const attempt = runSimulatedAttempt({
     scenario,
     plan: {
       format: SCRIPT_RECORD_FORMAT,
@@ -66,16 +66,16 @@ function firedOn(
     versions: {},
     replay: '',
   })
-  return namesOf([...judgeAttempt(played).results, ...monitor.rows()])
+  return namesOf([...judgeAttempt(attempt).results, ...monitor.rows()])
 }
 
 function namesOf(results: readonly CheckResult[]): readonly string[] {
   return results.flatMap(({ checker, verdict }) => (verdict === 'invalid' ? [checker] : []))
 }
 
-type Played = { readonly scenario: DirectedScenario; readonly form: string; readonly nodes: number }
+type BugScript = { readonly scenario: DirectedScenario; readonly form: string; readonly nodes: number }
 
-function scriptOf({ name, story, script }: Bug, scenarios: readonly DirectedScenario[]): Played {
+function scriptOf({ name, story, script }: Bug, scenarios: readonly DirectedScenario[]): BugScript {
   if ('play' in script) {
     const { nodes, play } = script
     const forms = [{ name: FORM, nodes, by: 'messages' as const, summary: story }]
@@ -90,7 +90,7 @@ function scriptOf({ name, story, script }: Bug, scenarios: readonly DirectedScen
   if (scenario === undefined || form === undefined)
     throw new UsageError(
       'UNKNOWN_SCENARIO',
-      `${name} is exposed by ${script.scenario}:${script.form}, which there is not`,
+      `${name} is exposed by ${script.scenario}:${script.form}, which does not exist`,
     )
   return { scenario, form: form.name, nodes: form.nodes }
 }

@@ -146,7 +146,7 @@ function startCase(
   if (leaders !== undefined) observers.push(leaders)
   if (observe !== undefined) observers.push(observe)
   const cluster = tryToStart(system, { ...options, observe: together(observers) })
-  if (system.raft !== undefined) monitored.tell(watchCluster(system.raft, monitor, cluster.startUs))
+  if (system.raft !== undefined) monitored.attach(watchCluster(system.raft, monitor, cluster.startUs))
   return cluster
 }
 
@@ -166,7 +166,11 @@ function settle({ nowNs, advance }: Pick<ObservableSimCluster, 'nowNs' | 'advanc
 }
 
 /** Generous timeouts for a system that does not declare its own. */
-const UNTOLD: SimRaftTiming = { electionTimeoutUs: 1_000_000, heartbeatUs: 100_000, requestTimeoutUs: 5_000_000 }
+const DEFAULT_TIMING: SimRaftTiming = {
+  electionTimeoutUs: 1_000_000,
+  heartbeatUs: 100_000,
+  requestTimeoutUs: 5_000_000,
+}
 
 /**
  * An allowance for the log entries of elections and membership changes. Operations are counted separately, at two
@@ -178,7 +182,10 @@ const OTHER_ENTRIES = 200
  * Computes the time bounds for liveness from the system's timeouts and from the longest message and sync latencies of
  * the case.
  */
-function boundsOf({ world, core, deadlineMs, operations }: Case, timing: SimRaftTiming = UNTOLD): LivenessBounds {
+function boundsOf(
+  { world, core, deadlineMs, operations }: Case,
+  timing: SimRaftTiming = DEFAULT_TIMING,
+): LivenessBounds {
   const { electionTimeoutUs, heartbeatUs, requestTimeoutUs } = timing
   return livenessBounds({
     coreNodes: Math.max(1, core.length),

@@ -29,13 +29,13 @@ let started = 0
  */
 export function startClient(
   program: string,
-  words: readonly string[],
+  args: readonly string[],
   environment: NodeJS.ProcessEnv,
   folder?: string,
 ): ClientProcess {
   const mark = `${OWN}.${++started}.`
   keeper ??= startKeeper(environment['PATH'])
-  const child = spawn(program, words, { env: { ...environment, [MARK]: mark }, detached: true, cwd: folder })
+  const child = spawn(program, args, { env: { ...environment, [MARK]: mark }, detached: true, cwd: folder })
   const { pid } = child
   if (pid === undefined) return { child, kill: () => {} }
   keeper.write(`started ${pid}\n`)

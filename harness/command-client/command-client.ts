@@ -59,7 +59,7 @@ export class CommandClient implements AsyncClient {
   readonly #process: ClientProcess
   readonly #closed: Promise<void>
   readonly #waiting = new Map<number, Waiting>()
-  readonly #lastWords: string[] = []
+  readonly #stderrTail: string[] = []
   readonly #started: () => void
   readonly #environment: NodeJS.ProcessEnv
   #asked = 0
@@ -75,10 +75,10 @@ export class CommandClient implements AsyncClient {
     started: () => void = () => {},
     folder?: string,
   ) {
-    const [program = '', ...words] = command.map((word) => word.replaceAll('{target}', target))
+    const [program = '', ...args] = command.map((word) => word.replaceAll('{target}', target))
     this.#started = started
     this.#environment = { ...environment, [TARGET_VARIABLE]: target }
-    this.#process = startClient(program, words, this.#environment, folder)
+    this.#process = startClient(program, args, this.#environment, folder)
     const { child } = this.#process
     child.stdin.on('error', () => {}) // The client died, which the 'close' event reports.
     this.#closed = new Promise((resolve) => {
@@ -96,10 +96,10 @@ export class CommandClient implements AsyncClient {
         resolve()
       })
     })
-    onLine(child.stdout, (line) => this.#hear(line))
+    onLine(child.stdout, (line) => this.#receive(line))
     onLine(child.stderr, (line) => {
-      this.#lastWords.push(line)
-      if (this.#lastWords.length > STDERR_LINES) this.#lastWords.shift()
+      this.#stderrTail.push(line)
+      if (this.#stderrTail.length > STDERR_LINES) this.#stderrTail.shift()
     })
   }
 
@@ -133,7 +133,7 @@ export class CommandClient implements AsyncClient {
     await timeUp
   }
 
-  #hear(line: string): void {
+  #receive(line: string): void {
     if (this.#broken !== undefined || line.trim() === '') return
     const answer = commandAnswer(line)
     if (typeof answer === 'string') {
@@ -159,7 +159,7 @@ export class CommandClient implements AsyncClient {
   }
 
   #die(how: string): void {
-    this.#died = hideSecrets([how, ...this.#lastWords].join('\n'), this.#environment)
+    this.#died = hideSecrets([how, ...this.#stderrTail].join('\n'), this.#environment)
     for (const { request, settle } of this.#waiting.values()) settle(dead(request, this.#died))
     this.#waiting.clear()
   }
@@ -174,19 +174,19 @@ export class CommandClient implements AsyncClient {
 /**
  * Splits a stream into lines. Node's readline would also split at U+2028 and U+2029, which JSON allows inside a string.
  */
-function onLine(stream: Readable, hear: (line: string) => void): void {
+function onLine(stream: Readable, receive: (line: string) => void): void {
   let rest = ''
   stream.setEncoding('utf8')
   stream.on('data', (text: string) => {
     const [first = '', ...others] = text.split('\n')
     rest += first
     for (const next of others) {
-      hear(rest)
+      receive(rest)
       rest = next
     }
   })
   stream.on('end', () => {
-    if (rest !== '') hear(rest)
+    if (rest !== '') receive(rest)
   })
 }
 

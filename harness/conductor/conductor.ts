@@ -162,7 +162,7 @@ export class Conductor {
       const clientRequest = key === undefined ? { f, value } : { f, value, key }
       this.#commands.push({ type: 'invoke', worker, process, node, request: clientRequest })
     }
-    this.#tell('invoke', request, value)
+    this.#notify('invoke', request, value)
   }
 
   #complete(worker: number, process: number, completion: Completion): void {
@@ -187,7 +187,7 @@ export class Conductor {
     // After an unknown outcome the operation may still be in progress, so its process never acts again.
     if (type === 'info') this.#process[worker] = process + this.#program.concurrency
     this.#setFree(worker)
-    this.#tell(type, request, value)
+    this.#notify(type, request, value)
   }
 
   /** Returns the completion if it satisfies the contract. Otherwise it records the breach and returns an info. */
@@ -206,7 +206,7 @@ export class Conductor {
 
   #nemesisDone(): void {
     this.#setFree('nemesis')
-    this.#tell('info', { worker: 'nemesis', f: 'nemesis' }, null)
+    this.#notify('info', { worker: 'nemesis', f: 'nemesis' }, null)
   }
 
   #setFree(worker: Worker): void {
@@ -217,7 +217,7 @@ export class Conductor {
   }
 
   /** The generators of later phases receive every event too, so that final reads know which keys were used. */
-  #tell(type: GeneratorEvent['type'], { worker, f, key }: Omit<OpRequest, 'value'>, value: Json): void {
+  #notify(type: GeneratorEvent['type'], { worker, f, key }: Omit<OpRequest, 'value'>, value: Json): void {
     const timeNs = this.#timeNs
     const event: GeneratorEvent =
       key === undefined ? { type, timeNs, worker, f, value } : { type, timeNs, worker, f, value, key }
@@ -256,8 +256,8 @@ export class Conductor {
 /** Reports an error thrown by a generator as a bug in that plugin, as drive-async.ts does for clients. */
 function generatorError(error: unknown): HarnessError {
   if (error instanceof HarnessError) return error
-  const words = error instanceof Error ? `${error.name}: ${error.message}` : String(error)
-  return new PluginError('GENERATOR_THREW', `a generator threw an error: ${words}`, {
+  const text = error instanceof Error ? `${error.name}: ${error.message}` : String(error)
+  return new PluginError('GENERATOR_THREW', `a generator threw an error: ${text}`, {
     hint: 'Contract: harness/contracts/generator.ts',
     cause: error,
   })

@@ -21,7 +21,8 @@ export function* recoverySteps(): Generator<Ask, Recovered, Answer> {
     healedNs ??= askedNs
     if (stuck.length === 0) return { liveness: { healedNs, withinMs, steps, backNs: nowNs } }
     const next = stuck.find(({ node }) => steps.every((step) => step.node !== node))
-    if (next === undefined) return { failure: away(stuck, steps, withinMs), liveness: { healedNs, withinMs, steps } }
+    if (next === undefined)
+      return { failure: failureText(stuck, steps, withinMs), liveness: { healedNs, withinMs, steps } }
     const nodes = [next.node]
     yield { ask: 'perform', step: { port: 'process', do: 'kill', nodes } }
     yield { ask: 'perform', step: { port: 'process', do: 'start', nodes } }
@@ -34,7 +35,7 @@ function* allAnswer(): Generator<Ask, Recovered, Answer> {
   return failure === undefined ? {} : { failure }
 }
 
-function away(stuck: readonly StuckNode[], steps: readonly RecoveryStep[], withinMs: number): string {
+function failureText(stuck: readonly StuckNode[], steps: readonly RecoveryStep[], withinMs: number): string {
   const restarted = steps.map(({ node }) => node).join(', ')
   const were = steps.length === 1 ? 'was restarted' : 'were restarted one after another'
   const reasons = stuck.map(({ node, reason }) => `${node}: ${reason}`).join('; ')

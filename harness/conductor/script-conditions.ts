@@ -76,7 +76,7 @@ export function leaderMet(among: readonly string[], termAbove: number, statuses:
     .filter(({ node, leader, term }) => leader === node && among.includes(node) && term > termAbove)
     .sort((a, b) => b.term - a.term)
   const [leader] = claims
-  return leader === undefined ? { seen: inWords(statuses) } : { met: { leader } }
+  return leader === undefined ? { seen: describeStatuses(statuses) } : { met: { leader } }
 }
 
 /** This function is exported only for tests. */
@@ -84,10 +84,10 @@ export function caughtUp(nodes: readonly string[], indexAtLeast: number, statuse
   const applied = nodes.map((node) => statuses.find((status) => status.node === node)?.appliedIndex)
   const [first] = applied
   const isMet = first !== undefined && first >= indexAtLeast && applied.every((index) => index === first)
-  return isMet ? { met: {} } : { seen: inWords(statuses) }
+  return isMet ? { met: {} } : { seen: describeStatuses(statuses) }
 }
 
-function inWords(statuses: readonly NodeStatus[]): string {
+function describeStatuses(statuses: readonly NodeStatus[]): string {
   if (statuses.length === 0) return 'no node answers'
   return statuses
     .map(

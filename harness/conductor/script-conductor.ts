@@ -64,7 +64,7 @@ export class ScriptConductor {
    * the time is up, and PluginError if the script or a client breaks its contract. Errors of the script and the runtime
    * pass through.
    */
-  *play(script: Script): Steps<void> {
+  *run(script: Script): Steps<void> {
     const { runtime, deadlineMs } = this.#setting
     let answer: ScriptAnswer = { timeNs: runtime.nowNs() }
     for (;;) {

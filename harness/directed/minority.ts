@@ -25,7 +25,7 @@ const SERVER_ANSWERS_MS = 15_000
 /** This deadline is shorter than etcd's request timeout, but long enough for a write without faults. */
 const CLIENT_DEADLINE_MS = 1_500
 
-function* cast(context: ScriptContext): Step<Minority> {
+function* assignRoles(context: ScriptContext): Step<Minority> {
   const { tell } = context
   const opened = yield* opening(context)
   const [F = '', A = '', B = '', C = ''] = opened.others
@@ -38,7 +38,7 @@ function* cast(context: ScriptContext): Step<Minority> {
  * serves reads. `patience` selects whether the server or the client gives up on the write first.
  */
 export function* minorityWrite(context: ScriptContext, patience: 'server' | 'client'): Step<Minority> {
-  const minority = yield* cast(context)
+  const minority = yield* assignRoles(context)
   const { leader } = minority
   yield* rules(keptFromRest(minority))
   yield* refusedWrite(context, leader, patience === 'server' ? SERVER_ANSWERS_MS : CLIENT_DEADLINE_MS)
@@ -56,7 +56,7 @@ export function keptFromRest({ leader, rest, term, index }: Minority): MessageRu
 
 /** Uses a partition to withhold the entry from three nodes, which are cut off as one group or each on its own. */
 export function* minorityWriteByPackets(context: ScriptContext, cutOff: 'together' | 'each'): Step<Minority> {
-  const minority = yield* cast(context)
+  const minority = yield* assignRoles(context)
   const { leader, follower, rest } = minority
   const groups =
     cutOff === 'together' ? [[leader, follower], rest] : [[leader, follower], ...rest.map((node) => [node])]

@@ -6,7 +6,7 @@
 
 import { type Context, DONE, type Generator } from '../contracts/generator.ts'
 import { PluginError } from '../core/errors.ts'
-import { type ActiveKey, askKeys, type Keys, tellKey } from './keys.ts'
+import { type ActiveKey, askKeys, type Keys, updateKey } from './keys.ts'
 import { earliest, isClient, pending } from './steps.ts'
 
 /**
@@ -69,8 +69,10 @@ function working(state: State): Generator {
       const at = state.groups.findIndex(({ active }) => active !== undefined && active.key === event.key)
       const { workers, active } = state.groups[at] ?? {}
       if (workers === undefined || active === undefined) return this
-      const told = tellKey(active, event)
-      return told === active ? this : working({ ...state, groups: state.groups.with(at, { workers, active: told }) })
+      const updated = updateKey(active, event)
+      return updated === active
+        ? this
+        : working({ ...state, groups: state.groups.with(at, { workers, active: updated }) })
     },
   }
 }

@@ -35,6 +35,6 @@ export function askCopies(copies: Copies, context: Context): Asked {
   return { copies: after, begun: undefined, wakeAtNs }
 }
 
-export function tellCopies(copies: Copies, event: GeneratorEvent): Map<Worker, Generator> {
+export function updateCopies(copies: Copies, event: GeneratorEvent): Map<Worker, Generator> {
   return new Map([...copies].map(([worker, copy]) => [worker, copy.update(event)]))
 }

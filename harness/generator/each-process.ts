@@ -4,7 +4,7 @@
  */
 
 import { DONE, type Generator, type Worker } from '../contracts/generator.ts'
-import { askCopies, type Copies, copiesFor, tellCopies } from './copies.ts'
+import { askCopies, type Copies, copiesFor, updateCopies } from './copies.ts'
 import { isClient, pending } from './steps.ts'
 
 /**
@@ -41,11 +41,11 @@ function perProcess({ template, copies, acting }: Processes): Generator {
       return pending(perProcess({ template, copies: asked.copies, acting }), asked.wakeAtNs)
     },
     update(event) {
-      const told = tellCopies(copies, event)
-      if (event.type === 'invoke' || !acting.has(event.worker)) return perProcess({ template, copies: told, acting })
-      if (event.type === 'info' && isClient(event.worker)) told.set(event.worker, template)
+      const updated = updateCopies(copies, event)
+      if (event.type === 'invoke' || !acting.has(event.worker)) return perProcess({ template, copies: updated, acting })
+      if (event.type === 'info' && isClient(event.worker)) updated.set(event.worker, template)
       const still = new Set([...acting].filter((worker) => worker !== event.worker))
-      return perProcess({ template, copies: told, acting: still })
+      return perProcess({ template, copies: updated, acting: still })
     },
   }
 }

@@ -4,7 +4,7 @@
  */
 
 import { DONE, type Generator } from '../contracts/generator.ts'
-import { askCopies, type Copies, copiesFor, tellCopies } from './copies.ts'
+import { askCopies, type Copies, copiesFor, updateCopies } from './copies.ts'
 import { pending } from './steps.ts'
 
 /**
@@ -29,6 +29,6 @@ function perWorker(copies: Copies): Generator {
       if (asked.begun !== undefined) return { type: 'op', op: asked.begun.op, next }
       return asked.copies.size === 0 ? DONE : pending(next, asked.wakeAtNs)
     },
-    update: (event) => perWorker(tellCopies(copies, event)),
+    update: (event) => perWorker(updateCopies(copies, event)),
   }
 }

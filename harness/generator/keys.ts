@@ -61,7 +61,7 @@ export function askKeys(
 }
 
 /** Passes an event to the generator of the active key, if the event concerns that key. */
-export function tellKey(active: ActiveKey, event: GeneratorEvent): ActiveKey {
+export function updateKey(active: ActiveKey, event: GeneratorEvent): ActiveKey {
   const { key, ...bare } = event
   if (key !== active.key) return active
   const generator = active.generator.update(bare)

@@ -23,7 +23,7 @@ export type Reserved = { readonly workers: number; readonly generator: Generator
  */
 export function reserve(random: Random, ranges: readonly Reserved[], rest?: Generator): Generator {
   return {
-    next: (context) => mix(random, dealtOut(context.workers, ranges, rest)).next(context),
+    next: (context) => mix(random, assignWorkers(context.workers, ranges, rest)).next(context),
     update: (event) =>
       reserve(
         random,
@@ -33,7 +33,7 @@ export function reserve(random: Random, ranges: readonly Reserved[], rest?: Gene
   }
 }
 
-function dealtOut(
+function assignWorkers(
   all: readonly Worker[],
   ranges: readonly Reserved[],
   rest: Generator | undefined,

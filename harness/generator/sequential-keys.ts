@@ -1,6 +1,6 @@
 /** Works on one key after another, with all workers. Jepsen calls this `independent/sequential-generator`. */
 import { DONE, type Generator } from '../contracts/generator.ts'
-import { type ActiveKey, askKeys, type Keys, tellKey } from './keys.ts'
+import { type ActiveKey, askKeys, type Keys, updateKey } from './keys.ts'
 
 /**
  * The next key begins when the previous key's generator is done, although its last operations may still be in progress.
@@ -17,8 +17,8 @@ function at(keys: Keys, active: ActiveKey | undefined, nextKey: number): Generat
       return { ...asked.step, next: at(keys, asked.active, asked.nextKey) }
     },
     update(event) {
-      const told = active === undefined ? undefined : tellKey(active, event)
-      return told === active ? this : at(keys, told, nextKey)
+      const updated = active === undefined ? undefined : updateKey(active, event)
+      return updated === active ? this : at(keys, updated, nextKey)
     },
   }
 }

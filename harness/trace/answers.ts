@@ -30,7 +30,7 @@ export function answerNote(
   }
   const asked = nodes.find((each) => each.node === node)
   if (outcome !== 'ok')
-    return { ...base, weight: 'telling', entries, sentence: 'Its client does not know whether it took effect.' }
+    return { ...base, weight: 'relevant', entries, sentence: 'Its client does not know whether it took effect.' }
   const isWrite = operation.writes !== undefined
   const moment = `${node ?? 'a node'} answered a ${isWrite ? 'write' : 'read'}`
   const [entry] = entries
@@ -40,7 +40,7 @@ export function answerNote(
     const where = holders.length === 0 ? 'in no log' : `in the log of ${holders.join(', ')}${isOnMost ? '' : ' alone'}`
     return {
       ...base,
-      weight: isOnMost ? 'telling' : 'wrong',
+      weight: isOnMost ? 'relevant' : 'wrong',
       moment,
       entries,
       sentence: `The client got ok, though no node had committed ${idText(entry)}: it was ${where}.${rivalLeaders(nodes)}`,
@@ -49,7 +49,7 @@ export function answerNote(
   const stale = asked === undefined ? undefined : behind(asked, nodes, committed)
   return {
     ...base,
-    weight: isLast && stale !== undefined ? 'wrong' : 'telling',
+    weight: isLast && stale !== undefined ? 'wrong' : 'relevant',
     moment,
     entries,
     sentence: stale ?? (asked === undefined ? '' : `${standing(asked)}.`),

@@ -37,7 +37,7 @@ export function chosenEvents(
     .filter(({ kind, weight }) => kind === 'operation' && weight !== 'wrong')
     .slice(-OPERATIONS_MAX)
   const lives = until.filter(
-    (note) => note.kind !== 'operation' && ['telling', 'odd'].includes(note.weight) && isAbout(note),
+    (note) => note.kind !== 'operation' && ['relevant', 'odd'].includes(note.weight) && isAbout(note),
   )
   const findings = focus.findings.filter(isFirstOfItsChecker).slice(0, FINDINGS_MAX).map(findingNote)
   const core = [...lastEndings(until, wrong[0]), ...wrong, ...operations, ...lives.slice(0, LIVES_MAX), ...findings]

@@ -63,7 +63,7 @@ export class CommittedEntries {
 }
 
 /** Returns a phrase such as 'n1 had applied' or 'n1 had committed'. It uses 'it' if that node is `node` itself. */
-export function whoTook({ by, onlyApplied }: Committed, node: string): string {
+export function whoCommitted({ by, onlyApplied }: Committed, node: string): string {
   return `${by.node === node ? 'it' : by.node} had ${onlyApplied ? 'applied' : 'committed'}`
 }
 

@@ -4,30 +4,35 @@ import type { EntryId } from '../core/raft/message.ts'
 import type { CopyChange, TrackedEntry } from '../core/results/inside-record.ts'
 import { commandAt, type NodeNow } from './node-now.ts'
 
-type Entry = EntryId & { readonly words: string }
+type Entry = EntryId & { readonly description: string }
 
-export class CopyBook {
+export class CopyTracker {
   readonly #changes = new Map<Entry, CopyChange[]>()
-  readonly #words: (command: unknown) => string
+  readonly #describe: (command: unknown) => string
 
-  constructor(words: (command: unknown) => string) {
-    this.#words = words
+  constructor(describe: (command: unknown) => string) {
+    this.#describe = describe
   }
 
   /** Records a change of a node's log. `hasRestarted` is true if the node has just loaded the log from its disk. */
   note(timeNs: number, { node, log }: NodeNow, hasRestarted: boolean, entries: Iterable<Entry>): void {
     for (const entry of entries) {
-      const { term, index, words } = entry
+      const { term, index, description } = entry
       if (index <= log.snapshot.index) continue // A snapshot does not show which entries it covers.
       const changes = this.#changes.get(entry) ?? []
       this.#changes.set(entry, changes)
       const had = changes.findLast((change) => change.node === node)?.how === 'appended'
-      const has = log.termAt(index) === term && this.#words(commandAt(log, index)) === words
+      const has = log.termAt(index) === term && this.#describe(commandAt(log, index)) === description
       if (has !== had) changes.push({ timeNs, node, how: has ? 'appended' : hasRestarted ? 'restarted' : 'overwrote' })
     }
   }
 
   finish(): readonly TrackedEntry[] {
-    return [...this.#changes].map(([{ term, index, words }, changes]) => ({ term, index, what: words, changes }))
+    return [...this.#changes].map(([{ term, index, description }, changes]) => ({
+      term,
+      index,
+      what: description,
+      changes,
+    }))
   }
 }

@@ -4,7 +4,7 @@
  * numbers refer to the extended Raft paper.
  */
 import type { EntryId } from '../core/raft/message.ts'
-import { type Committed, CommittedEntries, holds, whoTook } from './committed-entries.ts'
+import { type Committed, CommittedEntries, holds, whoCommitted } from './committed-entries.ts'
 import { commandAt, firstDifference, type NodeNow } from './node-now.ts'
 import { idText, type Note } from './note.ts'
 
@@ -14,21 +14,21 @@ type Draft = Omit<Note, 'timeNs' | 'kind' | 'entries'> & {
 }
 
 /** Selects the log entries to follow: those whose command has one of these descriptions, and those at these indexes. */
-export type Watched = { readonly words: ReadonlySet<string>; readonly indexes: ReadonlySet<number> }
+export type Watched = { readonly descriptions: ReadonlySet<string>; readonly indexes: ReadonlySet<number> }
 
-export class Chronicle {
+export class EventLog {
   readonly committed: CommittedEntries = new CommittedEntries()
-  readonly #words: (command: unknown) => string
+  readonly #describe: (command: unknown) => string
   readonly #watched: Watched
   /** The watched entries that have appeared in any node's log, in order of appearance. */
-  readonly #seen = new Map<string, EntryId & { readonly words: string }>()
-  readonly #said = new Set<string>()
+  readonly #seen = new Map<string, EntryId & { readonly description: string }>()
+  readonly #noted = new Set<string>()
   readonly #leaders = new Map<number, string>()
   readonly #note: (note: Note) => void
 
-  constructor(watched: Watched, words: (command: unknown) => string, note: (note: Note) => void) {
+  constructor(watched: Watched, describe: (command: unknown) => string, note: (note: Note) => void) {
     this.#watched = watched
-    this.#words = words
+    this.#describe = describe
     this.#note = note
   }
 
@@ -47,19 +47,20 @@ export class Chronicle {
   cameBack(timeNs: number, before: NodeNow, now: NodeNow): void {
     const { node } = now
     const lost = this.#ids(before, firstDifference(before.log, now.log), before.log.lastIndex)
-    const told = this.#most(before, lost)
-    if (told !== undefined) {
-      this.#say(`lost ${node} ${idText(told.id)}`, timeNs, {
+    const picked = this.#mostRelevant(before, lost)
+    if (picked !== undefined) {
+      const known = picked.taken === undefined ? 'it had appended' : whoCommitted(picked.taken, node)
+      this.#noteOnce(`lost ${node} ${idText(picked.id)}`, timeNs, {
         nodes: [node],
         weight: 'wrong',
-        moment: `${node} restarted without ${idText(told.id)}`,
-        entries: [told.id],
-        sentence: `${node} restarted without ${this.#entry(before, told.id)}, which ${told.taken === undefined ? 'it had appended' : whoTook(told.taken, node)}.`,
+        moment: `${node} restarted without ${idText(picked.id)}`,
+        entries: [picked.id],
+        sentence: `${node} restarted without ${this.#entry(before, picked.id)}, which ${known}.`,
       })
     }
     if (now.term < before.term || (now.term === before.term && before.vote !== undefined && now.vote !== before.vote)) {
       const what = now.term < before.term ? `term ${before.term}` : `its vote for ${before.vote} in term ${before.term}`
-      this.#say(`forgot ${node} ${before.term}`, timeNs, {
+      this.#noteOnce(`forgot ${node} ${before.term}`, timeNs, {
         nodes: [node],
         weight: 'wrong',
         sentence: `${node} restarted without ${what}, which it must never forget (Figure 2, persistent state).`,
@@ -67,13 +68,13 @@ export class Chronicle {
     }
   }
 
-  watchedEntries(): Iterable<EntryId & { readonly words: string }> {
+  watchedEntries(): Iterable<EntryId & { readonly description: string }> {
     return this.#seen.values()
   }
 
   /** Returns the ids of all entries seen so far whose command has this description. */
-  idsOf(words: string): readonly EntryId[] {
-    return [...this.#seen.values()].filter((each) => each.words === words)
+  idsOf(description: string): readonly EntryId[] {
+    return [...this.#seen.values()].filter((each) => each.description === description)
   }
 
   #elected(timeNs: number, now: NodeNow, others: readonly NodeNow[]): void {
@@ -89,12 +90,12 @@ export class Chronicle {
         : missing === undefined
           ? ''
           : missing.onlyApplied
-            ? `; its log lacks ${this.#entry(missing.by, missing.id)}, which ${whoTook(missing, node)}`
-            : `, although its log lacks ${this.#entry(missing.by, missing.id)}, which ${whoTook(missing, node)} (5.4: leader completeness)`
-    this.#say(`elected ${node} ${term}`, timeNs, {
+            ? `; its log lacks ${this.#entry(missing.by, missing.id)}, which ${whoCommitted(missing, node)}`
+            : `, although its log lacks ${this.#entry(missing.by, missing.id)}, which ${whoCommitted(missing, node)} (5.4: leader completeness)`
+    this.#noteOnce(`elected ${node} ${term}`, timeNs, {
       kind: 'election',
       nodes: [node],
-      weight: wrong === '' ? 'context' : missing?.onlyApplied === true ? 'telling' : 'wrong',
+      weight: wrong === '' ? 'context' : missing?.onlyApplied === true ? 'relevant' : 'wrong',
       moment: base,
       entries: missing === undefined ? [] : [missing.id],
       sentence: `${base}${voters.length === 0 ? '' : `, with the votes of ${voters.join(', ')}`}${wrong}.`,
@@ -114,17 +115,17 @@ export class Chronicle {
   #logChanged(timeNs: number, before: NodeNow, now: NodeNow): void {
     const from = firstDifference(before.log, now.log)
     if (from <= before.log.lastIndex && from > now.log.snapshot.index) this.#overwritten(timeNs, before, now, from)
-    if (this.#watched.words.size + this.#watched.indexes.size === 0) return
+    if (this.#watched.descriptions.size + this.#watched.indexes.size === 0) return
     for (let index = from; index <= now.log.lastIndex; index++) {
-      const words = this.#wordsAt(now, index)
-      if (!this.#watched.indexes.has(index) && !this.#watched.words.has(words)) continue
+      const description = this.#descriptionAt(now, index)
+      if (!this.#watched.indexes.has(index) && !this.#watched.descriptions.has(description)) continue
       const id = { term: now.log.termAt(index) ?? 0, index }
-      const key = `${idText(id)} ${words}`
+      const key = `${idText(id)} ${description}`
       if (this.#seen.has(key)) continue
-      this.#seen.set(key, { ...id, words })
-      this.#say(`appended ${key}`, timeNs, {
+      this.#seen.set(key, { ...id, description })
+      this.#noteOnce(`appended ${key}`, timeNs, {
         nodes: [now.node],
-        weight: 'telling',
+        weight: 'relevant',
         entries: [id],
         sentence: `${now.node} appended ${this.#entry(now, id)}.`,
       })
@@ -134,28 +135,31 @@ export class Chronicle {
   #overwritten(timeNs: number, before: NodeNow, now: NodeNow, from: number): void {
     const { node } = now
     const gone = this.#ids(before, from, before.log.lastIndex)
-    const told = this.#most(before, gone)
+    const picked = this.#mostRelevant(before, gone)
     const isBare = now.log.termAt(from) === undefined && now.log.snapshot.index === before.log.snapshot.index
     const rule = isBare ? ', and nothing took its place (5.3: only on a conflict)' : ''
-    if (told !== undefined) {
-      const { index } = told.id
+    if (picked !== undefined) {
+      const { index } = picked.id
       const newTerm = now.log.termAt(index)
       const by = newTerm === undefined ? 'dropped' : 'overwrote'
       const what = newTerm === undefined ? '' : ` with ${this.#entry(now, { term: newTerm, index })}`
-      this.#say(`overwrote ${idText(told.id)}`, timeNs, {
+      const committed = picked.taken === undefined ? '' : `, which ${whoCommitted(picked.taken, node)}${what && ','}`
+      this.#noteOnce(`overwrote ${idText(picked.id)}`, timeNs, {
         nodes: [node],
-        weight: told.taken === undefined && !isBare ? 'telling' : 'wrong',
-        moment: `${node} ${by} ${idText(told.id)}`,
-        entries: [told.id],
-        sentence: `${node} ${by} ${this.#entry(before, told.id)}${told.taken === undefined ? '' : `, which ${whoTook(told.taken, node)}${what && ','}`}${what}${rule}.`,
+        weight: picked.taken === undefined && !isBare ? 'relevant' : 'wrong',
+        moment: `${node} ${by} ${idText(picked.id)}`,
+        entries: [picked.id],
+        sentence: `${node} ${by} ${this.#entry(before, picked.id)}${committed}${what}${rule}.`,
       })
     } else if (isBare) {
-      this.#say(`shortened ${node}`, timeNs, {
+      this.#noteOnce(`shortened ${node}`, timeNs, {
         nodes: [node],
         weight: 'wrong',
         moment: `${node} shortened its log`,
         entries: gone.slice(0, 1),
-        sentence: `${node} shortened its log from ${before.log.lastIndex} to ${now.log.lastIndex} entries, though nothing took their place (5.3: only on a conflict).`,
+        sentence:
+          `${node} shortened its log from ${before.log.lastIndex} to ${now.log.lastIndex} entries, ` +
+          'though nothing took their place (5.3: only on a conflict).',
       })
     }
   }
@@ -179,7 +183,7 @@ export class Chronicle {
     const own = { term: log.termAt(id.index) ?? 0, index: id.index }
     const took = commit >= id.index ? `committed ${this.#entry(now, own)}` : `applied ${this.#entry(now, own)}`
     const other = `${by.node === node ? 'it' : by.node} had ${onlyApplied ? 'applied' : 'committed'} ${this.#entry(by, id)}`
-    this.#say('contradicts', timeNs, {
+    this.#noteOnce('contradicts', timeNs, {
       nodes: [...new Set([node, by.node])],
       weight: 'wrong',
       moment: `${node} committed another entry at ${id.index}`,
@@ -189,7 +193,7 @@ export class Chronicle {
   }
 
   #appliedEarly(timeNs: number, now: NodeNow, id: EntryId): void {
-    this.#say(`applied ${idText(id)}`, timeNs, {
+    this.#noteOnce(`applied ${idText(id)}`, timeNs, {
       nodes: [now.node],
       weight: 'wrong',
       moment: `${now.node} applied ${idText(id)} uncommitted`,
@@ -198,12 +202,12 @@ export class Chronicle {
     })
   }
 
-  #committedSeen(timeNs: number, now: NodeNow, id: EntryId & { readonly words: string }): void {
-    const twin = this.idsOf(id.words).find((other) => this.#said.has(`committed ${idText(other)}`))
-    const again = twin === undefined ? '' : `, as ${idText(twin)} before: the command is in the log twice`
-    this.#say(`committed ${idText(id)}`, timeNs, {
+  #committedSeen(timeNs: number, now: NodeNow, id: EntryId & { readonly description: string }): void {
+    const duplicate = this.idsOf(id.description).find((other) => this.#noted.has(`committed ${idText(other)}`))
+    const again = duplicate === undefined ? '' : `, as ${idText(duplicate)} before: the command is in the log twice`
+    this.#noteOnce(`committed ${idText(id)}`, timeNs, {
       nodes: [now.node],
-      weight: twin === undefined ? 'telling' : 'odd',
+      weight: duplicate === undefined ? 'relevant' : 'odd',
       moment: `${now.node} committed ${idText(id)}`,
       entries: [id],
       sentence: `${now.node} committed ${this.#entry(now, id)}${again}.`,
@@ -211,19 +215,22 @@ export class Chronicle {
   }
 
   /** Adds a note, unless one was already added under the key `what`. */
-  #say(what: string, timeNs: number, draft: Draft): void {
-    if (this.#said.has(what)) return
-    this.#said.add(what)
+  #noteOnce(what: string, timeNs: number, draft: Draft): void {
+    if (this.#noted.has(what)) return
+    this.#noted.add(what)
     this.#note({ timeNs, kind: 'log', entries: [], ...draft })
   }
 
   /** Picks the entry that is most worth reporting: a watched one, or else one that some node had committed. */
-  #most(node: NodeNow, ids: readonly EntryId[]): { readonly id: EntryId; readonly taken?: Committed } | undefined {
+  #mostRelevant(
+    node: NodeNow,
+    ids: readonly EntryId[],
+  ): { readonly id: EntryId; readonly taken?: Committed } | undefined {
     const takenOf = ({ term, index }: EntryId) => {
       const taken = this.committed.at(index)
       return taken?.id.term === term ? taken : undefined
     }
-    const watched = ids.filter((id) => this.#seen.has(`${idText(id)} ${this.#wordsAt(node, id.index)}`))
+    const watched = ids.filter((id) => this.#seen.has(`${idText(id)} ${this.#descriptionAt(node, id.index)}`))
     const id = watched.find(takenOf) ?? watched[0] ?? ids.find(takenOf)
     if (id === undefined) return undefined
     const taken = takenOf(id)
@@ -236,14 +243,14 @@ export class Chronicle {
     return ids
   }
 
-  #wordsAt({ log }: NodeNow, index: number): string {
+  #descriptionAt({ log }: NodeNow, index: number): string {
     const command = commandAt(log, index)
-    return command === undefined ? '' : this.#words(command)
+    return command === undefined ? '' : this.#describe(command)
   }
 
   /** Describes an entry by its term, index and command, for example '(2, 14) r3=17'. */
   #entry(node: NodeNow, id: EntryId): string {
-    const words = this.#wordsAt(node, id.index)
-    return words === '' ? idText(id) : `${idText(id)} ${words}`
+    const description = this.#descriptionAt(node, id.index)
+    return description === '' ? idText(id) : `${idText(id)} ${description}`
   }
 }

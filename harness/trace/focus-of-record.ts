@@ -39,7 +39,7 @@ export function focusOfRecord(
     operations,
     findings: findings.filter(({ timeNs }) => timeNs <= violationNs),
     faults: record.faults,
-    words: raft.words,
+    describe: raft.words,
   }
 }
 

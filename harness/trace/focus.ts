@@ -41,7 +41,7 @@ export type InsideFocus = {
   readonly findings: readonly FocusFinding[]
   readonly faults: readonly FaultSummary[]
   /** Describes a log entry's command briefly, such as 'r3=17'. */
-  readonly words: (command: unknown) => string
+  readonly describe: (command: unknown) => string
 }
 
 /** The window before and after each key moment of the violation in which the recorder keeps full detail. */

@@ -10,15 +10,15 @@ import type { InsideRecord } from '../core/results/inside-record.ts'
 import type { SimObserver } from '../runtime/sim/observer.ts'
 import { answerNote } from './answers.ts'
 import { chosenEvents } from './chosen-events.ts'
-import { CopyBook } from './copy-tracker.ts'
-import { Chronicle, type Watched } from './event-log.ts'
+import { CopyTracker } from './copy-tracker.ts'
+import { EventLog, type Watched } from './event-log.ts'
 import { type InsideFocus, instantsOf, isNear } from './focus.ts'
 import { KeptMoments } from './log-moments.ts'
-import { MessageBook } from './message-tracker.ts'
+import { MessageTracker } from './message-tracker.ts'
 import { type NodeNow, seen } from './node-now.ts'
 import type { Note } from './note.ts'
-import { SpanBook } from './span-tracker.ts'
-import { gistOf, subjectsOf } from './summary.ts'
+import { SpanTracker } from './span-tracker.ts'
+import { subjectsOf, summaryOf } from './summary.ts'
 
 /** When there are more than twice this many notes, the oldest context notes are dropped to get back to this number. */
 const NOTES_MAX = 400
@@ -31,16 +31,16 @@ const ENDED = { kill: 'was killed', power: 'lost power', exit: 'ended itself' } 
  * something went wrong.
  */
 function beforeTheRun({ moment, ...note }: Note): Note {
-  const told = { ...note, timeNs: 0, sentence: `Before the run began: ${note.sentence}` }
-  return note.weight === 'wrong' && moment !== undefined ? { ...told, moment } : told
+  const moved = { ...note, timeNs: 0, sentence: `Before the run began: ${note.sentence}` }
+  return note.weight === 'wrong' && moment !== undefined ? { ...moved, moment } : moved
 }
 
 /**
  * Selects the entries to follow: those that the witness wrote, or, if it wrote none, those in the monitors' findings.
  */
 function watchedOf({ operations, findings }: InsideFocus): Watched {
-  const words = new Set(operations.flatMap(({ writes }) => writes ?? []))
-  return { words, indexes: new Set(words.size > 0 ? [] : findings.flatMap(({ indexes }) => indexes)) }
+  const descriptions = new Set(operations.flatMap(({ writes }) => writes ?? []))
+  return { descriptions, indexes: new Set(descriptions.size > 0 ? [] : findings.flatMap(({ indexes }) => indexes)) }
 }
 
 export class InsideRecorder implements SimObserver {
@@ -49,11 +49,11 @@ export class InsideRecorder implements SimObserver {
   readonly #originUs: number
   readonly #instants: readonly number[]
   readonly #now = new Map<string, NodeNow>()
-  readonly #spans: ReadonlyMap<string, SpanBook>
+  readonly #spans: ReadonlyMap<string, SpanTracker>
   readonly #moments: KeptMoments
-  readonly #messages: MessageBook
-  readonly #chronicle: Chronicle
-  readonly #copies: CopyBook
+  readonly #messages: MessageTracker
+  readonly #eventLog: EventLog
+  readonly #copies: CopyTracker
   readonly #notes: Note[] = []
   #answersDue: InsideFocus['operations']
 
@@ -64,11 +64,11 @@ export class InsideRecorder implements SimObserver {
     this.#originUs = originUs
     this.#instants = instantsOf(focus)
     const near = (fromNs: number, toNs: number) => isNear(this.#instants, fromNs, toNs)
-    this.#spans = new Map(focus.nodes.map((node) => [node, new SpanBook(near)]))
+    this.#spans = new Map(focus.nodes.map((node) => [node, new SpanTracker(near)]))
     this.#moments = new KeptMoments(focus.violationNs)
-    this.#messages = new MessageBook(this.#instants)
-    this.#chronicle = new Chronicle(watchedOf(focus), focus.words, (note) => this.#keep(note))
-    this.#copies = new CopyBook(focus.words)
+    this.#messages = new MessageTracker(this.#instants)
+    this.#eventLog = new EventLog(watchedOf(focus), focus.describe, (note) => this.#keep(note))
+    this.#copies = new CopyTracker(focus.describe)
     this.#answersDue = [...focus.operations].sort((a, b) => (a.endNs ?? a.startNs) - (b.endNs ?? b.startNs))
   }
 
@@ -79,10 +79,10 @@ export class InsideRecorder implements SimObserver {
     this.#now.set(node, now)
     this.#spans.get(node)?.note(timeNs, now)
     const first = before === undefined || before.role === 'down'
-    if (!first) this.#chronicle.stepped(timeNs, before, now, this.#all())
-    else if (before !== undefined) this.#chronicle.cameBack(timeNs, before, now)
+    if (!first) this.#eventLog.stepped(timeNs, before, now, this.#all())
+    else if (before !== undefined) this.#eventLog.cameBack(timeNs, before, now)
     if (now.log !== before?.log && timeNs <= this.#focus.violationNs)
-      this.#copies.note(timeNs, now, first, this.#chronicle.watchedEntries())
+      this.#copies.note(timeNs, now, first, this.#eventLog.watchedEntries())
   }
 
   sent(from: string, to: string, message: unknown, timeUs: number): void {
@@ -124,16 +124,16 @@ export class InsideRecorder implements SimObserver {
     const until = this.#notes.filter(({ timeNs }) => timeNs <= violationNs).sort((a, b) => a.timeNs - b.timeNs)
     const subjects = subjectsOf(until)
     const events = chosenEvents(until, this.#focus, subjects)
-    const told = events.filter(({ kind }) => kind !== 'fault' && kind !== 'election')
-    const fromNs = Math.min(violationNs, ...told.map(({ timeNs }) => timeNs))
+    const reported = events.filter(({ kind }) => kind !== 'fault' && kind !== 'election')
+    const fromNs = Math.min(violationNs, ...reported.map(({ timeNs }) => timeNs))
     const { messages, leftOut } = this.#messages.finish({
       subjects,
-      causes: told,
+      causes: reported,
       elections: events.filter(({ kind }) => kind === 'election'),
       fromNs,
       toNs: violationNs,
     })
-    const gist = gistOf(until, this.#focus)
+    const gist = summaryOf(until, this.#focus)
     return {
       nodes: nodes.map((node) => ({ node, spans: this.#spans.get(node)?.finish(Math.max(endNs, 0)) ?? [] })),
       endNs,
@@ -141,7 +141,7 @@ export class InsideRecorder implements SimObserver {
       ...(gist === undefined ? {} : { gist }),
       tracked: this.#copies.finish(),
       events,
-      moments: this.#moments.finish(subjects, this.#focus.words),
+      moments: this.#moments.finish(subjects, this.#focus.describe),
       messages,
       messagesLeftOut: leftOut,
     }
@@ -159,9 +159,9 @@ export class InsideRecorder implements SimObserver {
       const due = this.#answersDue[0]
       if (due === undefined || (due.endNs ?? due.startNs) > timeNs) return
       this.#answersDue = this.#answersDue.slice(1)
-      const entries = due.writes === undefined ? [] : this.#chronicle.idsOf(due.writes)
+      const entries = due.writes === undefined ? [] : this.#eventLog.idsOf(due.writes)
       const isLast = this.#answersDue.length === 0
-      this.#keep(answerNote(due, isLast, this.#all(), this.#chronicle.committed, entries))
+      this.#keep(answerNote(due, isLast, this.#all(), this.#eventLog.committed, entries))
     }
   }
 
@@ -181,8 +181,8 @@ export class InsideRecorder implements SimObserver {
     this.#keep({ timeNs, kind: 'fault', nodes: [node], sentence, weight: 'context', entries: [] })
   }
 
-  #keep(told: Note): void {
-    const note = told.timeNs < 0 ? beforeTheRun(told) : told
+  #keep(noted: Note): void {
+    const note = noted.timeNs < 0 ? beforeTheRun(noted) : noted
     this.#notes.push(note)
     if (note.moment !== undefined && note.timeNs <= this.#focus.violationNs)
       this.#moments.keep({

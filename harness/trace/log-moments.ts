@@ -13,7 +13,7 @@ const MOMENTS_MAX = 6
 const KEPT_MAX = 48
 const INDEXES_MAX = 5
 
-const RANK: Readonly<Record<NoteWeight, number>> = { wrong: 2, odd: 1, telling: 1, context: 0 }
+const RANK: Readonly<Record<NoteWeight, number>> = { wrong: 2, odd: 1, relevant: 1, context: 0 }
 
 export type KeptMoment = {
   readonly timeNs: number
@@ -38,10 +38,10 @@ export class KeptMoments {
   }
 
   /** Returns the moments to show, in order of time. `subjects` are the log entries that the violation concerns. */
-  finish(subjects: readonly EntryId[], words: (command: unknown) => string): readonly InsideMoment[] {
+  finish(subjects: readonly EntryId[], describe: (command: unknown) => string): readonly InsideMoment[] {
     const indexes = indexesShown(this.#kept, subjects)
     const drawn = this.#kept.map(
-      (moment): Candidate => ({ moment, shown: shownMoment(moment, indexes, subjects, words) }),
+      (moment): Candidate => ({ moment, shown: shownMoment(moment, indexes, subjects, describe) }),
     )
     const begin = drawn.findIndex(({ shown }) =>
       shown.logs.some(({ entries }) => entries.some(({ subject }) => subject)),
@@ -129,7 +129,7 @@ function shownMoment(
   { timeNs, title, of, nodes }: KeptMoment,
   indexes: readonly number[],
   subjects: readonly EntryId[],
-  words: (command: unknown) => string,
+  describe: (command: unknown) => string,
 ): InsideMoment {
   const about = new Set(subjects.map(idText))
   const logs = nodes.map((now): InsideLog => {
@@ -145,7 +145,7 @@ function shownMoment(
       return [
         {
           ...id,
-          what: words(command),
+          what: describe(command),
           subject: about.has(idText(id)),
           differs: rivals.length > 0,
           contradicts: isTaken(now, index) && rivals.some((other) => isTaken(other, index)),

@@ -34,7 +34,7 @@ export type ExcerptFocus = {
   readonly toNs: number
 }
 
-export class MessageBook {
+export class MessageTracker {
   readonly #instants: readonly number[]
   readonly #bySent = new WeakMap<object, Draft[]>()
   #near: Draft[] = []
@@ -74,15 +74,15 @@ export class MessageBook {
     const all = [...this.#far, ...this.#near].sort((a, b) => a.sentNs - b.sentNs)
     const decisive = all.filter((draft) => isCause(focus.elections, draft))
     const terms = new Set(decisive.map(({ message }) => message.term))
-    const said = new Set<string>()
-    const telling = all.filter((draft) => {
-      if (draft.sentNs > focus.toNs || !isTelling(draft, focus, terms, this.#instants)) return false
-      const saying = sayingOf(draft)
-      if (said.has(saying)) return false
-      said.add(saying)
+    const shown = new Set<string>()
+    const relevant = all.filter((draft) => {
+      if (draft.sentNs > focus.toNs || !isRelevant(draft, focus, terms, this.#instants)) return false
+      const key = duplicateKey(draft)
+      if (shown.has(key)) return false
+      shown.add(key)
       return true
     })
-    const messages = this.#nearest(telling, focus.toNs)
+    const messages = this.#nearest(relevant, focus.toNs)
     return { messages, leftOut: this.#count - messages.length }
   }
 
@@ -90,14 +90,14 @@ export class MessageBook {
    * Selects half of the messages by their closeness to the violation, and the rest by their closeness to any key
    * moment.
    */
-  #nearest(telling: readonly Draft[], violationNs: number): readonly Draft[] {
+  #nearest(relevant: readonly Draft[], violationNs: number): readonly Draft[] {
     const byDistance = (instants: readonly number[]) => {
       const distance = ({ sentNs }: Draft) => Math.min(...instants.map((timeNs) => Math.abs(timeNs - sentNs)))
-      return [...telling].sort((a, b) => distance(a) - distance(b))
+      return [...relevant].sort((a, b) => distance(a) - distance(b))
     }
     const chosen = new Set(byDistance([violationNs]).slice(0, MESSAGES_MAX / 2))
     for (const draft of byDistance(this.#instants)) if (chosen.size < MESSAGES_MAX) chosen.add(draft)
-    return telling.filter((draft) => chosen.has(draft))
+    return relevant.filter((draft) => chosen.has(draft))
   }
 
   #keep(draft: Draft): boolean {
@@ -136,7 +136,7 @@ function isCause(causes: readonly Cause[], { message, arrivedNs }: Draft): boole
   return causes.some(({ timeNs, nodes }) => timeNs === arrivedNs && nodes.includes(message.to))
 }
 
-function isTelling(
+function isRelevant(
   draft: Draft,
   focus: ExcerptFocus,
   terms: ReadonlySet<number>,
@@ -170,7 +170,7 @@ function isTelling(
 }
 
 /** Returns a key that is equal for messages that look like duplicates to a reader. Only the first of them is shown. */
-function sayingOf({ message, lost, delivered }: Draft): string {
+function duplicateKey({ message, lost, delivered }: Draft): string {
   const { from, to, type, term, reject, entries, index } = message
   const what =
     type === 'append'

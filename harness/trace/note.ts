@@ -10,7 +10,7 @@ import type { InsideEvent } from '../core/results/inside-record.ts'
  * - odd: Raft allows the event, but it may have caused the violation.
  * - wrong: Raft forbids the event, or it explains why a client saw an impossible result.
  */
-export type NoteWeight = 'context' | 'telling' | 'odd' | 'wrong'
+export type NoteWeight = 'context' | 'relevant' | 'odd' | 'wrong'
 
 export type Note = Omit<InsideEvent, 'wrong'> & {
   readonly weight: NoteWeight

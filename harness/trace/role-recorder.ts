@@ -2,16 +2,16 @@
 import type { SimRaft } from '../contracts/sim-system.ts'
 import type { InsideNode } from '../core/results/inside-record.ts'
 import type { SimObserver } from '../runtime/sim/observer.ts'
-import { SpanBook, type SpanState } from './span-tracker.ts'
+import { type SpanState, SpanTracker } from './span-tracker.ts'
 
 export class RoleRecorder implements SimObserver {
   readonly #raft: Pick<SimRaft, 'view'>
-  readonly #nodes = new Map<string, { readonly book: SpanBook; state: SpanState }>()
+  readonly #nodes = new Map<string, { readonly tracker: SpanTracker; state: SpanState }>()
 
   constructor(raft: Pick<SimRaft, 'view'>, nodes: readonly string[]) {
     this.#raft = raft
     for (const node of nodes)
-      this.#nodes.set(node, { book: new SpanBook(() => false), state: { role: 'down', term: 0, paused: false } })
+      this.#nodes.set(node, { tracker: new SpanTracker(() => false), state: { role: 'down', term: 0, paused: false } })
   }
 
   step(node: string, state: unknown, timeUs: number): void {
@@ -36,9 +36,9 @@ export class RoleRecorder implements SimObserver {
   finish(originUs: number, durationNs: number): readonly InsideNode[] {
     const originNs = originUs * 1000
     const inRun = (timeNs: number) => Math.min(durationNs, Math.max(0, timeNs - originNs))
-    return [...this.#nodes].map(([node, { book }]) => ({
+    return [...this.#nodes].map(([node, { tracker }]) => ({
       node,
-      spans: book
+      spans: tracker
         .finish(originNs + durationNs)
         .map((span) => ({ ...span, fromNs: inRun(span.fromNs), toNs: inRun(span.toNs) }))
         .filter(({ fromNs, toNs }) => fromNs < toNs),
@@ -49,6 +49,6 @@ export class RoleRecorder implements SimObserver {
     const known = this.#nodes.get(node)
     if (known === undefined) return
     known.state = { ...known.state, ...change }
-    known.book.note(timeUs * 1000, known.state)
+    known.tracker.note(timeUs * 1000, known.state)
   }
 }

@@ -8,7 +8,7 @@ const SPANS_MAX = 160
 
 export type SpanState = Pick<InsideSpan, 'role' | 'term' | 'paused'>
 
-export class SpanBook {
+export class SpanTracker {
   readonly #isNear: (fromNs: number, toNs: number) => boolean
   #spans: InsideSpan[] = []
   #open: { readonly fromNs: number; readonly state: SpanState } | undefined

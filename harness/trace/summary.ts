@@ -28,7 +28,7 @@ export function subjectsOf(notes: readonly Note[]): readonly EntryId[] {
  * applied too early, it picks the one that was later lost. It falls back on a monitor's finding, and then on an 'odd'
  * note.
  */
-export function gistOf(notes: readonly Note[], { findings }: InsideFocus): string | undefined {
+export function summaryOf(notes: readonly Note[], { findings }: InsideFocus): string | undefined {
   const wrong = notes.filter(({ weight }) => weight === 'wrong')
   const [subject] = subjectsOf(wrong)
   const first = subject === undefined ? wrong[0] : wrong.find((note) => isAbout(note, subject))

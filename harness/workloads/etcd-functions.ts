@@ -1,13 +1,12 @@
 /**
  * The schemas of functions that only etcd's client has, for scenarios about etcd itself. No model checks them.
  *
- * | f       | invoke                              | ok
- *              |
- * |---------|-------------------------------------|----------------------------------------------------------------------------------|
- * | compact | revision                            | the same revision
- *              |
- * | watch   | { prefix, start, until }: revisions | { created, canceled, events: [[revision, key, ms]], progress:
- * [[revision, ms]] } |
+ * | f       | invoke                   | ok                                                                               |
+ * |---------|--------------------------|----------------------------------------------------------------------------------|
+ * | compact | revision                 | the same revision                                                                |
+ * | watch   | { prefix, start, until } | { created, canceled, events: [[revision, key, ms]], progress: [[revision, ms]] } |
+ *
+ * `start` and `until` are revisions.
  */
 import * as v from 'valibot'
 import type { OpSchema } from '../core/history/op-schema.ts'

@@ -12,22 +12,22 @@ import type { Json } from '../core/json.ts'
 import { pending } from '../generator/steps.ts'
 
 /** The worker gives up on a log after this many consecutive polls that return nothing new. */
-const VAIN_MAX = 20
+const EMPTY_POLLS_MAX = 20
 const PAUSE_NS = 500_000_000
 
 /**
  * The values that were acknowledged without an offset, newest first. It is an immutable linked list, so adding costs
  * O(1).
  */
-type Untold = { readonly value: Json; readonly before: Untold | undefined }
+type WithoutOffset = { readonly value: Json; readonly before: WithoutOffset | undefined }
 
 type Goal = {
   /** The offset after the highest one that any operation reported. */
   readonly end: number
-  readonly untold: Untold | undefined
+  readonly withoutOffset: WithoutOffset | undefined
 }
 
-const NOTHING: Goal = { end: 0, untold: undefined }
+const NOTHING: Goal = { end: 0, withoutOffset: undefined }
 
 /** The goal for each log, keyed by the log's name. */
 type Goals = ReadonlyMap<string, Goal>
@@ -38,14 +38,14 @@ type Progress = {
   readonly next: number
   /** The values without an offset that no poll has returned yet. It is absent before the first poll of a log. */
   readonly unseen?: readonly Json[]
-  readonly vain: number
+  readonly emptyPolls: number
   readonly notBeforeNs: number
   readonly polling?: Worker
 }
 
 export function finalPolls(goals: Goals = new Map()): Generator {
   return {
-    next: (context) => pollOn(goals, { log: 0, next: 0, vain: 0, notBeforeNs: context.timeNs }).next(context),
+    next: (context) => pollOn(goals, { log: 0, next: 0, emptyPolls: 0, notBeforeNs: context.timeNs }).next(context),
     update(event) {
       const learnt = learn(goals, event)
       return learnt === goals ? this : finalPolls(learnt)
@@ -59,9 +59,11 @@ function pollOn(goals: Goals, progress: Progress): Generator {
       if (progress.polling !== undefined) return pending(this, undefined)
       const [key, goal] = [...goals.entries()].sort(([a], [b]) => (a < b ? -1 : 1))[progress.log] ?? []
       if (key === undefined || goal === undefined) return DONE
-      const { unseen = valuesOf(goal.untold) } = progress
-      if ((progress.next >= goal.end && unseen.length === 0) || progress.vain >= VAIN_MAX)
-        return pollOn(goals, { log: progress.log + 1, next: 0, vain: 0, notBeforeNs: context.timeNs }).next(context)
+      const { unseen = valuesOf(goal.withoutOffset) } = progress
+      if ((progress.next >= goal.end && unseen.length === 0) || progress.emptyPolls >= EMPTY_POLLS_MAX)
+        return pollOn(goals, { log: progress.log + 1, next: 0, emptyPolls: 0, notBeforeNs: context.timeNs }).next(
+          context,
+        )
       if (context.timeNs < progress.notBeforeNs) return pending(this, progress.notBeforeNs)
       const worker = context.free[0]
       if (worker === undefined) return pending(this, undefined)
@@ -78,9 +80,9 @@ function pollOn(goals: Goals, progress: Progress): Generator {
 function polled({ polling: _, ...progress }: Progress, { type, value, timeNs }: GeneratorEvent): Progress {
   const next = type === 'ok' ? nextOf(value) : undefined
   if (next === undefined || next <= progress.next)
-    return { ...progress, vain: progress.vain + 1, notBeforeNs: timeNs + PAUSE_NS }
+    return { ...progress, emptyPolls: progress.emptyPolls + 1, notBeforeNs: timeNs + PAUSE_NS }
   const shown = shownBy(value)
-  return { ...progress, next, unseen: (progress.unseen ?? []).filter((each) => !shown.has(each)), vain: 0 }
+  return { ...progress, next, unseen: (progress.unseen ?? []).filter((each) => !shown.has(each)), emptyPolls: 0 }
 }
 
 function learn(goals: Goals, { type, f, key, value }: GeneratorEvent): Goals {
@@ -93,16 +95,16 @@ function learn(goals: Goals, { type, f, key, value }: GeneratorEvent): Goals {
 function afterSend(goal: Goal, answer: Json): Goal {
   const [offset, value] = Array.isArray(answer) ? (answer as readonly Json[]) : []
   if (typeof offset === 'number') return upTo(goal, offset + 1)
-  return value === undefined ? goal : { ...goal, untold: { value, before: goal.untold } }
+  return value === undefined ? goal : { ...goal, withoutOffset: { value, before: goal.withoutOffset } }
 }
 
 function upTo(goal: Goal, end = 0): Goal {
   return end > goal.end ? { ...goal, end } : goal
 }
 
-function valuesOf(untold: Untold | undefined): readonly Json[] {
+function valuesOf(withoutOffset: WithoutOffset | undefined): readonly Json[] {
   const values: Json[] = []
-  for (let each = untold; each !== undefined; each = each.before) values.push(each.value)
+  for (let each = withoutOffset; each !== undefined; each = each.before) values.push(each.value)
   return values
 }
 

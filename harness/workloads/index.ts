@@ -39,8 +39,8 @@ export function isKnownWorkload(name: string): boolean {
 export function workloadNamed(name: string): Workload {
   const workload = WORKLOADS.find((candidate) => candidate.name === name)
   if (workload !== undefined) return workload
-  const legal = WORKLOADS.map((candidate) => candidate.name)
-  throw unknownName('UNKNOWN_WORKLOAD', 'workload', name, legal)
+  const names = WORKLOADS.map((candidate) => candidate.name)
+  throw unknownName('UNKNOWN_WORKLOAD', 'workload', name, names)
 }
 
 /**

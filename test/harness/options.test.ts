@@ -14,7 +14,7 @@ import * as ordeal from '../../harness/index.ts'
 import { scenario } from '../../harness/vitest.ts'
 import { validRun } from '../support/sample-run.ts'
 
-/** As a program without types gives them. */
+/** A cast for options that the types forbid, but that a JavaScript caller could pass. */
 type Untyped = never
 const { record, history } = validRun()
 const raftKv = ordeal.SYSTEMS.find(({ name }) => name === 'raft-kv') as ordeal.SimSystem
@@ -23,7 +23,7 @@ const facts = { schema: {}, requestedFaults: [], expectsFinalPhase: false }
 const budget = { steps: 1, bytes: 1 }
 const model = shippedModel('register') as NonNullable<ReturnType<typeof shippedModel>>
 
-/** A misspelt option of every exported function that has any, and the option that was meant. */
+/** A call with a misspelt option for every exported function that takes options, and the option that was meant. */
 const MISSPELT: readonly (readonly [call: string, meant: string, () => unknown])[] = [
   ['scenario()', 'system', () => scenario('a typo', { sytem: 'etcd' } as Untyped)],
   ['checkClient()', 'target', () => checkClient({ open: () => undefined, taget: '127.0.0.1:1' } as Untyped)],
@@ -54,7 +54,7 @@ const MISSPELT: readonly (readonly [call: string, meant: string, () => unknown])
   ],
 ]
 
-describe('an option that a function does not have is refused, with the one that was meant:', () => {
+describe('a misspelt option is rejected with a suggestion by', () => {
   it.each(MISSPELT)('%s', async (_call, meant, act) => {
     const error = await Promise.resolve()
       .then(act)
@@ -76,11 +76,11 @@ const ELSEWHERE: readonly (readonly [call: string, option: string, () => unknown
   ['createMonitor()', 'deadline', () => createMonitor(register, { deadline: 5 } as Untyped)],
 ]
 
-it.each(ELSEWHERE)('%s refuses %s, which another function has', (_call, option, act) => {
+it.each(ELSEWHERE)('%s rejects the option %s, which belongs to another function', (_call, option, act) => {
   expect(act).toThrow(`unknown option '${option}'`)
 })
 
-it.each(['steps', 'bytes', 'deadline'])('a budget of %s is a number', (name) => {
+it.each(['steps', 'bytes', 'deadline'])('the budget option %s must be a number', (name) => {
   for (const value of ['5', '1s', null])
     expect(() => checkOperations(register, [], { [name]: value } as Untyped)).toThrow(`'${name}' must be a number`)
   expect(() => checkOperations(register, [], { [name]: Number.NaN })).toThrow('NaN')
@@ -90,7 +90,7 @@ it.each(['steps', 'bytes', 'deadline'])('a budget of %s is a number', (name) => 
 describe('scenario files', () => {
   const { scenario: stored } = record
 
-  it('say where a field is that there is not', () => {
+  it('are rejected with the location of an unknown field and a suggestion', () => {
     const nemeses = [{ famly: 'kill', family: 'kill' }]
     expect(() => ordeal.parseScenario({ ...stored, nemeses })).toThrow(
       expect.objectContaining({
@@ -100,11 +100,11 @@ describe('scenario files', () => {
     )
   })
 
-  it('still name a value that is wrong', () => {
+  it('are rejected with the name of a field that has an invalid value', () => {
     expect(() => ordeal.parseScenario({ ...stored, nodes: 0 })).toThrow(/^not a scenario: nodes: /)
   })
 
-  it('of the first release are read with every field they may have', () => {
+  it('from the first release are still accepted, with all their optional fields', () => {
     const first = {
       format: 1,
       name: 'mine',

@@ -7,7 +7,7 @@ import { SCENARIOS } from '../../harness/directed/index.ts'
 import { logMoments } from '../../harness/run/directed/log-moments.ts'
 import { messageExcerpt } from '../../harness/run/directed/message-excerpt.ts'
 import { DIRECTED_SCHEMA } from '../../harness/workloads/directed.ts'
-import { OVERWRITTEN_8D, S1_FULL } from '../harness/directed/facts/forgeries.ts'
+import { LEADER_CRASH_FULL, OVERWRITTEN_8D } from '../harness/directed/facts/forgeries.ts'
 import { type Forgery, forged } from './raft-evidence.ts'
 
 export type SampleScript = { readonly record: ScriptRecord; readonly history: History }
@@ -58,11 +58,11 @@ export const heldScript = () => sample('old-term-entry-overwritten', 'figure-8d'
 /** In this attempt, the surviving nodes have another entry in place of the acknowledged one. */
 export const violatedScript = () =>
   sample('leader-crash-after-commit', 'full', {
-    ...S1_FULL,
+    ...LEADER_CRASH_FULL,
     logs: Object.fromEntries(
-      Object.entries(S1_FULL.logs).map(([node, log]) => [node, log.replace('E2:3 H2,3', 'E3:2 H3,2')]),
+      Object.entries(LEADER_CRASH_FULL.logs).map(([node, log]) => [node, log.replace('E2:3 H2,3', 'E3:2 H3,2')]),
     ),
   })
 
 export const stoppedScript = () =>
-  sample('leader-crash-after-commit', 'full', S1_FULL, 'the script: no leader <b>came</b>')
+  sample('leader-crash-after-commit', 'full', LEADER_CRASH_FULL, 'the script: no leader <b>came</b>')

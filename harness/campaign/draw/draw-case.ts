@@ -18,12 +18,12 @@ const NS_PER_S = 1_000_000_000
  * Draws a case with only settings and faults that the system promises to tolerate. `seed` is an integer from 0 to 2^32
  * - 1.
  */
-export function drawCase(seed: number, subject: CampaignSubject, wishes: DrawOptions): Case {
+export function drawCase(seed: number, subject: CampaignSubject, drawOptions: DrawOptions): Case {
   const random = Random.stream(seed, 'case')
   const { system, families } = subject
-  const settings = drawSettings(subject, wishes.settings, random.stream('settings'))
+  const settings = drawSettings(subject, drawOptions.settings, random.stream('settings'))
   const allowed = promisedFaults(system.promises, settings)
-  const nodes = wishes.nodes ?? drawNodes(subject, random.stream('nodes'))
+  const nodes = drawOptions.nodes ?? drawNodes(subject, random.stream('nodes'))
   const names = nodeNames(nodes)
   const style = drawStyle(random.stream('style'))
   const timeNs = drawSeconds(style, random.stream('time')) * NS_PER_S
@@ -149,8 +149,8 @@ function drawSettings({ system }: CampaignSubject, given: Settings, random: Rand
     // Each setting has its own random stream, so adding a setting does not change the draws for the others.
     const stream = random.stream(name)
     if (name in given || name === BUG_SETTING || chance(stream, 50)) continue
-    const legal = values.filter((value) => !held || arePromised(promises, { ...drawn, [name]: value }))
-    drawn[name] = legal.length === 0 ? usual : stream.pick(legal)
+    const allowed = values.filter((value) => !held || arePromised(promises, { ...drawn, [name]: value }))
+    drawn[name] = allowed.length === 0 ? usual : stream.pick(allowed)
   }
   return drawn
 }

@@ -80,7 +80,7 @@ function swarm(possible: readonly Possible[], { timeNs }: FaultPlan, random: Ran
 }
 
 function demotions(possible: readonly Possible[], { timeNs }: FaultPlan, random: Random): Unnumbered[] {
-  const faults = chance(random, 50) ? weather(possible, timeNs, random) : []
+  const faults = chance(random, 50) ? backgroundFaults(possible, timeNs, random) : []
   const chosen = fewBeside(faults, possible, random)
   if (chosen.length === 0) return faults
   for (let left = random.integer(2, 8); left > 0; left--) {
@@ -91,7 +91,7 @@ function demotions(possible: readonly Possible[], { timeNs }: FaultPlan, random:
 }
 
 function storm(possible: readonly Possible[], { timeNs }: FaultPlan, random: Random): Unnumbered[] {
-  const faults = chance(random, 60) ? weather(possible, timeNs, random) : []
+  const faults = chance(random, 60) ? backgroundFaults(possible, timeNs, random) : []
   const chosen = fewBeside(faults, possible, random)
   if (chosen.length === 0) return faults
   const gapNs = random.pick([500, 1_500, 3_000]) * MS
@@ -113,7 +113,7 @@ function relay(possible: readonly Possible[], { timeNs }: FaultPlan, random: Ran
   const gapNs = random.pick([100, 1_000]) * MS
   const delayNs = random.pick([3, 5, 20, 200, 1_000]) * MS
   const overlap = chance(random, 80) ? 1 : 2
-  const faults = chance(random, 70) ? weather(possible, timeNs, random) : []
+  const faults = chance(random, 70) ? backgroundFaults(possible, timeNs, random) : []
   let atNs = between(random, 1_000 * MS)
   // The first leader already exists, so the first fault does not wait for an election.
   faults.push({ atNs, durationNs: gapNs + 1, fault: random.pick(chosen).family.plan(random, 'leader') })
@@ -128,9 +128,9 @@ function relay(possible: readonly Possible[], { timeNs }: FaultPlan, random: Ran
  * Draws background faults on links, disks or clocks that last for the whole case. When messages and syncs are slow,
  * other faults are likely to interrupt them, so that an entry reaches only a few nodes before its leader fails.
  */
-function weather(possible: readonly Possible[], timeNs: number, random: Random): Unnumbered[] {
-  const first = weighted(random, WEATHERS)
-  const second = chance(random, 40) ? weighted(random, WEATHERS) : first
+function backgroundFaults(possible: readonly Possible[], timeNs: number, random: Random): Unnumbered[] {
+  const first = weighted(random, BACKGROUND_FAMILIES)
+  const second = chance(random, 40) ? weighted(random, BACKGROUND_FAMILIES) : first
   return possible
     .filter(({ family }) => family.type === first || family.type === second)
     .map(({ family, targets }) => {
@@ -141,7 +141,7 @@ function weather(possible: readonly Possible[], timeNs: number, random: Random):
     })
 }
 
-const WEATHERS = [
+const BACKGROUND_FAMILIES = [
   [4, 'packet'],
   [3, 'disk'],
   [3, 'clock'],
@@ -160,7 +160,7 @@ function fewBeside(lasting: readonly Unnumbered[], possible: readonly Possible[]
 function ambushes(possible: readonly Possible[], { changesAtNs, timeNs }: FaultPlan, random: Random): Unnumbered[] {
   const ending = possible.filter(({ family }) => ENDING.includes(family.type))
   if (ending.length === 0) return []
-  const faults = chance(random, 40) ? weather(possible, timeNs, random) : []
+  const faults = chance(random, 40) ? backgroundFaults(possible, timeNs, random) : []
   // Partitions get extra weight: an isolated leader still answers its clients, which exposes writes that it
   // acknowledged but did not replicate.
   const cutting = ending.filter(({ family }) => family.type === 'partition')

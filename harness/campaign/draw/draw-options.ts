@@ -27,7 +27,7 @@ const GUARANTEE = 'linearizability'
 export const BUG_SETTING = 'bug'
 
 /** Returns true if a promise applies to these settings. A setting that the promise does not name may have any value. */
-function speaksOf({ settings }: PromiseRow, drawn: Settings): boolean {
+function appliesTo({ settings }: PromiseRow, drawn: Settings): boolean {
   return settings.every((text) => {
     const [name = '', value] = text.split('=')
     return name === BUG_SETTING || drawn[name] === undefined || drawn[name] === value
@@ -36,12 +36,12 @@ function speaksOf({ settings }: PromiseRow, drawn: Settings): boolean {
 
 /** Returns true if the system promises linearizability with these settings under some faults, and no row denies it. */
 export function arePromised(promises: readonly PromiseRow[], settings: Settings): boolean {
-  const rows = promises.filter((row) => row.guarantee === GUARANTEE && speaksOf(row, settings))
+  const rows = promises.filter((row) => row.guarantee === GUARANTEE && appliesTo(row, settings))
   return rows.some(({ promised }) => promised === 'promised') && rows.every(({ promised }) => promised === 'promised')
 }
 
 /** Returns the fault families under which the system promises linearizability with these settings. */
 export function promisedFaults(promises: readonly PromiseRow[], settings: Settings): readonly string[] {
-  const rows = promises.filter((row) => row.guarantee === GUARANTEE && speaksOf(row, settings))
+  const rows = promises.filter((row) => row.guarantee === GUARANTEE && appliesTo(row, settings))
   return [...new Set(rows.flatMap(({ promised, faults }) => (promised === 'promised' ? faults : [])))]
 }

@@ -12,7 +12,7 @@ export type ShrinkParts = {
   /** Returns true if the candidate shows the same anomaly. It is called once for each candidate and must not throw. */
   readonly fails: (candidate: Case) => Promise<boolean>
   /** Called before each candidate. If it returns false, the search ends with the smallest case so far. */
-  readonly goesOn?: () => boolean
+  readonly shouldContinue?: () => boolean
   /** Called after each candidate has run. */
   readonly onTry?: (tried: Tried) => void
 }
@@ -68,7 +68,7 @@ class SmallerCases extends Arbitrary<Case> {
 
   *#candidates(planned: Case, place: Place): Generator<Value<Case>> {
     for (const candidate of smallerCases(planned, this.#parts.passes, place)) {
-      if (this.#parts.goesOn?.() === false) return
+      if (this.#parts.shouldContinue?.() === false) return
       this.pass = candidate.pass
       yield new Value(candidate.smaller, candidate.place)
     }

@@ -26,9 +26,9 @@ export const crashAfterDefragmentation: DirectedScenario = {
   functions: ['read', 'write', 'defragment'],
   schema: ETCD_FUNCTIONS,
   script,
-  facts: (story, { history }) => [
-    fact('reached', 'defragmented', acknowledged(story, history, 'defragmentation')),
-    fact('held', 'revision-continues', revisionContinues(story, history)),
+  facts: (notes, { history }) => [
+    fact('reached', 'defragmented', acknowledged(notes, history, 'defragmentation')),
+    fact('held', 'revision-continues', revisionContinues(notes, history)),
   ],
 }
 

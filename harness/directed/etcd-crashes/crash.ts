@@ -35,9 +35,9 @@ export function* writeAfterRestart(node: string, tell: NoteRecorder): Script {
  * Checks that the first write after the crash gets the next revision. No other write may come between `before` and
  * `after`.
  */
-export function revisionContinues(story: ScriptNotes, history: History): Finding {
-  const before = operationOf(story, history, 'before')?.completion
-  const after = operationOf(story, history, 'after')?.completion
+export function revisionContinues(notes: ScriptNotes, history: History): Finding {
+  const before = operationOf(notes, history, 'before')?.completion
+  const after = operationOf(notes, history, 'after')?.completion
   if (before?.type !== 'ok' || after?.type !== 'ok')
     return unknown('a write before or after the crash was not acknowledged')
   const [last, next] = [revisionIn(before.value), revisionIn(after.value)]

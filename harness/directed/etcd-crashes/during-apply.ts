@@ -31,9 +31,9 @@ export const crashDuringApply: DirectedScenario = {
   functions: ['read', 'write', CHANGE, 'slow-write'],
   schema: { ...ETCD_FUNCTIONS, [CHANGE]: WATCH_SCHEMA[CHANGE] },
   script,
-  facts: (story, { history }) => [
-    fact('reached', 'killed-while-busy', killedWhileBusy(story, history)),
-    fact('held', 'acknowledged-writes-survive', writesSurvive(story, history)),
+  facts: (notes, { history }) => [
+    fact('reached', 'killed-while-busy', killedWhileBusy(notes, history)),
+    fact('held', 'acknowledged-writes-survive', writesSurvive(notes, history)),
   ],
 }
 
@@ -108,19 +108,19 @@ function* fillUntilSlow(node: string): Step<number> {
   throw new NotReached(`a write that compares ${keys} keys is still too fast`)
 }
 
-function killedWhileBusy(story: ScriptNotes, history: History): Finding {
-  const ends = named(story, 'slow-').flatMap((name) => operationOf(story, history, name)?.completion ?? [])
+function killedWhileBusy(notes: ScriptNotes, history: History): Finding {
+  const ends = named(notes, 'slow-').flatMap((name) => operationOf(notes, history, name)?.completion ?? [])
   const [acknowledged, open] = ['ok', 'info'].map((wanted) => ends.filter(({ type }) => type === wanted).length)
   const sentence = `slow writes at the kills: ${acknowledged} acknowledged, ${open} open`
   const proofs = ends.map(({ index, key, type }) => ({ op: index, shows: `${key}: ${type}` }))
   return acknowledged === 0 || open === 0 ? refuted(sentence, proofs) : proved(sentence, proofs)
 }
 
-function writesSurvive(story: ScriptNotes, history: History): Finding {
-  for (const name of named(story, 'slow-')) {
-    const write = operationOf(story, history, name)?.completion
+function writesSurvive(notes: ScriptNotes, history: History): Finding {
+  for (const name of named(notes, 'slow-')) {
+    const write = operationOf(notes, history, name)?.completion
     if (write?.type !== 'ok') continue
-    const read = operationOf(story, history, `read-${name}`)?.completion
+    const read = operationOf(notes, history, `read-${name}`)?.completion
     if (read?.type !== 'ok') return unknown(`${name} was not read after the restart`)
     const [written, found] = [revisionIn(write.value), revisionIn(read.value)]
     if (found === written) continue

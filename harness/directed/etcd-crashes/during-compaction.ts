@@ -26,9 +26,9 @@ export const crashDuringCompaction: DirectedScenario = {
   functions: ['read', 'write', 'delete', 'start-compaction'],
   schema: ETCD_FUNCTIONS,
   script,
-  facts: (story, { history }) => [
-    fact('reached', 'compaction-started', acknowledged(story, history, 'compaction')),
-    fact('held', 'revision-continues', revisionContinues(story, history)),
+  facts: (notes, { history }) => [
+    fact('reached', 'compaction-started', acknowledged(notes, history, 'compaction')),
+    fact('held', 'revision-continues', revisionContinues(notes, history)),
   ],
 }
 

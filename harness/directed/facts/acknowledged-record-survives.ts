@@ -8,15 +8,15 @@ import type { Fact, Proof } from '../../core/fact.ts'
 import type { History } from '../../core/history/history.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 
-export function facts(story: ScriptNotes, { history }: ScriptEvidence): readonly Fact[] {
+export function facts(notes: ScriptNotes, { history }: ScriptEvidence): readonly Fact[] {
   return [
-    fact('reached', 'acknowledged-before-the-kill', acknowledgedBefore(story, history, 'killed L')),
-    fact('reached', 'another-leads-in-a-later-epoch', anotherLeads(story, history)),
-    fact('held', 'new-leader-has-it', showsIt(story, history, 'read')),
+    fact('reached', 'acknowledged-before-the-kill', acknowledgedBefore(notes, history, 'killed L')),
+    fact('reached', 'another-leads-in-a-later-epoch', anotherLeads(notes, history)),
+    fact('held', 'new-leader-has-it', showsIt(notes, history, 'read')),
     fact(
       'held',
       'every-node-shows-it-in-the-end',
-      everyNode(named(story, 'final-').map((name) => showsIt(story, history, name))),
+      everyNode(named(notes, 'final-').map((name) => showsIt(notes, history, name))),
     ),
   ]
 }
@@ -28,17 +28,17 @@ function everyNode(findings: readonly Finding[]): Finding {
 type Led = { readonly number: number; readonly epoch: number; readonly proof: Proof }
 
 /** Returns the leader and epoch that a node reported in the named operation. */
-function ledBy(story: ScriptNotes, history: History, name: string): Led | undefined {
-  const completion = operationOf(story, history, name)?.completion
+function ledBy(notes: ScriptNotes, history: History, name: string): Led | undefined {
+  const completion = operationOf(notes, history, name)?.completion
   if (completion?.type !== 'ok' || !Array.isArray(completion.value)) return undefined
   const [number = 0, epoch = 0] = completion.value as readonly number[]
   const shows = `${completion.node ?? '?'}: n${number} leads in epoch ${epoch}`
   return { number, epoch, proof: { op: completion.index, shows } }
 }
 
-function anotherLeads(story: ScriptNotes, history: History): Finding {
-  const before = ledBy(story, history, 'leads-before')
-  const after = ledBy(story, history, 'leads-after')
+function anotherLeads(notes: ScriptNotes, history: History): Finding {
+  const before = ledBy(notes, history, 'leads-before')
+  const after = ledBy(notes, history, 'leads-after')
   if (before === undefined || after === undefined) return unknown('who led before and after is not recorded')
   const proofs = [before.proof, after.proof]
   return after.number !== before.number && after.epoch > before.epoch
@@ -47,9 +47,9 @@ function anotherLeads(story: ScriptNotes, history: History): Finding {
 }
 
 /** Checks that the named poll returned the record at the offset at which it was acknowledged. */
-function showsIt(story: ScriptNotes, history: History, name: string): Finding {
-  const sent = operationOf(story, history, 'write')?.completion
-  const polled = operationOf(story, history, name)?.completion
+function showsIt(notes: ScriptNotes, history: History, name: string): Finding {
+  const sent = operationOf(notes, history, 'write')?.completion
+  const polled = operationOf(notes, history, name)?.completion
   if (sent?.type !== 'ok' || !Array.isArray(sent.value)) return unknown('the record was not acknowledged')
   if (polled?.type !== 'ok') return unknown(`the poll '${name}' was not answered`)
   const { records } = polled.value as unknown as { readonly records: readonly (readonly [number, number])[] }

@@ -11,13 +11,13 @@ import { isClientOp } from '../../core/history/op.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 import { messagesIn } from '../queue-steps.ts'
 
-const TOLD_MAX = 20
+const PROOFS_MAX = 20
 
-export function facts(story: ScriptNotes, { history }: ScriptEvidence): readonly Fact[] {
+export function facts(notes: ScriptNotes, { history }: ScriptEvidence): readonly Fact[] {
   return [
-    fact('reached', 'left-alone-with-publishers', leftAlone(story, history)),
-    fact('reached', 'another-leads-a-later-term', anotherLeads(story)),
-    fact('held', 'deposed-leader-catches-up', catchesUp(story)),
+    fact('reached', 'left-alone-with-publishers', leftAlone(notes, history)),
+    fact('reached', 'another-leads-a-later-term', anotherLeads(notes)),
+    fact('held', 'deposed-leader-catches-up', catchesUp(notes)),
     fact('held', 'every-confirmed-message-delivered', allDelivered(history)),
   ]
 }
@@ -26,23 +26,23 @@ export function facts(story: ScriptNotes, { history }: ScriptEvidence): readonly
  * Checks that some publishes reached the lone leader and none was confirmed, so that its entries for them were on no
  * majority.
  */
-function leftAlone(story: ScriptNotes, history: History): Finding {
-  const told = named(story, 'alone-').flatMap((name) => operationOf(story, history, name)?.completion ?? [])
-  if (told.length === 0) return unknown('no publisher is recorded')
-  const proofs = told.map(({ index, type }) => ({ op: index, shows: `ends ${type}` }))
-  if (told.some(({ type }) => type === 'ok')) return refuted('one of them was confirmed', proofs)
-  const waited = told.filter(({ type }) => type === 'info').length
+function leftAlone(notes: ScriptNotes, history: History): Finding {
+  const completions = named(notes, 'alone-').flatMap((name) => operationOf(notes, history, name)?.completion ?? [])
+  if (completions.length === 0) return unknown('no publisher is recorded')
+  const proofs = completions.map(({ index, type }) => ({ op: index, shows: `ends ${type}` }))
+  if (completions.some(({ type }) => type === 'ok')) return refuted('one of them was confirmed', proofs)
+  const waited = completions.filter(({ type }) => type === 'info').length
   return waited > 0
-    ? proved(`${waited} publishers waited at ${story.roles['L']} until it was killed, the others being dead`, proofs)
-    : refuted(`nobody had sent to ${story.roles['L']} when it was killed`, proofs)
+    ? proved(`${waited} publishers waited at ${notes.roles['L']} until it was killed, the others being dead`, proofs)
+    : refuted(`nobody had sent to ${notes.roles['L']} when it was killed`, proofs)
 }
 
 /** Checks that the nodes reported a different leader, in a higher term, after the crash. */
 function anotherLeads({ roles: { L, W }, numbers: { T, T2 } }: ScriptNotes): Finding {
   if (L === undefined || W === undefined || T === undefined || T2 === undefined)
     return unknown('who led before and after is not recorded')
-  const words = `${L} led in term ${T}, ${W} in term ${T2}`
-  return T2 > T && W !== L ? proved(words) : refuted(`the leader was not deposed: ${words}`)
+  const sentence = `${L} led in term ${T}, ${W} in term ${T2}`
+  return T2 > T && W !== L ? proved(sentence) : refuted(`the leader was not deposed: ${sentence}`)
 }
 
 /** Checks that the deposed leader caught up with the new one, according to the status that the nodes reported. */
@@ -65,7 +65,7 @@ function allDelivered(history: History): Finding {
   }
   const lost = [...confirmed].filter(([message]) => !delivered.has(message))
   if (confirmed.size === 0) return unknown('no message was confirmed')
-  const proofs = lost.slice(0, TOLD_MAX).map(([message, op]) => ({ op, shows: `message ${message} was confirmed` }))
+  const proofs = lost.slice(0, PROOFS_MAX).map(([message, op]) => ({ op, shows: `message ${message} was confirmed` }))
   return lost.length === 0
     ? proved(`all ${confirmed.size} confirmed messages were delivered`)
     : refuted(`${lost.length} of ${confirmed.size} confirmed messages were delivered to nobody`, proofs)

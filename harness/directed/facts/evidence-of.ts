@@ -16,19 +16,19 @@ export type Subject = {
   number(name: string): number
 }
 
-export function subjectOf(story: ScriptNotes, { history, raft, logged }: ScriptEvidence, operation = 'write'): Subject {
-  const number = (name: string) => story.numbers[name] ?? 0
-  const invocation = operationOf(story, history, operation)?.invocation
+export function subjectOf(notes: ScriptNotes, { history, raft, logged }: ScriptEvidence, operation = 'write'): Subject {
+  const number = (name: string) => notes.numbers[name] ?? 0
+  const invocation = operationOf(notes, history, operation)?.invocation
   const { f = '', key = '', value = null } = invocation ?? {}
   return {
     id: { term: number('T'), index: number('i') },
     write: invocation === undefined ? undefined : logged({ f, key, value }),
     nodes: raft.members.map(({ node }) => node),
-    role: (name) => story.roles[name] ?? name,
+    role: (name) => notes.roles[name] ?? name,
     number,
   }
 }
 
-export function momentOf(story: ScriptNotes, name: string): number | undefined {
-  return story.moments.find((moment) => moment.name === name)?.timeNs
+export function momentOf(notes: ScriptNotes, name: string): number | undefined {
+  return notes.moments.find((moment) => moment.name === name)?.timeNs
 }

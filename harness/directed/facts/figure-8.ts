@@ -8,9 +8,9 @@ import type { Fact } from '../../core/fact.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 import { subjectOf } from './evidence-of.ts'
 
-export function figure8Facts(story: ScriptNotes, evidence: ScriptEvidence): readonly Fact[] {
+export function figure8Facts(notes: ScriptNotes, evidence: ScriptEvidence): readonly Fact[] {
   const { history, raft } = evidence
-  const { id, write, role, number } = subjectOf(story, evidence)
+  const { id, write, role, number } = subjectOf(notes, evidence)
   const [S1, S2, S3, S5] = [role('S1'), role('S2'), role('S3'), role('S5')]
   return [
     fact('reached', 'a-S1-and-S2-hold-it', heldBy(raft, [S1, S2], id, write)),
@@ -18,6 +18,6 @@ export function figure8Facts(story: ScriptNotes, evidence: ScriptEvidence): read
     fact('reached', 'b-S5-has-another-at-its-index', receivedBy(raft, [S5], { term: number('T1'), index: id.index })),
     fact('reached', 'c-on-a-majority', receivedBy(raft, [S1, S2, S3], id)),
     fact('reached', 'c-its-leader-knows', acknowledgedTo(raft, S1, [S2, S3], number('T2'), id.index)),
-    fact('held', 'write-not-acknowledged', unacknowledged(story, history)),
+    fact('held', 'write-not-acknowledged', unacknowledged(notes, history)),
   ]
 }

@@ -7,30 +7,30 @@ import type { History } from '../../core/history/history.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 import { momentOf } from './evidence-of.ts'
 
-export function facts(story: ScriptNotes, { history }: ScriptEvidence): readonly Fact[] {
+export function facts(notes: ScriptNotes, { history }: ScriptEvidence): readonly Fact[] {
   // Sessions use up zxids too, so the index that the script noted at its start is not the index of the write.
-  const notes = { ...story, numbers: {} }
+  const withoutNumbers = { ...notes, numbers: {} }
   const reads = readsSaw(
-    notes,
+    withoutNumbers,
     history,
-    named(story, 'final-'),
-    writtenValue(story, history),
+    named(notes, 'final-'),
+    writtenValue(notes, history),
     'every node has the write',
   )
   return [
-    fact('reached', 'two-nodes-missed-the-write', missedTheWrite(story, history)),
-    fact('reached', 'lagging-node-led', laggingNodeLed(story)),
+    fact('reached', 'two-nodes-missed-the-write', missedTheWrite(notes, history)),
+    fact('reached', 'lagging-node-led', laggingNodeLed(notes)),
     fact('held', 'every-node-has-the-write', reads),
   ]
 }
 
-function missedTheWrite(story: ScriptNotes, history: History): Finding {
-  const { invocation, completion } = operationOf(story, history, 'write') ?? {}
-  const [killedNs, startedNs] = [momentOf(story, 'killed A and B'), momentOf(story, 'starting A')]
+function missedTheWrite(notes: ScriptNotes, history: History): Finding {
+  const { invocation, completion } = operationOf(notes, history, 'write') ?? {}
+  const [killedNs, startedNs] = [momentOf(notes, 'killed A and B'), momentOf(notes, 'starting A')]
   if (invocation === undefined || completion === undefined || killedNs === undefined || startedNs === undefined)
     return unknown('the write or the kill is not recorded')
   const proofs = [{ op: completion.index, shows: `the write ends ${completion.type}` }]
-  const when = `while ${story.roles['A']} and ${story.roles['B']} were dead`
+  const when = `while ${notes.roles['A']} and ${notes.roles['B']} were dead`
   return completion.type === 'ok' && killedNs <= invocation.time && completion.time <= startedNs
     ? proved(`the write was acknowledged ${when}`, proofs)
     : refuted(`the write was not acknowledged ${when}`, proofs)

@@ -18,17 +18,17 @@ import type { Fact } from '../../core/fact.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 import { momentOf, subjectOf } from './evidence-of.ts'
 
-export function facts(story: ScriptNotes, evidence: ScriptEvidence): readonly Fact[] {
+export function facts(notes: ScriptNotes, evidence: ScriptEvidence): readonly Fact[] {
   const { history, raft } = evidence
-  const { id, write, nodes, role } = subjectOf(story, evidence)
-  const isFull = story.roles['C'] !== undefined
+  const { id, write, nodes, role } = subjectOf(notes, evidence)
+  const isFull = notes.roles['C'] !== undefined
   const byMessages = raft.trace !== undefined
   const L = role('L')
   const holders = isFull ? [role('A'), role('B')] : [role('F1'), role('F2')]
   const laggards = isFull ? [role('C'), role('D')] : []
-  const value = writtenValue(story, history)
+  const value = writtenValue(notes, history)
   return [
-    fact('reached', 'acknowledged-before-the-kill', acknowledgedBefore(story, history, 'killed L')),
+    fact('reached', 'acknowledged-before-the-kill', acknowledgedBefore(notes, history, 'killed L')),
     fact('reached', 'followers-held-the-entry', heldBy(raft, holders, id, write)),
     fact('reached', 'commit-unknown-to-survivors', commitUnknownTo(raft, [...holders, ...laggards], id)),
     ...(byMessages
@@ -38,7 +38,7 @@ export function facts(story: ScriptNotes, evidence: ScriptEvidence): readonly Fa
             'commit-never-left-the-leader',
             commitNeverLeft(raft, L, id.index, { least: id.term, most: id.term }),
           ),
-          fact('reached', 'leader-died-first', laterTermBegan(raft, id.term, momentOf(story, 'killed L'), 'killed L')),
+          fact('reached', 'leader-died-first', laterTermBegan(raft, id.term, momentOf(notes, 'killed L'), 'killed L')),
         ]
       : []),
     ...(isFull
@@ -53,12 +53,12 @@ export function facts(story: ScriptNotes, evidence: ScriptEvidence): readonly Fa
     fact(
       'held',
       'first-read-sees-it',
-      readsSaw(story, history, ['read'], value, 'the new leader served the write at once'),
+      readsSaw(notes, history, ['read'], value, 'the new leader served the write at once'),
     ),
     fact(
       'held',
       'final-reads-see-it',
-      readsSaw(story, history, named(story, 'final-'), value, 'every node serves it at the end'),
+      readsSaw(notes, history, named(notes, 'final-'), value, 'every node serves it at the end'),
     ),
   ]
 }

@@ -15,26 +15,26 @@ import type { ScriptNotes } from '../../core/script-notes.ts'
 import { momentOf, subjectOf } from './evidence-of.ts'
 import { minorityFacts } from './minority.ts'
 
-export function facts(story: ScriptNotes, evidence: ScriptEvidence): readonly Fact[] {
+export function facts(notes: ScriptNotes, evidence: ScriptEvidence): readonly Fact[] {
   const { history, raft } = evidence
-  const { id, write, nodes, role, number } = subjectOf(story, evidence)
+  const { id, write, nodes, role, number } = subjectOf(notes, evidence)
   const minority = [role('L'), role('F')]
   const rest = nodes.filter((node) => !minority.includes(node))
   const W = role('W')
-  const old = writtenValue(story, history, 'before')
-  const value = writtenValue(story, history)
+  const old = writtenValue(notes, history, 'before')
+  const value = writtenValue(notes, history)
   const own = { term: number('T1'), index: id.index + 1 }
   const others = nodes.filter((node) => node !== W)
-  const from = operationOf(story, history, 'write')?.invocation.time ?? 0
-  const until = momentOf(story, 'new leader') ?? Number.POSITIVE_INFINITY
+  const from = operationOf(notes, history, 'write')?.invocation.time ?? 0
+  const until = momentOf(notes, 'new leader') ?? Number.POSITIVE_INFINITY
   const isCutOff = (node: string) => wasCutOff(history, node, minority, from, until)
   return [
-    ...minorityFacts(story, evidence, false),
+    ...minorityFacts(notes, evidence, false),
     fact('reached', 'others-lacked-it', lackedBy(raft, rest, id, isCutOff)),
     fact(
       'held',
       'invisible-before',
-      readsSaw(story, history, named(story, 'local-', 'read-before'), old, 'nobody saw it before it was committed'),
+      readsSaw(notes, history, named(notes, 'local-', 'read-before'), old, 'nobody saw it before it was committed'),
     ),
     fact('held', 'committed-under-the-new-term', committedIndirectly(raft, nodes, id, W)),
     ...(raft.trace === undefined
@@ -49,7 +49,7 @@ export function facts(story: ScriptNotes, evidence: ScriptEvidence): readonly Fa
     fact(
       'held',
       'visible-after',
-      readsSaw(story, history, ['read', ...named(story, 'final-')], value, 'everybody saw it afterwards'),
+      readsSaw(notes, history, ['read', ...named(notes, 'final-')], value, 'everybody saw it afterwards'),
     ),
     fact('held', 'survives', survives(raft, nodes, id)),
     fact('held', 'exactly-once', exactlyOnce(raft, nodes, write)),

@@ -13,14 +13,14 @@ import type { ScriptNotes } from '../../core/script-notes.ts'
 import { subjectOf } from './evidence-of.ts'
 import { minorityFacts } from './minority.ts'
 
-export function facts(story: ScriptNotes, evidence: ScriptEvidence, form: string): readonly Fact[] {
+export function facts(notes: ScriptNotes, evidence: ScriptEvidence, form: string): readonly Fact[] {
   const { history, raft } = evidence
-  const { id, nodes, role } = subjectOf(story, evidence)
+  const { id, nodes, role } = subjectOf(notes, evidence)
   const minority = [role('L'), role('F')]
   const rest = nodes.filter((node) => !minority.includes(node))
-  const old = writtenValue(story, history, 'before')
+  const old = writtenValue(notes, history, 'before')
   return [
-    ...minorityFacts(story, evidence, form === 'server-answers'),
+    ...minorityFacts(notes, evidence, form === 'server-answers'),
     fact('reached', 'others-never-had-it', neverHeldBy(raft, rest, id)),
     fact(
       'held',
@@ -28,11 +28,11 @@ export function facts(story: ScriptNotes, evidence: ScriptEvidence, form: string
       overwrittenOn(raft, minority, id, (term) => term > id.term),
     ),
     fact('held', 'never-committed', neverCommitted(raft, nodes, id)),
-    fact('held', 'never-seen', neverSeen(story, history)),
+    fact('held', 'never-seen', neverSeen(notes, history)),
     fact(
       'held',
       'final-reads-see-the-old-value',
-      readsSaw(story, history, named(story, 'final-'), old, 'every node serves the value before'),
+      readsSaw(notes, history, named(notes, 'final-'), old, 'every node serves the value before'),
     ),
     fact('held', 'logs-agree-at-the-end', finalLogsAgree(raft, nodes, id.index)),
   ]

@@ -13,17 +13,17 @@ import type { ScriptNotes } from '../../core/script-notes.ts'
 import { subjectOf } from './evidence-of.ts'
 
 export function minorityFacts(
-  story: ScriptNotes,
+  notes: ScriptNotes,
   evidence: ScriptEvidence,
   answeredBySystem: boolean,
 ): readonly Fact[] {
   const { history, raft } = evidence
-  const { id, write, nodes, role } = subjectOf(story, evidence)
+  const { id, write, nodes, role } = subjectOf(notes, evidence)
   const L = role('L')
-  const isAcknowledged = operationOf(story, history, 'write')?.completion?.type === 'ok'
+  const isAcknowledged = operationOf(notes, history, 'write')?.completion?.type === 'ok'
   const ended = answeredBySystem
-    ? fact('reached', 'failure-answered-by-the-system', endedBy(story, history, 'system'))
-    : fact('reached', 'client-stopped-waiting', endedBy(story, history, 'client'))
+    ? fact('reached', 'failure-answered-by-the-system', endedBy(notes, history, 'system'))
+    : fact('reached', 'client-stopped-waiting', endedBy(notes, history, 'client'))
   return [
     // If the write was acknowledged, that is already the violation, and there is no need to ask who gave up on it.
     ...(isAcknowledged ? [] : [ended]),
@@ -38,6 +38,6 @@ export function minorityFacts(
             commitNeverLeft(raft, L, id.index, { least: id.term, most: id.term }),
           ),
         ]),
-    fact('held', 'write-not-acknowledged', unacknowledged(story, history)),
+    fact('held', 'write-not-acknowledged', unacknowledged(notes, history)),
   ]
 }

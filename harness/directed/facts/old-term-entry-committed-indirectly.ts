@@ -10,16 +10,16 @@ import type { ScriptNotes } from '../../core/script-notes.ts'
 import { subjectOf } from './evidence-of.ts'
 import { figure8Facts } from './figure-8.ts'
 
-export function facts(story: ScriptNotes, evidence: ScriptEvidence): readonly Fact[] {
+export function facts(notes: ScriptNotes, evidence: ScriptEvidence): readonly Fact[] {
   const { history, raft } = evidence
-  const { id, nodes, role, number } = subjectOf(story, evidence)
+  const { id, nodes, role, number } = subjectOf(notes, evidence)
   const [S1, S2, S3, S5] = [role('S1'), role('S2'), role('S3'), role('S5')]
-  const old = writtenValue(story, history, 'before')
-  const value = writtenValue(story, history)
+  const old = writtenValue(notes, history, 'before')
+  const value = writtenValue(notes, history)
   const own = { term: number('T2'), index: id.index + 1 }
   return [
-    ...figure8Facts(story, evidence),
-    fact('held', 'c-invisible', readsSaw(story, history, named(story, 'local-'), old, 'S2 and S3 did not show it')),
+    ...figure8Facts(notes, evidence),
+    fact('held', 'c-invisible', readsSaw(notes, history, named(notes, 'local-'), old, 'S2 and S3 did not show it')),
     fact(
       'held',
       'e-own-entry-on-a-majority-first',
@@ -37,9 +37,9 @@ export function facts(story: ScriptNotes, evidence: ScriptEvidence): readonly Fa
       'held',
       'visible-after',
       readsSaw(
-        story,
+        notes,
         history,
-        ['read', 'read-after', ...named(story, 'final-')],
+        ['read', 'read-after', ...named(notes, 'final-')],
         value,
         'everybody saw it from then on',
       ),

@@ -33,26 +33,26 @@ type Situation = {
   readonly answered: ClientOp
 }
 
-export function afterRetryFacts(story: ScriptNotes, evidence: ScriptEvidence): readonly Fact[] {
-  return factsWith(story, evidence, (situation) => fact('reached', 'retry-before-old-reply', lateMessages(situation)))
+export function afterRetryFacts(notes: ScriptNotes, evidence: ScriptEvidence): readonly Fact[] {
+  return factsWith(notes, evidence, (situation) => fact('reached', 'retry-before-old-reply', lateMessages(situation)))
 }
 
-export function removedLeaderFacts(story: ScriptNotes, evidence: ScriptEvidence): readonly Fact[] {
-  return factsWith(story, evidence, (situation) =>
-    fact('reached', 'leader-removed-itself', removal(situation, evidence.raft, story.numbers['i'] ?? 0)),
+export function removedLeaderFacts(notes: ScriptNotes, evidence: ScriptEvidence): readonly Fact[] {
+  return factsWith(notes, evidence, (situation) =>
+    fact('reached', 'leader-removed-itself', removal(situation, evidence.raft, notes.numbers['i'] ?? 0)),
   )
 }
 
 function factsWith(
-  story: ScriptNotes,
+  notes: ScriptNotes,
   evidence: ScriptEvidence,
   cause: (situation: Situation) => Fact,
 ): readonly Fact[] {
-  const written = operationOf(story, evidence.history, 'write')?.completion
-  const read = operationOf(story, evidence.history, 'read')
+  const written = operationOf(notes, evidence.history, 'write')?.completion
+  const read = operationOf(notes, evidence.history, 'read')
   if (written === undefined || read?.completion === undefined)
     return [fact('reached', 'read-after-write', unknown('the write or the read is not recorded'))]
-  const { role, id } = subjectOf(story, evidence)
+  const { role, id } = subjectOf(notes, evidence)
   const records = evidence.raft.trace?.records ?? []
   const situation = { role, term: id.term, records, written, asked: read.invocation, answered: read.completion }
   return [

@@ -7,11 +7,11 @@ import type { Fact } from '../../core/fact.ts'
 import type { History } from '../../core/history/history.ts'
 import type { ScriptNotes } from '../../core/script-notes.ts'
 
-export function facts(story: ScriptNotes, { history, raft }: ScriptEvidence): readonly Fact[] {
+export function facts(notes: ScriptNotes, { history, raft }: ScriptEvidence): readonly Fact[] {
   return [
-    fact('reached', 'revision-compacted', acknowledged(story, history, 'compact', 'compaction')),
-    fact('reached', 'transaction-answered', answered(story, history)),
-    fact('held', 'reads-agree', readsAgree(story, history)),
+    fact('reached', 'revision-compacted', acknowledged(notes, history, 'compact', 'compaction')),
+    fact('reached', 'transaction-answered', answered(notes, history)),
+    fact('held', 'reads-agree', readsAgree(notes, history)),
     fact('held', 'states-agree', statesAgree(raft)),
   ]
 }
@@ -20,8 +20,8 @@ export function facts(story: ScriptNotes, { history, raft }: ScriptEvidence): re
  * Checks that the transaction completed. A success or an error from the member shows that it was proposed and
  * processed.
  */
-function answered(story: ScriptNotes, history: History): Finding {
-  const completion = operationOf(story, history, 'write')?.completion
+function answered(notes: ScriptNotes, history: History): Finding {
+  const completion = operationOf(notes, history, 'write')?.completion
   if (completion === undefined) return unknown('the transaction was not answered')
   const shows = completion.error?.message ?? JSON.stringify(completion.value)
   return proved(`the transaction was answered: ${shows}`, [{ op: completion.index, shows }])
@@ -30,8 +30,8 @@ function answered(story: ScriptNotes, history: History): Finding {
 /**
  * Checks that all nodes return the same value. The reads are linearizable and sequential, with no write between them.
  */
-function readsAgree(story: ScriptNotes, history: History): Finding {
-  const reads = named(story, 'read-').map((name) => operationOf(story, history, name)?.completion)
+function readsAgree(notes: ScriptNotes, history: History): Finding {
+  const reads = named(notes, 'read-').map((name) => operationOf(notes, history, name)?.completion)
   const proofs = reads.flatMap((read) =>
     read === undefined ? [] : [{ op: read.index, shows: `${read.node ?? '?'} sees ${JSON.stringify(read.value)}` }],
   )

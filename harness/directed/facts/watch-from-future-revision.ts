@@ -15,12 +15,12 @@ type Watched = {
   readonly progress: readonly (readonly [revision: number, ms: number])[]
 }
 
-export function facts(story: ScriptNotes, evidence: ScriptEvidence): readonly Fact[] {
+export function facts(notes: ScriptNotes, evidence: ScriptEvidence): readonly Fact[] {
   const { history } = evidence
-  const start = story.numbers['start'] ?? 0
-  const until = story.numbers['until'] ?? 0
-  const told = operationOf(story, history, 'watch')
-  const completion = told?.completion
+  const start = notes.numbers['start'] ?? 0
+  const until = notes.numbers['until'] ?? 0
+  const watch = operationOf(notes, history, 'watch')
+  const completion = watch?.completion
   const watched = completion?.type === 'ok' ? (completion.value as unknown as Watched) : undefined
   const op = completion?.index ?? 0
   const judged = (judge: (watched: Watched) => Finding): Finding =>
@@ -31,7 +31,7 @@ export function facts(story: ScriptNotes, evidence: ScriptEvidence): readonly Fa
       'watch-begun-before-its-revision',
       judged((seen) => begunEarly(seen, start, op)),
     ),
-    fact('reached', 'snapshot-while-watching', snapshotWhileWatching(story, evidence, told)),
+    fact('reached', 'snapshot-while-watching', snapshotWhileWatching(notes, evidence, watch)),
     fact(
       'held',
       'no-event-before-its-revision',
@@ -75,11 +75,11 @@ function begunEarly({ created, canceled }: Watched, start: number, op: number): 
 export function snapshotWhileWatching(
   { roles }: ScriptNotes,
   { raft }: ScriptEvidence,
-  told: { readonly invocation: ClientOp; readonly completion: ClientOp | undefined } | undefined,
+  watch: { readonly invocation: ClientOp; readonly completion: ClientOp | undefined } | undefined,
 ): Finding {
-  if (raft.trace === undefined || told?.completion === undefined)
+  if (raft.trace === undefined || watch?.completion === undefined)
     return unknown('there is no trace, or no end of the watch')
-  const { invocation, completion } = told
+  const { invocation, completion } = watch
   const to = [roles['F'] ?? 'F']
   const record = raft.trace.records.find(
     (each) =>

@@ -7,14 +7,14 @@ import type { ScriptNotes } from '../../core/script-notes.ts'
 
 const SERIALIZATION_FAILURE = '40001'
 
-export function facts(story: ScriptNotes, { history }: ScriptEvidence): readonly Fact[] {
+export function facts(notes: ScriptNotes, { history }: ScriptEvidence): readonly Fact[] {
   const [long, short, others] = ['long', 'short', 'others'].map((name) => {
     const { completion } =
-      [...history.operations()].find(({ invocation }) => invocation === story.operations[name]) ?? {}
+      [...history.operations()].find(({ invocation }) => invocation === notes.operations[name]) ?? {}
     return completion === undefined ? undefined : (history.op(completion) as ClientOp)
   })
   if (long === undefined || short === undefined || others === undefined) return []
-  const isReached = missedTheOther(short) && others.type === 'ok' && long.index > (story.operations['others'] as number)
+  const isReached = missedTheOther(short) && others.type === 'ok' && long.index > (notes.operations['others'] as number)
   return [
     {
       name: 'commits-while-open',

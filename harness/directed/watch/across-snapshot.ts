@@ -41,19 +41,19 @@ export const watchAcrossSnapshot: DirectedScenario = {
     },
   ],
   script,
-  facts(story, evidence) {
+  facts(notes, evidence) {
     const { history } = evidence
-    const { applied = 0 } = story.numbers
-    const created = watchesOf(story, history)[0]?.created ?? applied
+    const { applied = 0 } = notes.numbers
+    const created = watchesOf(notes, history)[0]?.created ?? applied
     const sentence = `the watch existed before its member applied revision ${applied} and fell behind`
     return [
-      reached('events-before-snapshot', created < applied, sentence, story.operations['watch']),
+      reached('events-before-snapshot', created < applied, sentence, notes.operations['watch']),
       fact(
         'reached',
         'snapshot-while-watching',
-        snapshotWhileWatching(story, evidence, operationOf(story, history, 'watch')),
+        snapshotWhileWatching(notes, evidence, operationOf(notes, history, 'watch')),
       ),
-      watchGuarantees(story, history),
+      watchGuarantees(notes, history),
     ]
   },
 }

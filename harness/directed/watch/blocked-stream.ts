@@ -26,14 +26,14 @@ export const watchOnBlockedStream: DirectedScenario = {
     },
   ],
   script,
-  facts(story, { history }) {
-    const [late, ...filling] = watchesOf(story, history)
-    const { last = 0 } = story.numbers
+  facts(notes, { history }) {
+    const [late, ...filling] = watchesOf(notes, history)
+    const { last = 0 } = notes.numbers
     const created = late?.created ?? last
     const unread = filling
       .flatMap(({ messages }) => messages)
       .filter((message) => 'events' in message && message.events.every(([revision]) => revision <= created)).length
-    const op = story.operations['watch']
+    const op = notes.operations['watch']
     return [
       reached(
         'stream-blocked',
@@ -42,7 +42,7 @@ export const watchOnBlockedStream: DirectedScenario = {
         op,
       ),
       reached('change-after-creation', created < last, `revision ${last} came after the watch was created`, op),
-      watchGuarantees(story, history),
+      watchGuarantees(notes, history),
     ]
   },
 }

@@ -45,12 +45,12 @@ export const watchCompactedDelete: DirectedScenario = {
     context.tell.operation('compact', (yield* invoke(node, compact, CALL_MS)).operation)
     context.tell.operation('watch', (yield* succeed(node, watch, CALL_MS)).operation)
   },
-  facts(story, { history }) {
-    const isCompacted = operationOf(story, history, 'compact')?.completion?.type === 'ok'
-    const sentence = `the member compacted at revision ${story.numbers['deleted']}, which is a delete`
+  facts(notes, { history }) {
+    const isCompacted = operationOf(notes, history, 'compact')?.completion?.type === 'ok'
+    const sentence = `the member compacted at revision ${notes.numbers['deleted']}, which is a delete`
     return [
-      reached('compacted-at-delete', isCompacted, sentence, story.operations['compact']),
-      watchGuarantees(story, history),
+      reached('compacted-at-delete', isCompacted, sentence, notes.operations['compact']),
+      watchGuarantees(notes, history),
     ]
   },
 }
@@ -87,13 +87,13 @@ export const watchAfterCompactionCrash: DirectedScenario = {
     tell.operation('compact-again', (yield* invoke(node, compact, COMPACTION_MS)).operation)
     tell.operation('watch', (yield* succeed(node, watch, CALL_MS)).operation)
   },
-  facts(story, { history }) {
-    const { operations, numbers } = story
-    const hadBegun = watchesOf(story, history, 'probe').some(({ messages }) =>
+  facts(notes, { history }) {
+    const { operations, numbers } = notes
+    const hadBegun = watchesOf(notes, history, 'probe').some(({ messages }) =>
       messages.some((message) => 'compacted' in message),
     )
-    const wasKilled = operationOf(story, history, 'compact')?.completion?.type === 'info'
-    const again = operationOf(story, history, 'compact-again')?.completion
+    const wasKilled = operationOf(notes, history, 'compact')?.completion?.type === 'info'
+    const again = operationOf(notes, history, 'compact-again')?.completion
     const hasEnded = again?.type === 'ok' || again?.error?.code === 'OUT_OF_RANGE'
     return [
       reached(
@@ -114,7 +114,7 @@ export const watchAfterCompactionCrash: DirectedScenario = {
         'the restarted member finished the compaction',
         operations['compact-again'],
       ),
-      watchGuarantees(story, history),
+      watchGuarantees(notes, history),
     ]
   },
 }

@@ -25,12 +25,12 @@ export const watchCreationRace: DirectedScenario = {
     },
   ],
   script,
-  facts(story, { history }) {
-    const wereCreated = watchesOf(story, history).some(({ created }) => created !== null)
+  facts(notes, { history }) {
+    const wereCreated = watchesOf(notes, history).some(({ created }) => created !== null)
     const sentence = 'clients created watches while the key changed, and nobody compacted'
     return [
-      reached('watches-created', wereCreated, sentence, story.operations['watch']),
-      watchGuarantees(story, history),
+      reached('watches-created', wereCreated, sentence, notes.operations['watch']),
+      watchGuarantees(notes, history),
     ]
   },
 }

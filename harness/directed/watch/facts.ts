@@ -16,8 +16,8 @@ import {
 import { WATCH_SCHEMA } from '../../workloads/watch/schema.ts'
 
 /** Returns the watches of the named stream, or an empty list if the stream did not complete ok. */
-export function watchesOf(story: ScriptNotes, history: History, name = 'watch'): readonly Watched[] {
-  const completion = operationOf(story, history, name)?.completion
+export function watchesOf(notes: ScriptNotes, history: History, name = 'watch'): readonly Watched[] {
+  const completion = operationOf(notes, history, name)?.completion
   return completion?.type === 'ok' ? (completion.value as StreamResult).watches : []
 }
 
@@ -31,11 +31,11 @@ export function reached(name: string, holds: boolean, sentence: string, op: numb
   )
 }
 
-export function watchGuarantees(story: ScriptNotes, history: History): Fact {
-  return fact('held', 'watch-guarantees', checked(story, history))
+export function watchGuarantees(notes: ScriptNotes, history: History): Fact {
+  return fact('held', 'watch-guarantees', checked(notes, history))
 }
 
-function checked(story: ScriptNotes, history: History): Finding {
+function checked(notes: ScriptNotes, history: History): Finding {
   const run = { schema: WATCH_SCHEMA, requestedFaults: [], expectsFinalPhase: false }
   const { anomalies, reason, stats } = watchChecker.check(history, run, DEFAULT_BUDGET)
   const [first] = anomalies
@@ -47,8 +47,8 @@ function checked(story: ScriptNotes, history: History): Finding {
     )
   }
   if (reason !== undefined) return unknown(reason)
-  const until = (operationOf(story, history, 'watch')?.invocation.value as StreamRequest | undefined)?.until ?? 0
-  const watches = watchesOf(story, history)
+  const until = (operationOf(notes, history, 'watch')?.invocation.value as StreamRequest | undefined)?.until ?? 0
+  const watches = watchesOf(notes, history)
   // The checker has already accepted every cancellation due to a compaction. Any other cancellation proves nothing.
   const isLast = (message: WatchMessage) => 'compacted' in message || deliveredThrough(message) >= until
   return watches.length > 0 && watches.every(({ messages }) => messages.some(isLast))

@@ -26,12 +26,12 @@ export const watchProgressRequest: DirectedScenario = {
     const request = stream({ watches: [{ ...WATCHED, start }], until, progressEveryMs: 20 })
     for (const name of STREAMS) tell.operation(name, (yield* succeed(node, request, CALL_MS)).operation)
   },
-  facts(story, { history }) {
-    const early = STREAMS.find((name) => 'sent' in (watchesOf(story, history, name)[0]?.messages[0] ?? {}))
+  facts(notes, { history }) {
+    const early = STREAMS.find((name) => 'sent' in (watchesOf(notes, history, name)[0]?.messages[0] ?? {}))
     const sentence = 'a watch from a past revision requested progress before it had its events'
     return [
-      reached('requested-while-behind', early !== undefined, sentence, story.operations[early ?? 'watch']),
-      watchGuarantees(story, history),
+      reached('requested-while-behind', early !== undefined, sentence, notes.operations[early ?? 'watch']),
+      watchGuarantees(notes, history),
     ]
   },
 }

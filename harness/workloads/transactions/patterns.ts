@@ -10,7 +10,8 @@ type Writes = 'append' | 'w'
 
 export const PATTERN: SettingOption = {
   summary:
-    'random: as the other settings say; lost-update: pairs read a fresh key and write it; write-skew: each of a pair reads the key that the other writes; long-write-skew: one such pair at a time, among blind writes',
+    'random: as the other settings say; lost-update: pairs read a fresh key and write it; ' +
+    'write-skew: each of a pair reads the key that the other writes; long-write-skew: one such pair at a time, among blind writes',
   values: ['random', 'lost-update', 'write-skew', 'long-write-skew'],
   default: 'random',
 }

@@ -2,20 +2,20 @@ import { expect, it } from 'vitest'
 import type { ClusterObserver } from '../../../checkers/raft/monitor/watch.ts'
 import { BufferedObserver } from '../../../harness/campaign/buffered-observer.ts'
 
-it('tells what happened before in its order, once, and what happens afterwards at once', () => {
-  const heard: unknown[][] = []
+it('BufferedObserver passes on buffered events once and in order, and later events immediately', () => {
+  const received: unknown[][] = []
   const observer: ClusterObserver = {
-    step: (...told) => heard.push(['step', ...told]),
-    sent: (...told) => heard.push(['sent', ...told]),
-    started: (...told) => heard.push(['started', ...told]),
-    ended: (...told) => heard.push(['ended', ...told]),
+    step: (...args) => received.push(['step', ...args]),
+    sent: (...args) => received.push(['sent', ...args]),
+    started: (...args) => received.push(['started', ...args]),
+    ended: (...args) => received.push(['ended', ...args]),
   }
-  const later = new BufferedObserver()
+  const buffered = new BufferedObserver()
   const happens = (timeUs: number): readonly unknown[][] => {
-    later.started('n1', timeUs)
-    later.step('n1', 'state', timeUs + 1)
-    later.sent('n1', 'n2', 'message', timeUs + 2)
-    later.ended('n1', timeUs + 3, 'kill')
+    buffered.started('n1', timeUs)
+    buffered.step('n1', 'state', timeUs + 1)
+    buffered.sent('n1', 'n2', 'message', timeUs + 2)
+    buffered.ended('n1', timeUs + 3, 'kill')
     return [
       ['started', 'n1', timeUs],
       ['step', 'n1', 'state', timeUs + 1],
@@ -24,9 +24,9 @@ it('tells what happened before in its order, once, and what happens afterwards a
     ]
   }
   const before = happens(0)
-  expect(heard).toEqual([])
-  later.tell(observer)
-  expect(heard).toEqual(before)
+  expect(received).toEqual([])
+  buffered.attach(observer)
+  expect(received).toEqual(before)
   const after = happens(10)
-  expect(heard).toEqual([...before, ...after])
+  expect(received).toEqual([...before, ...after])
 })

@@ -12,14 +12,14 @@ const cases = Array.from({ length: 300 }, (_, seed) => drawCase(seed, SUBJECT, {
 const count = (holds: (one: (typeof cases)[number]) => boolean) => cases.filter(holds).length
 
 describe('drawing cases', () => {
-  it('gives the same case for the same seed, and a whole one that can be written and read', () => {
+  it('gives the same case for the same seed, and the case survives a round trip through JSON', () => {
     for (const [seed, drawn] of cases.entries()) {
       expect(drawCase(seed, SUBJECT, { settings: {} })).toEqual(drawn)
       expect(parseCase(JSON.parse(JSON.stringify(drawn)))).toEqual(drawn)
     }
   })
 
-  it('leaves features out and brings them together: families, settings, node counts, lengths', () => {
+  it('varies the combination of fault families, the settings and the number of nodes', () => {
     const has = (type: string) => (one: (typeof cases)[number]) => one.faults.some(({ fault }) => fault.type === type)
     expect(count((one) => has('kill')(one) && has('partition')(one))).toBeGreaterThan(60)
     expect(count((one) => has('kill')(one) && !has('partition')(one))).toBeGreaterThan(40)
@@ -29,19 +29,19 @@ describe('drawing cases', () => {
     expect(count(({ settings }) => settings['preVote'] === 'off')).toBeGreaterThan(40)
   })
 
-  it('keeps within promises: neither settings nor faults that nothing is promised under', () => {
+  it('uses only settings and faults under which the system promises linearizability', () => {
     expect(count(({ settings }) => settings['reads'] !== 'linearizable')).toBe(0)
     expect(count(({ faults }) => faults.some(({ fault }) => fault.type === 'bit-flip'))).toBe(0)
     expect(count(({ settings }) => settings['bug'] !== 'none')).toBe(0)
   })
 
-  it('does as it is asked, beyond promises too', () => {
+  it('uses the requested settings and number of nodes, even if no promise covers them', () => {
     const asked = drawCase(7, SUBJECT, { settings: { bug: 'forgetful', reads: 'serializable' }, nodes: 6 })
     expect(asked.settings).toMatchObject({ bug: 'forgetful', reads: 'serializable' })
     expect(asked.nodes).toBe(6)
   })
 
-  it('plans values once, faults in order with growing ids, clients on nodes that there are, cores of majorities', () => {
+  it('writes each value once, orders faults by time, uses only existing nodes, and tests liveness on a majority', () => {
     for (const { operations, faults, clients, nodes, core, timeNs } of cases) {
       const written = operations
         .filter(({ f }) => f !== 'read')
@@ -60,8 +60,8 @@ describe('drawing cases', () => {
   })
 })
 
-describe('promises', () => {
-  it('are those of the healthy system, whatever bug is switched on', () => {
+describe('the promises of a system', () => {
+  it('stay the same when a deliberate bug is enabled', () => {
     expect(arePromised(raftKv.promises, { bug: 'forgetful', reads: 'linearizable' })).toBe(true)
     expect(arePromised(raftKv.promises, { bug: 'none', reads: 'serializable' })).toBe(false)
     expect(promisedFaults(raftKv.promises, { bug: 'none', reads: 'linearizable' })).toEqual([

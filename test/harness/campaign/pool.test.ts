@@ -17,9 +17,9 @@ function* doubles(count: number, spin: (i: number) => number = () => 0): Generat
 
 const evens = (count: number) => Array.from({ length: count }, (_, i) => 2 * i)
 
-describe('a pool', () => {
+describe('a pool of worker threads', () => {
   it.each([1, 2, 3])(
-    'hands out results in the order of tasks with %i workers, fast and slow ones mixed',
+    'yields results in the order of the tasks with %i workers, even if some tasks are slow',
     async (workers) => {
       expect(
         await results(
@@ -30,12 +30,12 @@ describe('a pool', () => {
     },
   )
 
-  it('does no task and needs no more workers than it was given', async () => {
+  it('handles an empty list of tasks, and more workers than it can use', async () => {
     expect(await results([])).toEqual([])
     expect(await results(doubles(3), { workers: 3, lookAhead: 1 })).toEqual(evens(3))
   })
 
-  it('begins no more tasks than it may look ahead, and stops an endless stream when nobody asks for more', async () => {
+  it('starts no more tasks than lookAhead allows, and stops an endless stream when the caller leaves the loop', async () => {
     let begun = 0
     function* endless(): Generator<TestTask> {
       for (;;) yield { do: 'double', number: begun++ }
@@ -49,7 +49,7 @@ describe('a pool', () => {
     expect(handedOut).toBe(20)
   })
 
-  it('throws the error of a task when its turn has come, with class, code, hint and facts', async () => {
+  it('rethrows the error of a task after the earlier results, with its class, code, hint and facts', async () => {
     const got: number[] = []
     const tasks: TestTask[] = [...doubles(3, () => 3_000_000), { do: 'fail', how: 'usage' }, ...doubles(2)]
     const all = async () => {
@@ -70,14 +70,14 @@ describe('a pool', () => {
     expect(got).toEqual(evens(3))
   })
 
-  it('passes on other errors by name and message', async () => {
+  it('keeps the name and message of an ordinary JavaScript error', async () => {
     await expect(results([{ do: 'fail', how: 'plain' }])).rejects.toMatchObject({
       name: 'RangeError',
       message: 'out of it',
     })
   })
 
-  it('says that a worker died, or could not even be loaded', async () => {
+  it('throws WORKER_ENDED if a worker dies or its module cannot be loaded', async () => {
     await expect(results([{ do: 'fail', how: 'die' }])).rejects.toMatchObject({
       code: 'WORKER_ENDED',
       facts: { why: 'exit code 7' },
@@ -87,7 +87,7 @@ describe('a pool', () => {
     })
   })
 
-  it('ends at once by a signal, though a worker hangs', async () => {
+  it('stops immediately on abort, even if a worker hangs', async () => {
     const controller = new AbortController()
     const hanging = results([{ do: 'hang' }, { do: 'hang' }, { do: 'hang' }], { signal: controller.signal })
     const reason = new UsageError('STOPPED', 'stopped')

@@ -11,7 +11,7 @@ const SUBJECT = { system: raftKv, families: [kill, partition] }
 const DEFAULTS = Object.fromEntries(Object.entries(raftKv.options).map(([name, option]) => [name, option.default]))
 const PASSES = passes(DEFAULTS, ['bug'], 1)
 
-/** A case that is large in every way. */
+/** Draws a case with many operations, faults, nodes and clients. */
 function largeCase(from = 0): Case {
   for (let seed = from; ; seed++) {
     const drawn = drawCase(seed, SUBJECT, { settings: {} })
@@ -26,8 +26,8 @@ async function shrunk(planned: Case, fails: (candidate: Case) => boolean, more: 
   return found
 }
 
-describe('shrinking', () => {
-  it('leaves nothing of a case that fails whatever it holds', async () => {
+describe('shrinking a case', () => {
+  it('removes everything from a case that always fails', async () => {
     const { smallest } = await shrunk(largeCase(), () => true)
     expect(smallest).toMatchObject({
       operations: [],
@@ -42,7 +42,7 @@ describe('shrinking', () => {
     expect(smallest.timeNs).toBeLessThan(1e8)
   })
 
-  it('finds the few operations and faults that matter, and keeps every case on the way whole', async () => {
+  it('keeps only the operations and faults that cause the failure, and tries only consistent cases', async () => {
     const planned = largeCase()
     const write = planned.operations.filter(({ f }) => f === 'write').at(-3)
     const cas = planned.operations.filter(({ f }) => f !== 'write')[7]
@@ -66,7 +66,7 @@ describe('shrinking', () => {
     expect(tries).toBeLessThan(400)
   })
 
-  it('needs few tries even where what matters lies far apart', async () => {
+  it('needs few tries even if the relevant operations are far apart', async () => {
     const planned = largeCase()
     const wanted = new Set([3, 50, 51, 120, 200, 290].map((i) => planned.operations[i]?.atNs))
     const fails = (candidate: Case) =>
@@ -76,20 +76,20 @@ describe('shrinking', () => {
     expect(tries).toBeLessThan(600)
   })
 
-  it('tells of every try, and stops when it may not continue, with the smallest so far', async () => {
+  it('reports every try, and returns the smallest case so far when the caller stops it', async () => {
     const planned = largeCase()
-    const told: number[] = []
+    const reported: number[] = []
     let left = 5
     const { smallest, tries } = await shrunk(planned, () => true, {
-      goesOn: () => left-- > 0,
-      onTry: (tried) => told.push(tried.tries),
+      shouldContinue: () => left-- > 0,
+      onTry: (tried) => reported.push(tried.tries),
     })
-    expect(told).toEqual([1, 2, 3, 4, 5])
+    expect(reported).toEqual([1, 2, 3, 4, 5])
     expect(tries).toBe(5)
     expect(JSON.stringify(smallest).length).toBeLessThan(JSON.stringify(planned).length)
   })
 
-  it('has nothing to say of a case that does not fail', async () => {
+  it('returns undefined for a case that does not fail', async () => {
     expect(await shrinkCase(largeCase(), { passes: PASSES, fails: async () => false })).toBeUndefined()
   })
 })

@@ -1,4 +1,7 @@
-/** What a client starts ends with it, and all of it with the process that started the client. */
+/**
+ * Tests that a client's child processes end with the client, and that all of them end with the process that started the
+ * client.
+ */
 import { spawn } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -8,7 +11,7 @@ import { commandClients } from '../../../harness/command-client/command-client.t
 import { lookAt } from '../../../harness/runtime/docker/process-identity.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 
-/** Clients that write the process numbers of themselves and of what they start to a file, and end for no polite request. */
+/** Clients that write their own and their children's process ids to a file, and do not exit when their input closes. */
 const STUBBORN = {
   'a shell that started programs': `
     sleep 300 & echo $! >> "$PIDS"
@@ -25,7 +28,7 @@ const STUBBORN = {
     env -i sleep 300 & echo $! >> "$PIDS"
     echo $$ >> "$PIDS"; exec sleep 300`,
 }
-/** They end within half a second; a machine under load may take longer. */
+/** The processes normally end within half a second, but a machine under load may take longer. */
 const WITHIN_MS = 5_000
 
 async function processesIn(file: string, count: number): Promise<readonly number[]> {
@@ -47,10 +50,10 @@ async function stillRunning(pids: readonly number[]): Promise<readonly number[]>
   return pids.filter(isRunning)
 }
 
-describe.each(Object.entries(STUBBORN))('%s', (_, script) => {
+describe.each(Object.entries(STUBBORN))('the processes of a client that consists of %s', (_, script) => {
   const count = script.split('>> "$PIDS"').length - 1
 
-  it('end when the client is closed', async () => {
+  it('are killed when the client is closed', async () => {
     const PIDS = join(temporaryFolder(), 'pids')
     const client = await commandClients(['sh', '-c', script], { PATH: process.env['PATH'], PIDS })('127.0.0.1:1')
     const pids = await processesIn(PIDS, count)
@@ -58,22 +61,25 @@ describe.each(Object.entries(STUBBORN))('%s', (_, script) => {
     expect(await stillRunning(pids)).toEqual([])
   })
 
-  it.each(['SIGKILL', 'SIGTERM'] as const)('end when what started the client gets a %s', async (signal) => {
-    const PIDS = join(temporaryFolder(), 'pids')
-    const source = new URL('../../../harness/command-client/command-client.ts', import.meta.url).href
-    const starter = `
+  it.each(['SIGKILL', 'SIGTERM'] as const)(
+    'are killed when the process that started the client receives a %s',
+    async (signal) => {
+      const PIDS = join(temporaryFolder(), 'pids')
+      const source = new URL('../../../harness/command-client/command-client.ts', import.meta.url).href
+      const starter = `
       import { commandClients } from ${JSON.stringify(source)}
       await commandClients(['sh', '-c', ${JSON.stringify(script)}], process.env)('127.0.0.1:1')
       setInterval(() => {}, 1000)`
-    const words = ['--input-type=module-typescript', '-e', starter]
-    const child = spawn(process.execPath, words, { env: { PATH: process.env['PATH'], PIDS }, stdio: 'inherit' })
-    const pids = await processesIn(PIDS, count)
-    child.kill(signal)
-    expect(await stillRunning(pids)).toEqual([])
-  })
+      const args = ['--input-type=module-typescript', '-e', starter]
+      const child = spawn(process.execPath, args, { env: { PATH: process.env['PATH'], PIDS }, stdio: 'inherit' })
+      const pids = await processesIn(PIDS, count)
+      child.kill(signal)
+      expect(await stillRunning(pids)).toEqual([])
+    },
+  )
 })
 
-it('a client is closed in time although a program out of our reach keeps its output open', async () => {
+it('a client closes in time even if an untraceable child process keeps its output open', async () => {
   const PIDS = join(temporaryFolder(), 'pids')
   const script = `env -i setsid sleep 300 & echo $! >> "$PIDS"; read line`
   const client = await commandClients(['sh', '-c', script], { PATH: process.env['PATH'], PIDS })('127.0.0.1:1')
@@ -82,7 +88,7 @@ it('a client is closed in time although a program out of our reach keeps its out
   expect(await Promise.race([closed, later(5_000, 'still open')])).toBe('closed')
 })
 
-it('what a client left behind ends when its program ends by itself', async () => {
+it('the child processes of a client are killed when the client exits by itself', async () => {
   const PIDS = join(temporaryFolder(), 'pids')
   const script = `sleep 300 & echo $! >> "$PIDS"; (setsid sh -c 'echo $$ >> "$PIDS"; exec sleep 300' &); read line`
   const client = await commandClients(['sh', '-c', script], { PATH: process.env['PATH'], PIDS })('127.0.0.1:1')

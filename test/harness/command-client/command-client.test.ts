@@ -1,4 +1,4 @@
-/** Clients that are commands: what they may answer, and every way in which they may not behave. */
+/** Tests clients that are external commands: their valid answers, and the ways in which they can break the protocol. */
 import { afterEach, describe, expect, it } from 'vitest'
 import { commandAnswer } from '../../../harness/command-client/command-answer.ts'
 import { commandClients } from '../../../harness/command-client/command-client.ts'
@@ -12,7 +12,7 @@ afterEach(async () => {
   for (const client of opened.splice(0)) await client.close()
 })
 
-/** A Node program that handles each line by `body`, with `request` and `answer(object)` at hand. */
+/** Returns a Node program that runs `body` for each input line. `body` can use `request` and `answer(object)`. */
 function program(body: string): readonly string[] {
   const code = `
     const answer = (object) => console.log(JSON.stringify(object))
@@ -29,8 +29,8 @@ async function open(command: readonly string[]): Promise<AsyncClient> {
   return client
 }
 
-describe('a command', () => {
-  it('is asked in lines, finds its server, and its answers are completions', async () => {
+describe('a command client', () => {
+  it('receives requests as JSON lines and the server address in ORDEAL_TARGET, and its answers become completions', async () => {
     const client = await open(
       program(`answer({ id: request.id, type: 'ok', value: [request, process.env.ORDEAL_TARGET] })`),
     )
@@ -41,13 +41,13 @@ describe('a command', () => {
     expect(await client.invoke(WRITE, 1)).toMatchObject({ value: [{ id: 2 }, '127.0.0.1:1'] })
   })
 
-  it('finds its server in its arguments', async () => {
-    const [node = '', ...words] = program(`answer({ id: request.id, type: 'ok', value: process.argv.slice(1) })`)
-    const client = await open([node, ...words, 'http://{target}/x'])
+  it('receives the server address in place of {target} in its arguments', async () => {
+    const [node = '', ...args] = program(`answer({ id: request.id, type: 'ok', value: process.argv.slice(1) })`)
+    const client = await open([node, ...args, 'http://{target}/x'])
     expect(await client.invoke(WRITE, DEADLINE_MS)).toMatchObject({ value: ['http://127.0.0.1:1/x'] })
   })
 
-  it('may answer in any order, and say fail and info', async () => {
+  it('may answer out of order, and may report fail and info', async () => {
     const client = await open(
       program(`if (request.id === 2) {
         answer({ id: 2, type: 'info', error: 'who knows' })
@@ -61,7 +61,7 @@ describe('a command', () => {
     ])
   })
 
-  it('may answer with every character that JSON allows in a text, and without a newline at the end', async () => {
+  it('may answer with any character that JSON allows in a string, and without a final newline', async () => {
     const client = await open(
       program(
         `process.stdout.write(JSON.stringify({ id: 1, type: 'ok', value: 'a\\u2028b\\u2029ü\\r' }), () => process.exit())`,
@@ -70,23 +70,23 @@ describe('a command', () => {
     expect(await client.invoke(WRITE, DEADLINE_MS)).toEqual({ type: 'ok', value: 'a\u2028b\u2029ü\r' })
   })
 
-  it('that ends leaves what was asked unknown, with how it ended and what it last said', async () => {
+  it('that exits makes its operations end as info, with its exit code and the end of its stderr', async () => {
     const client = await open(program(`console.error('no such\\nserver'); process.exit(3)`))
     const died = { type: 'info', error: { code: 'CLIENT_DIED', message: 'ended with exit code 3\nno such\nserver' } }
     expect(await client.invoke(WRITE, DEADLINE_MS)).toMatchObject(died)
     expect(await client.invoke(WRITE, DEADLINE_MS)).toMatchObject(died)
   })
 
-  it('that is not there is a mistake of the user', async () => {
+  it('whose program does not exist causes a usage error', async () => {
     const client = await open(['no-such-command-of-mine'])
     await expect(client.invoke(WRITE, DEADLINE_MS)).rejects.toMatchObject({ code: 'CLIENT_NOT_STARTED', exitCode: 2 })
   })
 
   it.each([
-    ['words', `console.log('connected!')`, 'not JSON: connected!'],
+    ['plain text', `console.log('connected!')`, 'not JSON: connected!'],
     ['another operation', `answer({ id: 9, type: 'ok' })`, 'answered what was not asked'],
     ['twice', `answer({ id: 1, type: 'ok' }); answer({ id: 1, type: 'ok' })`, 'answered twice'],
-  ])('that answers %s is a mistake of the user', async (_, body, message) => {
+  ])('that answers wrongly (%s) causes a usage error', async (_, body, message) => {
     const client = await open(program(body))
     const asked = async () => {
       for (let i = 0; i < 100; i++) await client.invoke(WRITE, DEADLINE_MS)
@@ -98,7 +98,7 @@ describe('a command', () => {
     })
   })
 
-  it('that does not end with its input is ended', async () => {
+  it('that does not exit when its input closes is killed', async () => {
     const client = await open(program(`answer({ id: 1, type: 'ok', value: process.pid }); setInterval(() => {}, 1000)`))
     const { value } = await client.invoke(WRITE, DEADLINE_MS)
     await client.close()
@@ -106,7 +106,7 @@ describe('a command', () => {
   })
 })
 
-describe('an answer', () => {
+describe('the answer line', () => {
   it.each([
     ['{', 'wrote a line that is not JSON'],
     ['7', 'wrote a line that is not a JSON object'],
@@ -116,7 +116,7 @@ describe('an answer', () => {
     ['{"id":1}', "answered with a type other than 'ok', 'fail' and 'info'"],
     ['{"id":1,"type":"OK"}', "answered with a type other than 'ok', 'fail' and 'info'"],
     ['{"id":1,"type":"fail","error":{}}', 'answered with an error that is not a text'],
-  ])('%s is refused', (line, why) => {
+  ])('%s is rejected with a reason', (line, why) => {
     expect(commandAnswer(line)).toBe(why)
   })
 })

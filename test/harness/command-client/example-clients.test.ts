@@ -1,4 +1,7 @@
-/** The example clients of docs/guide/test-your-own-system.md in three languages, each with the example server on the loopback. */
+/**
+ * Runs the Python, Go and Java example clients of docs/guide/test-your-own-system.md against the example server on the
+ * loopback interface.
+ */
 import { execFileSync, spawn, spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -52,7 +55,10 @@ function goProgram(name: string): string {
   return program
 }
 
-/** Starts the server; resolves with a proxy in front of it, which can refuse connections as a stopped server does. */
+/**
+ * Starts the example server behind a proxy, and returns the proxy. It can refuse connections to imitate a stopped
+ * server.
+ */
 async function startServer(): Promise<LossyProxy> {
   const free = await LossyProxy.open('127.0.0.1:1')
   await free.close()
@@ -71,10 +77,10 @@ afterAll(() => {
   rmSync(OUT, { recursive: true })
 })
 
-/** Started by the first test that has all it needs. */
+/** The shared server. It is started by the first test whose tools are installed. */
 let starting: Promise<LossyProxy> | undefined
 
-/** The first of the programs that this machine lacks. */
+/** Returns the first of these programs that is not installed. */
 function missingOf(tools: readonly string[]): string | undefined {
   return tools.find((tool) => spawnSync('sh', ['-c', 'command -v "$0"', tool]).status !== 0)
 }

@@ -15,32 +15,35 @@ import type { Json } from '../../../harness/core/json.ts'
 
 const SCHEMA: OpSchema = { put: { invoke: v.number(), ok: v.string(), keyed: false } }
 
-/** Gives the lowest free client `count` operations put 1, put 2, ...; remembers what it was told. */
+/**
+ * A generator that gives `count` operations (put 1, put 2, ...) to the lowest free client, and records the events that
+ * it receives.
+ */
 class Counting implements Generator {
   readonly count: number
   readonly given: number
-  readonly heard: readonly string[]
+  readonly received: readonly string[]
 
-  constructor(count: number, given = 0, heard: readonly string[] = []) {
+  constructor(count: number, given = 0, received: readonly string[] = []) {
     this.count = count
     this.given = given
-    this.heard = heard
+    this.received = received
   }
 
   next({ free }: Context): Step {
     if (this.given === this.count) return DONE
     const worker = free.find((candidate) => candidate !== 'nemesis')
     if (worker === undefined) return { type: 'pending', next: this }
-    const next: Generator = new Counting(this.count, this.given + 1, this.heard)
+    const next: Generator = new Counting(this.count, this.given + 1, this.received)
     return { type: 'op', op: { worker, f: 'put', value: this.given + 1 }, next }
   }
 
   update({ type, worker, value }: GeneratorEvent): Counting {
-    return new Counting(this.count, this.given, [...this.heard, `${type} ${worker} ${JSON.stringify(value)}`])
+    return new Counting(this.count, this.given, [...this.received, `${type} ${worker} ${JSON.stringify(value)}`])
   }
 }
 
-/** Asks for one fixed thing. */
+/** Returns a generator that always requests the same operation. */
 function asks(op: { worker: number | 'nemesis'; f: string; value: Json; key?: string }): Generator {
   return { next: () => ({ type: 'op', op, next: asks(op) }), update: () => asks(op) }
 }
@@ -55,7 +58,7 @@ const ok = (worker: number, process: number, timeNs: number) =>
   ({ type: 'completed', timeNs, worker, process, completion: { type: 'ok', value: 'done' } }) as const
 
 describe('the conductor', () => {
-  it('calls whatever a generator throws an error of that plugin', () => {
+  it('reports an error thrown by a generator as the plugin error GENERATOR_THREW', () => {
     const broken = () => {
       throw new TypeError('no key')
     }
@@ -66,7 +69,7 @@ describe('the conductor', () => {
     expect(() => conductor(later).handle({ type: 'tick', timeNs: 0 })).toThrow(threw)
   })
 
-  it('ends a phase early: nothing more is started, the next one begins when all are free', () => {
+  it('starts no more operations after endPhase, and begins the next phase when all workers are free', () => {
     const phases = [
       { phase: 'main', generator: new Counting(100) },
       { phase: 'final', generator: new Counting(1) },
@@ -95,7 +98,7 @@ describe('the conductor', () => {
     expect(shown(tested.handle(ok(1, 1, 50)))).toEqual(['3@50 1 ok put', '4@50 1 invoke put'])
   })
 
-  it('continues under a fresh process after info, and under the same one after ok and fail', () => {
+  it('gives a worker a new process after info, and keeps its process after ok and fail', () => {
     const tested = conductor(new Counting(4), { concurrency: 1 })
     tested.handle({ type: 'tick', timeNs: 0 })
     tested.handle(ok(0, 0, 1))
@@ -119,14 +122,14 @@ describe('the conductor', () => {
     expect(tested.finished).toBe(true)
   })
 
-  it('begins the next phase when all workers are free, and tells later phases of everything before', () => {
-    let heard: readonly string[] = []
-    const listening = (told: readonly string[]): Generator => ({
+  it('begins the next phase when all workers are free, and passes earlier events to its generator', () => {
+    let received: readonly string[] = []
+    const listening = (events: readonly string[]): Generator => ({
       next: () => {
-        heard = told
+        received = events
         return DONE
       },
-      update: ({ type, f }) => listening([...told, `${type} ${f}`]),
+      update: ({ type, f }) => listening([...events, `${type} ${f}`]),
     })
     const tested = conductor(DONE_AT_ONCE, {
       phases: [
@@ -136,10 +139,10 @@ describe('the conductor', () => {
     })
     tested.handle({ type: 'tick', timeNs: 0 })
     expect(shown(tested.handle(ok(0, 0, 1)))).toEqual(['2@1 0 ok put', '3@1 nemesis info phase'])
-    expect(heard).toEqual(['invoke put', 'ok put'])
+    expect(received).toEqual(['invoke put', 'ok put'])
   })
 
-  it('turns an ok value of the wrong shape into info and reports every breach with its op', () => {
+  it('turns an ok value of the wrong shape into info, and reports a breach of the client contract', () => {
     const tested = conductor(new Counting(1))
     tested.handle({ type: 'tick', timeNs: 0 })
     const wrong = { type: 'ok', value: 5 } as const
@@ -148,7 +151,7 @@ describe('the conductor', () => {
     expect(() => tested.assertNoBreach()).toThrow(expect.objectContaining({ code: 'CLIENT_BREACH' }))
   })
 
-  it('reports a completion of an operation that is not open', () => {
+  it('reports a second completion of an operation as a breach of the client contract', () => {
     const tested = conductor(new Counting(1))
     tested.handle({ type: 'tick', timeNs: 0 })
     tested.handle(ok(0, 0, 1))
@@ -162,13 +165,13 @@ describe('the conductor', () => {
     ['a value of the wrong shape', { worker: 0, f: 'put', value: 'x' }],
     ['a key for a function without one', { worker: 0, f: 'put', value: 1, key: 'k' }],
     ['an unknown operation of the nemesis', { worker: 'nemesis' as const, f: 'put', value: 1 }],
-  ])('refuses a generator that asks for %s', (_, op) => {
+  ])('rejects a generator that requests %s', (_, op) => {
     expect(() => conductor(asks(op)).handle({ type: 'tick', timeNs: 0 })).toThrow(
       expect.objectContaining({ code: 'GENERATOR_BREACH' }),
     )
   })
 
-  it('asks again at the time a pending generator named', () => {
+  it('wakes a pending generator at the time that it requested', () => {
     const waking: Generator = {
       next: ({ timeNs }) => (timeNs < 40 ? { type: 'pending', wakeAtNs: 40, next: waking } : DONE),
       update: () => waking,
@@ -178,7 +181,7 @@ describe('the conductor', () => {
     expect(tested.handle({ type: 'tick', timeNs: 40 }).commands).toEqual([{ type: 'finished' }])
   })
 
-  it('asks for the same time again when a timer fired early', () => {
+  it('requests the same wake-up time again if a timer fired early', () => {
     const waking: Generator = {
       next: ({ timeNs }) => (timeNs < 40 ? { type: 'pending', wakeAtNs: 40, next: waking } : DONE),
       update: () => waking,
@@ -188,7 +191,7 @@ describe('the conductor', () => {
     expect(tested.handle({ type: 'tick', timeNs: 39 }).commands).toEqual([{ type: 'wake-at', timeNs: 40 }])
   })
 
-  it('refuses time that goes back', () => {
+  it('throws if the time of an event is earlier than that of the previous one', () => {
     const tested = conductor(new Counting(1))
     tested.handle({ type: 'tick', timeNs: 5 })
     expect(() => tested.handle(ok(0, 0, 4))).toThrow(expect.objectContaining({ code: 'INVARIANT' }))

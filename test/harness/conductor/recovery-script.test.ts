@@ -1,4 +1,6 @@
-/** What is done about nodes that hang after the last heal: by a fake system that answers from a list. */
+/**
+ * Tests how recovery handles nodes that are stuck after the last fault is healed. A fake system answers from a list.
+ */
 import { describe, expect, it } from 'vitest'
 import type { Answer, Ask } from '../../../harness/conductor/nemesis-script.ts'
 import { recoverySteps } from '../../../harness/conductor/recovery-script.ts'
@@ -7,8 +9,11 @@ import type { StuckNode } from '../../../harness/core/results/liveness.ts'
 const WITHIN_MS = 30_000
 const HANGS = (node: string): StuckNode => ({ node, reason: `${node} hangs` })
 
-/** Each answer to `available` takes a second where nothing is stuck, else the whole bound. */
-function played(answers: readonly (readonly StuckNode[])[]) {
+/**
+ * Runs the recovery script. Each wait for availability takes one second if no node is stuck, and the whole time limit
+ * otherwise.
+ */
+function recover(answers: readonly (readonly StuckNode[])[]) {
   const asked: string[] = []
   let nowNs = 5e9
   let rounds = 0
@@ -26,15 +31,15 @@ function played(answers: readonly (readonly StuckNode[])[]) {
   return { asked, ended: step.value }
 }
 
-describe('after the last heal', () => {
-  it('a system that comes back by itself is left alone', () => {
-    const { asked, ended } = played([[]])
+describe('recovery after the last fault is healed', () => {
+  it('restarts no node if the system recovers by itself', () => {
+    const { asked, ended } = recover([[]])
     expect(asked).toEqual(['available'])
     expect(ended).toEqual({ liveness: { healedNs: 5e9, withinMs: WITHIN_MS, steps: [], backNs: 6e9 } })
   })
 
-  it('a node that hangs is restarted, and the system waited for again', () => {
-    const { asked, ended } = played([[HANGS('n2')], []])
+  it('restarts a stuck node and waits for the system again', () => {
+    const { asked, ended } = recover([[HANGS('n2')], []])
     expect(asked).toEqual(['available', 'kill n2', 'start n2', 'available'])
     expect(ended).toEqual({
       liveness: {
@@ -46,13 +51,13 @@ describe('after the last heal', () => {
     })
   })
 
-  it('of several that hang one is restarted at a time: the first may have held up the others', () => {
-    const { asked } = played([[HANGS('n1'), HANGS('n3')], [HANGS('n3')], []])
+  it('restarts stuck nodes one at a time, because one may be blocking the others', () => {
+    const { asked } = recover([[HANGS('n1'), HANGS('n3')], [HANGS('n3')], []])
     expect(asked.filter((ask) => ask !== 'available')).toEqual(['kill n1', 'start n1', 'kill n3', 'start n3'])
   })
 
-  it('nobody is restarted twice: what hangs all the same is away, with the reason', () => {
-    const { asked, ended } = played(Array.from({ length: 9 }, () => [HANGS('n1'), HANGS('n2')]))
+  it('restarts no node twice, and reports a failure with reasons if nodes stay stuck', () => {
+    const { asked, ended } = recover(Array.from({ length: 9 }, () => [HANGS('n1'), HANGS('n2')]))
     expect(asked.filter((ask) => ask.startsWith('kill'))).toEqual(['kill n1', 'kill n2'])
     expect(ended).toMatchObject({
       failure: 'not available within 30 s, though n1, n2 were restarted one after another: n1: n1 hangs; n2: n2 hangs',
@@ -61,7 +66,7 @@ describe('after the last heal', () => {
     expect(ended.liveness).not.toHaveProperty('backNs')
   })
 
-  it('a runtime that cannot tell who hangs is asked as before whether all answer', () => {
+  it('waits for all nodes to answer if the runtime cannot report stuck nodes', () => {
     const script = recoverySteps()
     expect(script.next({}).value).toEqual({ ask: 'available' })
     expect(script.next({}).value).toEqual({ ask: 'ready' })

@@ -9,25 +9,25 @@ const status = (node: string, leader: string | undefined, term: number, appliedI
   appliedIndex,
 })
 
-describe('a leader', () => {
-  it('is who says so of itself, among those asked for, in a later term', () => {
+describe('waiting for a leader', () => {
+  it('accepts only a listed node that reports itself as leader in a high enough term', () => {
     const statuses = [status('n1', 'n1', 3), status('n2', 'n1', 3)]
     expect(leaderMet(['n1', 'n2'], 2, statuses).met?.leader?.node).toBe('n1')
     expect(leaderMet(['n1', 'n2'], 3, statuses).met).toBeUndefined()
     expect(leaderMet(['n2'], 2, statuses).met).toBeUndefined()
   })
 
-  it('of two that claim it is the one of the higher term', () => {
+  it('picks the node with the higher term if two claim to lead', () => {
     expect(leaderMet(['n1', 'n2'], 0, [status('n1', 'n1', 3), status('n2', 'n2', 4)]).met?.leader?.node).toBe('n2')
   })
 
-  it('is nobody where nobody answers, which is said', () => {
+  it('finds no leader if no node answers, and reports that', () => {
     expect(leaderMet(['n1'], 0, [])).toEqual({ seen: 'no node answers' })
   })
 })
 
-describe('nodes have caught up', () => {
-  it('when all of them applied one index, the one asked for or later', () => {
+describe('waiting for nodes to catch up', () => {
+  it('succeeds when all nodes have applied the same index, and it is at least the requested one', () => {
     const even = [status('n1', 'n1', 1, 7), status('n2', 'n1', 1, 7)]
     expect(caughtUp(['n1', 'n2'], 7, even).met).toEqual({})
     expect(caughtUp(['n1', 'n2'], 8, even).met).toBeUndefined()

@@ -26,7 +26,7 @@ import { DIRECTED_SCHEMA } from '../../../harness/workloads/directed.ts'
 const WRITE = { f: 'write', key: 'k', value: 2 }
 const OK: Completion = { type: 'ok', value: [3, 2] }
 
-/** What a script asked of its runtime. */
+/** A call that a script made to its runtime. */
 type Ask =
   | { readonly ask: 'invoke' | 'completion' | 'sleep' }
   | { readonly ask: 'perform'; readonly step: PortStep }
@@ -34,7 +34,10 @@ type Ask =
 
 const IN_FORCE: Measurement = { holds: true, detail: null }
 
-/** Plays a script at once: each ask takes a millisecond; operations end when somebody waits for them, or for the time. */
+/**
+ * Runs a script synchronously on a fake runtime. Each call takes 1 ms, and operations complete when the script awaits
+ * them or sleeps.
+ */
 function driven(script: () => Script, measurement = IN_FORCE, completions: readonly Completion[] = [OK]) {
   const ops: Op[] = []
   const asks: Ask[] = []
@@ -78,14 +81,16 @@ function driven(script: () => Script, measurement = IN_FORCE, completions: reado
   const conductor = new ScriptConductor({ runtime, schema: DIRECTED_SCHEMA, record, deadlineMs: 60_000 })
   let error: unknown
   try {
-    conductor.play(script()).next()
+    conductor.run(script()).next()
   } catch (thrown) {
     error = thrown
   }
   return { ops, asks, conductor, error, shown: ops.map(({ process, type, f, value }) => ({ process, type, f, value })) }
 }
 
-/** What a history refuses, such as two open operations of a process, is refused here. */
+/**
+ * Builds a history from the ops, which throws if they are malformed, for example if a process has two open operations.
+ */
 function built(ops: readonly Op[]) {
   const builder = new HistoryBuilder()
   for (const op of ops) builder.add(op)
@@ -93,7 +98,7 @@ function built(ops: readonly Op[]) {
 }
 
 describe('the conductor of scripts', () => {
-  it('records an invocation before it is sent, and each operation under a process of its own', () => {
+  it('records an invocation before it is sent, and gives each operation its own process', () => {
     const { ops, asks } = driven(function* () {
       const first = yield* begin('n1', WRITE, 1_000)
       const second = yield* begin('n2', WRITE, 1_000)
@@ -111,7 +116,7 @@ describe('the conductor of scripts', () => {
     expect(built(ops).length).toBe(4)
   })
 
-  it('records a completion that comes while nobody waits for it, and gives it to who asks later', () => {
+  it('records a completion that arrives before the script awaits it, and returns it later', () => {
     let seen: Completion | undefined
     const { ops, asks } = driven(function* () {
       const operation = yield* begin('n1', WRITE, 1_000)
@@ -126,7 +131,7 @@ describe('the conductor of scripts', () => {
     ])
   })
 
-  it('records faults as they are applied, verified and healed, by number', () => {
+  it('numbers the faults, and records when each is applied, verified and healed', () => {
     const { shown, conductor } = driven(function* () {
       yield* rules({ action: { do: 'drop' } })
       yield* kill('n1', 'n2')
@@ -144,7 +149,7 @@ describe('the conductor of scripts', () => {
     expect(conductor.faults.dead).toEqual(['n2'])
   })
 
-  it('knows who lost power and who stands still until they are started and resumed', () => {
+  it('tracks powered-off and paused nodes until they are restarted or resumed', () => {
     const { conductor, shown, asks } = driven(function* () {
       yield* powerOff('n1', 'n2')
       yield* pause('n3')
@@ -170,7 +175,7 @@ describe('the conductor of scripts', () => {
     expect(resumed.shown.at(-1)).toMatchObject({ f: 'pause', value: { phase: 'healed', nodes: ['n3'] } })
   })
 
-  it('lets clocks run at a rate, and measures that they do', () => {
+  it('sets a clock rate, and stops the script if the measurement does not confirm it', () => {
     const { asks, error } = driven(
       function* () {
         yield* clockRate(500, 'n1')
@@ -184,7 +189,7 @@ describe('the conductor of scripts', () => {
     expect(error).toEqual(new NotReached('clock rate of n1 is not in force: {"n1":0}'))
   })
 
-  it('replaces one cut by another and records the grudge; {} heals, and twice is once', () => {
+  it('replaces one partition with another, heals it on an empty grudge, and ignores a second heal', () => {
     const { shown, asks } = driven(function* () {
       yield* cut({ n1: ['n2'] })
       yield* cut({ n2: ['n1'] })
@@ -202,24 +207,27 @@ describe('the conductor of scripts', () => {
     expect(asks.filter(({ ask }) => ask === 'perform')).toHaveLength(3)
   })
 
-  it.each(['kill', 'cut', 'rules'] as const)('does not continue after a %s that is not in force', (what) => {
-    const steps = {
-      kill: () => kill('n1'),
-      cut: () => cut({ n1: ['n2'] }),
-      rules: () => rules({ action: { do: 'drop' } }),
-    }
-    const script = function* (): Script {
-      yield* steps[what]()
-      yield* succeed('n1', WRITE, 1_000)
-    }
-    const without = driven(script, { holds: false, detail: 'still there' })
-    expect(without.error).toBeInstanceOf(NotReached)
-    expect(String(without.error)).toMatch(/still there/)
-    expect(without.shown.at(-1)?.value).toMatchObject({ phase: 'impugned' })
-    expect(driven(script).error).toBeUndefined()
-  })
+  it.each(['kill', 'cut', 'rules'] as const)(
+    'stops the script after a %s fault that the measurement does not confirm',
+    (what) => {
+      const steps = {
+        kill: () => kill('n1'),
+        cut: () => cut({ n1: ['n2'] }),
+        rules: () => rules({ action: { do: 'drop' } }),
+      }
+      const script = function* (): Script {
+        yield* steps[what]()
+        yield* succeed('n1', WRITE, 1_000)
+      }
+      const without = driven(script, { holds: false, detail: 'still there' })
+      expect(without.error).toBeInstanceOf(NotReached)
+      expect(String(without.error)).toMatch(/still there/)
+      expect(without.shown.at(-1)?.value).toMatchObject({ phase: 'impugned' })
+      expect(driven(script).error).toBeUndefined()
+    },
+  )
 
-  it('calls a completion unknown that breaks the contract, and names the breach', () => {
+  it('records a completion that breaks the client contract as info, and reports the breach', () => {
     const { ops, conductor } = driven(() => invoke('n1', WRITE, 1_000) as never, IN_FORCE, [
       { type: 'ok', value: 'nonsense' },
       OK,
@@ -229,7 +237,7 @@ describe('the conductor of scripts', () => {
     expect(() => conductor.assertNoBreach()).toThrow(/broke its contract/)
   })
 
-  it('refuses an operation that the schema does not have', () => {
+  it('rejects an operation that is not in the schema', () => {
     const script = function* (): Script {
       yield* begin('n1', { f: 'fly', key: 'k', value: 1 }, 1_000)
     }

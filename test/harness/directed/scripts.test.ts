@@ -1,17 +1,17 @@
 /**
- * What the scripts ask for, in which order; whether that brings the situation about is for the facts and a real cluster to
- * say. Each scenario is also cut short where its situation does not come about.
+ * Tests which commands the scripts issue, and in which order, and that they stop if their situation is not reached.
+ * Only the facts on a real cluster can show that the commands force the situation.
  */
 import { describe, expect, it } from 'vitest'
 import type { DirectedScenario, ScriptCommand } from '../../../harness/contracts/script.ts'
 import { SCENARIOS } from '../../../harness/directed/index.ts'
 import { type Performance, perform, type Twist } from '../../support/puppet-cluster.ts'
 
-/** The write whose fate a script is about. */
+/** Matches the write that a script is testing. */
 const isTheWrite = (command: ScriptCommand | undefined) =>
   command?.do === 'begin' && command.request.f === 'write' && command.request.value === 2
 
-/** It is not acknowledged, as the scenarios on minorities want it. */
+/** Leaves the tested write unacknowledged, as the minority scenarios expect. */
 const unacknowledged: Twist = (command, commands) => {
   if (command.do !== 'await') return undefined
   const begun = commands[command.operation]
@@ -25,7 +25,7 @@ function scenario(name: string): DirectedScenario {
   return found
 }
 
-function play(name: string, form: string, twist?: Twist): Performance {
+function runScript(name: string, form: string, twist?: Twist): Performance {
   const { forms, script } = scenario(name)
   const count = forms.find((each) => each.name === form)?.nodes ?? 0
   const nodes = Array.from({ length: count }, (_, i) => `n${i + 1}`)
@@ -45,29 +45,29 @@ const ruleThat = (action: string) => (command: ScriptCommand) =>
 describe('leader-crash-after-commit', () => {
   const NAME = 'leader-crash-after-commit'
 
-  it('keeps the commit index from everyone before it writes, and kills the leader right after the answer', () => {
-    const played = play(NAME, 'small')
-    order(played, ruleThat('drop'), isTheWrite, killOf('n1'))
-    const drop = played.commands.find(ruleThat('drop'))
+  it('hides the commit index from all followers before it writes, and kills the leader right after the answer', () => {
+    const attempt = runScript(NAME, 'small')
+    order(attempt, ruleThat('drop'), isTheWrite, killOf('n1'))
+    const drop = attempt.commands.find(ruleThat('drop'))
     expect(drop).toMatchObject({ rules: [{ from: ['n1'], when: { commitAtLeast: 17 }, action: { do: 'drop' } }] })
-    expect(played).toMatchObject({ roles: { L: 'n1', F1: 'n2', F2: 'n3', W: 'n2' }, numbers: { T: 3, i: 17 } })
+    expect(attempt).toMatchObject({ roles: { L: 'n1', F1: 'n2', F2: 'n3', W: 'n2' }, numbers: { T: 3, i: 17 } })
   })
 
   it('is not reached when the write is not acknowledged', () => {
-    expect(play(NAME, 'small', unacknowledged).notReached).toMatch(/ended info/)
+    expect(runScript(NAME, 'small', unacknowledged).notReached).toMatch(/ended info/)
   })
 
-  it('reads at the new leader first of all, at once', () => {
+  it('sends its only linearizable read to the new leader', () => {
     for (const form of ['small', 'full', 'packets']) {
-      const { commands, operations, roles } = play(NAME, form)
+      const { commands, operations, roles } = runScript(NAME, form)
       const read = commands[operations['read'] ?? -1]
       expect(read).toMatchObject({ do: 'begin', node: roles['W'], request: { f: 'read' } })
       expect(commands.filter((command) => command.do === 'begin' && command.request.f === 'read')).toEqual([read])
     }
   })
 
-  it('lets the one without the entry stand first, in the full form, until two have refused it', () => {
-    const played = play(NAME, 'full')
+  it('lets a node without the entry campaign first in the full form, until two voters have rejected it', () => {
+    const attempt = runScript(NAME, 'full')
     const mayStand =
       (...names: string[]) =>
       (command: ScriptCommand) =>
@@ -80,18 +80,20 @@ describe('leader-crash-after-commit', () => {
       command.do === 'wait-for' &&
       command.condition.is === 'messages' &&
       command.condition.all.every(({ reject }) => reject)
-    order(played, killOf('n1'), mayStand('n4'), refused, mayStand('n2', 'n3'))
-    expect(played.roles['W']).toBe('n2')
-    const notRefused = play(NAME, 'full', (command) => (refused(command) ? ({ met: undefined } as never) : undefined))
-    expect(notRefused.roles['W']).toBe('n4') // it leads, and is read
+    order(attempt, killOf('n1'), mayStand('n4'), refused, mayStand('n2', 'n3'))
+    expect(attempt.roles['W']).toBe('n2')
+    const notRefused = runScript(NAME, 'full', (command) =>
+      refused(command) ? ({ met: undefined } as never) : undefined,
+    )
+    expect(notRefused.roles['W']).toBe('n4') // The node that was not rejected leads, so the read goes to it.
     const isLate = (command: ScriptCommand) => command.do === 'wait-for' && command.condition.is === 'messages'
     expect(
-      play(NAME, 'full', (command) => (isLate(command) ? ({ met: undefined } as never) : undefined)).notReached,
+      runScript(NAME, 'full', (command) => (isLate(command) ? ({ met: undefined } as never) : undefined)).notReached,
     ).toMatch(/not within/)
   })
 
-  it('by packets lets the entry wait at followers that stand still, and closes the way to them before they continue', () => {
-    const { commands } = play(NAME, 'packets')
+  it('pauses the followers before the write in the packets form, and cuts them off before it resumes them', () => {
+    const { commands } = runScript(NAME, 'packets')
     const asked = commands.flatMap((command): readonly unknown[] => {
       if (command.do === 'pause' || command.do === 'resume') return [`${command.do} ${command.nodes.join(' ')}`]
       if (command.do === 'cut') return [command.grudge]
@@ -100,9 +102,9 @@ describe('leader-crash-after-commit', () => {
     expect(asked).toEqual(['pause n2 n3', 'the write', { n2: ['n1'], n3: ['n1'] }, 'resume n2 n3'])
   })
 
-  it('keeps in force what was kept from whom when the leader is dead: messages of its may be under way', () => {
+  it('keeps the message rules after the leader dies, because its messages may still be in flight', () => {
     for (const form of ['small', 'full']) {
-      const { commands } = play(NAME, form)
+      const { commands } = runScript(NAME, form)
       const inForce = commands
         .slice(commands.findIndex(killOf('n1')))
         .flatMap((c) => (c.do === 'rules' ? [c.rules] : []))
@@ -117,8 +119,8 @@ describe('acknowledged-record-survives', () => {
   const isTheRecord = (command: ScriptCommand) =>
     command.do === 'begin' && command.request.f === 'send' && command.request.value === 2
 
-  it('lets the record wait at followers that stand still, and closes the way to them before they continue', () => {
-    const { commands, roles } = play(NAME, 'packets')
+  it('pauses the followers before the send, and cuts them off before it resumes them', () => {
+    const { commands, roles } = runScript(NAME, 'packets')
     const asked = commands.flatMap((command): readonly unknown[] => {
       if (command.do === 'pause' || command.do === 'resume') return [`${command.do} ${command.nodes.join(' ')}`]
       if (command.do === 'cut') return [command.grudge]
@@ -129,7 +131,7 @@ describe('acknowledged-record-survives', () => {
     expect(roles).toEqual({ L: 'n1', F1: 'n2', F2: 'n3', W: 'n2' })
   })
 
-  it('is not reached when the record is not acknowledged, or nobody else leads', () => {
+  it('is not reached if the record is not acknowledged, or no other node becomes leader', () => {
     const isLeader = (command: ScriptCommand | undefined) => command?.do === 'begin' && command.request.f === 'leader'
     const unanswered: Twist = (command, commands) =>
       command.do === 'await' && isTheRecord(commands[command.operation] as ScriptCommand)
@@ -140,14 +142,14 @@ describe('acknowledged-record-survives', () => {
       if (command.do !== 'await' || !isLeader(commands[command.operation])) return undefined
       return { completion: { type: 'ok', value: [1, 0] } }
     }
-    expect(play(NAME, 'packets', unanswered).notReached).toMatch(/did not acknowledge the record: info/)
-    expect(play(NAME, 'packets', sameLeader).notReached).toMatch(/a leader among n2, n3/)
+    expect(runScript(NAME, 'packets', unanswered).notReached).toMatch(/did not acknowledge the record: info/)
+    expect(runScript(NAME, 'packets', sameLeader).notReached).toMatch(/a leader among n2, n3/)
   })
 })
 
 describe('deposed-leader-rejoins', () => {
   const NAME = 'deposed-leader-rejoins'
-  /** A consume gives as many messages as it wants, or these. */
+  /** Makes each consume return `messages` messages, or by default as many as it requests. */
   const delivering =
     (messages?: number): Twist =>
     (command, commands) => {
@@ -158,8 +160,8 @@ describe('deposed-leader-rejoins', () => {
       return { completion: { type: 'ok', value: { deliveries, ended: 'taken' } } }
     }
 
-  it('kills the followers when all is applied, lets publishers wait at the leader, and kills it before it waits for them', () => {
-    const { commands, operations } = play(NAME, 'kills', delivering())
+  it('kills the followers after all messages are consumed, and then kills the leader while publishes are waiting', () => {
+    const { commands, operations } = runScript(NAME, 'kills', delivering())
     const first = operations['alone-1'] ?? -1
     const place = (matches: (command: ScriptCommand) => boolean) => commands.findIndex(matches)
     const places = [
@@ -178,24 +180,24 @@ describe('deposed-leader-rejoins', () => {
   })
 
   it('publishes each message once', () => {
-    const sent = play(NAME, 'kills', delivering()).commands.flatMap((command) =>
+    const sent = runScript(NAME, 'kills', delivering()).commands.flatMap((command) =>
       command.do === 'begin' && command.request.f === 'publish' ? [command.request.value] : [],
     )
     expect(new Set(sent).size).toBe(sent.length)
   })
 
-  it('tells that the deposed leader stays behind, and continues', () => {
+  it('notes that the deposed leader did not catch up, and continues', () => {
     const behind: Twist = (command, commands) =>
       command.do === 'wait-for' && command.condition.is === 'caught-up'
         ? ({ met: undefined } as never)
         : delivering()(command, commands)
-    expect(play(NAME, 'kills', behind)).toMatchObject({ numbers: { 'caught up': 0 } })
-    expect(play(NAME, 'kills', behind).notReached).toBeUndefined()
-    expect(play(NAME, 'kills', delivering())).toMatchObject({ numbers: { 'caught up': 1 } })
+    expect(runScript(NAME, 'kills', behind)).toMatchObject({ numbers: { 'caught up': 0 } })
+    expect(runScript(NAME, 'kills', behind).notReached).toBeUndefined()
+    expect(runScript(NAME, 'kills', delivering())).toMatchObject({ numbers: { 'caught up': 1 } })
   })
 
-  it('is not reached when the messages before the faults do not come', () => {
-    expect(play(NAME, 'kills', delivering(3)).notReached).toMatch(/delivered 3 messages/)
+  it('is not reached if the messages published before the faults are not delivered', () => {
+    expect(runScript(NAME, 'kills', delivering(3)).notReached).toMatch(/delivered 3 messages/)
   })
 })
 
@@ -204,16 +206,16 @@ describe.each(['minority-write-rolled-back', 'minority-write-committed-later'])(
 
   it('kills the leader after the write ended unacknowledged', () => {
     for (const form of forms) {
-      const played = play(name, form, unacknowledged)
-      expect(played.notReached).toBeUndefined()
-      order(played, isTheWrite, killOf('n1'))
-      expect(played.moments.indexOf('write ended')).toBeLessThan(played.moments.indexOf('killed L'))
+      const attempt = runScript(name, form, unacknowledged)
+      expect(attempt.notReached).toBeUndefined()
+      order(attempt, isTheWrite, killOf('n1'))
+      expect(attempt.moments.indexOf('write ended')).toBeLessThan(attempt.moments.indexOf('killed L'))
     }
   })
 
-  it('keeps the entry from the others when the leader is dead: messages of its may be under way', () => {
+  it('keeps withholding the entry after the leader dies, because its messages may still be in flight', () => {
     for (const form of forms.filter((each) => each !== 'packets')) {
-      const { commands, roles } = play(name, form, unacknowledged)
+      const { commands, roles } = runScript(name, form, unacknowledged)
       const next = commands.slice(commands.findIndex(killOf('n1'))).find((command) => command.do === 'rules')
       const [from, to] = [[roles['L']], [roles['A'], roles['B'], roles['C']]]
       const when = { termAtMost: 3 }
@@ -221,31 +223,31 @@ describe.each(['minority-write-rolled-back', 'minority-write-committed-later'])(
     }
   })
 
-  it('continues when the write is acknowledged all the same: what becomes of it then is for the facts to say', () => {
+  it('continues if the write is unexpectedly acknowledged, so that the facts can report it', () => {
     for (const form of forms) {
-      const played = play(name, form)
-      expect(played.notReached).toBeUndefined()
-      expect(Object.keys(played.operations)).toContain('read')
+      const attempt = runScript(name, form)
+      expect(attempt.notReached).toBeUndefined()
+      expect(Object.keys(attempt.operations)).toContain('read')
     }
   })
 
-  it('is not reached when nobody is elected', () => {
+  it('is not reached if no new leader is elected', () => {
     const nobody: Twist = (command, commands) => {
       const lateWait = command.do === 'wait-for' && commands.some(({ do: what }) => what === 'kill')
       return lateWait ? ({ met: undefined } as never) : unacknowledged(command, commands)
     }
-    for (const form of forms) expect(play(name, form, nobody).notReached).toMatch(/not within/)
+    for (const form of forms) expect(runScript(name, form, nobody).notReached).toMatch(/not within/)
   })
 })
 
 describe('Figure 8', () => {
   it.each(['old-term-entry-overwritten', 'old-term-entry-committed-indirectly'])(
-    '%s kills S1, S5 and S1 again',
+    '%s kills the servers S1, S5 and then S1 again',
     (name) => {
-      const played = play(name, scenario(name).forms[0]?.name ?? '', unacknowledged)
-      expect(played.notReached).toBeUndefined()
-      expect(played.roles).toMatchObject({ S1: 'n1', S2: 'n2', S3: 'n3', S4: 'n4', S5: 'n5' })
-      expect(played.commands.flatMap((command) => (command.do === 'kill' ? command.nodes : []))).toEqual([
+      const attempt = runScript(name, scenario(name).forms[0]?.name ?? '', unacknowledged)
+      expect(attempt.notReached).toBeUndefined()
+      expect(attempt.roles).toMatchObject({ S1: 'n1', S2: 'n2', S3: 'n3', S4: 'n4', S5: 'n5' })
+      expect(attempt.commands.flatMap((command) => (command.do === 'kill' ? command.nodes : []))).toEqual([
         'n1',
         'n5',
         'n1',
@@ -253,8 +255,8 @@ describe('Figure 8', () => {
     },
   )
 
-  it('(c) lets S2 and S3 have the old entry and nothing of the new term', () => {
-    const { commands } = play('old-term-entry-overwritten', 'figure-8d', unacknowledged)
+  it('in step (c), lets servers S2 and S3 receive the old entry but no entry of the new term', () => {
+    const { commands } = runScript('old-term-entry-overwritten', 'figure-8d', unacknowledged)
     const rules = commands.flatMap((command) => (command.do === 'rules' ? [command.rules] : []))[2]
     expect(rules).toContainEqual({
       from: ['n1'],
@@ -272,8 +274,8 @@ describe('Figure 8', () => {
 })
 
 describe('Figure 8 (d)', () => {
-  it('begins with nothing under way of what S1 was kept from saying', () => {
-    const { commands } = play('old-term-entry-overwritten', 'figure-8d', unacknowledged)
+  it('keeps the rules that filter the messages of server S1, which may still be in flight after it dies', () => {
+    const { commands } = runScript('old-term-entry-overwritten', 'figure-8d', unacknowledged)
     const kept = (command: ScriptCommand) =>
       command.do === 'rules' ? command.rules.filter(({ when }) => when?.termAtMost !== undefined) : []
     const last = commands.flatMap((command) => (command.do === 'rules' ? [kept(command)] : [])).at(-1)
@@ -285,7 +287,7 @@ describe('Figure 8 (d)', () => {
 })
 
 describe('every script', () => {
-  it('is not reached, rather than wrong, when a fault is not in force', () => {
+  it('ends as not reached, rather than violated, if a fault is not confirmed', () => {
     const impugned: Twist = (command, commands) =>
       ['kill', 'pause', 'cut', 'rules'].includes(command.do)
         ? { impugned: 'measured otherwise' }

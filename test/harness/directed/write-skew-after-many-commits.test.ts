@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { NotReached } from '../../../harness/contracts/script.ts'
 import { writeSkewAfterManyCommits } from '../../../harness/directed/write-skew-after-many-commits.ts'
 
-it('is not reached if the long transaction never waits', () => {
+it('write-skew-after-many-commits is not reached if the long transaction is never held open', () => {
   const tell = { role() {}, number() {}, operation() {}, moment() {} }
   const script = writeSkewAfterManyCommits.script({ nodes: ['n1'], form: 'many', tell })
   const noneHeld = { timeNs: 0, operation: 0, completion: { type: 'ok', value: 0 } } as const

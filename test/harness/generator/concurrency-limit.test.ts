@@ -5,12 +5,12 @@ import { clientWorkers, counting, listening } from '../../support/generators.ts'
 import { simulate } from '../../support/simulate-generator.ts'
 
 describe('concurrencyLimit', () => {
-  it('lets so many operations be under way at once', () => {
-    const played = simulate(concurrencyLimit(2, limit(6, counting('a'))), {
+  it('allows at most the given number of operations at once', () => {
+    const simulated = simulate(concurrencyLimit(2, limit(6, counting('a'))), {
       workers: clientWorkers(5),
       latencyNs: (_op, n) => [10, 30][n % 2] ?? 10,
     })
-    expect(played.operations.map(({ atNs, completedNs }) => `${atNs}-${completedNs}`)).toEqual([
+    expect(simulated.operations.map(({ atNs, completedNs }) => `${atNs}-${completedNs}`)).toEqual([
       '0-10',
       '0-30',
       '10-20',
@@ -20,7 +20,7 @@ describe('concurrencyLimit', () => {
     ])
   })
 
-  it('draws the same requests as without it, and tells its inner generator of events', () => {
+  it('does not change the requests of its inner generator, and passes events to it', () => {
     const workers = clientWorkers(3)
     const values = (generator = counting('a')) =>
       simulate(limit(5, generator), { workers }).operations.map(({ value }) => value)

@@ -7,7 +7,7 @@ import { counting, listening, waiting } from '../../support/generators.ts'
 import { schedule, simulate } from '../../support/simulate-generator.ts'
 
 describe('cycleTimes', () => {
-  it('gives each its slot in turn, where each continues from where it was', () => {
+  it('runs each member in its time slot, and each continues where it stopped', () => {
     const generator = cycleTimes(
       { forNs: 25, generator: counting('write') },
       { forNs: 10, generator: counting('read') },
@@ -26,14 +26,14 @@ describe('cycleTimes', () => {
     ])
   })
 
-  it('makes quiet times with a slot that only waits', () => {
+  it('creates quiet periods with a slot whose generator only waits', () => {
     const generator = cycleTimes({ forNs: 30, generator: delay(10, counting('a')) }, { forNs: 70, generator: waiting })
-    // What a quiet time keeps delay() from, it makes up for as far as it ever does: two operations.
+    // After each quiet period, delay() catches up by its maximum of two operations.
     const { operations } = simulate(timeLimit(230, generator), { workers: [0], latencyNs: () => 1 })
     expect(operations.map(({ atNs }) => atNs)).toEqual([0, 10, 20, 100, 101, 102, 110, 120, 200, 201, 202, 210, 220])
   })
 
-  it('ends as soon as one of them has, in its slot or not', () => {
+  it('ends as soon as any member is done, even outside the slot of that member', () => {
     const ends = cycleTimes(
       { forNs: 20, generator: limit(3, counting('a')) },
       { forNs: 20, generator: timeLimit(1000, counting('b')) },
@@ -47,7 +47,7 @@ describe('cycleTimes', () => {
     ])
   })
 
-  it('tells all of every event', () => {
+  it('passes every event to every member', () => {
     const generator = cycleTimes({ forNs: 20, generator: listening('a') }, { forNs: 20, generator: listening('b') })
     const { operations } = simulate(limit(5, generator), { workers: [0] })
     expect(operations.map(({ f, value }) => `${f} ${value}`)).toEqual(['a 0', 'a 1', 'b 2', 'b 3', 'a 4'])

@@ -7,7 +7,7 @@ import { counting, listening, nothing } from '../../support/generators.ts'
 import { schedule, simulate } from '../../support/simulate-generator.ts'
 
 describe('cycle', () => {
-  it('begins anew whenever it ends', () => {
+  it('restarts its generator whenever that ends', () => {
     const round = sequence(limit(2, counting('a')), sleep(30))
     expect(schedule(simulate(limit(5, cycle(round)), { workers: [0] }))).toEqual([
       '0 0 a 1',
@@ -18,13 +18,13 @@ describe('cycle', () => {
     ])
   })
 
-  it('goes round so many times, each time without memory of the rounds before', () => {
-    // A round begins when the one before has no more to ask for, so it hears that one's last operation end.
+  it('runs the given number of rounds, each without the state of earlier rounds', () => {
+    // A round begins as soon as the previous one is done, so it receives the completion of that round's last operation.
     const { operations } = simulate(cycle(limit(2, listening('a')), 3), { workers: [0] })
     expect(operations.map(({ value }) => value)).toEqual([0, 1, 1, 2, 1, 2])
   })
 
-  it('ends with a round that does nothing', () => {
+  it('ends if a round has no operation', () => {
     expect(simulate(cycle(nothing), { workers: [0] }).operations).toEqual([])
   })
 })

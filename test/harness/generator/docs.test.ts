@@ -5,7 +5,7 @@ import * as generators from '../../../harness/generator/index.ts'
 import { ROOT } from '../../support/source-files.ts'
 
 describe('the table in docs/extend/generators.md', () => {
-  it('has every generator, and no other', () => {
+  it('lists exactly the exported generators', () => {
     const page = readFileSync(join(ROOT, 'docs/extend/generators.md'), 'utf8')
     const rows = [...page.matchAll(/^\| (`.*`) \|/gm)].flatMap(([, cell = '']) => [...cell.matchAll(/`(\w+)\(/g)])
     expect(rows.map(([, name = '']) => name).sort()).toEqual(Object.keys(generators).sort())

@@ -5,17 +5,17 @@ import { counting, listening } from '../../support/generators.ts'
 import { schedule, simulate } from '../../support/simulate-generator.ts'
 
 describe('filter', () => {
-  it('leaves operations out as if they had never been asked for', () => {
+  it('skips rejected operations without any delay', () => {
     const odd = filter(({ value }) => Number(value) % 2 === 1, limit(6, counting('a')))
     expect(schedule(simulate(odd, { workers: [0] }))).toEqual(['0 0 a 1', '10 0 a 3', '20 0 a 5'])
   })
 
-  it('tells its inner generator of events', () => {
+  it('passes events to its inner generator', () => {
     const all = filter(() => true, limit(2, listening('a')))
     expect(schedule(simulate(all, { workers: [0] }))).toEqual(['0 0 a 0', '10 0 a 1'])
   })
 
-  it('says so when it would look forever', () => {
+  it('throws FILTER_KEEPS_NOTHING if it rejects every operation of an endless generator', () => {
     expect(() =>
       simulate(
         filter(() => false, counting('a')),

@@ -6,18 +6,18 @@ import { counting, listening, nothing } from '../../support/generators.ts'
 import { schedule, simulate } from '../../support/simulate-generator.ts'
 
 describe('flipFlop', () => {
-  it('takes one of each in turn, until one whose turn it is has ended', () => {
-    const played = simulate(flipFlop(limit(2, counting('a')), counting('b')), { workers: [0] })
-    expect(schedule(played)).toEqual(['0 0 a 1', '10 0 b 1', '20 0 a 2', '30 0 b 2'])
+  it('takes one operation from each member in turn, until the turn comes to a member that is done', () => {
+    const simulated = simulate(flipFlop(limit(2, counting('a')), counting('b')), { workers: [0] })
+    expect(schedule(simulated)).toEqual(['0 0 a 1', '10 0 b 1', '20 0 a 2', '30 0 b 2'])
     expect(simulate(flipFlop(counting('a'), nothing), { workers: [0] }).operations).toHaveLength(1)
   })
 
-  it('waits for the one whose turn it is', () => {
-    const played = simulate(limit(4, flipFlop(delay(100, counting('slow')), counting('fast'))), { workers: [0] })
-    expect(schedule(played)).toEqual(['0 0 slow 1', '10 0 fast 1', '100 0 slow 2', '110 0 fast 2'])
+  it('waits for the member whose turn it is', () => {
+    const simulated = simulate(limit(4, flipFlop(delay(100, counting('slow')), counting('fast'))), { workers: [0] })
+    expect(schedule(simulated)).toEqual(['0 0 slow 1', '10 0 fast 1', '100 0 slow 2', '110 0 fast 2'])
   })
 
-  it('takes more than two, and tells all of every event', () => {
+  it('accepts more than two members, and passes every event to all of them', () => {
     const three = flipFlop(counting('a'), counting('b'), listening('c'))
     expect(schedule(simulate(limit(6, three), { workers: [0] }))).toEqual([
       '0 0 a 1',

@@ -16,9 +16,9 @@ const keys = (count: number, generatorFor: Keys['generatorFor']): Keys => ({
 })
 
 describe('sequentialKeys', () => {
-  it('gives every value a key, one key after the other', () => {
-    const played = simulate(sequentialKeys(keys(3, () => limit(2, counting('a')))), { workers: [0] })
-    expect(schedule(played)).toEqual([
+  it('adds a key to every operation, and works on one key after another', () => {
+    const simulated = simulate(sequentialKeys(keys(3, () => limit(2, counting('a')))), { workers: [0] })
+    expect(schedule(simulated)).toEqual([
       '0 0 a k0 1',
       '10 0 a k0 2',
       '20 0 a k1 1',
@@ -28,16 +28,16 @@ describe('sequentialKeys', () => {
     ])
   })
 
-  it('tells the generator of a key of that key alone, and not of the key', () => {
-    const played = simulate(sequentialKeys(keys(2, () => limit(2, listening('a')))), {
+  it('passes the generator of a key only the events of that key', () => {
+    const simulated = simulate(sequentialKeys(keys(2, () => limit(2, listening('a')))), {
       workers: clientWorkers(2),
       latencyNs: (_op, n) => [10, 30, 15, 10][n] ?? 10,
     })
-    // The second operation of k0 ends while k1 is at work, whose generator does not hear of it.
-    expect(schedule(played)).toEqual(['0 1 a k0 0', '0 0 a k0 0', '10 1 a k1 0', '25 1 a k1 1'])
+    // The second operation of k0 completes while k1 is active, and the generator of k1 does not receive that event.
+    expect(schedule(simulated)).toEqual(['0 1 a k0 0', '0 0 a k0 0', '10 1 a k1 0', '25 1 a k1 1'])
   })
 
-  it('passes over keys without operations, and says so where there is nothing else', () => {
+  it('skips keys without operations, and throws if an endless sequence of keys has none', () => {
     const second = keys(3, (key) => (key === 'k1' ? limit(1, counting('a')) : nothing))
     expect(schedule(simulate(sequentialKeys(second), { workers: [0] }))).toEqual(['0 0 a k1 1'])
     const endless = sequentialKeys(keys(Number.POSITIVE_INFINITY, () => nothing))
@@ -48,15 +48,15 @@ describe('sequentialKeys', () => {
 })
 
 describe('concurrentKeys', () => {
-  it('lets each group work on one key at a time, and take the next of the row when it has ended', () => {
+  it('lets each group of workers use one key at a time, and take the next key when that one is done', () => {
     const generator = concurrentKeys(
       2,
       keys(4, (key) => limit(key === 'k0' ? 6 : 2, counting('a'))),
     )
-    const played = simulate(clients(generator), { workers: workersAndNemesis(4) })
-    const groups = new Map(played.operations.map(({ key, worker }) => [key, Number(worker) < 2 ? 'left' : 'right']))
+    const simulated = simulate(clients(generator), { workers: workersAndNemesis(4) })
+    const groups = new Map(simulated.operations.map(({ key, worker }) => [key, Number(worker) < 2 ? 'left' : 'right']))
     expect(Object.fromEntries(groups)).toEqual({ k0: 'left', k1: 'right', k2: 'right', k3: 'right' })
-    expect(played.operations.map(({ atNs, key, value }) => `${atNs} ${key} ${value}`)).toEqual([
+    expect(simulated.operations.map(({ atNs, key, value }) => `${atNs} ${key} ${value}`)).toEqual([
       '0 k0 1',
       '0 k1 1',
       '0 k0 2',
@@ -72,7 +72,7 @@ describe('concurrentKeys', () => {
     ])
   })
 
-  it('lets the groups take turns at a rate that is too low for all', () => {
+  it('lets the groups take turns if the rate is too low to keep all of them busy', () => {
     const generator = delay(
       100,
       concurrentKeys(
@@ -86,19 +86,19 @@ describe('concurrentKeys', () => {
 
   it('wakes up for the first group that has something to do', () => {
     const later = keys(2, (key) => sequence(sleep(key === 'k0' ? 70 : 40), limit(1, counting('a'))))
-    const played = simulate(concurrentKeys(1, later), { workers: clientWorkers(2) })
-    expect(schedule(played)).toEqual(['40 1 a k1 1', '70 0 a k0 1'])
+    const simulated = simulate(concurrentKeys(1, later), { workers: clientWorkers(2) })
+    expect(schedule(simulated)).toEqual(['40 1 a k1 1', '70 0 a k0 1'])
   })
 
-  it('tells the generator of a key of that key alone', () => {
-    const played = simulate(
+  it('passes the generator of a key only the events of that key', () => {
+    const simulated = simulate(
       concurrentKeys(
         1,
         keys(3, () => limit(2, listening('a'))),
       ),
       { workers: clientWorkers(2) },
     )
-    expect(schedule(played)).toEqual([
+    expect(schedule(simulated)).toEqual([
       '0 0 a k0 0',
       '0 1 a k1 0',
       '10 0 a k0 1',
@@ -108,7 +108,7 @@ describe('concurrentKeys', () => {
     ])
   })
 
-  it('refuses groups that do not come out even', () => {
+  it('throws if the number of clients is not a multiple of the group size', () => {
     for (const size of [2, 4]) {
       expect(() =>
         simulate(

@@ -4,10 +4,10 @@ import { counting, nothing } from '../../support/generators.ts'
 import { schedule, simulate } from '../../support/simulate-generator.ts'
 
 describe('limit', () => {
-  it('ends after that many operations, not counting the times it was pending', () => {
-    const played = simulate(limit(3, counting('a')), { workers: [0] })
-    expect(schedule(played)).toEqual(['0 0 a 1', '10 0 a 2', '20 0 a 3'])
-    expect(played.endNs).toBe(20)
+  it('ends after the given number of operations, and does not count pending steps', () => {
+    const simulated = simulate(limit(3, counting('a')), { workers: [0] })
+    expect(schedule(simulated)).toEqual(['0 0 a 1', '10 0 a 2', '20 0 a 3'])
+    expect(simulated.endNs).toBe(20)
   })
 
   it.each([

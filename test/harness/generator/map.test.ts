@@ -7,7 +7,7 @@ import { clientWorkers, counting } from '../../support/generators.ts'
 import { schedule, simulate } from '../../support/simulate-generator.ts'
 
 describe('map', () => {
-  it('changes what is asked for, and not who does it', () => {
+  it('changes the request but not the worker', () => {
     const doubled = map(({ f, value }) => ({ f, key: 'k', value: 2 * Number(value) }), limit(3, counting('a')))
     const plain = simulate(limit(3, counting('a')), { workers: clientWorkers(2) })
     const changed = simulate(doubled, { workers: clientWorkers(2) })
@@ -19,22 +19,22 @@ describe('map', () => {
     ])
   })
 
-  it('tells the generator inside of what was made', () => {
-    const heard: GeneratorEvent[] = []
+  it('passes the events of the changed operations to its inner generator', () => {
+    const received: GeneratorEvent[] = []
     const inner = onUpdate(
       (self, event) => {
-        heard.push(event)
+        received.push(event)
         return self
       },
       limit(1, counting('a')),
     )
     simulate(fMap({ a: 'b' }, inner), { workers: [0] })
-    expect(heard.map(({ f, type }) => `${f} ${type}`)).toEqual(['b invoke', 'b ok'])
+    expect(received.map(({ f, type }) => `${f} ${type}`)).toEqual(['b invoke', 'b ok'])
   })
 })
 
 describe('fMap', () => {
-  it('renames the functions of its table, and no other', () => {
+  it('renames only the functions in its table', () => {
     const renamed = fMap({ start: 'start-partition' }, limit(1, counting('start')))
     expect(schedule(simulate(renamed, { workers: [0] }))).toEqual(['0 0 start-partition 1'])
     expect(schedule(simulate(fMap({}, limit(1, counting('toString'))), { workers: [0] }))).toEqual(['0 0 toString 1'])

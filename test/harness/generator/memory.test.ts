@@ -11,7 +11,7 @@ const KEYS = { keyAt: (n: number) => `k${n}`, generatorFor: (key: string) => lim
 const random = () => Random.stream(1, 'memory')
 const LONG_NS = 1e12
 
-/** One that continues without end, of each kind. */
+/** An endless generator for each combinator. */
 const ENDLESS: { readonly [name in keyof typeof generators]: () => Generator } = {
   any: () => generators.any(counting('a'), listening('b')),
   clients: () => generators.clients(counting('a')),
@@ -59,11 +59,11 @@ const collectGarbage = runInNewContext('gc') as () => void
 const WORKERS = clientWorkers(4)
 const ASKS = 10_000
 const ROUNDS = [0, 1, 2, 3]
-/** What the engine itself needs now and then is far below one object an ask. */
+/** The engine's own occasional allocations amount to far less than one object per call of `next`. */
 const BYTES_PER_ASK_MAX = 12
 
-/** Asks so many times; each operation completes at once. */
-function goOn(from: Generator, fromNs: number, asks: number): Generator {
+/** Calls `next` the given number of times, and completes each operation immediately. */
+function advance(from: Generator, fromNs: number, asks: number): Generator {
   let generator = from
   for (let i = 0; i < asks; i++) {
     const timeNs = fromNs + 10 * i
@@ -82,13 +82,13 @@ function heapBytes(): number {
   return process.memoryUsage().heapUsed
 }
 
-describe('a generator keeps nothing of those before it, so a run may be as long as it likes:', () => {
+describe('a generator does not retain its earlier states, so its memory stays constant in a long run:', () => {
   it.each(Object.keys(ENDLESS) as (keyof typeof ENDLESS)[])('%s', (name) => {
     let generator = ENDLESS[name]()
-    // The engine compiles a function anew at some moment, and keeps that; what a generator keeps grows in every round.
+    // The engine allocates once when it recompiles a function, but a leak grows in every round, so take the minimum.
     const grown = ROUNDS.map((round) => {
       const before = heapBytes()
-      generator = goOn(generator, 10 * ASKS * round, ASKS)
+      generator = advance(generator, 10 * ASKS * round, ASKS)
       return (heapBytes() - before) / ASKS
     })
     expect(Math.min(...grown.slice(1))).toBeLessThan(BYTES_PER_ASK_MAX)

@@ -16,8 +16,8 @@ const evenly = (...generators: Generator[]) =>
 
 describe('mix', () => {
   it('draws members at random', () => {
-    const played = simulate(limit(6, evenly(counting('a'), counting('b'))), { workers: [0] })
-    expect(schedule(played)).toEqual(['0 0 b 1', '10 0 a 1', '20 0 a 2', '30 0 b 2', '40 0 b 3', '50 0 b 4'])
+    const simulated = simulate(limit(6, evenly(counting('a'), counting('b'))), { workers: [0] })
+    expect(schedule(simulated)).toEqual(['0 0 b 1', '10 0 a 1', '20 0 a 2', '30 0 b 2', '40 0 b 3', '50 0 b 4'])
   })
 
   it('draws a member of weight 3 three times as often as one of weight 1', () => {
@@ -31,24 +31,24 @@ describe('mix', () => {
     expect(share).toBeLessThan(0.78)
   })
 
-  it("does not block on a pending member while another has an operation (Jepsen's does)", () => {
+  it('does not block on a pending member while another has an operation, unlike the mix of Jepsen', () => {
     const { operations } = simulate(limit(100, evenly(waiting, counting('a'))), { workers: [0] })
     expect(operations).toHaveLength(100)
   })
 
   it('wakes up for the first member that has something to do', () => {
     const later = (ns: number, f: string) => sequence(sleep(ns), once(counting(f)))
-    const played = simulate(evenly(later(300, 'c'), later(100, 'a'), later(200, 'b')), { workers: [0] })
-    expect(schedule(played)).toEqual(['100 0 a 1', '200 0 b 1', '300 0 c 1'])
+    const simulated = simulate(evenly(later(300, 'c'), later(100, 'a'), later(200, 'b')), { workers: [0] })
+    expect(schedule(simulated)).toEqual(['100 0 a 1', '200 0 b 1', '300 0 c 1'])
   })
 
-  it('drops members that are done, and is done with the last', () => {
-    const played = simulate(evenly(limit(2, counting('a')), nothing, limit(3, counting('b'))), { workers: [0] })
-    const functions = played.operations.map(({ f }) => f).sort()
+  it('drops members that are done, and is done when none is left', () => {
+    const simulated = simulate(evenly(limit(2, counting('a')), nothing, limit(3, counting('b'))), { workers: [0] })
+    const functions = simulated.operations.map(({ f }) => f).sort()
     expect(functions).toEqual(['a', 'a', 'b', 'b', 'b'])
   })
 
-  it('tells every member of every event', () => {
+  it('passes every event to every member', () => {
     const { operations } = simulate(limit(20, evenly(listening('a'), listening('b'))), { workers: [0] })
     expect(operations.map(({ value }) => value)).toEqual(Array.from({ length: 20 }, (_, n) => n))
   })

@@ -9,7 +9,7 @@ import { type Playback, simulate } from '../../support/simulate-generator.ts'
 
 const random = Random.stream(4, 'reserve')
 
-/** Which functions each worker did. */
+/** Returns the functions that each worker executed. */
 function shares({ operations }: Playback): { readonly [worker: string]: readonly string[] } {
   const functions = new Map<string, Set<string>>()
   for (const { worker, f } of operations)
@@ -27,9 +27,9 @@ describe('reserve', () => {
     counting('read'),
   )
 
-  it('sets fixed ranges of workers aside, and gives the others the rest', () => {
-    const played = simulate(limit(200, clients(generator)), { workers: workersAndNemesis(5) })
-    expect(shares(played)).toEqual({ 0: ['write'], 1: ['write'], 2: ['cas'], 3: ['read'], 4: ['read'] })
+  it('gives each generator a fixed range of workers, and the remaining workers to the last generator', () => {
+    const simulated = simulate(limit(200, clients(generator)), { workers: workersAndNemesis(5) })
+    expect(shares(simulated)).toEqual({ 0: ['write'], 1: ['write'], 2: ['cas'], 3: ['read'], 4: ['read'] })
   })
 
   it('does not let slow operations of one range hold up another', () => {
@@ -40,7 +40,7 @@ describe('reserve', () => {
     expect(operations.filter(({ f }) => f === 'write')).toHaveLength(2)
   })
 
-  it('shares a rate by the number of workers', () => {
+  it('divides an enclosing rate among its members in proportion to their workers', () => {
     const { operations } = simulate(limit(1000, delay(100, generator)), { workers: clientWorkers(5) })
     const share = (name: string) => operations.filter(({ f }) => f === name).length / 1000
     expect(share('write')).toBeCloseTo(0.4, 1)
@@ -48,24 +48,24 @@ describe('reserve', () => {
     expect(share('read')).toBeCloseTo(0.4, 1)
   })
 
-  it('leaves the rest idle where nothing is meant for them, and ends with all of its members', () => {
+  it('leaves unreserved workers idle if there is no generator for them, and ends when all members are done', () => {
     const two = reserve(random, [
       { workers: 1, generator: limit(2, counting('a')) },
       { workers: 1, generator: limit(4, counting('b')) },
     ])
-    const played = simulate(two, { workers: clientWorkers(4) })
-    expect(shares(played)).toEqual({ 0: ['a'], 1: ['b'] })
-    expect(played.operations).toHaveLength(6)
+    const simulated = simulate(two, { workers: clientWorkers(4) })
+    expect(shares(simulated)).toEqual({ 0: ['a'], 1: ['b'] })
+    expect(simulated.operations).toHaveLength(6)
   })
 
-  it('tells all members of every event, before its first ask too', () => {
-    const heard = reserve(random, [{ workers: 1, generator: listening('a') }], listening('b'))
-    const told = heard.update({ type: 'ok', timeNs: 0, worker: 0, f: 'x', value: null })
-    const { operations } = simulate(limit(2, delay(50, told)), { workers: clientWorkers(2) })
+  it('passes every event to every member, even before the first call of next', () => {
+    const received = reserve(random, [{ workers: 1, generator: listening('a') }], listening('b'))
+    const updated = received.update({ type: 'ok', timeNs: 0, worker: 0, f: 'x', value: null })
+    const { operations } = simulate(limit(2, delay(50, updated)), { workers: clientWorkers(2) })
     expect(operations.map(({ value }) => value)).toEqual([1, 2])
   })
 
-  it('takes all workers for its ranges, and refuses more than there are', () => {
+  it('may reserve all clients, but throws if it reserves more than exist', () => {
     expect(simulate(limit(9, generator), { workers: clientWorkers(3) }).operations).toHaveLength(9)
     expect(() => simulate(generator, { workers: workersAndNemesis(2) })).toThrow(
       expect.objectContaining({ code: 'RESERVE_BEYOND_WORKERS' }),

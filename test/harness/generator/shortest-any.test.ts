@@ -7,7 +7,7 @@ import { counting, listening, nothing } from '../../support/generators.ts'
 import { schedule, simulate } from '../../support/simulate-generator.ts'
 
 describe('shortestAny', () => {
-  it('takes whichever has an operation now, until one has ended', () => {
+  it('takes an operation from any member that has one, until one member is done', () => {
     const both = shortestAny(delay(100, counting('slow')), limit(3, delay(60, counting('fast'))))
     expect(schedule(simulate(both, { workers: [0] }))).toEqual([
       '0 0 slow 1',
@@ -18,16 +18,16 @@ describe('shortestAny', () => {
     ])
   })
 
-  it('sees an end behind a member that always has something to do', () => {
+  it('notices that a later member is done, even if an earlier member always has an operation', () => {
     expect(simulate(shortestAny(counting('a'), nothing), { workers: [0] }).operations).toEqual([])
     const { endNs } = simulate(shortestAny(counting('a'), sleep(35)), { workers: [0] })
     expect(endNs).toBe(35)
     expect(simulate(shortestAny(), { workers: [0] }).operations).toEqual([])
   })
 
-  it('leaves the members alone that had no turn, and tells all of every event', () => {
-    const played = simulate(limit(3, shortestAny(listening('a'), counting('b'))), { workers: [0] })
-    expect(schedule(played)).toEqual(['0 0 a 0', '10 0 a 1', '20 0 a 2'])
+  it('does not advance the members whose operation was not taken, and passes every event to all members', () => {
+    const simulated = simulate(limit(3, shortestAny(listening('a'), counting('b'))), { workers: [0] })
+    expect(schedule(simulated)).toEqual(['0 0 a 0', '10 0 a 1', '20 0 a 2'])
     const turns = simulate(limit(4, shortestAny(delay(20, counting('a')), counting('b'))), { workers: [0] })
     expect(schedule(turns)).toEqual(['0 0 a 1', '10 0 b 1', '20 0 a 2', '30 0 b 2'])
   })

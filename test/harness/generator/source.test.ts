@@ -7,8 +7,8 @@ import { schedule, simulate } from '../../support/simulate-generator.ts'
 
 describe('source', () => {
   it('draws one request after another for whichever client is free', () => {
-    const played = simulate(limit(5, counting('read')), { workers: clientWorkers(2), latencyNs: (_, n) => 10 + n })
-    expect(schedule(played)).toEqual(['0 1 read 1', '0 0 read 2', '10 1 read 3', '11 0 read 4', '22 1 read 5'])
+    const simulated = simulate(limit(5, counting('read')), { workers: clientWorkers(2), latencyNs: (_, n) => 10 + n })
+    expect(schedule(simulated)).toEqual(['0 1 read 1', '0 0 read 2', '10 1 read 3', '11 0 read 4', '22 1 read 5'])
   })
 
   it('never gives work to the nemesis', () => {
@@ -23,7 +23,7 @@ describe('source', () => {
     }
   })
 
-  it('draws the same requests however often it was asked while nobody was free', () => {
+  it('draws the same requests, however often next was called while no worker was free', () => {
     const busy = { timeNs: 0, free: [], workers: [0] }
     const free = { timeNs: 0, free: [0], workers: [0] }
     const random = Random.stream(7, 'values')
@@ -40,12 +40,12 @@ describe('source', () => {
     expect(patient.type === 'op' && patient.op).toEqual(prompt.type === 'op' && prompt.op)
   })
 
-  it('changes its state by what it hears', () => {
-    const played = simulate(limit(3, listening('read')), { workers: [0] })
-    expect(schedule(played)).toEqual(['0 0 read 0', '10 0 read 1', '20 0 read 2'])
+  it('updates its state from events', () => {
+    const simulated = simulate(limit(3, listening('read')), { workers: [0] })
+    expect(schedule(simulated)).toEqual(['0 0 read 0', '10 0 read 1', '20 0 read 2'])
   })
 
-  it('refuses a context without clients, where it would wait forever', () => {
+  it('throws in a context without clients, where it would otherwise wait forever', () => {
     expect(() => counting('read').next({ timeNs: 0, free: ['nemesis'], workers: ['nemesis'] })).toThrow(
       expect.objectContaining({ code: 'GENERATOR_WITHOUT_CLIENTS' }),
     )

@@ -13,9 +13,12 @@ const SECOND_NS = 1000 * MILLISECOND_NS
 const random = Random.stream(5, 'pace')
 
 describe('stagger', () => {
-  it('starts at the first ask and then at intervals from 0 to twice the mean', () => {
-    const played = simulate(limit(5, stagger(random, 1000, counting('a'))), { workers: clientWorkers(5), startNs: 70 })
-    expect(played.operations.map(({ atNs }) => atNs)).toEqual([70, 247, 1305, 1962, 2275])
+  it('starts immediately, and continues at intervals from 0 to twice the mean', () => {
+    const simulated = simulate(limit(5, stagger(random, 1000, counting('a'))), {
+      workers: clientWorkers(5),
+      startNs: 70,
+    })
+    expect(simulated.operations.map(({ atNs }) => atNs)).toEqual([70, 247, 1305, 1962, 2275])
   })
 
   it('spreads intervals evenly over their range', () => {
@@ -38,7 +41,7 @@ describe('stagger', () => {
     expect(operations.length / 10 / perSecond).toBeLessThan(1.04)
   })
 
-  it('does not follow a stall with a burst: it makes up for two mean intervals at most', () => {
+  it('catches up by at most two mean intervals after a stall, to avoid a burst', () => {
     const MEAN_NS = 10 * MILLISECOND_NS
     const stalled = (op: unknown, n: number) => (op !== undefined && n === 0 ? SECOND_NS : MILLISECOND_NS)
     const generator = timeLimit(1.1 * SECOND_NS, stagger(random, MEAN_NS, counting('a')))
@@ -48,13 +51,13 @@ describe('stagger', () => {
     expect(burst.length).toBeLessThan(8)
   })
 
-  it('ends with its inner generator, and keeps the due time while that is pending', () => {
+  it('ends with its inner generator, and keeps the due time while that generator is pending', () => {
     const inner = sequence(sleep(500), limit(2, counting('a')))
     const { operations } = simulate(stagger(random, 100, inner), { workers: [0], latencyNs: () => 1 })
     expect(operations.map(({ atNs }) => atNs)).toEqual([500, 501])
   })
 
-  it('tells its inner generator of events', () => {
+  it('passes events to its inner generator', () => {
     const { operations } = simulate(limit(3, stagger(random, 100, listening('a'))), {
       workers: [0],
       latencyNs: () => 0,

@@ -1,10 +1,13 @@
-/** What a story says is held against defects that are known: each bug of raft-kv, played by the script that exposes it. */
+/**
+ * Tests the explanations of violations against known causes: each deliberate bug of raft-kv, run with the script that
+ * exposes it.
+ */
 import { describe, expect, it } from 'vitest'
 import { BUGS } from '../../../systems/raft-kv/bugs/index.ts'
 import { type BugTrace, bugTrace } from '../../support/bug-trace.ts'
 
-/** What the one sentence must say. A bug that has no row here is not held to one. */
-const GISTS: Readonly<Record<string, RegExp>> = {
+/** The pattern that the one-sentence summary must match for each bug. Bugs without a row are not tested here. */
+const SUMMARIES: Readonly<Record<string, RegExp>> = {
   'commit-old-term-by-count':
     /became leader of term \d+, .* although its log lacks \(1, \d+\) r\/k=2, which n\d had committed/,
   'forget-vote-on-restart': /restarted without its vote for n\d in term \d/,
@@ -22,19 +25,19 @@ const GISTS: Readonly<Record<string, RegExp>> = {
 }
 const SEEDS = [2, 3]
 
-describe.each(BUGS.filter(({ name }) => name in GISTS))('the story of $name', (bug) => {
-  const told: readonly BugTrace[] = SEEDS.map((seed) => bugTrace(bug, seed))
+describe.each(BUGS.filter(({ name }) => name in SUMMARIES))('the trace of the bug $name', (bug) => {
+  const traces: readonly BugTrace[] = SEEDS.map((seed) => bugTrace(bug, seed))
 
-  it('says what went wrong inside', () => {
-    for (const { story } of told) expect(story?.gist).toMatch(GISTS[bug.name] ?? /./)
+  it('has a summary that names what went wrong inside the nodes', () => {
+    for (const { story } of traces) expect(story?.gist).toMatch(SUMMARIES[bug.name] ?? /./)
   })
 
   it('is recorded without changing the run', () => {
-    for (const { hashes } of told) expect(hashes[1]).toBe(hashes[0])
+    for (const { hashes } of traces) expect(hashes[1]).toBe(hashes[0])
   })
 
-  it('has its events in order, until the violation', () => {
-    for (const { story } of told) {
+  it('lists its events in order, and none after the violation', () => {
+    for (const { story } of traces) {
       const times = story?.events.map(({ timeNs }) => timeNs) ?? []
       expect(times.length).toBeGreaterThan(3)
       expect(times).toEqual([...times].sort((a, b) => a - b))

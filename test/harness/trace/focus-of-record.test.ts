@@ -28,8 +28,8 @@ function focus(anomalies: readonly Anomaly[], findings = [FINDING]) {
   return focusOfRecord(recordOf(SAMPLE, { results, faults: [] }), SAMPLE.history, findings, PUPPET_RAFT)
 }
 
-describe('what a recorder looks at', () => {
-  it('is the witness of clients, up to when it was caught: not to when a client stopped waiting', () => {
+describe('the focus of a recorder', () => {
+  it('covers the witness up to its last ok, and does not extend to the timeout of an unknown operation', () => {
     const found = focus([{ name: 'stale-read', sentence: '', ops: OPS }])
     expect(found?.violationNs).toBe(50e6)
     expect(found?.operations.map(({ outcome, writes, node }) => [outcome, writes, node])).toEqual([
@@ -40,25 +40,25 @@ describe('what a recorder looks at', () => {
     expect(found?.findings).toEqual([FINDING])
   })
 
-  it('prefers what clients saw to what only the inside tells', () => {
+  it('prefers an anomaly that clients saw to a white-box anomaly', () => {
     const white: Anomaly = { name: 'lost-write', sentence: '', ops: OPS.slice(0, 2), whiteBox: true }
     expect(focus([white, { name: 'stale-read', sentence: '', ops: OPS }])?.operations).toHaveLength(3)
     expect(focus([white])?.operations).toHaveLength(1)
   })
 
-  it('is the first finding of the monitors in the run, where clients saw nothing', () => {
+  it('is the first finding of the monitors after the start of the run, if clients saw no anomaly', () => {
     const early = { ...FINDING, timeNs: -5 }
     expect(focus([], [early, FINDING])?.violationNs).toBe(30e6)
     expect(focus([], [early])?.violationNs).toBe(0)
   })
 
-  it('leaves out findings from after the violation, and indices that no history has', () => {
+  it('leaves out findings from after the violation, and op indexes that are not in the history', () => {
     const found = focus([{ name: 'x', sentence: '', ops: [...OPS, -1, 0.5, 10_000] }], [{ ...FINDING, timeNs: 60e6 }])
     expect(found?.findings).toEqual([])
     expect(found?.operations).toHaveLength(3)
   })
 
-  it('is nothing where nothing was found', () => {
+  it('is undefined if there is no violation', () => {
     expect(focus([], [])).toBeUndefined()
   })
 })

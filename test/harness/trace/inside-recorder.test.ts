@@ -8,10 +8,10 @@ import { figure8Run, lostWriteRun, rolledBackRun, staleReadRun } from '../../sup
 const MS = 1e6
 const ALL = ['n1', 'n2', 'n3']
 
-/** What `play` leaves with three puppets, looked at for a violation at `violationMs`. */
-function told(
+/** Records a scripted cluster of three nodes, with the focus on a violation at `violationMs`. */
+function recorded(
   violationMs: number,
-  play: (cluster: PuppetCluster) => void,
+  act: (cluster: PuppetCluster) => void,
   change: Partial<InsideFocus> = {},
 ): InsideRecord {
   const recorder = new InsideRecorder(PUPPET_RAFT, {
@@ -20,10 +20,10 @@ function told(
     operations: [],
     findings: [],
     faults: [],
-    words: PUPPET_RAFT.words,
+    describe: PUPPET_RAFT.words,
     ...change,
   })
-  play(new PuppetCluster(3, recorder))
+  act(new PuppetCluster(3, recorder))
   return recorder.finish(10_000 * MS)
 }
 
@@ -40,13 +40,13 @@ const write = (node: string, startMs: number, endMs: number, writes: string): Fo
 })
 const wrong = ({ events }: InsideRecord) => events.filter((event) => event.wrong).map(({ sentence }) => sentence)
 
-/** n1 leads term 1, and all have committed a no-op and 'a'. */
+/** Brings the cluster to a state in which n1 leads term 1, and all nodes have committed a no-op and 'a'. */
 function begun(cluster: PuppetCluster): PuppetCluster {
   cluster.at(10).elect('n1', 1, ['n2', 'n3']).append('n1', 'no-op', 'a')
   return cluster.replicate('n1', ['n2', 'n3'], 1).commit(ALL, 2)
 }
 
-describe('the sentence of a story', () => {
+describe('the one-sentence summary of a trace', () => {
   it.each([
     [
       'Figure 8',
@@ -68,8 +68,8 @@ describe('the sentence of a story', () => {
     expect(run().record.inside?.gist).toMatch(gist)
   })
 
-  it('is that of the entry that most went wrong with, not of the first that did', () => {
-    const story = told(
+  it('concerns the entry with the most problems, not the first entry with a problem', () => {
+    const trace = recorded(
       900,
       (cluster) => {
         begun(cluster).at(100).append('n1', 'b', 'c').set('n1', { applied: 3 }).replicate('n1', ['n2', 'n3'], 3)
@@ -79,22 +79,22 @@ describe('the sentence of a story', () => {
       },
       { operations: [write('n1', 90, 5000, 'b'), write('n1', 95, 5000, 'c')] },
     )
-    expect(story.gist).toMatch(/^n1 applied \(1, 4\) c/)
+    expect(trace.gist).toMatch(/^n1 applied \(1, 4\) c/)
   })
 
-  it('is what a monitor found where the logs show nothing', () => {
+  it('is the finding of a monitor if the logs show nothing wrong', () => {
     const finding = { checker: 'durability', timeNs: 50 * MS, nodes: ['n2'], indexes: [], sentence: 'n2 voted twice' }
-    const story = told(50, begun, { findings: [finding] })
-    expect(story.gist).toBe('durability: n2 voted twice.')
-    expect(wrong(story)).toEqual(['durability: n2 voted twice.'])
+    const trace = recorded(50, begun, { findings: [finding] })
+    expect(trace.gist).toBe('durability: n2 voted twice.')
+    expect(wrong(trace)).toEqual(['durability: n2 voted twice.'])
   })
 
-  it('is absent where nothing is known', () => {
-    expect(told(900, begun)).not.toHaveProperty('gist')
+  it('is absent if nothing went wrong', () => {
+    expect(recorded(900, begun)).not.toHaveProperty('gist')
   })
 })
 
-describe('what Raft must not do', () => {
+describe('the recorder and the rules of Raft:', () => {
   it.each<readonly [string, (cluster: PuppetCluster) => void, RegExp]>([
     [
       'two leaders in a term',
@@ -133,29 +133,29 @@ describe('what Raft must not do', () => {
       (cluster) => cluster.at(50).append('n1', 'b').replicate('n1', ['n2'], 3).cut('n2', 3),
       /^n2 shortened its log from 3 to 2 entries/,
     ],
-  ])('%s', (_, play, sentence) => {
-    expect(wrong(told(900, (cluster) => play(begun(cluster))))[0]).toMatch(sentence)
+  ])('it reports %s as a violation', (_, act, sentence) => {
+    expect(wrong(recorded(900, (cluster) => act(begun(cluster))))[0]).toMatch(sentence)
   })
 
-  it('is not said of what it may do: elections, conflicts, restarts on a disk that kept all', () => {
-    const story = told(900, (cluster) => {
+  it('it reports no violation for elections, log conflicts, or restarts with an intact disk', () => {
+    const trace = recorded(900, (cluster) => {
       begun(cluster).at(50).append('n1', 'b').replicate('n1', ['n2'], 3)
       cluster.at(60).end('n1', 'kill').at(100).elect('n3', 2, ['n2']).append('n3', 'no-op')
       cluster.replicate('n3', ['n2'], 3).commit(['n2', 'n3'], 3)
       cluster.at(200).start('n1').replicate('n3', ['n1'], 3).commit(['n1'], 3)
       cluster.at(300).pause('n2').at(400).resume('n2')
     })
-    expect(wrong(story)).toEqual([])
+    expect(wrong(trace)).toEqual([])
   })
 })
 
-describe('spans', () => {
-  const story = told(900, (cluster) => {
+describe('the recorded spans of a node', () => {
+  const trace = recorded(900, (cluster) => {
     begun(cluster).at(100).end('n1', 'kill').at(200).start('n1').at(300).pause('n1').at(400).resume('n1')
   })
-  const spans = story.nodes[0]?.spans ?? []
+  const spans = trace.nodes[0]?.spans ?? []
 
-  it('tell every role, that a node was down, and that it stood still', () => {
+  it('show each of its roles, and when it was down or paused', () => {
     expect(spans.map(({ role, term, paused }) => `${role} ${term}${paused ? ' paused' : ''}`)).toEqual([
       'follower 0',
       'candidate 1',
@@ -169,14 +169,14 @@ describe('spans', () => {
 
   it('have neither gaps nor overlaps, from the run’s start to its end', () => {
     expect(spans[0]?.fromNs).toBe(0)
-    expect(spans.at(-1)?.toNs).toBe(story.endNs)
+    expect(spans.at(-1)?.toNs).toBe(trace.endNs)
     for (const [i, { toNs }] of spans.entries()) if (i + 1 < spans.length) expect(spans[i + 1]?.fromNs).toBe(toNs)
   })
 })
 
-describe('bounds', () => {
-  /** Ten thousand elections, and as many entries. */
-  const long = told(
+describe('the size limits of a trace', () => {
+  /** A run with 2 500 elections and as many entries. */
+  const long = recorded(
     9_000,
     (cluster) => {
       for (let term = 1; term <= 2_500; term++) {
@@ -209,34 +209,34 @@ describe('bounds', () => {
     expect(JSON.stringify(long).length).toBeLessThan(600_000)
   })
 
-  it('never thin the spans of leaders', () => {
+  it('never drop a span in which a node was leader', () => {
     const led = long.nodes.flatMap(({ spans }) => spans.filter(({ role }) => role === 'leader'))
     expect(led.length).toBe(2_500)
   })
 
-  it('keep the violation’s neighbourhood', () => {
+  it('keep the messages and events near the violation', () => {
     const near = long.messages.filter(({ sentNs }) => Math.abs(sentNs - 9_000 * MS) < 500 * MS)
     expect(near.length).toBeGreaterThan(0)
     expect(long.events.some(({ timeNs }) => timeNs === 9_000 * MS)).toBe(true)
   })
 })
 
-describe('messages', () => {
-  it('tell when they were sent, arrived, or were lost, and why', () => {
-    const story = told(
+describe('recorded messages', () => {
+  it('show when they were sent, and when they arrived or why they were lost', () => {
+    const trace = recorded(
       100,
       (cluster) => {
         begun(cluster).at(90).append('n1', 'b')
-        const says = { type: 'append', term: 1, index: 2, entries: [{ term: 1, index: 3 }] } as const
-        cluster.at(91).send('n1', 'n2', says).at(92).send('n1', 'n3', says, 'dead')
+        const message = { type: 'append', term: 1, index: 2, entries: [{ term: 1, index: 3 }] } as const
+        cluster.at(91).send('n1', 'n2', message).at(92).send('n1', 'n3', message, 'dead')
       },
       { operations: [write('n1', 80, 100, 'b')] },
     )
-    const appends = story.messages.filter(({ message }) => message.entries.some(({ index }) => index === 3))
+    const appends = trace.messages.filter(({ message }) => message.entries.some(({ index }) => index === 3))
     expect(appends.map(({ sentNs, arrivedNs, lostNs, lost }) => [sentNs, arrivedNs, lostNs, lost])).toEqual([
       [91 * MS, 93 * MS, undefined, undefined],
       [92 * MS, undefined, 94 * MS, 'down'],
     ])
-    expect(story.messagesLeftOut).toBeGreaterThan(0)
+    expect(trace.messagesLeftOut).toBeGreaterThan(0)
   })
 })

@@ -15,11 +15,14 @@ function operations(outcome: (f: string, turn: number) => 'ok' | 'fail' | 'info'
   })
 }
 
-it.each(['fail', 'info'] as const)('a node whose writes all end as %s is asked again, and stops writing', (type) => {
-  expect(new Set(operations((f) => (f === 'act' ? type : 'ok')).slice(10))).toEqual(new Set(['leads null ok']))
-})
+it.each(['fail', 'info'] as const)(
+  'a node whose writes all end as %s is checked for leadership again, and then stops writing',
+  (type) => {
+    expect(new Set(operations((f) => (f === 'act' ? type : 'ok')).slice(10))).toEqual(new Set(['leads null ok']))
+  },
+)
 
-it('a paused leader writes once, whenever it resumes', () => {
+it('a paused leader writes exactly once after it resumes, however long the pause', () => {
   for (let resumes = 1; resumes < 15; resumes++) {
     const all = operations((_, turn) => (turn < resumes ? 'info' : 'ok'))
     expect(all.filter((each) => each === 'act 7 ok')).toHaveLength(1)

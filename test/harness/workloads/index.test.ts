@@ -7,7 +7,7 @@ describe('the registry of workloads', () => {
     expect(new Set(WORKLOADS.map(({ name }) => name)).size).toBe(WORKLOADS.length)
   })
 
-  it('helps with a misspelt name', () => {
+  it('suggests the nearest name for a misspelt workload', () => {
     expect(() => workloadNamed('registre')).toThrow(
       expect.objectContaining({ code: 'UNKNOWN_WORKLOAD', facts: expect.objectContaining({ nearest: 'register' }) }),
     )

@@ -19,19 +19,19 @@ describe('the log workload', () => {
     expect(new Set(sends.map(({ key }) => key))).toEqual(new Set(['k0', 'k1']))
   })
 
-  it('polls one time in five, and seldom seeks the beginning or crashes', () => {
+  it('polls in one of five operations, and rarely seeks to the beginning or crashes', () => {
     const share = (value: string) => LONG.filter((op) => op.value === value).length / LONG.length
     expect(share('next')).toBeCloseTo(0.2, 1)
     expect(share('beginning')).toBeGreaterThan(0.01)
     expect(share('after-crash')).toBeGreaterThan(0.005)
   })
 
-  it('asks for nothing that its schema does not allow', () => {
+  it('requests only operations that match its schema', () => {
     for (const { f, value } of LONG) expect(schemaProblem(log.schema, f, 'invoke', value)).toBeUndefined()
   })
 })
 
-/** One log of so many records, of which a poll gives two; each worker has a position. */
+/** A fake server with a log of `records` records. Each poll advances the worker's position by `gives` records. */
 function server(records: number, gives = 2) {
   const positions = new Map<string, number>()
   return ({ worker, f, value, key = '' }: OpRequest): Outcome => {
@@ -50,15 +50,15 @@ describe('the final polls', () => {
       .operations.slice(1)
       .map(({ worker, value, key }) => `${worker} ${key} ${value}`)
 
-  it('read every log that was touched from its beginning to the end that anybody told of, by every worker', () => {
-    const played = finalOf(server(5))
-    const [, log = ''] = played[0]?.split(' ') ?? []
-    const ofOne = (worker: number) => played.filter((line) => line.startsWith(String(worker)))
+  it('make every worker read every used log from the beginning to the highest reported offset', () => {
+    const simulated = finalOf(server(5))
+    const [, log = ''] = simulated[0]?.split(' ') ?? []
+    const ofOne = (worker: number) => simulated.filter((line) => line.startsWith(String(worker)))
     for (const worker of [0, 1])
       expect(ofOne(worker)).toEqual([`${worker} ${log} beginning`, `${worker} ${log} next`, `${worker} ${log} next`])
   })
 
-  it('continue to records of which no offset was told, and end though one is never shown', () => {
+  it('continue until they find the records acknowledged without an offset, and give up if one never appears', () => {
     const pages = [[[0, 8]], [[1, 1]], []]
     const lines = (wanted: number) => {
       let poll = 0
@@ -69,23 +69,23 @@ describe('the final polls', () => {
         return { type: 'ok', value: { from: Math.min(poll, 2), next: Math.min(poll + 1, 2), records } }
       })
     }
-    const one = (played: readonly string[]) =>
-      played.filter((line) => line.startsWith('0 ')).map((line) => line.slice(5))
+    const one = (simulated: readonly string[]) =>
+      simulated.filter((line) => line.startsWith('0 ')).map((line) => line.slice(5))
     expect(one(lines(1))).toEqual(['beginning', 'next'])
     expect(one(lines(7))).toHaveLength(22)
   })
 
-  it('end though the end is never reached', () => {
+  it('give up if the end of the log is never reached', () => {
     const short = server(3)
-    const played = finalOf((op) => (op.f === 'send' ? { type: 'ok', value: [9, op.value] } : short(op)))
-    expect(played.length).toBeGreaterThan(10)
-    expect(played.length).toBeLessThan(60)
+    const simulated = finalOf((op) => (op.f === 'send' ? { type: 'ok', value: [9, op.value] } : short(op)))
+    expect(simulated.length).toBeGreaterThan(10)
+    expect(simulated.length).toBeLessThan(60)
   })
 
-  it('end though every poll fails', () => {
-    const played = finalOf((op) =>
+  it('give up if every poll fails', () => {
+    const simulated = finalOf((op) =>
       op.f === 'send' ? { type: 'ok', value: [9, op.value] } : { type: 'fail', value: op.value },
     )
-    expect(played).toHaveLength(40)
+    expect(simulated).toHaveLength(40)
   })
 })

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { keyName, NO_KEYS, touch, touchedNames } from '../../../harness/workloads/numbered-keys.ts'
 
 describe('touched keys', () => {
-  it('are what a plain set would hold, in order, whatever the order in which they were touched', () => {
+  it('equal the sorted contents of an ordinary set, in whatever order the keys were added', () => {
     fc.assert(
       fc.property(fc.array(fc.nat({ max: 30 })), (numbers) => {
         const touched = numbers.map(keyName).reduce(touch, NO_KEYS)
@@ -13,10 +13,7 @@ describe('touched keys', () => {
     )
   })
 
-  it.each(['', 'k', 'k-1', 'k01', 'k1.5', 'x1', '1', 'k1e3'])(
-    "leave out '%s', which is no key of this workload",
-    (key) => {
-      expect(touch(NO_KEYS, key)).toBe(NO_KEYS)
-    },
-  )
+  it.each(['', 'k', 'k-1', 'k01', 'k1.5', 'x1', '1', 'k1e3'])('ignore "%s", which is not a numbered key', (key) => {
+    expect(touch(NO_KEYS, key)).toBe(NO_KEYS)
+  })
 })

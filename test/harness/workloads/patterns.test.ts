@@ -6,7 +6,7 @@ import { append } from '../../../harness/workloads/transactions/random-statement
 import { clientWorkers } from '../../support/generators.ts'
 import { simulate } from '../../support/simulate-generator.ts'
 
-/** 200 transactions of three workers. The first one outlasts all others. */
+/** Draws 200 transactions for three workers. The first transaction outlasts all others. */
 function drawn(context: Partial<WorkloadContext>) {
   const generator = limit(200, append.generator({ random: Random.stream(1, 'test'), concurrency: 3, ...context }))
   const { operations } = simulate(generator, { workers: clientWorkers(3), latencyNs: (_, n) => (n === 0 ? 1e6 : n) })
@@ -22,13 +22,13 @@ it.each([
   expect(all.filter(({ atNs }, n) => atNs !== all[n ^ 1]?.atNs)).toEqual([])
 })
 
-it('long-write-skew has one pair open, among blind writes of unique values', () => {
+it('long-write-skew keeps one pair of transactions open, among blind writes of unique values', () => {
   const texts = drawn({ settings: { pattern: 'long-write-skew' } }).map(({ text }) => text)
   expect(texts.filter((text) => text.includes('r,'))).toEqual(['r,0,,append,1,1', 'append,0,1,r,1,'])
   expect(new Set(texts).size).toBe(200)
 })
 
-it.each([0, 1, 2])('gives no write to worker %i at a replica', (reader) => {
+it.each([0, 1, 2])('worker %i gets no writes if it is connected to a replica', (reader) => {
   const writers = drawn({ onlyReads: (worker) => worker === reader }).filter(({ text }) => text.includes('append'))
   expect(writers).not.toEqual([])
   expect(writers.map(({ worker }) => worker)).not.toContain(reader)

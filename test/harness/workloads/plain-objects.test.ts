@@ -14,14 +14,14 @@ import type { Played } from '../../support/simulate-generator.ts'
 
 const MINUTE: Load = { seconds: 60, crashes: 200 }
 
-/** Every so many operations of one kind something goes wrong. */
+/** A defect of the given kind that affects one in `every` operations. */
 type Defect = { readonly kind: string; readonly every: number }
 
 type Content = { items: number[]; before: number[]; count: number }
 
 /**
- * An object for each key, of items that `apply` changes and answers from. With a defect, every so many operations of its kind
- * answer from the items before the last change (`stale`) or change nothing (`lost`).
+ * Builds one fake object per key, as a list of items that `apply` reads and changes. With a defect, some operations
+ * return the state before the last change (`stale`) or have no effect (`lost`).
  */
 function objects(apply: (items: number[], op: OpRequest) => Json, changes: (f: string) => boolean) {
   return (defect?: Defect): Apply =>
@@ -61,7 +61,7 @@ function put(items: number[], value: Json): Json {
   return null
 }
 
-/** `every`: of so many acquires of a lock one succeeds although another holds it. */
+/** Builds fake locks. With a defect, one in `every` acquires of a held lock succeeds anyway. */
 function locks(defect?: Defect): Apply {
   const fresh = (): { holder: number | undefined; count: number } => ({ holder: undefined, count: 0 })
   return keyed(fresh, (state, { f, worker }) => {
@@ -75,14 +75,14 @@ function locks(defect?: Defect): Apply {
   })
 }
 
-type Said = readonly [process: number, f: string, asked: Json, answered: Json]
+type RaceStep = readonly [process: number, f: string, asked: Json, answered: Json]
 
 type Case = {
   readonly name: string
   readonly object: (defect?: Defect) => Apply
   readonly defects: readonly string[]
-  /** One after the other they are impossible; possible if the last one begins while the one before it is under way. */
-  readonly race: readonly Said[]
+  /** Operations that are impossible in sequence, but possible if the last one overlaps the one before it. */
+  readonly race: readonly RaceStep[]
 }
 
 const CASES: readonly Case[] = [
@@ -167,12 +167,12 @@ const CASES: readonly Case[] = [
   },
 ]
 
-function raceHistory(race: readonly Said[], isConcurrent: boolean): History {
-  const played = race.map(([worker, f, value, result], i): Played => {
+function raceHistory(race: readonly RaceStep[], isConcurrent: boolean): History {
+  const simulated = race.map(([worker, f, value, result], i): Played => {
     const atNs = isConcurrent && i === race.length - 1 ? 10 * i - 7 : 10 * i
     return { worker, f, value, key: 'k0', type: 'ok', result, atNs, completedNs: 10 * i + 5 }
   })
-  return historyOf(played)
+  return historyOf(simulated)
 }
 
 function factsOf({ schema, model }: Workload): RunFacts {
@@ -185,7 +185,7 @@ describe.each(CASES)('the workload $name', ({ name, object, defects, race }) => 
   const judged = (history: History) => linearizability.check(history, facts, DEFAULT_BUDGET)
   const minute = playObjects(workload, object(), MINUTE)
 
-  it('asks for nothing that its schema does not allow, and the object answers as the schema says', () => {
+  it('uses every function of its schema, with requests and results that match it', () => {
     const problems = minute.flatMap(({ f, value, type, result }) => [
       schemaProblem(workload.schema, f, 'invoke', value) ?? [],
       type === 'ok' ? (schemaProblem(workload.schema, f, 'ok', result) ?? []) : [],
@@ -194,21 +194,21 @@ describe.each(CASES)('the workload $name', ({ name, object, defects, race }) => 
     expect(new Set(minute.map(({ f }) => f))).toEqual(new Set(Object.keys(workload.schema)))
   })
 
-  it('finds a right object valid, within few steps, after a minute in which operations crashed', () => {
+  it('accepts a correct object in few search steps, after a minute with many unknown outcomes', () => {
     const { verdict, reason, stats } = judged(historyOf(minute))
     expect({ verdict, reason }).toEqual({ verdict: 'valid', reason: undefined })
     expect(minute.filter(({ type }) => type === 'info').length).toBeGreaterThan(100)
     expect(stats['steps']).toBeLessThan(1_000_000)
   })
 
-  it.each(defects)('finds an object with a defect: %s', (kind) => {
+  it.each(defects)('detects an object with the defect: %s', (kind) => {
     const operations = playObjects(workload, object({ kind, every: 40 }), { seconds: 5, crashes: 500 })
     const { verdict, anomalies } = judged(historyOf(operations))
     expect(verdict).toBe('invalid')
     expect(anomalies[0]?.sentence).toMatch(/^key 'k\d+'/)
   })
 
-  it('tells a contradiction from a race', () => {
+  it('rejects impossible sequential operations, but accepts them if they overlap', () => {
     const impossible = raceHistory(race, false)
     const found = judged(impossible)
     expect(found).toMatchObject({ verdict: 'invalid', anomalies: [{ key: 'k0' }] })
@@ -220,7 +220,7 @@ describe.each(CASES)('the workload $name', ({ name, object, defects, race }) => 
   })
 })
 
-it.each(['plain-queue', 'stack'])('the final phase of %s takes out whatever is left', (name) => {
+it.each(['plain-queue', 'stack'])('the final phase of %s removes all remaining elements', (name) => {
   const { object } = CASES.find((one) => one.name === name) as Case
   const operations = playObjects(workloadNamed(name), object(), { seconds: 5 })
   const [put, taken] = [true, false].map((isPut) =>
@@ -230,7 +230,7 @@ it.each(['plain-queue', 'stack'])('the final phase of %s takes out whatever is l
   expect(taken.toSorted((a, b) => a - b)).toEqual(put)
 })
 
-it('says which operations of an object contradict each other', () => {
+it('an anomaly on a plain object names the operations that contradict each other', () => {
   const workload = workloadNamed('plain-queue')
   const history = raceHistory(
     [
@@ -256,7 +256,7 @@ describe('a client of plain registers', () => {
   const workload = workloadNamed('plain-register')
   const plainValues = true
 
-  it('may lack compare-and-set: the workload does without', () => {
+  it('may lack compare-and-set, and the workload then only reads and writes', () => {
     const client = { functions: ['read', 'write'], plainValues } as const
     expect(unsupported(workload, client)).toBeUndefined()
     const bound = workloadFor(workload, client)
@@ -267,14 +267,14 @@ describe('a client of plain registers', () => {
     expect(results.map(({ verdict }) => verdict)).toEqual(['valid', 'valid'])
   })
 
-  it('may not lack anything else, nor answer with revisions', () => {
+  it('is rejected if it lacks a required function or returns revisions', () => {
     expect(unsupported(workload, { functions: ['read', 'cas'], plainValues })).toMatchObject({ missing: ['write'] })
     const versioned = { functions: ['read', 'write', 'cas'] }
     expect(unsupported(workload, versioned)?.reason).toBe('its client does not answer with plain values')
     expect(unsupported(workloadNamed('register'), { ...versioned, plainValues })?.reason).toMatch('plain values only')
   })
 
-  it('is told to convert a number that it answers as text', () => {
+  it('gets a hint to convert a number that it returns as a string', () => {
     expect(schemaProblem(workload.schema, 'read', 'ok', '5')).toBe(
       `ok value of 'read': expected an integer, got "5"; the client must convert the text to a number`,
     )

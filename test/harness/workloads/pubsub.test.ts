@@ -13,7 +13,7 @@ const LONG = simulate(limit(12_000, pubsub.generator(CONTEXT)), { workers: WORKE
 const EMPTY: Outcome = { type: 'ok', value: { deliveries: [], ended: 'idle', ready: 0, held: 0 } }
 
 describe('the pubsub workload', () => {
-  it('binds the first subscribers until they are bound, before anything is emitted', () => {
+  it('retries binding the first subscribers until it succeeds, before it emits any event', () => {
     const { operations } = simulate(limit(6, pubsub.generator(CONTEXT)), {
       workers: WORKERS,
       outcome: ({ value }, n) => ({ type: n < 2 ? 'fail' : 'ok', value }),
@@ -27,7 +27,7 @@ describe('the pubsub workload', () => {
     expect(operations.slice(4).some(({ f }) => f === 'emit')).toBe(true)
   })
 
-  it('binds every subscriber, and consumes from none before', () => {
+  it('binds every subscription, and consumes from a queue only after it is bound', () => {
     const bound = new Set(
       LONG.filter(({ f }) => f === 'subscribe').map(({ key, value }) => `${key} ${JSON.stringify(value)}`),
     )
@@ -36,7 +36,7 @@ describe('the pubsub workload', () => {
       if (f === 'consume') expect(LONG.slice(0, i).some((op) => op.f === 'subscribe' && op.key === key)).toBe(true)
   })
 
-  it('emits every event once, to both exchanges', () => {
+  it('emits each event once, and uses both exchanges', () => {
     const emitted = LONG.filter(({ f }) => f === 'emit').map(
       ({ value }) => value as { event: number; exchange: string },
     )
@@ -44,26 +44,26 @@ describe('the pubsub workload', () => {
     expect(new Set(emitted.map(({ exchange }) => exchange)).size).toBe(2)
   })
 
-  it('asks for nothing that its schema does not allow', () => {
+  it('requests only operations that match its schema', () => {
     const { schema } = pubsub
     expect(LONG.flatMap(({ f, value }) => schemaProblem(schema, f, 'invoke', value) ?? [])).toEqual([])
   })
 })
 
-describe('the drain at the end', () => {
+describe('the final drain', () => {
   const drained = (outcome: (f: string, n: number) => Outcome, before: number) => {
     const generator = sequence(limit(before, pubsub.generator(CONTEXT)), pubsub.finalGenerator(CONTEXT))
     const { operations } = simulate(generator, { workers: [0, 1], outcome: ({ f }, n) => outcome(f, n) })
     return new Set(operations.filter(({ f }) => f === 'drain').map(({ worker, key }) => `${worker} ${key}`))
   }
 
-  it('is done by every client, of every queue that is there', () => {
+  it('makes every client drain every bound queue', () => {
     const value = null
     const all = drained((f) => (f === 'drain' ? EMPTY : { type: 'ok', value }), 6_000)
     expect(all.size).toBe(2 * new Set(SUBSCRIPTIONS.map(({ queue }) => queue)).size)
   })
 
-  it('leaves out a queue of which nobody ever heard', () => {
+  it('skips a queue whose binding was never acknowledged', () => {
     const few = drained((f, n) => (f === 'drain' ? EMPTY : { type: n < 2 ? 'ok' : 'fail', value: null }), 6_000)
     expect([...few].sort()).toEqual(['0 everything', '0 orders', '1 everything', '1 orders'])
   })

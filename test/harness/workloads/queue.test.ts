@@ -22,7 +22,7 @@ function drains(outcome: (n: number) => Outcome): readonly Played[] {
 }
 
 describe('the queue workload', () => {
-  it('declares the queue until it is there, by one client at a time, before anything else', () => {
+  it('first declares the queue, with one client at a time, until that succeeds', () => {
     const { operations } = simulate(limit(5, queue.generator(CONTEXT)), {
       workers: WORKERS,
       outcome: ({ value }, n) => ({ type: n < 2 ? 'fail' : 'ok', value }),
@@ -36,7 +36,7 @@ describe('the queue workload', () => {
     expect(published).toEqual(Array.from({ length: published.length }, (_, i) => i + 1))
   })
 
-  it('consumes somewhat less than it publishes, and one consumer in four dies', () => {
+  it('consumes slightly less than it publishes, and one in four consumers crashes', () => {
     const consumptions = valuesOf('consume') as unknown as readonly { readonly take: number; readonly crash: boolean }[]
     const taken = consumptions.reduce((sum, { take }) => sum + take, 0)
     expect(taken / valuesOf('publish').length).toBeCloseTo(50 / 60, 0.5)
@@ -44,14 +44,14 @@ describe('the queue workload', () => {
     expect(consumptions.filter(({ crash }) => crash).length / consumptions.length).toBeCloseTo(1 / 4, 0.5)
   })
 
-  it('asks for nothing that its schema does not allow', () => {
+  it('requests only operations that match its schema', () => {
     const { schema } = queue
     expect(LONG.flatMap(({ f, value }) => schemaProblem(schema, f, 'invoke', value) ?? [])).toEqual([])
   })
 })
 
-describe('the drain at the end', () => {
-  it('continues until the queue is said twice to be empty, with a pause before the second look', () => {
+describe('the final drain', () => {
+  it('continues until the broker reports an empty queue twice, with a pause in between', () => {
     const script = [drained([[1, 0, 0, 1]], 0, 0), drained([], 0, 2), drained([], 0, 0), drained([], 0, 0)]
     const operations = drains((n) => script[n] as Outcome)
     expect(operations).toHaveLength(4)
@@ -59,14 +59,14 @@ describe('the drain at the end', () => {
     expect(pauses).toEqual([0, 1.5e9, 1.5e9])
   })
 
-  it('takes dead letters for messages, as its schema does', () => {
+  it('counts dead letters as delivered messages, and the schema accepts them', () => {
     const value: Json = { deliveries: [], ended: 'idle', deadLetters: [[1, 0, 0, 1]], ready: 0, held: 0 }
     expect(schemaProblem(queue.schema, 'drain', 'ok', value)).toBe(undefined)
     const script: Outcome[] = [drained([], 0, 0), { type: 'ok', value }, drained([], 0, 0), drained([], 0, 0)]
     expect(drains((n) => script[n] as Outcome)).toHaveLength(4)
   })
 
-  it('begins to count anew after a drain that was not empty, or not answered', () => {
+  it('restarts its count of empty reports after an unanswered drain', () => {
     const script = [drained([], 0, 0), { type: 'info', value: null } as const, drained([], 0, 0), drained([], 0, 0)]
     expect(drains((n) => script[n] as Outcome)).toHaveLength(4)
   })
@@ -75,7 +75,7 @@ describe('the drain at the end', () => {
     ['is never empty', drained([], 1, 0)],
     ['is not known', drained([], null, null)],
     ['does not answer', { type: 'fail', value: null } as const],
-  ])('ends by itself where the queue %s', (_, outcome) => {
+  ])('gives up after a limited number of tries if the queue %s', (_, outcome) => {
     expect(drains(() => outcome)).toHaveLength(TRIES)
   })
 

@@ -17,8 +17,13 @@ const SECOND_NS = 1000 * MILLISECOND_NS
 
 type Load = { readonly concurrency: number; readonly perSecond: number; readonly latencyMs: number }
 
-/** `seconds` of the workload against correct registers, or whatever else the simulation says. */
-function play(load: Load, seconds: number, seed: number, simulation: Partial<Simulation> = {}): readonly Played[] {
+/** Simulates the workload for `seconds` seconds, by default against correct registers. */
+function runWorkload(
+  load: Load,
+  seconds: number,
+  seed: number,
+  simulation: Partial<Simulation> = {},
+): readonly Played[] {
   const { concurrency, perSecond, latencyMs } = load
   const latencies = Random.stream(seed, 'latency')
   const workload = register.generator({ random: Random.stream(seed, 'workload'), concurrency })
@@ -32,13 +37,13 @@ function play(load: Load, seconds: number, seed: number, simulation: Partial<Sim
 }
 
 const USUAL: Load = { concurrency: 10, perSecond: 200, latencyMs: 5 }
-const usual = play(USUAL, 20, 1)
+const usual = runWorkload(USUAL, 20, 1)
 
 describe('the register workload', () => {
-  it('begins the same for the same seed', () => {
+  it('starts with the same operations for the same seed', () => {
     const generator = register.generator({ random: Random.stream(1, 'workload'), concurrency: 4 })
-    const played = simulate(limit(8, generator), { workers: [0], outcome: registerOutcome() })
-    expect(schedule(played)).toEqual([
+    const simulated = simulate(limit(8, generator), { workers: [0], outcome: registerOutcome() })
+    expect(schedule(simulated)).toEqual([
       '0 0 write k1 1',
       '10 0 write k1 2',
       '20 0 cas k1 [2,3]',
@@ -50,14 +55,14 @@ describe('the register workload', () => {
     ])
   })
 
-  it('reads twice as often as it writes or compares and sets', () => {
+  it('draws half reads, a quarter writes and a quarter compare-and-sets', () => {
     const share = (f: string) => usual.filter((op) => op.f === f).length / usual.length
     expect(share('read')).toBeCloseTo(0.5, 1)
     expect(share('write')).toBeCloseTo(0.25, 1)
     expect(share('cas')).toBeCloseTo(0.25, 1)
   })
 
-  it('asks for nothing that its schema does not allow, and names a key each time', () => {
+  it('requests only operations that match its schema, each with a key', () => {
     for (const { f, value, key } of usual) {
       expect(schemaProblem(register.schema, f, 'invoke', value)).toBeUndefined()
       expect(key).toMatch(/^k\d+$/)
@@ -77,16 +82,16 @@ describe('the register workload', () => {
     ['a high rate', { concurrency: 10, perSecond: 1000, latencyMs: 5 }],
     ['all clients busy all the time', { concurrency: 20, perSecond: 100_000, latencyMs: 20 }],
     ['a single client', { concurrency: 1, perSecond: 100, latencyMs: 5 }],
-  ])('has a fair part of its compare-and-sets applied and a fair part refused under %s', (_, load) => {
+  ])('gets a fair share of both successful and refused compare-and-sets with %s', (_, load) => {
     for (const seed of [1, 2, 3]) {
-      const cas = play(load, load.perSecond > 200 ? 4 : 20, seed).filter(({ f }) => f === 'cas')
+      const cas = runWorkload(load, load.perSecond > 200 ? 4 : 20, seed).filter(({ f }) => f === 'cas')
       const applied = cas.filter(({ result }) => (result as { applied: boolean }).applied).length / cas.length
       expect(applied).toBeGreaterThan(0.3)
       expect(applied).toBeLessThan(0.85)
     }
   })
 
-  it('lets a key go after 200 operations and opens the next', () => {
+  it('replaces a key with a new one after 200 operations', () => {
     const numbers = usual.map(({ key }) => Number(key?.slice(1)))
     const counts = Map.groupBy(numbers, (number) => number)
     const open = 5
@@ -102,22 +107,22 @@ describe('the register workload', () => {
     [10, 5],
     [50, 25],
   ])('with %i workers uses %i keys at once', (concurrency, keys) => {
-    const first = play({ concurrency, perSecond: 200, latencyMs: 1 }, 1, 1)
+    const first = runWorkload({ concurrency, perSecond: 200, latencyMs: 1 }, 1, 1)
     expect(new Set(first.slice(0, OPERATIONS_PER_KEY).map(({ key }) => key)).size).toBe(keys)
   })
 
-  it('expects the version of the highest revision that an ok showed, not the last one heard of', () => {
-    const heard = [
+  it('makes a compare-and-set expect the value of the highest acknowledged revision, not the most recent result', () => {
+    const received = [
       ['ok', 5],
       ['ok', 3],
       ['info', 9],
     ] as const
-    const told = heard.reduce(
+    const updated = received.reduce(
       (generator, [type, revision]) =>
         generator.update({ type, timeNs: 0, worker: 0, f: 'read', key: 'k0', value: [revision, 100 + revision] }),
       register.generator({ random: Random.stream(1, 'workload'), concurrency: 1 }),
     )
-    const { operations } = simulate(limit(40, told), {
+    const { operations } = simulate(limit(40, updated), {
       workers: [0],
       outcome: (op) => ({ type: 'info', value: op.value }),
     })
@@ -128,7 +133,7 @@ describe('the register workload', () => {
   })
 
   it('learns nothing from operations that did not end ok', () => {
-    const operations = play(USUAL, 2, 1, { outcome: (op) => ({ type: 'info', value: op.value }) })
+    const operations = runWorkload(USUAL, 2, 1, { outcome: (op) => ({ type: 'info', value: op.value }) })
     expect(operations.some(({ f }) => f === 'cas')).toBe(true)
     for (const [i, { f, key, value }] of operations.entries()) {
       if (f !== 'cas') continue
@@ -139,7 +144,7 @@ describe('the register workload', () => {
   })
 })
 
-describe('its final reads', () => {
+describe('the final reads of the register workload', () => {
   const context = { random: Random.stream(1, 'workload'), concurrency: 3 }
   const MAIN = 900
   const main = clients(limit(MAIN, register.generator(context)))
@@ -150,7 +155,7 @@ describe('its final reads', () => {
       outcome,
     })
 
-  it('are one of every touched key by every worker, as fast as they are answered', () => {
+  it('make every worker read every used key once, without pauses', () => {
     const { operations, endNs } = run(registerOutcome())
     const keys = [...new Set(operations.slice(0, MAIN).map(({ key }) => key))].sort()
     const reads = operations.slice(MAIN)
@@ -162,7 +167,7 @@ describe('its final reads', () => {
     expect(endNs - (operations[MAIN - 1]?.completedNs ?? 0)).toBeLessThan((keys.length + 1) * MILLISECOND_NS)
   })
 
-  it('try a read that failed once more, after a pause', () => {
+  it('retry a failed read once, after a pause', () => {
     const answer = registerOutcome()
     const { operations } = run((op, n) => (n === MAIN ? { type: 'fail', value: op.value } : answer(op)))
     const first = operations[MAIN]
@@ -171,14 +176,14 @@ describe('its final reads', () => {
     expect(again[0]?.atNs).toBe((first?.completedNs ?? 0) + 500 * MILLISECOND_NS)
   })
 
-  it('pass on to the next key after two failures', () => {
+  it('move on to the next key after two failures', () => {
     const answer = registerOutcome()
     const { operations } = run((op, n) => (n >= MAIN && op.key === 'k1' ? { type: 'info', value: null } : answer(op)))
     const reads = operations.slice(MAIN).filter(({ worker }) => worker === 0)
     expect(reads.map(({ key }) => key)).toEqual(['k0', 'k1', 'k1', 'k2', 'k3', 'k4', 'k5'])
   })
 
-  it('end when a node answers nothing any more, and continue at the others', () => {
+  it('give up on a node that stops answering, and continue on the other nodes', () => {
     const answer = registerOutcome()
     const { operations } = run((op, n) => (n >= MAIN && op.worker === 2 ? { type: 'info', value: null } : answer(op)))
     const reads = (worker: number) => operations.slice(MAIN).filter((op) => op.worker === worker)
@@ -186,7 +191,7 @@ describe('its final reads', () => {
     expect(reads(0)).toHaveLength(6)
   })
 
-  it('are none if nothing was touched', () => {
+  it('are empty if no key was used', () => {
     expect(simulate(register.finalGenerator(context), { workers: workersAndNemesis(3) }).operations).toEqual([])
   })
 })

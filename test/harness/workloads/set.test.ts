@@ -10,17 +10,17 @@ import { type Played, schedule, simulate } from '../../support/simulate-generato
 
 const CONTEXT = { random: Random.stream(1, 'workload'), concurrency: 3 }
 
-function play(operations: number): readonly Played[] {
+function operationsOf(operations: number): readonly Played[] {
   return simulate(limit(operations, set.generator(CONTEXT)), { workers: [0, 1, 2] }).operations
 }
 
-const LONG = play(13_000)
+const LONG = operationsOf(13_000)
 const adds = LONG.filter(({ f }) => f === 'append')
 
 describe('the set workload', () => {
-  it('begins the same for the same seed', () => {
-    const played = simulate(limit(6, set.generator(CONTEXT)), { workers: [0] })
-    expect(schedule(played)).toMatchInlineSnapshot(`
+  it('starts with the same operations for the same seed', () => {
+    const simulated = simulate(limit(6, set.generator(CONTEXT)), { workers: [0] })
+    expect(schedule(simulated)).toMatchInlineSnapshot(`
       [
         "0 0 append k0 1",
         "10 0 append k0 2",
@@ -32,12 +32,12 @@ describe('the set workload', () => {
     `)
   })
 
-  it('adds every integer once, in order, and reads one time in six', () => {
+  it('adds every integer once, in order, and reads in one of six operations', () => {
     expect(adds.map(({ value }) => value)).toEqual(Array.from({ length: adds.length }, (_, i) => i + 1))
     expect(adds.length / LONG.length).toBeCloseTo(5 / 6, 1)
   })
 
-  it('begins the next set when one has had all its adds, and reads none before', () => {
+  it('starts the next set when the current one is full, and does not read the next set earlier', () => {
     const sizes = [...Map.groupBy(adds, ({ key }) => key)].map(([key, ops]) => [key, ops.length])
     expect(sizes.slice(0, 2)).toEqual([
       ['k0', ADDS_PER_SET],
@@ -47,7 +47,7 @@ describe('the set workload', () => {
     expect(LONG.slice(0, firstOfSecond).every(({ key }) => key === 'k0')).toBe(true)
   })
 
-  it('asks for nothing that its schema does not allow', () => {
+  it('requests only operations that match its schema', () => {
     for (const { f, value } of LONG.slice(0, 100)) expect(schemaProblem(set.schema, f, 'invoke', value)).toBeUndefined()
   })
 
@@ -67,7 +67,7 @@ describe('the set workload', () => {
     [[4, [0]], false],
     [[4, '[1]'], false],
     [[1, 2], false],
-  ])('takes %j for a whole read: %s', (value, legal) => {
-    expect(schemaProblem(set.schema, 'read-list', 'ok', value) === undefined).toBe(legal)
+  ])('validates %j as the result of a read (valid: %s)', (value, isValid) => {
+    expect(schemaProblem(set.schema, 'read-list', 'ok', value) === undefined).toBe(isValid)
   })
 })

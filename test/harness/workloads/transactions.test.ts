@@ -11,7 +11,7 @@ import { simulate } from '../../support/simulate-generator.ts'
 
 const COUNT = 500
 
-function play(name: string, settings: Settings = {}, seed = 1) {
+function runWorkload(name: string, settings: Settings = {}, seed = 1) {
   const workload = workloadNamed(name)
   const context = { random: Random.stream(seed, 'workload'), concurrency: 3, settings }
   const both = phases(limit(COUNT, workload.generator(context)), workload.finalGenerator(context))
@@ -22,14 +22,14 @@ function play(name: string, settings: Settings = {}, seed = 1) {
 const keysOf = (statements: readonly Statement[]) => statements.map(([, key]) => key)
 
 describe.each(['append', 'rw-register', 'bank', 'long-fork'])('the workload %s', (name) => {
-  const { main, final } = play(name)
+  const { main, final } = runWorkload(name)
 
-  it('depends on the seed alone', () => {
-    expect(play(name).main).toEqual(main)
-    expect(play(name, {}, 2).main).not.toEqual(main)
+  it('draws the same transactions for the same seed, and different ones for another seed', () => {
+    expect(runWorkload(name).main).toEqual(main)
+    expect(runWorkload(name, {}, 2).main).not.toEqual(main)
   })
 
-  it('keeps to its schema, which refuses a number as text', () => {
+  it('matches its schema, which rejects a number given as a string', () => {
     const { schema } = workloadNamed(name)
     expect([...main, ...final].flatMap((value) => schemaProblem(schema, 'transaction', 'invoke', value) ?? [])).toEqual(
       [],
@@ -44,12 +44,12 @@ describe.each(['append', 'rw-register', 'bank', 'long-fork'])('the workload %s',
 })
 
 describe.each(['append', 'rw-register'])('the settings of %s', (name) => {
-  it('limit the statements of a transaction', () => {
-    expect(new Set(play(name, { statements: '3' }).main.map(({ length }) => length))).toEqual(new Set([1, 2, 3]))
+  it('limit the number of statements in a transaction', () => {
+    expect(new Set(runWorkload(name, { statements: '3' }).main.map(({ length }) => length))).toEqual(new Set([1, 2, 3]))
   })
 
-  it('limit the writes of a key, each with another value', () => {
-    const writes = play(name, { 'writes-per-key': '4' }).main.flat().filter(isWrite)
+  it('limit the number of writes to a key, each of which has a different value', () => {
+    const writes = runWorkload(name, { 'writes-per-key': '4' }).main.flat().filter(isWrite)
     expect(new Set(writes.map(String)).size).toBe(writes.length)
     expect(new Set(writes.map(([, , value]) => value))).toEqual(new Set([1, 2, 3, 4]))
   })
@@ -57,14 +57,14 @@ describe.each(['append', 'rw-register'])('the settings of %s', (name) => {
   it.each([
     ['uniform', 0.1],
     ['hot', 0.5],
-  ])('with %s keys give the first one a share of %d', (choice, share) => {
-    const keys = keysOf(play(name, { 'key-choice': choice, 'writes-per-key': '256' }).main.flat()).slice(0, 800)
+  ])('with key-choice %s give the first key a share of %d', (choice, share) => {
+    const keys = keysOf(runWorkload(name, { 'key-choice': choice, 'writes-per-key': '256' }).main.flat()).slice(0, 800)
     expect(keys.filter((key) => key === 0).length / keys.length).toBeCloseTo(share, 1)
   })
 })
 
-it('bank moves money between two accounts of a group, and changes the group', () => {
-  const transfers = play('bank', { keys: '3', transfers: '8' })
+it('bank moves money between two accounts of a group, and periodically switches to a new group', () => {
+  const transfers = runWorkload('bank', { keys: '3', transfers: '8' })
     .main.map((each) => each.filter(isWrite))
     .filter(({ length }) => length > 0)
   expect(transfers.length).toBeGreaterThan(COUNT / 3)
@@ -75,9 +75,9 @@ it('bank moves money between two accounts of a group, and changes the group', ()
   }
 })
 
-it('long-fork writes each key once, and reads the group of the latest', () => {
+it('long-fork writes each key once, and reads the group of the most recently written key', () => {
   let latest = -1
-  for (const statements of play('long-fork', { keys: '2' }).main) {
+  for (const statements of runWorkload('long-fork', { keys: '2' }).main) {
     const first = latest - (latest % 2)
     expect(keysOf(statements)).toEqual(statements.some(isWrite) ? [++latest] : [first, first + 1])
   }

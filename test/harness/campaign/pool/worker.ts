@@ -1,4 +1,4 @@
-/** A worker for tests of the pool: what it does is what the task says. */
+/** A worker for the tests of the thread pool. Each task selects whether it computes, fails or hangs. */
 import { serveTasks } from '../../../../harness/campaign/pool-worker.ts'
 import { UsageError } from '../../../../harness/core/errors.ts'
 

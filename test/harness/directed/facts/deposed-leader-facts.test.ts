@@ -1,4 +1,7 @@
-/** The obligations of rabbitmq/ra#508: proved by legal evidence, refuted by forged evidence, unknown where nothing is told. */
+/**
+ * Tests the facts of deposed-leader-rejoins: valid evidence proves them, altered evidence refutes them, and missing
+ * evidence leaves them unknown.
+ */
 import { describe, expect, it } from 'vitest'
 import type { Json } from '../../../../harness/core/json.ts'
 import { deposedLeaderRejoins } from '../../../../harness/directed/deposed-leader-rejoins.ts'
@@ -18,7 +21,7 @@ const consume = (name: string, node: string, ...messages: readonly number[]): Fo
 })
 const publish = (name: string, value: number): ForgedOp => ({ name, node: 'n2', f: 'publish', value, seen: value })
 
-const LEGAL: Forgery = {
+const VALID: Forgery = {
   roles: { L: 'n1', F1: 'n2', F2: 'n3', W: 'n2' },
   numbers: { T: 1, T2: 2, 'caught up': 1 },
   moments: {},
@@ -35,7 +38,7 @@ const LEGAL: Forgery = {
   ],
 }
 
-const judged = judging(deposedLeaderRejoins, 'kills', LEGAL)
+const judged = judging(deposedLeaderRejoins, 'kills', VALID)
 
 const REFUTED: Forgeries = [
   ['left-alone-with-publishers', 'one of them is confirmed', op('alone-1', { type: 'ok' })],
@@ -49,12 +52,12 @@ const REFUTED: Forgeries = [
 const UNKNOWN: Forgeries = [
   [
     'another-leads-a-later-term',
-    'nobody tells the term',
+    'the later term is not recorded',
     ({ numbers: { T = 0 }, ...rest }) => ({ ...rest, numbers: { T } }),
   ],
   [
     'left-alone-with-publishers',
-    'nobody tells of one',
+    'no publisher is recorded',
     ({ ops, ...rest }) => ({ ...rest, ops: ops.filter(({ name }) => !name.startsWith('alone')) }),
   ],
   [
@@ -64,7 +67,7 @@ const UNKNOWN: Forgeries = [
   ],
   [
     'deposed-leader-catches-up',
-    'nobody tells',
+    'the result is not recorded',
     ({ numbers: { T = 0, T2 = 0 }, ...rest }) => ({ ...rest, numbers: { T, T2 } }),
   ],
 ]
@@ -72,15 +75,15 @@ const UNKNOWN: Forgeries = [
 describe('deposed-leader-rejoins', () => {
   obligations(judged, REFUTED, UNKNOWN)
 
-  it('is violated where its consumer is handed another message than the one that is settled', () => {
+  it('is violated if a consumer receives a different message from the one that its acknowledgement settles', () => {
     expect(judged(op('read', { seen: delivering(5) })).outcome).toBe('violated')
   })
 
-  it('is violated where it never catches up', () => {
+  it('is violated if the deposed leader never catches up', () => {
     expect(judged(number('caught up', 0)).outcome).toBe('violated')
   })
 
-  it('is not reached where the leader had nothing of its own', () => {
+  it('is not reached if no publish reached the leader while it was alone', () => {
     expect(judged(op('alone-1', { type: 'fail' })).outcome).toBe('not reached')
   })
 })

@@ -1,6 +1,6 @@
 /**
- * Every obligation of every scenario: proved by legal evidence, refuted by evidence forged so that it does not hold, and
- * unknown where the evidence cannot tell; and whenever one is not proved the scenario is not called held.
+ * Tests every fact of the Raft scenarios: valid evidence proves it, altered evidence refutes it, and incomplete
+ * evidence leaves it unknown. A scenario never counts as held unless all its facts are proved.
  */
 import { describe, expect, it } from 'vitest'
 import { concludeFacts, type FactStatus } from '../../../../harness/core/fact.ts'
@@ -9,12 +9,12 @@ import { type ForgedOp, type Forgery, forged } from '../../../support/raft-evide
 import {
   COMMITTED_8E,
   COMMITTED_LATER,
+  LEADER_CRASH_FULL,
+  LEADER_CRASH_PACKETS,
+  LEADER_CRASH_SMALL,
   OVERWRITTEN_8D,
   ROLLED_BACK,
   ROLLED_BACK_ANSWERED,
-  S1_FULL,
-  S1_PACKETS,
-  S1_SMALL,
 } from './forgeries.ts'
 
 type Change = (forgery: Forgery) => Forgery
@@ -31,7 +31,7 @@ const op =
 const trace =
   (...records: readonly string[]): Change =>
   (forgery) => ({ ...forgery, trace: [...(forgery.trace ?? []), ...records] })
-/** Before all others. */
+/** Inserts records at the start of the message trace. */
 const early =
   (...records: readonly string[]): Change =>
   (forgery) => ({ ...forgery, trace: [...records, ...(forgery.trace ?? [])] })
@@ -52,9 +52,9 @@ const FAILED = { type: 'fail' } as const
 const SAW_NEW = { seen: [2, 2] }
 const SAW_OLD = { seen: [1, 1] }
 
-function play(scenario: string, form: string, forgery: Forgery) {
-  const { story, evidence } = forged(forgery)
-  const facts = SCENARIOS.find(({ name }) => name === scenario)?.facts(story, evidence, form) ?? []
+function evaluate(scenario: string, form: string, forgery: Forgery) {
+  const { story: notes, evidence } = forged(forgery)
+  const facts = SCENARIOS.find(({ name }) => name === scenario)?.facts(notes, evidence, form) ?? []
   return {
     facts,
     outcome: concludeFacts(facts),
@@ -66,9 +66,9 @@ type Case = readonly [fact: string, why: string, change: Change]
 type Table = {
   readonly scenario: string
   readonly form: string
-  readonly legal: Forgery
+  readonly valid: Forgery
   readonly refuted: readonly Case[]
-  /** Facts that the forgeries above refute in other tables of the same scenario. */
+  /** The facts that the table for another form of the same scenario already refutes. */
   readonly elsewhere?: readonly string[]
   readonly unknown: readonly Case[]
 }
@@ -79,7 +79,7 @@ const TABLES: readonly Table[] = [
   {
     scenario: 'leader-crash-after-commit',
     form: 'small',
-    legal: S1_SMALL,
+    valid: LEADER_CRASH_SMALL,
     refuted: [
       ['acknowledged-before-the-kill', 'the write fails', op('write', FAILED)],
       ['acknowledged-before-the-kill', 'the answer comes after the kill', moment('killed L', 12)],
@@ -91,7 +91,7 @@ const TABLES: readonly Table[] = [
       ['followers-held-the-entry', 'the index holds something else', logs({ n2: 'E1:1=1 H1,1 E1:2=9 H2,1 E2:3 H2,3' })],
       [
         'commit-unknown-to-survivors',
-        'a follower hears of the commit in the old term',
+        'a follower learns of the commit in the old term',
         edit('n2', 'H2,1', 'H1,2 H2,2'),
       ],
       ['commit-unknown-to-survivors', 'it enters the new term with the commit', edit('n2', 'H2,1', 'H2,2')],
@@ -116,7 +116,7 @@ const TABLES: readonly Table[] = [
   {
     scenario: 'leader-crash-after-commit',
     form: 'full',
-    legal: S1_FULL,
+    valid: LEADER_CRASH_FULL,
     refuted: [
       [
         'laggards-lacked-the-entry',
@@ -150,7 +150,7 @@ const TABLES: readonly Table[] = [
   {
     scenario: 'minority-write-rolled-back',
     form: 'client-deadline',
-    legal: ROLLED_BACK,
+    valid: ROLLED_BACK,
     refuted: [
       ['write-not-acknowledged', 'it is acknowledged', op('write', { type: 'ok', seen: [2, 2] })],
       [
@@ -160,7 +160,7 @@ const TABLES: readonly Table[] = [
       ],
       ['held-by-leader-and-follower', 'the follower never got it', logs({ n2: 'E1:1=1 H1,1 H2,1 E2:2 H2,2' })],
       ['commit-unknown-to-all', 'one knew it to be committed', edit('n1', 'H2,1', 'H1,2 H2,2')],
-      ['leader-never-told-of-a-commit', 'it told one', trace('heartbeat n1>n3 t1 c2')],
+      ['leader-never-told-of-a-commit', 'the leader announced the commit to a node', trace('heartbeat n1>n3 t1 c2')],
       ['others-never-had-it', 'a third had it', edit('n3', 'H2,1', 'E1:2=2 H2,1')],
       ['overwritten-on-both', 'the old leader keeps it', logs({ n1: 'E1:1=1 H1,1 E1:2=2 H2,1' })],
       ['never-committed', 'one took it for committed in the new term', edit('n2', 'H2,1', 'H2,2')],
@@ -177,7 +177,7 @@ const TABLES: readonly Table[] = [
   {
     scenario: 'minority-write-rolled-back',
     form: 'server-answers',
-    legal: ROLLED_BACK_ANSWERED,
+    valid: ROLLED_BACK_ANSWERED,
     refuted: [
       [
         'failure-answered-by-the-system',
@@ -202,13 +202,13 @@ const TABLES: readonly Table[] = [
   {
     scenario: 'minority-write-committed-later',
     form: 'follower-wins',
-    legal: COMMITTED_LATER,
+    valid: COMMITTED_LATER,
     refuted: [
       ['write-not-acknowledged', 'it is acknowledged', op('write', { type: 'ok', seen: [2, 2] })],
       ['client-stopped-waiting', 'the system answers', op('write', { error: { code: 'UNAVAILABLE', message: 'x' } })],
       ['held-by-leader-and-follower', 'the follower got it later', edit('n2', 'E1:2=2 H2,1', 'H2,1 E1:2=2')],
       ['commit-unknown-to-all', 'one knew it in the old term', edit('n1', 'H2,1', 'H1,2 H2,2')],
-      ['leader-never-told-of-a-commit', 'it told one', trace('append n1>n2 t1 i2 c2')],
+      ['leader-never-told-of-a-commit', 'the leader announced the commit to a node', trace('append n1>n2 t1 i2 c2')],
       [
         'others-lacked-it',
         'a third had it in the old term',
@@ -220,7 +220,7 @@ const TABLES: readonly Table[] = [
         'the leader commits it without an entry of its own',
         edit('n2', 'E2:3 H2,3', 'H2,2 E2:3 H2,3'),
       ],
-      ['own-entry-on-a-majority-first', 'it tells of the commit before', early('append n2>n4 t2 i2 c2 @0')],
+      ['own-entry-on-a-majority-first', 'the leader announces the commit too early', early('append n2>n4 t2 i2 c2 @0')],
       ['visible-after', 'a node does not show it', op('final-n5', SAW_OLD)],
       ['survives', 'a member ends with another', edit('n5', 'E2:3', 'E2:2 E2:3')],
       ['exactly-once', 'a log has it twice', edit('n4', 'E2:3', 'E2:3 E2:4=2')],
@@ -234,7 +234,7 @@ const TABLES: readonly Table[] = [
   {
     scenario: 'old-term-entry-overwritten',
     form: 'figure-8d',
-    legal: OVERWRITTEN_8D,
+    valid: OVERWRITTEN_8D,
     refuted: [
       ['write-not-acknowledged', 'it is acknowledged', op('write', { type: 'ok', seen: [2, 2] })],
       ['a-S1-and-S2-hold-it', 'S2 gets it later', edit('n2', 'E1:2=2 H2,1', 'H2,1 E1:2=2')],
@@ -243,7 +243,7 @@ const TABLES: readonly Table[] = [
       ['c-on-a-majority', 'S3 never gets it', edit('n3', 'E1:2=2 ', '')],
       ['c-its-leader-knows', 'S3 does not acknowledge', without('n3>n1')],
       ['c-its-leader-knows', 'its acknowledgement is lost', replaced('n3>n1 t3 i2', 'n3>n1 t3 i2 dropped')],
-      ['c-not-counted-as-committed', 'S1 tells of the commit', trace('append n1>n2 t3 i2 c2')],
+      ['c-not-counted-as-committed', 'server S1 announces the commit', trace('append n1>n2 t3 i2 c2')],
       ['c-invisible', 'S2 shows it', op('local-S2', SAW_NEW)],
       ['d-overwritten-by-the-rival', 'S2 keeps it', logs({ n2: 'E1:1=1 H1,1 E1:2=2 H2,1 H3,1 H4,1' })],
       ['never-committed', 'S3 took it for committed', edit('n3', 'H4,1', 'H4,2')],
@@ -258,10 +258,14 @@ const TABLES: readonly Table[] = [
   {
     scenario: 'old-term-entry-committed-indirectly',
     form: 'figure-8e',
-    legal: COMMITTED_8E,
+    valid: COMMITTED_8E,
     refuted: [
       ['c-invisible', 'S2 shows it too early', op('local-S2', SAW_NEW)],
-      ['e-own-entry-on-a-majority-first', 'S1 tells of the commit before', early('append n1>n3 t3 i2 c2 @0')],
+      [
+        'e-own-entry-on-a-majority-first',
+        'server S1 announces the commit too early',
+        early('append n1>n3 t3 i2 c2 @0'),
+      ],
       ['e-committed-under-a-later-term', 'S2 knew it in the old term', edit('n2', 'H2,1', 'H1,2 H2,2')],
       ['e-rival-refused', 'S3 votes for it', replaced('n3>n5 t3 reject', 'n3>n5 t3')],
       ['e-rival-overwritten', 'S5 keeps its own', logs({ n5: 'E1:1=1 H1,1 H2,1 E2:2 E2:3=3 H4,1' })],
@@ -285,34 +289,34 @@ const TABLES: readonly Table[] = [
   },
 ]
 
-describe.each(TABLES)('$scenario:$form', ({ scenario, form, legal, refuted, elsewhere = [], unknown }) => {
-  it('is held by legal evidence, each fact proved with a sentence', () => {
-    const { facts, outcome } = play(scenario, form, legal)
+describe.each(TABLES)('$scenario:$form', ({ scenario, form, valid, refuted, elsewhere = [], unknown }) => {
+  it('holds on valid evidence, and each fact is proved with an explanation', () => {
+    const { facts, outcome } = evaluate(scenario, form, valid)
     expect(facts.filter(({ status }) => status !== 'proved')).toEqual([])
     expect(outcome).toBe('held')
     for (const { sentence } of facts) expect(sentence).toMatch(/\w/)
     expect(new Set(facts.map(({ name }) => name)).size).toBe(facts.length)
   })
 
-  it('has each of its facts refuted by some forgery', () => {
+  it('has a test with altered evidence that refutes each of its facts', () => {
     const named = [...refuted.map(([name]) => name), ...elsewhere]
-    expect(play(scenario, form, legal).facts.filter(({ name }) => !named.includes(name))).toEqual([])
+    expect(evaluate(scenario, form, valid).facts.filter(({ name }) => !named.includes(name))).toEqual([])
   })
 
   const cases: readonly (readonly [FactStatus, string, string, Change])[] = [
     ...refuted.map(([name, why, change]) => ['refuted', name, why, change] as const),
     ...unknown.map(([name, why, change]) => ['unknown', name, why, change] as const),
   ]
-  it.each(cases)('%s: %s, when %s', (status, name, _why, change) => {
-    const { statusOf, outcome } = play(scenario, form, change(legal))
+  it.each(cases)('gives the status %s to the fact %s when %s', (status, name, _why, change) => {
+    const { statusOf, outcome } = evaluate(scenario, form, change(valid))
     expect(statusOf(name)).toBe(status)
     expect(outcome).not.toBe('held')
   })
 })
 
-describe('what is to be refused, or not answered, and is not', () => {
-  it.each<readonly [scenario: string, form: string, what: string, change: Change, legal: Forgery]>([
-    ['leader-crash-after-commit', 'full', 'a vote', replaced('n3>n4 t1 reject', 'n3>n4 t2'), S1_FULL],
+describe('a vote or write that should have been refused but succeeded', () => {
+  it.each<readonly [scenario: string, form: string, what: string, change: Change, valid: Forgery]>([
+    ['leader-crash-after-commit', 'full', 'a vote', replaced('n3>n4 t1 reject', 'n3>n4 t2'), LEADER_CRASH_FULL],
     [
       'minority-write-rolled-back',
       'client-deadline',
@@ -322,12 +326,12 @@ describe('what is to be refused, or not answered, and is not', () => {
     ],
     ['minority-write-rolled-back', 'server-answers', 'the write', op('write', { type: 'ok' }), ROLLED_BACK_ANSWERED],
     ['old-term-entry-overwritten', 'figure-8d', 'the write', op('write', { type: 'ok', seen: [2, 2] }), OVERWRITTEN_8D],
-  ])('is a violation of %s:%s, not a scenario that was not reached: %s', (scenario, form, _what, change, legal) => {
-    expect(play(scenario, form, change(legal)).outcome).toBe('violated')
+  ])('makes %s:%s violated rather than not reached (%s)', (scenario, form, _what, change, valid) => {
+    expect(evaluate(scenario, form, change(valid)).outcome).toBe('violated')
   })
 
-  it('names the entry', () => {
-    const { facts } = play(
+  it('is reported with the term and index of the log entry', () => {
+    const { facts } = evaluate(
       'minority-write-rolled-back',
       'client-deadline',
       op('write', { type: 'ok', seen: [2, 2] })(ROLLED_BACK),
@@ -336,51 +340,51 @@ describe('what is to be refused, or not answered, and is not', () => {
   })
 })
 
-describe('an entry that a log shows right before a later term', () => {
+describe('an entry that a log stores immediately before a new term', () => {
   const outcomeOf = (...changes: readonly Change[]) =>
-    play('leader-crash-after-commit', 'full', all(...changes)(S1_FULL))
+    evaluate('leader-crash-after-commit', 'full', all(...changes)(LEADER_CRASH_FULL))
   const inOneSave = edit('n5', 'H2,1 E1:2=2 E2:3', 'E1:2=2 E2:3 H2,1')
 
-  it('came with that term if a later leader sent it, and nobody of the old one did', () => {
+  it('counts as received in the new term if only the new leader sent it', () => {
     expect(outcomeOf(inOneSave).outcome).toBe('held')
   })
 
-  it('was there before if the member said so in the old term', () => {
+  it('counts as received in the old term if the member acknowledged it in that term', () => {
     expect(outcomeOf(inOneSave, trace('append-reply n5>n1 t1 i2')).statusOf('laggards-lacked-the-entry')).toBe(
       'refuted',
     )
   })
 
-  it('cannot be told where neither the log nor the messages say', () => {
+  it('leaves the fact unknown if neither the log nor the messages show when it arrived', () => {
     const silent = all(edit('n5', 'H2,1 E1:2=2 E2:3 H2,3', 'E1:2=2 H2,1 E2:3 H2,3'), without('n2>n5'))
     expect(outcomeOf(silent).statusOf('laggards-lacked-the-entry')).toBe('unknown')
   })
 })
 
-describe('evidence with something missing', () => {
-  it('proves no absence from a trace that is not whole', () => {
-    const { story, evidence } = forged(S1_SMALL)
+describe('incomplete evidence', () => {
+  it('cannot prove that a message was never sent if the trace has gaps', () => {
+    const { story: notes, evidence } = forged(LEADER_CRASH_SMALL)
     const { trace: whole } = evidence.raft
     const scenario = SCENARIOS.find(({ name }) => name === 'leader-crash-after-commit')
     for (const lack of [{ notKept: 1 }, { unknownFrames: 1 }]) {
       const raft = { ...evidence.raft, ...(whole && { trace: { ...whole, ...lack } }) }
       const found = scenario
-        ?.facts(story, { ...evidence, raft }, 'small')
+        ?.facts(notes, { ...evidence, raft }, 'small')
         .find(({ name }) => name === 'commit-never-left-the-leader')
       expect(found?.status).toBe('unknown')
     }
   })
 
-  it('proves nothing without logs', () => {
-    const { facts, outcome } = play('leader-crash-after-commit', 'small', { ...S1_SMALL, logs: {} })
+  it('proves nothing about entries if the logs are missing', () => {
+    const { facts, outcome } = evaluate('leader-crash-after-commit', 'small', { ...LEADER_CRASH_SMALL, logs: {} })
     expect(outcome).toBe('not reached')
     expect(facts.find(({ name }) => name === 'entry-survives')?.status).toBe('unknown')
   })
 
-  it('by packets asks for nothing of a trace, and no less of the logs', () => {
-    expect(play('leader-crash-after-commit', 'packets', S1_PACKETS).outcome).toBe('held')
-    expect(play('leader-crash-after-commit', 'packets', edit('n2', 'H2,1', 'H2,2')(S1_PACKETS)).outcome).toBe(
-      'not reached',
-    )
+  it('needs no message trace in the packets form, but still needs the logs to prove the facts', () => {
+    expect(evaluate('leader-crash-after-commit', 'packets', LEADER_CRASH_PACKETS).outcome).toBe('held')
+    expect(
+      evaluate('leader-crash-after-commit', 'packets', edit('n2', 'H2,1', 'H2,2')(LEADER_CRASH_PACKETS)).outcome,
+    ).toBe('not reached')
   })
 })

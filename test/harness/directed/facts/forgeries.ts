@@ -1,4 +1,7 @@
-/** Legal evidence for each scenario and form, small enough to be read: (1, 1) writes the old value, all is about (1, 2). */
+/**
+ * Small, valid evidence for each scenario and form. As (term, index), entry (1, 1) writes the old value, and entry (1,
+ * 2) is the one under test.
+ */
 import type { ForgedOp, Forgery } from '../../../support/raft-evidence.ts'
 
 const OLD = [1, 1]
@@ -29,7 +32,7 @@ const finals = (count: number, seen: readonly number[]) =>
 const SURVIVOR = 'E1:1=1 H1,1 E1:2=2 H2,1 E2:3 H2,3'
 const LAGGARD = 'E1:1=1 H1,1 H2,1 E1:2=2 E2:3 H2,3'
 
-export const S1_SMALL: Forgery = {
+export const LEADER_CRASH_SMALL: Forgery = {
   roles: { L: 'n1', F1: 'n2', F2: 'n3', W: 'n2' },
   numbers: { T: 1, i: 2 },
   moments: { acknowledged: 18, 'killed L': 19, 'new leader': 25 },
@@ -46,8 +49,8 @@ export const S1_SMALL: Forgery = {
   ops: [before, write('ok'), read('read', 'n2', NEW), ...finals(3, NEW)],
 }
 
-export const S1_FULL: Forgery = {
-  ...S1_SMALL,
+export const LEADER_CRASH_FULL: Forgery = {
+  ...LEADER_CRASH_SMALL,
   roles: { L: 'n1', A: 'n2', B: 'n3', C: 'n4', D: 'n5', W: 'n2' },
   logs: { n1: SURVIVOR, n2: SURVIVOR, n3: SURVIVOR, n4: LAGGARD, n5: LAGGARD },
   trace: [
@@ -65,9 +68,9 @@ export const S1_FULL: Forgery = {
   ops: [before, write('ok'), read('read', 'n2', NEW), ...finals(5, NEW)],
 }
 
-const { trace: _, ...S1_WITHOUT_TRACE } = S1_SMALL
+const { trace: _, ...WITHOUT_TRACE } = LEADER_CRASH_SMALL
 const VOTED = 'E1:1=1 H1,1 E1:2=2 H2,1,b E2:3 H2,3'
-export const S1_PACKETS: Forgery = { ...S1_WITHOUT_TRACE, logs: { n1: SURVIVOR, n2: VOTED, n3: VOTED } }
+export const LEADER_CRASH_PACKETS: Forgery = { ...WITHOUT_TRACE, logs: { n1: SURVIVOR, n2: VOTED, n3: VOTED } }
 
 const MINORITY = { L: 'n1', F: 'n2', A: 'n3', B: 'n4', C: 'n5' }
 const OVERWRITTEN = 'E1:1=1 H1,1 E1:2=2 H2,1 E2:2 H2,2'
@@ -182,7 +185,7 @@ const poll = (name: string, node: string, records: readonly (readonly number[])[
   seen: { from: 0, next: records.length, records: records.map((each) => [...each]) },
 })
 
-/** The record 2 is at offset 1. Of logs there are none: all is what clients were told. */
+/** The record with value 2 is at offset 1. There are no node logs, so all evidence comes from what clients saw. */
 export const RECORD_SURVIVES: Forgery = {
   roles: { L: 'n1', F1: 'n2', F2: 'n3', W: 'n2' },
   numbers: {},

@@ -36,7 +36,7 @@ describe('lagging-node-leads', () => {
     ],
   )
 
-  it('is violated where a node lacks the write', () => {
+  it('is violated if a node lacks the write', () => {
     expect(judged(LOST).outcome).toBe('violated')
   })
 })

@@ -1,6 +1,6 @@
 /**
- * The obligations of scenarios on replicated logs, as facts.test.ts has those on Raft: proved by legal evidence, refuted by evidence
- * forged so that each does not hold, and unknown where the evidence cannot tell.
+ * Tests the facts of acknowledged-record-survives: valid evidence proves them, altered evidence refutes them, and
+ * incomplete evidence leaves them unknown.
  */
 import { describe, expect, it } from 'vitest'
 import { acknowledgedRecordSurvives } from '../../../../harness/directed/acknowledged-record-survives.ts'
@@ -25,7 +25,7 @@ const REFUTED: Forgeries = [
 ]
 
 const UNKNOWN: Forgeries = [
-  ['another-leads-in-a-later-epoch', 'nobody says who leads', op('leads-after', FAILED)],
+  ['another-leads-in-a-later-epoch', 'no node reports the leader', op('leads-after', FAILED)],
   ['new-leader-has-it', 'the poll is not answered', op('read', FAILED)],
   ['every-node-shows-it-in-the-end', 'a last poll is not answered', op('final-n2', FAILED)],
 ]
@@ -33,7 +33,7 @@ const UNKNOWN: Forgeries = [
 describe('acknowledged-record-survives', () => {
   obligations(judged, REFUTED, UNKNOWN)
 
-  it('is violated where the new leader lacks it', () => {
+  it('is violated if the new leader lacks the record', () => {
     expect(judged(op('read', showing([0, 1]))).outcome).toBe('violated')
   })
 })

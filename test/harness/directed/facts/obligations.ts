@@ -1,4 +1,4 @@
-/** What every scenario's facts are put to: legal evidence, and forgeries of it, each of which changes one thing. */
+/** Shared tests for the facts of a scenario. They use valid evidence, and variants of it that each change one thing. */
 import { expect, it } from 'vitest'
 import type { DirectedScenario } from '../../../../harness/contracts/script.ts'
 import { concludeFacts } from '../../../../harness/core/fact.ts'
@@ -6,7 +6,7 @@ import { type ForgedOp, type Forgery, forged } from '../../../support/raft-evide
 
 export type Change = (forgery: Forgery) => Forgery
 
-/** A fact, why it does not hold or cannot be told, and the forgery that makes it so. */
+/** Each row has a fact, the reason why it is refuted or unknown, and the change to the evidence that causes this. */
 export type Forgeries = readonly (readonly [fact: string, why: string, change: Change])[]
 
 export const FAILED = { type: 'fail' } as const
@@ -21,11 +21,14 @@ export const number =
   (name: string, value: number): Change =>
   (forgery) => ({ ...forgery, numbers: { ...forgery.numbers, [name]: value } })
 
-/** Judges the evidence, changed or legal: the outcome, and the status of each fact by name. */
-export function judging({ facts: factsOf }: DirectedScenario, form: string, legal: Forgery) {
+/**
+ * Returns a function that evaluates the evidence, optionally changed, and gives the outcome and the status of each
+ * fact.
+ */
+export function judging({ facts: factsOf }: DirectedScenario, form: string, valid: Forgery) {
   return (change: Change = (forgery) => forgery) => {
-    const { story, evidence } = forged(change(legal))
-    const facts = factsOf(story, evidence, form)
+    const { story: notes, evidence } = forged(change(valid))
+    const facts = factsOf(notes, evidence, form)
     return {
       outcome: concludeFacts(facts),
       status: Object.fromEntries(facts.map(({ name, status }) => [name, status])),
@@ -35,23 +38,23 @@ export function judging({ facts: factsOf }: DirectedScenario, form: string, lega
 
 /** Declares the tests that are the same for every scenario. */
 export function obligations(judged: ReturnType<typeof judging>, refuted: Forgeries, unknown: Forgeries): void {
-  it('is held by legal evidence, every fact proved', () => {
+  it('holds on valid evidence, with every fact proved', () => {
     const { outcome, status } = judged()
     expect(outcome).toBe('held')
     expect([...new Set(Object.values(status))]).toEqual(['proved'])
   })
 
-  it.each(refuted)('%s is refuted where %s', (fact, _, change) => {
+  it.each(refuted)('refutes the fact %s if %s', (fact, _, change) => {
     expect(judged(change).status[fact]).toBe('refuted')
     expect(judged(change).outcome).not.toBe('held')
   })
 
-  it.each(unknown)('%s is unknown where %s', (fact, _, change) => {
+  it.each(unknown)('leaves the fact %s unknown if %s', (fact, _, change) => {
     expect(judged(change).status[fact]).toBe('unknown')
     expect(judged(change).outcome).not.toBe('held')
   })
 
-  it('has no fact that no forgery refutes', () => {
+  it('has a test with altered evidence that refutes each of its facts', () => {
     expect(Object.keys(judged().status).filter((fact) => !refuted.some(([name]) => name === fact))).toEqual([])
   })
 }

@@ -1,4 +1,7 @@
-/** The obligations of S1 on a quorum queue: proved by legal evidence, refuted by forged evidence, unknown where nothing is told. */
+/**
+ * Tests the facts of confirmed-message-survives: valid evidence proves them, altered evidence refutes them, and missing
+ * evidence leaves them unknown.
+ */
 import { describe, expect, it } from 'vitest'
 import type { Json } from '../../../../harness/core/json.ts'
 import { confirmedMessageSurvives } from '../../../../harness/directed/confirmed-message-survives.ts'
@@ -10,8 +13,8 @@ const delivering = (...messages: readonly number[]): Json => ({
   ended: 'taken',
 })
 
-/** The message is published 10 ms after the run's start, and confirmed some ms later. */
-const LEGAL: Forgery = {
+/** The message is published 10 ms after the start of the run, and confirmed a few milliseconds later. */
+const VALID: Forgery = {
   roles: { L: 'n1', F1: 'n2', F2: 'n3', W: 'n2' },
   numbers: { T: 1, T2: 2 },
   moments: { 'F2 cut off': 8, acknowledged: 17, 'killed L': 18, delivered: 30 },
@@ -27,7 +30,7 @@ const LEGAL: Forgery = {
 
 const term = (T2: number) => number('T2', T2)
 
-const judged = judging(confirmedMessageSurvives, 'packets', LEGAL)
+const judged = judging(confirmedMessageSurvives, 'packets', VALID)
 
 const REFUTED: Forgeries = [
   ['acknowledged-before-the-kill', 'the publish fails', op('write', FAILED)],
@@ -39,7 +42,11 @@ const REFUTED: Forgeries = [
 ]
 
 const UNKNOWN: Forgeries = [
-  ['a-later-term-began', 'nobody tells the term', ({ numbers: { T = 0 }, ...rest }) => ({ ...rest, numbers: { T } })],
+  [
+    'a-later-term-began',
+    'the later term is not recorded',
+    ({ numbers: { T = 0 }, ...rest }) => ({ ...rest, numbers: { T } }),
+  ],
   ['new-leader-delivers-it', 'the consume is not answered', op('read', FAILED)],
   ['delivered-in-the-end', 'the message was not confirmed', op('write', { type: 'info' })],
 ]
@@ -47,7 +54,7 @@ const UNKNOWN: Forgeries = [
 describe('confirmed-message-survives', () => {
   obligations(judged, REFUTED, UNKNOWN)
 
-  it('is violated where the new leader lacks it', () => {
+  it('is violated if the new leader lacks the message', () => {
     expect(judged(op('read', { seen: delivering(1) })).outcome).toBe('violated')
   })
 })

@@ -7,7 +7,7 @@ import { afterRetryFacts, removedLeaderFacts } from '../../../../harness/directe
 
 type Row = readonly [timeNs: number, from: string, type: MessageType, readId: string, fate: MessageFate]
 
-/** The read lasts from 30 to 40. */
+/** The message trace. The read at the old leader lasts from time 30 to time 40. */
 const TRACE: readonly Row[] = [
   [1, 'F', 'read-index', 'a', 'passed'],
   [2, 'G', 'heartbeat-reply', 'a', 'held'],
@@ -43,33 +43,38 @@ function outcome(facts: typeof afterRetryFacts, { seen, write, trace = TRACE, re
     members: [{ node: 'F', events }],
     trace: { records, counts: {}, unknownFrames: 0, notKept: 0 },
   }
-  const story = { roles: {}, numbers: { T: 2, i: 1 }, operations: { write: 0, read: 2 }, moments: [] }
-  return concludeFacts(facts(story, { history: history.finish(), raft, logged: () => undefined }))
+  const notes = { roles: {}, numbers: { T: 2, i: 1 }, operations: { write: 0, read: 2 }, moments: [] }
+  return concludeFacts(facts(notes, { history: history.finish(), raft, logged: () => undefined }))
 }
 
 describe.each([
   ['after a retry', afterRetryFacts],
   ['at a removed leader', removedLeaderFacts],
-])('a read %s', (_, facts) => {
+])('the stale-read scenario %s', (_, facts) => {
   it.each<[string, string, Case]>([
     ['returns the old value', 'violated', { seen: [2, 1] }],
     ['returns the new value', 'held', { seen: [3, 2] }],
     ['waits for a quorum', 'held', {}],
     ['is in no heartbeat', 'not reached', { trace: TRACE.toSpliced(3, 1) }],
     ['follows no acknowledged write', 'not reached', { seen: [2, 1], write: 'info' }],
-  ])('that %s: %s', (_what, expected, evidence) => expect(outcome(facts, evidence)).toBe(expected))
+  ])('with a read that %s has the outcome %s', (_what, expected, evidence) =>
+    expect(outcome(facts, evidence)).toBe(expected),
+  )
 })
 
-it.each([...TRACE.keys()])('the retry is not reached without message %i', (n) => {
+it.each([...TRACE.keys()])('stale-read-after-retry is not reached if message %i is missing from the trace', (n) => {
   expect(outcome(afterRetryFacts, { trace: TRACE.toSpliced(n, 1) })).toBe('not reached')
 })
 
-it('the retry is not reached if the old reply arrives first', () => {
+it('stale-read-after-retry is not reached if the old reply arrives before the retry', () => {
   expect(outcome(afterRetryFacts, { trace: TRACE.with(5, [31, 'G', 'heartbeat-reply', 'a', 'released']) })).toBe(
     'not reached',
   )
 })
 
-it.each([{ term: 3 }, { kind: 'no-op' }] as const)('the removal is not reached with the entry %j', (removal) => {
-  expect(outcome(removedLeaderFacts, { removal })).toBe('not reached')
-})
+it.each([{ term: 3 }, { kind: 'no-op' }] as const)(
+  'stale-read-at-removed-leader is not reached if the entry for the removal has %j',
+  (removal) => {
+    expect(outcome(removedLeaderFacts, { removal })).toBe('not reached')
+  },
+)

@@ -16,8 +16,8 @@ const BOTH = { events: [FIRST, LAST] }
 
 function factsOf(scenario: DirectedScenario, watch: SampleOperation) {
   const history = historyOf([changeOf(FIRST), changeOf(LAST), watch])
-  const story = { roles: {}, numbers: { applied: 4, last: 4 }, operations: { watch: 4 }, moments: [] }
-  return scenario.facts(story, { history, raft: { members: [], atRest: false }, logged: () => undefined }, '')
+  const notes = { roles: {}, numbers: { applied: 4, last: 4 }, operations: { watch: 4 }, moments: [] }
+  return scenario.facts(notes, { history, raft: { members: [], atRest: false }, logged: () => undefined }, '')
 }
 
 it.each<[string, WatchMessage[]]>([
@@ -25,12 +25,12 @@ it.each<[string, WatchMessage[]]>([
   ['violated', [{ sent: 'progress' }, { progress: 4 }]],
   ['undecided', [{ sent: 'progress' }, { events: [FIRST] }]],
   ['not reached', [BOTH, { sent: 'progress' }]],
-])('a progress request is %s after %j', (outcome, messages) => {
+])('watch-progress-request has the outcome %s after the messages %j', (outcome, messages) => {
   expect(concludeFacts(factsOf(watchProgressRequest, streamOf({}, ...messages)))).toBe(outcome)
 })
 
 it.each([watchAcrossSnapshot, watchOnBlockedStream, watchCompactedDelete, watchAfterCompactionCrash])(
-  'an ordinary watch proves nothing of the situation of $name',
+  'an ordinary watch does not prove that the situation of $name was reached',
   (scenario) => {
     const proved = factsOf(scenario, streamOf({}, BOTH)).filter(({ status }) => status === 'proved')
     expect(proved.map(({ name }) => name)).toEqual(['watch-guarantees'])
