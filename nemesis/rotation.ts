@@ -30,8 +30,8 @@ export type RotationPlan = Omit<SchedulePlan, 'pace'> & {
 }
 
 /**
- * Durations are shortened to at most this fraction to fit two turns of every family. If that is not enough, they are
- * shortened as far as one turn requires.
+ * Durations may shrink to this fraction so that every family gets two turns. If that is not enough, they shrink only as far
+ * as one turn requires.
  */
 const SHORTEST_FOR_TWO_ROUNDS = 0.5
 
