@@ -19,9 +19,10 @@ export function wingGongLowe<State, Input, Output>(
   stepsMax = Number.POSITIVE_INFINITY,
 ): { readonly isLinearizable: boolean | undefined; readonly steps: number } {
   const { head, tail, calls, returns } = listOf(operations)
-  const done = new Uint32Array(Math.ceil(operations.length / 32))
+  // Each number holds 16 bits, one per operation, so that it is one character of a key in `seen`.
+  const done = new Array<number>(Math.ceil(operations.length / 16)).fill(0)
   const flip = (operation: number) => {
-    done[operation >>> 5] = (done[operation >>> 5] as number) ^ (1 << (operation & 31))
+    done[operation >>> 4] = (done[operation >>> 4] as number) ^ (1 << (operation & 15))
   }
   const seen = new Set<string>()
   const stack: { readonly node: Node; readonly state: State }[] = []
@@ -36,7 +37,7 @@ export function wingGongLowe<State, Input, Output>(
       const next = model.step(state, input, output)
       if (next !== ILLEGAL) {
         flip(node.operation)
-        const configuration = `${done.join()} ${name(next)}`
+        const configuration = String.fromCharCode(...done) + name(next)
         if (!seen.has(configuration)) {
           seen.add(configuration)
           stack.push({ node, state })

@@ -9,15 +9,16 @@ import { installFromHere, typeLine } from '../../support/typed-lines.ts'
 
 const KINDS = ['system', 'workload', 'checker', 'model', 'nemesis', 'scenario']
 
+/** Node itself imports ordeal, as it does an installed package. Vite would transform a thousand files for each test. */
+const VITEST_CONFIG = `const resolve = { conditions: ['ordeal-source', 'node', 'import', 'module', 'default'] }
+export default { resolve, ssr: { resolve }, test: { server: { deps: { external: [/\\/harness\\//] } } } }`
+
 /** Runs vitest on the generated test in this folder, after shortening its runs from 10 s to 3 s. */
 function testsIn(folder: string) {
   const test = join(folder, 'mine.test.ts')
   writeFileSync(test, readFileSync(test, 'utf8').replace("time: '10s'", "time: '3s'"))
   symlinkSync(join(ROOT, 'node_modules/vitest'), join(folder, 'node_modules/vitest'))
-  const resolve = { conditions: ['ordeal-source', 'node', 'import', 'module', 'default'] }
-  // Node loads ordeal itself, as it loads an installed package. Vite would transform a thousand files for each test.
-  const config = { resolve, ssr: { resolve }, test: { server: { deps: { external: [ROOT] } } } }
-  writeFileSync(join(folder, 'vitest.config.mjs'), `export default ${JSON.stringify(config)}`)
+  writeFileSync(join(folder, 'vitest.config.mjs'), VITEST_CONFIG)
   const args = [join(ROOT, 'node_modules/vitest/vitest.mjs'), 'run', '--root', folder, '--reporter=verbose']
   const env = { ...process.env, NODE_OPTIONS: '--conditions=ordeal-source' }
   return spawnSync(process.execPath, args, { cwd: folder, encoding: 'utf8', env })
