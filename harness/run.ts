@@ -21,11 +21,11 @@ export type RunOptions = RunDefinition & {
   readonly signal?: AbortSignal
   /** This callback receives the current step or the counts so far, many times a second. */
   readonly onProgress?: (text: string) => void
-  /** This callback receives warnings, such as that a report could not be written. */
-  readonly onWarning?: (text: string) => void
+  /** This callback receives the lines worth keeping, such as warnings and the result of checking a user's client. */
+  readonly onMessage?: (text: string) => void
 }
 
-const OPTIONS = { ...RUN_OPTIONS, seed: 1, out: 1, signal: 1, onProgress: 1, onWarning: 1 } as const
+const OPTIONS = { ...RUN_OPTIONS, seed: 1, out: 1, signal: 1, onProgress: 1, onMessage: 1 } as const
 
 /**
  * Starts a cluster, runs a workload under faults, checks the history, and writes the run's folder with its reports.
@@ -38,13 +38,13 @@ const OPTIONS = { ...RUN_OPTIONS, seed: 1, out: 1, signal: 1, onProgress: 1, onW
  */
 export async function run(options: RunOptions = {}): Promise<FinishedRun> {
   refuseUnknown('run()', options, OPTIONS)
-  const { seed = randomSeed(), out = 'runs', signal, onProgress, onWarning, ...definition } = options
+  const { seed = randomSeed(), out = 'runs', signal, onProgress, onMessage, ...definition } = options
   const planner = await runPlanner({ ...asTyped(checked(definition)), seed: String(seed) })
   return removingOnSignals(signal, async (stop) => {
     const observer: Observer = {
       signal: stop,
       ...(onProgress && { onStep: onProgress, onProgress: (text) => onProgress(text()) }),
-      ...(onWarning && { onMessage: onWarning }),
+      ...(onMessage && { onMessage }),
     }
     const finished = await executeRun(await planner.plan(seed), out, observer)
     writeRunReports(finished, observer)

@@ -7,10 +7,13 @@ import type { RunRecord } from '../harness/core/results/record.ts'
 import { count, listed, tally } from './format.ts'
 import { anomaliesOf } from './run-sentences.ts'
 
+/** The record of a run or of an attempt. */
+export type Confirmed = Pick<RunRecord, 'verdict' | 'results' | 'confirmation'>
+
 /**
  * Returns pairs of label and text. The list is empty unless the verdict is invalid and the record has a confirmation.
  */
-export function confirmationRows(record: RunRecord): readonly (readonly [label: string, text: string])[] {
+export function confirmationRows(record: Confirmed): readonly (readonly [label: string, text: string])[] {
   const { confirmation } = record
   if (confirmation === undefined || record.verdict !== 'invalid') return []
   const recheck = ['recheck', recheckSentence(record, confirmation.twin)] as const
@@ -18,7 +21,7 @@ export function confirmationRows(record: RunRecord): readonly (readonly [label: 
   return reruns === undefined ? [recheck] : [recheck, ['re-runs', rerunText(record, reruns)]]
 }
 
-function recheckSentence(record: RunRecord, opinions: readonly Recheck[]): string {
+function recheckSentence(record: Confirmed, opinions: readonly Recheck[]): string {
   if (opinions.length === 0) {
     const checkers = [...new Set(anomaliesOf(record).map(({ checker }) => checker))]
     return `there is no independent checker for ${listed(checkers)}`
@@ -68,7 +71,7 @@ function placeOf(opinions: readonly Recheck[]): string {
   return only?.op === undefined || others.length > 0 ? '' : `, up to op ${count(only.op)}`
 }
 
-function rerunText(record: RunRecord, reruns: readonly Rerun[]): string {
+function rerunText(record: Confirmed, reruns: readonly Rerun[]): string {
   const same = reruns.filter((rerun) => rerun.same).length
   const names = [...new Set(anomaliesOf(record).map(({ anomaly }) => anomaly.name))]
   const rate = `${same} of ${reruns.length}, same anomaly (${listed(names)})`

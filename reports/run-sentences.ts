@@ -65,7 +65,7 @@ export type FoundAnomaly = { readonly checker: string; readonly anomaly: Anomaly
  * Returns all anomalies with the checker that found each. The first anomaly of each kind comes before all repeats, so
  * that a truncated list still shows the different kinds.
  */
-export function anomaliesOf(record: RunRecord): readonly FoundAnomaly[] {
+export function anomaliesOf(record: Pick<RunRecord, 'results'>): readonly FoundAnomaly[] {
   const all = record.results.flatMap(({ checker, anomalies }) => anomalies.map((anomaly) => ({ checker, anomaly })))
   const seen = new Set<string>()
   const [first, others]: [FoundAnomaly[], FoundAnomaly[]] = [[], []]

@@ -8,7 +8,6 @@ import type { History } from '../../harness/core/history/history.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import type { CheckResult, Verdict } from '../../harness/core/verdict.ts'
 import { chosenSettings } from '../chosen-settings.ts'
-import { confirmationRows } from '../confirmation-sentences.ts'
 import { diagnosisOf } from '../diagnosis/diagnosis.ts'
 import { type FaultView, faultTotals } from '../fault-view.ts'
 import { count, counted, seconds } from '../format.ts'
@@ -19,6 +18,7 @@ import { hints } from '../text/hints.ts'
 import { clipped } from '../visible.ts'
 import { bulletList, details, keyFigure, scrollable, tag, verdictCard, verdictTag } from './blocks.ts'
 import { cause } from './cause.ts'
+import { confirmationList } from './confirmation.ts'
 import type { BandColour } from './lanes.ts'
 import type { Content, Markup } from './markup.ts'
 import { html, NEWLINE, ownLines } from './markup.ts'
@@ -55,7 +55,7 @@ export function banner(
     diagnosis === undefined ? html`<p class="lead">${meaning(record)}</p>` : cause(record, history, diagnosis, colour),
     reasons(record),
     guarantees(record),
-    confirmed(record),
+    confirmationList(record),
     [expectation(record), stopped(record)],
     figures(record, faults),
     replay(againCommand(record, folder)),
@@ -77,14 +77,6 @@ function meaning(record: RunRecord): string {
   const faults = clipped(faultTotals(record).join(', '), 200) || 'none'
   const found = `${counted(judged, 'check')} found no violation in this run; another run may find one.`
   return [found, `Faults: ${faults}.`, ...levelSentences(record)].join(' ')
-}
-
-/** Lists the results of the recheck and the re-runs, which corroborate an invalid verdict. */
-function confirmed(record: RunRecord): Content {
-  const rows = confirmationRows(record)
-  if (rows.length === 0) return undefined
-  const items = rows.map(([label, text]) => html`<b>${label}</b>: ${clipped(text, 400)}`)
-  return bulletList(items, 'reasons')
 }
 
 /**

@@ -2,11 +2,13 @@
  * The record of one attempt at a directed scenario is stored as record.json. The attempt's report is computed from the
  * record alone and can never change it.
  */
+
 import type { Fact, ScenarioOutcome } from '../fact.ts'
 import type { NodeLimits } from '../node-limits.ts'
 import type { EntryId, TraceRecord } from '../raft/message.ts'
 import type { ScriptNotes } from '../script-notes.ts'
 import type { CheckResult, Verdict } from '../verdict.ts'
+import type { Confirmation } from './confirmation.ts'
 
 export const SCRIPT_RECORD_FORMAT = 1
 
@@ -71,6 +73,8 @@ export type ScriptRecord = {
   readonly story: ScriptNotes
   /** The checkers' results, which are based on the clients' history alone. */
   readonly results: readonly CheckResult[]
+  /** The recheck of the anomalies in `results`. It is absent if the checkers found none. */
+  readonly confirmation?: Confirmation
   readonly logs: readonly LogMoment[]
   /** The relevant messages of the trace, in order, without heartbeats and repetitions. */
   readonly messages: readonly TraceRecord[]

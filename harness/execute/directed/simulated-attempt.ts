@@ -81,7 +81,11 @@ function simulateTry(
   startedAt = new Date(0),
   versions: { readonly [name: string]: string } = {},
 ): FinishedAttempt {
-  invariant(system.runtime === 'sim' && system.raft !== undefined, 'only such plays are planned', { name: system.name })
+  invariant(
+    system.runtime === 'sim' && system.raft !== undefined,
+    'only a simulated Raft system gets a simulated attempt',
+    { name: system.name },
+  )
   const { raft } = system
   return runSimulatedAttempt({
     scenario,

@@ -58,7 +58,7 @@ export function readAttempt(directory: string): StoredAttempt {
   if (!existsSync(join(directory, ATTEMPT_FILE)))
     throw new UsageError(
       'SCRIPT_CUT_OFF',
-      `the play in ${directory} was cut off before its end: nothing can be proved`,
+      `the attempt in ${directory} was cut off before its end: nothing can be proved`,
       {
         hint: 'Run it again.',
         facts: { directory },

@@ -2,7 +2,10 @@
  * Turns a finished attempt into its record. The facts are judged from the script's notes and the evidence, and the
  * checkers judge the clients' history.
  */
+
 import { compose } from '../../../checkers/compose.ts'
+import { recheckResults } from '../../../checkers/recheck.ts'
+import type { RunFacts } from '../../contracts/checker.ts'
 import type { DirectedScenario, ScriptEvidence } from '../../contracts/script.ts'
 import { concludeFacts, type ScenarioOutcome } from '../../core/fact.ts'
 import { SCRIPT_RECORD_FORMAT, type ScriptPlan, type ScriptRecord } from '../../core/results/script-record.ts'
@@ -29,21 +32,21 @@ export function judgeAttempt({ scenario, plan, details, evidence }: FinishedAtte
   const { story: notes, stopped } = details
   const facts = stopped === undefined ? scenario.facts(notes, evidence, plan.form) : []
   const outcome = concludeFacts(facts)
-  const { checkers, schema, model } = directedObject(scenario)
-  const checked = compose(checkers, evidence.history, {
-    schema,
-    model,
-    requestedFaults: [],
-    expectsFinalPhase: true,
-  })
+  const checked = compose(directedObject(scenario).checkers, evidence.history, checkerFacts(scenario))
   const results = [...failureRows(details.failures ?? []), ...checked]
   return { outcome, verdict: verdictOf(outcome, results), facts, results }
+}
+
+function checkerFacts(scenario: DirectedScenario): RunFacts {
+  const { schema, model } = directedObject(scenario)
+  return { schema, model, requestedFaults: [], expectsFinalPhase: true }
 }
 
 export function recordOf(judged: FinishedAttempt): ScriptRecord {
   const { scenario, plan, details, evidence } = judged
   const { story: notes, stopped, startedAt, versions, replay, timings } = details
   const { outcome, verdict, facts, results } = judgeAttempt(judged)
+  const hasAnomaly = results.some(({ anomalies }) => anomalies.length > 0)
   const { messages, leftOut: messagesLeftOut } = messageExcerpt(notes, evidence.raft.trace, facts)
   return {
     format: SCRIPT_RECORD_FORMAT,
@@ -57,6 +60,7 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
     facts,
     story: notes,
     results,
+    ...(hasAnomaly && { confirmation: { twin: recheckResults(evidence.history, checkerFacts(scenario), results) } }),
     logs: logMoments(notes, evidence.raft),
     messages,
     messagesLeftOut,

@@ -7,6 +7,7 @@ import { settingSentences } from '../../diagnosis/setting-sentences.ts'
 import { counted } from '../../format.ts'
 import { clipped } from '../../visible.ts'
 import { definition, keyFigure, tag, verdictCard } from '../blocks.ts'
+import { confirmationList } from '../confirmation.ts'
 import { html, type Markup, NEWLINE, ownLines } from '../markup.ts'
 import { watchTable } from '../watch-table.ts'
 
@@ -39,7 +40,7 @@ export function scriptBanner(record: ScriptRecord): Markup {
     html`<p class="lead">${meaning}</p>`,
     stopped !== undefined && html`<p class="lead">The script stopped early: ${clipped(stopped, 800)}</p>`,
     upstream !== undefined && html`<p class="lead">About ${upstream}.</p>`,
-    [watchTable(record.results.flatMap(({ anomalies }) => anomalies)[0]), figures(record)],
+    [watchTable(record.results.flatMap(({ anomalies }) => anomalies)[0]), confirmationList(record), figures(record)],
     html`<div class="replay"><span class="soft small" id="replay-label">Run it again</span>${command}</div>`,
   ])
 }

@@ -24,6 +24,15 @@ function expectRecheckIn(out) {
 
 describe('the record and the report of an invalid run include a recheck', () => {
   it.each([
+    [
+      'a directed scenario',
+      {
+        system: 'raft-kv',
+        scenario: 'minority-write-rolled-back:client-deadline',
+        settings: { bug: 'ack-on-leader-write' },
+        seeds: [1],
+      },
+    ],
     ['a run', { ...STALE_READS, seeds: [1] }],
     [
       'a case of a campaign',
