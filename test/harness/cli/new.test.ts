@@ -3,7 +3,7 @@ import { readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
-import { typeErrors } from '../../support/snippets.ts'
+import { type Snippet, typeErrors } from '../../support/snippets.ts'
 import { ROOT } from '../../support/source-files.ts'
 import { installFromHere, typeLine } from '../../support/typed-lines.ts'
 
@@ -28,7 +28,7 @@ describe('ordeal new', () => {
   it('writes files that type-check, and whose commands for the simulator run unchanged', async () => {
     const folder = temporaryFolder()
     installFromHere(folder)
-    const written = []
+    const written: Snippet[] = []
     for (const kind of KINDS) {
       const name = `my-${kind}`
       const made = await ordeal(['new', kind, name], { cwd: folder })
