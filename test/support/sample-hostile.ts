@@ -12,7 +12,8 @@ import type { SampleRun } from './sample-run.ts'
 import { recordOf } from './sample-run.ts'
 
 export const HOSTILE =
-  '<script src="https://evil.example/x.js">alert(1)</script>\'"><img src=//evil.example onerror=alert(2)> ${1} ]]> &amp; \u001b[2J\u0007\u0000\u202e\ud800 --> </style></title>'
+  '<script src="https://evil.example/x.js">alert(1)</script>' +
+  '\'"><img src=//evil.example onerror=alert(2)> ${1} ]]> &amp; \u001b[2J\u0007\u0000\u202e\ud800 --> </style></title>'
 
 /** Builds a run that has the text `hostile` in place of every string from outside. */
 export function hostileRun(hostile: string = HOSTILE): SampleRun {

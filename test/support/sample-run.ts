@@ -185,7 +185,8 @@ export function recordOf({ history }: Pick<SampleHistory, 'history'>, changes: P
     leaderChanges: 4,
     leftOut: ['clock-skew: this runtime has no port for clocks', 'membership: etcd declares no admin capability'],
     replay:
-      'ordeal run --system etcd --version 3.7.3 --workload register --nodes 5 --nemesis kill,partition:minority --concurrency 10 --rate 300 --time 60s --seed 7',
+      'ordeal run --system etcd --version 3.7.3 --workload register --nodes 5 ' +
+      '--nemesis kill,partition:minority --concurrency 10 --rate 300 --time 60s --seed 7',
     ...changes,
   }
 }

@@ -18,7 +18,7 @@ const [environment, refusals] = [{ ...process.env }, linkRefusals()]
 
 function sharedState(): object {
   return {
-    registered: REGISTRIES.flat().map(({ name }) => name),
+    registrySizes: REGISTRIES.map(({ length }) => length),
     // Only the names are compared, so that a failure prints no secret.
     changedVariables: Object.keys({ ...environment, ...process.env }).filter(
       (name) => process.env[name] !== environment[name],
