@@ -10,7 +10,7 @@ export type Disks = {
   readonly flip: (node: string, fault: number, records: number) => void
   readonly reset: (node: string, fault: number) => void
   /** Describes this fault's effect on the node's disk, or returns undefined if it has none. */
-  readonly effectOf: (node: string, fault: number) => string | undefined
+  readonly sufferingOf: (node: string, fault: number) => string | undefined
 }
 
 export class DiskPort {
@@ -37,7 +37,7 @@ export class DiskPort {
 
   measure(check: Extract<PortCheck, { port: 'disk' }>): Measurement {
     requireNodes(this.#nodes, check.nodes)
-    const states = check.nodes.map((node) => [node, this.#disks.effectOf(node, check.fault) ?? 'nothing'] as const)
+    const states = check.nodes.map((node) => [node, this.#disks.sufferingOf(node, check.fault) ?? 'nothing'] as const)
     return { holds: states.every(([, state]) => state !== 'nothing'), detail: Object.fromEntries(states) }
   }
 }

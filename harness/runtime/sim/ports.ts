@@ -158,7 +158,7 @@ export function portTargets(world: World): PortTargets {
         world.process(node).syncs.reset(fault)
         world.process(node).disk.forgetFlips(fault)
       },
-      effectOf: (node, fault) => {
+      sufferingOf: (node, fault) => {
         const { syncs, disk } = world.process(node)
         return syncs.effectOf(fault) ?? disk.flipsOf(fault)
       },
@@ -200,6 +200,6 @@ export function pictureOf(targets: PortTargets, ports: SimPorts, faults: readonl
     ),
     asked: faults.map((fault) => ports.measure({ port: 'admin', fault }).holds),
     clients: nodes.map((node) => CLIENT_MISHAPS.filter((mishap) => targets.clientWays.isUnder(node, mishap))),
-    disks: nodes.map((node) => faults.map((fault) => targets.disks.effectOf(node, fault) ?? null)),
+    disks: nodes.map((node) => faults.map((fault) => targets.disks.sufferingOf(node, fault) ?? null)),
   }
 }
