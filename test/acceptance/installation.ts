@@ -21,6 +21,16 @@ scenario('breaks', { settings, nemesis: 'partition:leader', nodes: 5, workload: 
 /** This maps a test file to the call that identifies its example in the guide to vitest. The examples declare four tests. */
 const EXAMPLES = { first: 'scenario(', directed: 'guarantee(', history: 'toBeLinearizable(' }
 
+/** This vitest reporter writes tests.json. The built-in JSON reporter shows the stack, which has only a message's first line. */
+const REPORTER = `import { writeFileSync } from 'node:fs'
+export default class {
+  onTestRunEnd(modules) {
+    const results = modules.flatMap((module) => [...module.children.allTests()].map((test) => test.result()))
+    writeFileSync('tests.json', JSON.stringify(results.map(({ state, errors }) => ({ status: state, message: errors?.[0]?.message }))))
+  }
+}
+`
+
 function onNode(major, packageFor) {
   return (out) => {
     const started = performance.now()
@@ -126,8 +136,8 @@ function useVitest(reader) {
   const good = testsOf(Object.keys(EXAMPLES).join(' '), 0, reader)
   const node = recordOf(reader.folder)?.versions.node
   const [broken] = testsOf('broken', 1, reader)
-  const [output = ''] = broken?.failureMessages ?? []
-  const message = /ScenarioFailure: ([\s\S]*?replay {2}.*)/.exec(output)?.[1]?.split('\n') ?? []
+  const message = broken?.message?.split('\n') ?? []
+  const isShort = message.length > 3 && message.length <= 15 && message.at(-1).startsWith('replay')
   const passed = good.filter(({ status }) => status === 'passed').length
   return {
     node,
@@ -137,17 +147,18 @@ function useVitest(reader) {
     brokenIs: broken?.status,
     messageLines: message.length,
     message: message[0],
-    met: passed === 4 && good.length === 4 && broken?.status === 'failed' && message.length > 3 && message.length <= 15,
+    met: passed === 4 && good.length === 4 && broken?.status === 'failed' && isShort,
   }
 }
 
-/** Runs vitest on the files, and returns the result of each test from vitest's JSON report. */
+/** Runs vitest on the files, and returns the status of each test with its error message, if it failed. */
 function testsOf(files, exit, reader) {
   const report = join(reader.folder, 'tests.json')
   rmSync(report, { force: true })
-  type(`npx vitest run ${files} --reporter=json --outputFile=tests.json # exit ${exit}`, reader)
+  writeFileSync(join(reader.folder, 'reporter.mjs'), REPORTER)
+  type(`npx vitest run ${files} --reporter=./reporter.mjs # exit ${exit}`, reader)
   if (!existsSync(report)) return []
-  return JSON.parse(readFileSync(report, 'utf8')).testResults.flatMap(({ assertionResults }) => assertionResults)
+  return JSON.parse(readFileSync(report, 'utf8'))
 }
 
 export const CASES = {
