@@ -114,7 +114,7 @@ async function serverOf(options: ClientCheckOptions): Promise<Server> {
 async function startServer(name: string, { version, image, signal, onProgress }: ClientCheckOptions): Promise<Server> {
   const { system, plainView } = await checkedClientOf(name)
   const one = addressed(system)
-  // This call throws for a version that ordeal cannot build.
+  // Look up the image only to throw early for a version that ordeal cannot build.
   if (version !== undefined && image === undefined) system.image(version)
   const wanted = {
     nodes: 1,

@@ -20,7 +20,7 @@ export const disk: BuiltInFamily = {
   type: 'disk',
   summary: 'makes fsync slow, or makes the next one fail with EIO',
   group: 'none',
-  // A node exits when an fsync fails.
+  // The fault counts as stopping a node, because a node exits when an fsync fails.
   effects: ['slows', 'stops-node'],
   sentence: 'The disk of {nodes} was faulty',
   needs: ['disk'],

@@ -102,8 +102,8 @@ export function parseNemesis(text: string, roles: readonly string[] = []): Nemes
 }
 
 /**
- * Resolves the name of a target. The name of a role means one node of that role. Throws UsageError UNKNOWN_TARGET if
- * the family cannot hit the target.
+ * Resolves the name of a target. The name of a node role, such as 'worker', means one node of that role. Throws
+ * UsageError UNKNOWN_TARGET if the family cannot hit the target.
  */
 export function targetOf(
   family: FaultFamily,

@@ -25,7 +25,10 @@ export function takesOut({ needs }: Pick<FaultFamily, 'needs'>): boolean {
 export type Reach = {
   /** The targets with which the family leaves a connected majority. */
   readonly within: readonly Target[]
-  /** The single-node targets among `within`. Only they are used together with other faults that take nodes out. */
+  /**
+   * The targets in `within` that hit a single node. Only they may overlap with other faults that disable or cut off
+   * nodes.
+   */
   readonly single: readonly Target[]
   /**
    * True if a fault that targets one node separates several nodes from the majority. Few other faults can accompany it.
@@ -34,8 +37,8 @@ export type Reach = {
 }
 
 /**
- * Computes the reach from one sample fault per target. That is enough, because the number of nodes taken out depends
- * neither on which nodes are hit nor on the drawn parameters.
+ * Computes which of a family's targets leave a connected majority, from one sample fault per target. That is enough,
+ * because the number of nodes lost depends neither on which nodes are hit nor on the drawn parameters.
  */
 export function reachOf(family: FaultFamily, targets: readonly Target[], nodeCount: number): Reach {
   if (!takesOut(family)) return { within: targets, single: targets, isWide: false }

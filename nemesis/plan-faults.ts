@@ -30,8 +30,8 @@ export function planFaults(
 }
 
 /**
- * Assigns the requested roles to the planned faults, without changing times or random draws. If several requests match
- * a fault's family and target, they take turns.
+ * Restricts each planned fault to the kind of node that the user requested, such as the role `worker` in `kill:worker`.
+ * Times and random draws do not change. If several requests match a fault's family and target, they take turns.
  */
 function withRoles(schedule: Schedule, requests: readonly FaultRequest[]): Schedule {
   const turns = new Map<string, number>()

@@ -38,8 +38,8 @@ const SHORTEST_FOR_TWO_ROUNDS = 0.5
 /** A family with its targets that were requested or are possible in this cluster. */
 type Card = { readonly family: FaultFamily; readonly targets: readonly Target[]; readonly reach: Reach }
 /**
- * The most faults that take nodes out in one window, if one of them splits off several nodes. A further fault would
- * find no node to hit.
+ * At most this many overlapping faults may disable or cut off nodes, if one of them splits off several nodes. A further
+ * fault would find no node to hit.
  */
 const MOST_WITH_WIDE = 2
 
@@ -161,8 +161,8 @@ function faultsOf(
 }
 
 /**
- * Returns the targets that a family may draw in a window with `out` faults that take nodes out. A family that can only
- * hit many nodes never shares its window with such faults.
+ * Returns the targets that a family may draw when `out` overlapping faults disable or cut off nodes. A family that can
+ * only hit many nodes never overlaps with such faults.
  */
 function allowed({ targets, reach }: Card, out: number, isOutage: boolean): readonly Target[] {
   const beyond = targets.filter((target) => !reach.within.includes(target))

@@ -34,7 +34,9 @@ export const DEFAULT_PACE: SchedulePace = {
 export type FaultRequest = {
   readonly family: FaultFamily
   readonly target?: Target | undefined
-  /** If a role is given, the fault hits only nodes of that role (see plan-faults.ts). */
+  /**
+   * If a role (a kind of node, such as 'worker') is given, the fault hits only nodes of that role. See plan-faults.ts.
+   */
   readonly role?: string | undefined
 }
 

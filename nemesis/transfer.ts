@@ -10,8 +10,8 @@ export const transfer: BuiltInFamily = {
   group: 'none',
   needs: ['admin'],
   targets: ['one'],
-  // A leader refuses to hand over to itself. A rotation may give the family only two turns, so it must not waste them
-  // on the leader.
+  // When fault families rotate, always hand over to a follower. A leader refuses to hand over to itself, which would
+  // waste one of perhaps only two turns.
   inTurns: ['follower'],
   minNodes: 2,
   plan: (_random, target) => ({ type: 'transfer', target, parameters: {} }),

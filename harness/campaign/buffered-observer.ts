@@ -38,8 +38,8 @@ export class BufferedObserver implements ClusterObserver {
   }
 
   /**
-   * This is a separate method because a function that captures its arguments in a closure allocates on every call, even
-   * if it skips the closure.
+   * Stores one event for the real observer. This is a separate method because a function that captures its arguments in
+   * a closure allocates on every call, even if it skips the closure.
    */
   #buffer<Hook extends keyof ClusterObserver>(hook: Hook, ...args: Parameters<ClusterObserver[Hook]>): void {
     this.#buffered.push((observer) => (observer[hook] as (...args: unknown[]) => void)(...args))

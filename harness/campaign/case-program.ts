@@ -78,7 +78,10 @@ function liveness(planned: Case, livenessNs: number): Generator {
   )
 }
 
-/** Ignores all events until the first call of `next`, which saves updating `inner` throughout the main phase. */
+/**
+ * Wraps a generator so that it receives no events until the first call of `next`. That saves updating `inner`
+ * throughout the main phase.
+ */
 function ignoreUpdates(inner: Generator): Generator {
   return {
     next: (context) => inner.next(context),

@@ -35,7 +35,7 @@ class MainPhase implements Generator {
     return pending(this, Math.min(wakeAtNs(ofFaults), wakeAtNs(ofOperations), untilNs))
   }
 
-  /** Both inner generators follow a fixed plan, so they need no events. */
+  /** Ignores the event, because both inner generators follow a fixed plan. */
   update(): Generator {
     return this
   }

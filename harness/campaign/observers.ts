@@ -7,7 +7,7 @@ import type { SimObserver } from '../runtime/sim/observer.ts'
 export function together(observers: readonly SimObserver[]): SimObserver {
   const [only] = observers
   if (only !== undefined && observers.length === 1) return only
-  // The object always has the same shape, which keeps the several lookups per event fast.
+  // List every hook, so that the object always has the same shape and V8 looks its fields up quickly.
   const combined: { [hook in keyof SimObserver]-?: Listener | undefined } = {
     step: undefined,
     sent: undefined,

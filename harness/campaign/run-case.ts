@@ -100,7 +100,7 @@ export function runCase(planned: Case, parts: CaseParts): CaseRun {
   const history = builder.finish()
   const liveness = endless === undefined ? watch?.record(planned, history, livenessFrom, cluster.startUs) : undefined
   const results = [
-    // Node failures come first, because the other results may only be their consequences.
+    // List exceptions in the nodes' own code first, because the other results may only be their consequences.
     ...failureRows(cluster.failures()),
     ...judgeCase(endless === undefined ? planned : { finalReads: false }, parts, history, cluster),
     ...(system.raft === undefined ? [] : monitor.rows()),
@@ -140,7 +140,8 @@ function startCase(
   const observers: SimObserver[] = []
   const monitored = new BufferedObserver()
   if (system.raft !== undefined) {
-    // The monitors report times relative to the start of the run, which is known only once the cluster answers.
+    // The Raft monitors are attached below, once the cluster answers. They need the run's start time, which is unknown
+    // before.
     observers.push(monitored)
   }
   if (leaders !== undefined) observers.push(leaders)

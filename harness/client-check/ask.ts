@@ -45,7 +45,8 @@ export async function ask(client: AsyncClient, request: ClientRequest, deadlineM
   try {
     const answer = await Promise.race([answerOf(client, request, deadlineMs), gaveUp])
     const tookMs = elapsed()
-    // If our own timer is overdue too, the delay came from this process and not from the client.
+    // If our own deadline timer has not fired yet, allow the client all the time that it took: this process was late,
+    // not the client.
     return { ...(answer ?? { said: 'nothing' }), tookMs, allowedMs: timerMs ?? Math.max(deadlineMs, tookMs) }
   } finally {
     gaveUp.catch(() => {})

@@ -84,7 +84,8 @@ function failProblem({ said, effect, applied, delivered, error, mode }: Observat
   if (said !== 'fail' || effect === 'none') return undefined
   const claim = `said fail (${error ?? 'no error'})`
   if (applied !== undefined) return applied > 0 ? `${claim}, and it was applied` : undefined
-  // The effects cannot be counted here, but a correct server executes every request that it receives.
+  // It is unknown how often the server applied the operation. So treat `fail` as wrong if the request reached the
+  // server during a network failure, since a correct server executes every request that it receives.
   return mode !== PASS.name && (delivered ?? 0) > 0 ? `${claim}, and the server was given the request` : undefined
 }
 

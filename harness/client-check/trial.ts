@@ -55,7 +55,7 @@ async function observe(trial: Trial): Promise<Observation> {
   const { mode, tried, deadlineMs, counting, key, prepared, proxy, client } = trial
   const sentBefore = proxy.sentInAll()
   const answering = ask(client, { f: tried.f, key, value: prepared.value }, deadlineMs)
-  answering.catch(() => {}) // A rejection surfaces where the answer is awaited below.
+  answering.catch(() => {}) // Avoid an unhandled rejection. The error is thrown where the answer is awaited below.
   const reached = mode.until === 'server-done' ? await serverDone(trial, answering) : true
   if (mode.ends === 'refuse') await proxy.refuse()
   else if (mode.until === 'server-done') proxy.cut()

@@ -47,7 +47,7 @@ export function startClient(
   })
   return {
     child,
-    // After the client has ended, its process id may belong to another process.
+    // Do not kill a client that has ended, because its process id may belong to another process by now.
     kill: () => {
       if (!hasEnded) killGroup(pid)
     },
@@ -63,9 +63,9 @@ function killGroup(leader: number): void {
 }
 
 /**
- * A shell script that kills what clients leave behind. It runs as one separate process for all clients, because ordeal
- * cannot clean up after its own SIGKILL. It detects that ordeal has ended when its input closes. Its argument is the
- * prefix of all clients' markers.
+ * The keeper: a shell script that kills the processes which clients leave behind. It runs as one separate process for
+ * all clients, because ordeal cannot clean up after its own SIGKILL. It detects that ordeal has ended when its input
+ * closes. Its argument is the prefix of all clients' markers.
  */
 const KEEPER = `
 end_marked() {
@@ -99,17 +99,18 @@ let keeper: Socket | undefined
 
 function startKeeper(path: string | undefined): Socket {
   const child = spawn('sh', ['-c', KEEPER, 'ordeal-clients', OWN], {
-    detached: true, // The keeper must survive a signal to ordeal's whole process group.
+    detached: true, // Detach the clean-up process, so that it survives a signal to ordeal's whole process group.
     env: path === undefined ? {} : { PATH: path },
     stdio: ['pipe', 'ignore', 'ignore'],
   })
-  child.on('error', () => {}) // Without a shell there is no keeper, and only ordeal itself kills the groups.
+  // Without a shell, the clean-up process cannot start, and only ordeal itself kills the clients.
+  child.on('error', () => {})
   child.on('exit', () => {
     keeper = undefined
   })
   child.unref()
   const input = child.stdin as Socket
-  input.on('error', () => {}) // The keeper was killed. The next client starts a new one.
+  input.on('error', () => {}) // Ignore writes to a killed clean-up process. The next client starts a new one.
   input.unref()
   return input
 }

@@ -36,9 +36,8 @@ type Waiting = {
 }
 
 /**
- * Returns a function that opens a client by starting the command. Later clients are returned only after as long as
- * earlier ones took to start and answer, because otherwise their startup would count against the deadline of their
- * first operation.
+ * Returns a function that opens a client by starting the command. That function waits for the longest startup time seen
+ * so far before it returns the client, so that startup does not count against the deadline of the first operation.
  */
 export function commandClients(
   command: readonly string[],
@@ -151,7 +150,7 @@ export class CommandClient implements AsyncClient {
     waiting.settle(this.#withoutSecrets(completionOf(answer, waiting.request)))
   }
 
-  /** An error message may quote the server's address, including a password. */
+  /** Hides secrets in the completion's error message, which may quote the server's address with a password. */
   #withoutSecrets(completion: Completion): Completion {
     const { error } = completion
     if (error === undefined) return completion

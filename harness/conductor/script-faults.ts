@@ -123,7 +123,10 @@ export class ScriptFaults {
     return before === undefined ? {} : yield* this.#heal({ port: 'links', do: 'restore', fault: CUT }, before)
   }
 
-  /** The new fault takes effect before the one that it replaces ends, so there is no moment without either. */
+  /**
+   * Performs a fault's step, measures its effect and records its phases. One step both starts the fault and ends the
+   * `replaced` one, so there is no moment without either.
+   */
   *#apply(fault: Fault, step: PortStep, check: PortCheck, detail: Json = null, replaced?: Fault): Steps<Answer> {
     yield* this.#heal(step, replaced)
     this.#write(fault, 'applied', detail)

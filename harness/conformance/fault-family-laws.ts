@@ -26,7 +26,10 @@ export type FaultRig = {
 
 type MakeRig = () => FaultRig | Promise<FaultRig>
 
-/** A law whose `check` throws if the family or the runtime breaks it. The check must leave the rig healed. */
+/**
+ * A conformance rule whose `check` throws if the fault family or the runtime breaks it. The check must leave the test
+ * cluster healed.
+ */
 export type FaultLaw = {
   readonly name: string
   readonly check: (family: FaultFamily, applied: AppliedFault, rig: FaultRig) => Promise<void>
@@ -109,7 +112,7 @@ export const FAULT_LAWS: readonly FaultLaw[] = [
 
 export type RigFacts = {
   readonly ports: readonly PortName[]
-  /** The number of nodes in each rig. */
+  /** The number of nodes in each test cluster. */
   readonly nodes: number
   /**
    * The most faults per family and target that each law is checked with, for slow rigs. By default all planned faults

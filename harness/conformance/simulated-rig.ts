@@ -1,6 +1,6 @@
 /**
- * A simulated cluster for the laws of fault families. Its nodes are trivial, and each has a record on its disk. Its
- * picture reads the simulated world directly, bypassing the ports under test.
+ * A simulated cluster for the conformance tests of fault families. Its nodes are trivial, and each has a record on its
+ * disk. Its state snapshot (`picture`) reads the simulated world directly, bypassing the fault ports under test.
  */
 
 import type { SimEffect, SimSystem } from '../contracts/sim-system.ts'

@@ -16,7 +16,10 @@ import type { Json } from '../core/json.ts'
 /** The name of a port, which is one way to act on a cluster. `PORTS` says which runtimes have each port. */
 export type PortName = PortStep['port']
 
-/** The facts that planners and runtimes need to know about a port. */
+/**
+ * The facts that planners and runtimes need to know about a port, which is one mechanism for injecting faults, such as
+ * `process` or `disk`.
+ */
 export type PortFacts = {
   /**
    * Says which clusters in containers have the port:
@@ -59,14 +62,14 @@ export const PORTS = {
 
 export const PORT_NAMES = Object.keys(PORTS) as readonly PortName[]
 
-/** The names of the ports that a runtime can have. */
+/** The names of the fault ports (injection mechanisms such as `process` or `disk`) that a runtime can have. */
 export type PortOf<Runtime extends 'containers' | 'simulator'> = {
   [Port in PortName]: (typeof PORTS)[Port][Runtime] extends 'never' ? never : Port
 }[PortName]
 
-/** The steps of one port. */
+/** The fault-injection steps that one port, such as `process`, can perform. */
 export type StepOf<Port extends PortName> = OfPort<PortStep, Port>
-/** The checks of one port. */
+/** The measurements with which one port, such as `process`, confirms that a fault is in force. */
 export type CheckOf<Port extends PortName> = OfPort<PortCheck, Port>
 type OfPort<Part, Port> = Part extends { readonly port: infer Named } ? (Port extends Named ? Part : never) : never
 

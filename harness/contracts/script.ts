@@ -136,9 +136,9 @@ export type ScenarioForm = {
    * uses only cuts and kills, and 'clients' uses client operations.
    */
   readonly by: 'messages' | 'packets' | 'clients'
-  /** A one-line description of the form. */
+  /** A one-line description of this variant of the scenario. */
   readonly summary: string
-  /** The settings that this form needs in addition to the user's. */
+  /** The settings that this variant of the scenario needs in addition to the user's. */
   readonly settings?: { readonly [name: string]: string }
 }
 

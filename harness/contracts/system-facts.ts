@@ -92,7 +92,10 @@ export type SystemFacts = {
    * USUAL_ELECTION.
    */
   readonly election?: (settings: Settings) => ElectionFacts
-  /** The role of each node, if the nodes differ. The cluster then has exactly one node for each entry. */
+  /**
+   * The role of each node, such as 'store' or 'worker', if the nodes differ. The cluster then has exactly one node for
+   * each entry.
+   */
   readonly roles?: Roles
   /**
    * Returns a refusal if the options cannot be combined. It is called before anything starts. By default all valid

@@ -77,7 +77,7 @@ const scenarioSchema = v.strictObject({
   /** Every setting of the system, defaults included. */
   settings: v.record(v.string(), v.string()),
   nodes: positiveInteger,
-  /** The role of each node, in node order. It is absent if all nodes are alike. */
+  /** The role of each node, such as 'store' or 'worker', in node order. It is absent if all nodes are alike. */
   roles: v.optional(v.array(nodeRoleSchema)),
   /** The running cluster to attach to. It is absent if ordeal starts the cluster. */
   attached: v.optional(attachedCluster),

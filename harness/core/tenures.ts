@@ -63,7 +63,8 @@ export function* claimsAfterStops(history: History, claims: readonly Answer<Clai
     for (; index < claim.completed; index++) {
       const op = history.columns.process[index] === NEMESIS ? history.op(index) : undefined
       if (op === undefined || !isFaultOp(op) || (op.f !== 'kill' && op.f !== 'pause')) continue
-      // A real node can answer before the heal is recorded, and a simulated one after the fault is recorded.
+      // Count a pause both when it is applied and when it is healed. A real node can answer before the heal is
+      // recorded, and a simulated one after the pause is recorded.
       if (op.value.phase === 'applied' || (op.value.phase === 'healed' && op.f === 'pause'))
         for (const node of op.value.nodes) stops.set(node, op.f)
     }

@@ -3,7 +3,10 @@
 export const CHANGE = 'change'
 export const WATCH_STREAM = 'watch-stream'
 
-/** One write of a change. A null value deletes the key, and a run writes each other value at most once. */
+/**
+ * One write within a transaction (`Change`). A null value deletes the key, and a run writes each other value at most
+ * once.
+ */
 export type Write = readonly [key: string, value: number | null]
 
 /**
@@ -16,8 +19,8 @@ export type Change = { readonly writes: readonly Write[]; readonly valueBytes?: 
 export type Version = readonly [revision: number, value: number | string]
 
 /**
- * The result of a change. `previous` has the version that each write replaced. Deleting an absent key makes no event,
- * and a change without events makes no revision.
+ * The result of a write transaction. `previous` has the version that each write replaced. Deleting an absent key makes
+ * no watch event, and a transaction without events makes no revision.
  */
 export type Changed = { readonly revision: number; readonly previous: readonly (Version | null)[] }
 

@@ -27,7 +27,8 @@ export const confirmedMessageSurvives: DirectedScenario = {
       nodes: 3,
       by: 'packets',
       summary: 'by pausing the other members and cutting them off one way; nodes report the leader before and after',
-      // A leader sends nothing to a member that its failure detector considers down.
+      // Keep the failure detector from suspecting the paused members, because a leader sends nothing to a member that
+      // it considers down.
       settings: { 'queue-type': 'quorum', confirms: 'on', 'failure-detector': '5' },
     },
   ],

@@ -63,7 +63,8 @@ export function* figure8(context: ScriptContext): Step<Figure8> {
     ELECTION_MS,
   )
   tell.moment('S1 knows the old entry on a majority', yield* now())
-  yield* sleep(500) // If S1 treated the old entry as committed, it would announce that within five heartbeats.
+  // Wait five heartbeats. If leader S1 wrongly treated the old entry as committed, it would announce that by then.
+  yield* sleep(500)
   yield* localReads(context, { S2, S3 })
   return { S1, S2, S3, S4, S5, index, secondTerm, ofSecond: ofSecond.map((rule) => upToTerm(secondTerm, rule)) }
 }

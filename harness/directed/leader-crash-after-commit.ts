@@ -54,7 +54,8 @@ export const leaderCrashAfterCommit: DirectedScenario = {
 function* small(context: ScriptContext): Script {
   const { leader: L, others, term, index } = yield* opening(context)
   const survivors = followers(context, others)
-  // Both appends and heartbeats carry the commit index, so the rule covers all message types.
+  // Drop every message that would reveal the commit, of any type, since both appends and heartbeats carry the commit
+  // index.
   yield* rules({ from: [L], when: { commitAtLeast: index }, action: { do: 'drop' } })
   yield* acknowledge(context, L)
   // The rule stays in force, because messages that the leader sent before it died may still be in flight.
@@ -77,7 +78,8 @@ function* full(context: ScriptContext): Script {
   yield* localReads(context, roles)
   // Keep the rules for the dead leader, because its last messages may still be in flight.
   yield* rules(...fromLeader, ...onlyMayCampaign([C], nodes))
-  // A voter that recently had contact with a leader ignores candidates, so the rejection may come only on a second try.
+  // Wait until both voters reject the lagging candidate. This may take a second campaign, because a voter that recently
+  // had contact with a leader ignores candidates.
   const refusal = { type: 'pre-vote-reply', to: [C], termAtLeast: term, reject: true } as const
   const refusals = yield* orUndefined(
     messages(

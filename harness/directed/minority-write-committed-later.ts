@@ -40,8 +40,8 @@ function* byMessages(context: ScriptContext): Script {
   const W = form === 'leader-returns' ? L : F
   const others = nodes.filter((node) => node !== W)
   const campaign = onlyMayCampaign([W], nodes)
-  // The old entry may reach all nodes, but the new leader's own entry may not. The old entry is then on a majority, yet
-  // uncommitted.
+  // Let the new leader replicate the old entry, but not the entry of its own term. The old entry is then on a majority,
+  // yet uncommitted.
   yield* rules(...campaign, keptFromRest(minority), keepFrom(W, others, index))
   if (W === L) tell.moment('started L', yield* start(L))
   const acknowledged = {
@@ -59,7 +59,8 @@ function* byMessages(context: ScriptContext): Script {
   tell.role('W', W)
   tell.number('T1', first.message.term)
   tell.moment('new leader', yield* now())
-  // If the leader committed the old entry by counting replicas, it would announce that within three heartbeats.
+  // Wait three heartbeats. A leader that wrongly committed the old entry by counting replicas would announce it by
+  // then.
   yield* sleep(300)
   yield* localReads(context, { F, A, B })
   yield* rules(...campaign)

@@ -39,7 +39,7 @@ function* script(context: ScriptContext): Script {
   const [F = '', G = ''] = others
   tell.role('F', F)
   tell.role('G', G)
-  tell.number('i', index - 1) // The index of the old value, which a stale read returns.
+  tell.number('i', index - 1) // Note the log index of the old value, which a stale read returns.
   yield* delayRetry(context, { L, F, G })
 
   tell.moment('paused L', yield* pause(L), `${L} is paused.`)
@@ -59,7 +59,7 @@ function* script(context: ScriptContext): Script {
     sinceNs,
     `${L} resumes, still as leader of term ${term}. A client sends it a linearizable read.`,
   )
-  // A leader's heartbeats carry the id of the last request in its queue.
+  // Learn the id of the leader's last queued ReadIndex request from one of its heartbeats, which carry that id.
   const heartbeat = { type: 'heartbeat', from: [L], fates: ['dropped'], sinceNs } as const
   const { readId = '' } = (yield* message({ ...heartbeat, readIdNotIn: [] }, STEP_MS)).message
 
@@ -72,8 +72,8 @@ function* script(context: ScriptContext): Script {
 }
 
 /**
- * Afterwards the read at follower F is answered, while F's repeated request and G's replies are still in flight to
- * leader L.
+ * Makes follower F repeat a ReadIndex request. When this step ends, F's read has been answered, but the repeated
+ * request and follower G's replies are still held on their way to leader L.
  */
 function* delayRetry({ tell }: ScriptContext, { L, F, G }: Roles): Step<void> {
   const fromF = { from: [F], to: [L], action: HOLD }
@@ -90,7 +90,7 @@ function* delayRetry({ tell }: ScriptContext, { L, F, G }: Roles): Step<void> {
   yield* message(request, STEP_MS)
   yield* rules(fromG, fromF)
   yield* message({ ...request, fates: ['held'] }, STEP_MS)
-  // F's link delivers the replies that it holds, and stalls at the repeated request.
+  // Release follower F's held heartbeat replies, but keep holding its repeated request and all its later messages.
   const retriedNs = yield* rules(fromG, { ...fromF, types: ['read-index'] }, { ...fromF, fromNow: true })
   if ((yield* finish(first)).type !== 'ok') throw new NotReached(`the first read at ${F} was not answered`)
   tell.moment(

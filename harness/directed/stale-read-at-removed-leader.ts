@@ -32,7 +32,10 @@ export const staleReadAtRemovedLeader: DirectedScenario = {
  * not step down (CheckQuorum).
  */
 const DELAY_MS = 700
-/** The delay grows in steps: a gap of one election timeout would make L step down. */
+/**
+ * The message delay grows by this much at a time, because a sudden silence of one election timeout would make the
+ * leader step down.
+ */
 const DELAY_STEP_MS = 100
 
 function* script(context: ScriptContext): Script {
@@ -40,7 +43,8 @@ function* script(context: ScriptContext): Script {
   const { leader: L, others, term } = yield* opening(context)
   const [F = ''] = others
   tell.role('F', F)
-  // F would answer a new connection with "removed", and L would stop at once (rafthttp: errMemberRemoved).
+  // Block new connections from leader L. Follower F would answer one with "removed", and L would stop at once
+  // (rafthttp: errMemberRemoved).
   const noConnections = { from: [L], types: ['connect'], action: { do: 'drop' } } as const
   for (let ms = DELAY_STEP_MS; ms <= DELAY_MS; ms += DELAY_STEP_MS) {
     yield* rules(noConnections, { from: [F], action: { do: 'delay', ms } })

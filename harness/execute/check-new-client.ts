@@ -58,7 +58,8 @@ export function withClientChecked(runtime: RunRuntime, client: NewClient): RunRu
   if (runtime.kind !== 'containers' || system.runtime !== 'containers') return runtime
   const trial = trialOf(schema, key)
   const isOfUser = system.ownImage !== undefined || (isLocal(system) && system.versions.length === 0)
-  if (!isOfUser || trial === undefined) return runtime // The built-in clients have tests of their own.
+  // Skip the check for built-in clients, which have tests of their own.
+  if (!isOfUser || trial === undefined) return runtime
   return {
     ...runtime,
     start: async (ports) => {
@@ -137,7 +138,8 @@ async function askCluster(client: AsyncClient, { write, read }: Trial, schema: O
         throw new PluginError('CLIENT_BREACH', `the client broke its contract: ${problem}`, { hint: HINT })
       seen = f === TRANSACTION ? ((value as readonly Statement[])[0]?.[2] ?? null) : value
     }
-    if ([seen].flat().includes(VALUE)) return undefined // A read of a set or a list returns all of its elements.
+    // Accept the written value by itself or inside an array, as a read of a set or a list returns it.
+    if ([seen].flat().includes(VALUE)) return undefined
     return `a ${read.f} returned ${JSON.stringify(seen)} after the ${write.f} of ${VALUE}`
   } finally {
     await client.close()

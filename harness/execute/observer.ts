@@ -5,7 +5,10 @@
 export type Observer = {
   /** Aborting this signal ends the work. Its clusters are removed, and it rejects with the signal's reason. */
   readonly signal?: AbortSignal
-  /** This callback receives the folder of a run, or of a try in containers, as soon as the folder exists. */
+  /**
+   * This callback receives the folder of a run, or of one execution of a directed scenario in containers, as soon as
+   * the folder exists.
+   */
   readonly onBegun?: (directory: string) => void
   /** This callback receives each step that begins, such as the start of a node. */
   readonly onStep?: (text: string) => void

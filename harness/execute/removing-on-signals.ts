@@ -22,7 +22,8 @@ export async function removingOnSignals<Result>(
   try {
     return await work(given === undefined ? own.signal : AbortSignal.any([own.signal, given]))
   } finally {
-    // A rejection must not end the program while its clusters are still being removed.
+    // If a signal is ending the process, wait here forever, so that a rejection cannot end it before its clusters are
+    // removed.
     await unlessEnding()
     running.delete(own)
     if (running.size === 0) removeHandlers?.()

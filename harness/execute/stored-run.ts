@@ -27,7 +27,8 @@ export function judgeAgain(
   const { scenario, record } = run
   const workload = workloadNamed(scenario.workload)
   const system = SYSTEMS.find(({ name }) => name === scenario.system)
-  const { raftLog } = system === undefined ? {} : raftLogOf(system) // A plugin's system may not be loaded.
+  // The system is undefined if its plugin is not loaded.
+  const { raftLog } = system === undefined ? {} : raftLogOf(system)
   // The nodes' logs are read only if a checker may need them, because decoding them can take longer than the check.
   const reader = only === undefined || only.some(mayUseEvidence) ? raftLog : undefined
   const facts = { ...runFacts(scenario, workload), ...insideFacts(run.directory, scenario, reader) }

@@ -13,7 +13,7 @@ const PAGE = 'report.html'
 export function writeRunReports({ directory, record, history }: FinishedRun, observer: Observer): string | undefined {
   const failed = writeReports(directory, record, history)
   warnOfUnwritten(directory, failed, observer)
-  // The store puts each run two folders below the root of all runs.
+  // Update the index page in the root of all runs, which is two folders above a run's folder.
   indexRuns(dirname(dirname(directory)), observer)
   return failed.some(({ file }) => file === PAGE) ? undefined : displayPath(join(directory, PAGE))
 }

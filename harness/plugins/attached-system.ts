@@ -27,7 +27,7 @@ export function registerAttached({ servers, port, client, kill }: AttachedCluste
       summary: 'a cluster that was running before',
       image: ATTACHED,
       port: port ?? UNUSED_PORT,
-      // The user typed the command for a shell.
+      // Run the client command through a shell, since the user typed it as a shell command.
       client: commandClient(['sh', '-c', restoreSecrets(client, process.env)]),
       functions: Object.keys(schema).filter((f) => schema[f]?.optional !== true),
     }),
@@ -45,7 +45,7 @@ export function registerAttached({ servers, port, client, kill }: AttachedCluste
  */
 export function withoutSecrets(cluster: AttachedCluster): AttachedCluster {
   const options = (['client', 'before', 'kill', 'start'] as const).filter((option) => cluster[option] !== undefined)
-  // A missing secret must stop the run before it kills a server that it cannot start again.
+  // Throw now if a secret is missing from the environment, before the run kills a server that it could not start again.
   for (const option of options) restoreSecrets(cluster[option] ?? '', process.env)
   const stored = options.map((option) => [option, moveSecrets(cluster[option] ?? '', process.env)])
   return { ...cluster, ...Object.fromEntries(stored) }

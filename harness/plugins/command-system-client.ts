@@ -17,7 +17,7 @@ export function commandClient(command: readonly string[]): ClientOpener {
     const start = () => new CommandClient(command, process.env, target, undefined, folder)
     const node = nodes.get(target) ?? { open: 0, spares: [] }
     nodes.set(target, node)
-    // A spare may have exited already, because some clients exit if they find no server at their start.
+    // Discard spare client processes that have exited, as some do if they find no server at their start.
     node.spares = node.spares.filter(({ hasEnded }) => !hasEnded)
     const client = node.spares.shift() ?? start()
     node.open += 1
@@ -27,8 +27,8 @@ export function commandClient(command: readonly string[]): ClientOpener {
       close: async () => {
         node.open -= 1
         await client.close()
-        // The spares end only after the close has finished. By then a run that replaces its only client has opened the
-        // successor.
+        // End the spare processes if no client is open, but only after the close has finished. By then a run that
+        // replaces its only client has opened the successor.
         if (node.open === 0) await Promise.all(node.spares.splice(0).map((spare) => spare.close()))
       },
     }

@@ -149,7 +149,8 @@ export async function loadPlugins(
   // Plugins load one at a time, because paths in a definition are resolved relative to the file that is currently being
   // loaded.
   for (const from of new Set(paths)) {
-    const file = isPluginPath(from) ? resolve(from) : from // './mine.ts' and 'mine.ts' are the same plugin.
+    // Resolve the path, so that './mine.ts' and 'mine.ts' count as one plugin.
+    const file = isPluginPath(from) ? resolve(from) : from
     const known = loaded.get(file)
     if (known !== undefined) refuseOtherCode(known, kept.get(from))
     const plugin = known ?? (await load(from, kept.get(from)))

@@ -155,7 +155,8 @@ class AsyncDriver {
       const completion = await Promise.race([answered, timedOut])
       this.#dispatch({ type: 'completed', worker, process, completion })
     } catch (error) {
-      // A client must report the system's failures as completions, so any exception is a bug in the client.
+      // End the run and blame the client. It must report the system's failures as completions, so any exception is its
+      // own bug.
       const cause = error instanceof Error ? error.message : String(error)
       this.#end(
         new PluginError('CLIENT_THREW', `the client threw at '${request.f}' on ${node}: ${cause}`, {

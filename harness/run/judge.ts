@@ -11,7 +11,10 @@ import { type CheckResult, mergeVerdicts, type Verdict } from '../core/verdict.t
 import { availabilityOf, errorClasses } from './availability.ts'
 import { summarize } from './summary.ts'
 
-/** The fields of a record that come neither from the history nor from the checkers. */
+/**
+ * The fields of a run's record that come neither from the history nor from the checkers, such as the versions and the
+ * start time.
+ */
 export type RunCircumstances = Pick<
   RunRecord,
   | 'versions'
@@ -33,7 +36,10 @@ export type RunCircumstances = Pick<
   readonly notRecovered?: string
 }
 
-/** Extracts the circumstances from an existing record, so that the run can be judged again. */
+/**
+ * Extracts the fields that come neither from the history nor from the checkers, so that a stored run can be judged
+ * again.
+ */
 export function circumstancesOf(record: RunRecord): RunCircumstances {
   const {
     versions,
@@ -150,8 +156,8 @@ export function judge(
     ...(errors.length === 0 ? {} : { errors }),
     verdict,
     reasons: [
-      // A correct system survives a node that runs out of memory, so a reached limit is reported but changes no
-      // verdict.
+      // List the resource limits that nodes hit. They change no verdict, because a correct system survives a node that
+      // runs out of memory.
       ...(circumstances.limitsReached ?? []),
       ...counting.flatMap(({ checker, verdict, reason }) =>
         verdict === 'unknown' ? [`${checker}: ${reason ?? 'unknown'}`] : [],

@@ -45,8 +45,8 @@ export function runProgram(
   const paced = rate(Random.stream(seed, 'rate'), scenario.rate, asked)
   // The nemesis comes first, so that a fault does not wait for the clients when both are due.
   const main = timeLimit(scenario.timeMs * 1e6, any(nemesis(nemesisGenerator(schedule)), clients(paced)))
-  // An exact bound on the election time counts from the heal. Clients must observe that election, so `recover` is
-  // skipped.
+  // Skip waiting for recovery if the system promises an election within a fixed time of the heal, because the clients
+  // must observe that election.
   const recover = election?.isBoundExact === true ? [] : [nemesisOp('recover')]
   return {
     phases: [

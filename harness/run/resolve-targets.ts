@@ -24,7 +24,7 @@ export function resolveTargets(
   const groups = roles === undefined ? [cluster] : roleNames(roles).map((role) => nodesWithRole(cluster, roles, role))
   const isReal = SYSTEMS.find(({ name }) => name === system)?.runtime === 'containers'
   return (fault, leader, id, inForce) => {
-    // A real server stops once it is removed from the cluster, so faults hit only the remaining members.
+    // In a real cluster, do not target removed members, because a real server stops once it is removed.
     const isMember = (node: string) => !isReal || node === leader || !isRemoved(node, inForce)
     const { target, type } = fault
     const family = families.find((each) => each.type === type)
@@ -50,13 +50,17 @@ function isRemoved(node: string, inForce: readonly InForce[]): boolean {
 }
 
 /**
- * Returns true for ports that disturb client traffic. Such a fault would have no effect on a node that no client calls.
+ * Returns true for the fault ports (injection mechanisms) that disturb client traffic. Such a fault would have no
+ * effect on a node that no client calls.
  */
 function isClientPort(port: PortName): boolean {
   return portFacts(port).affectsClients === true
 }
 
-/** Returns the candidate nodes for a target. Only nodes with the same role as the leader count as followers. */
+/**
+ * Returns the candidate nodes for a target. In a cluster with several kinds of node, only those of the leader's kind
+ * count as followers.
+ */
 function choiceOf(
   { target, role }: Fault,
   leader: string | undefined,

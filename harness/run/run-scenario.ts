@@ -265,7 +265,8 @@ async function driveContainers(
   const flushing = setInterval(() => {
     try {
       store.flush()
-      onStatus?.(progress.status) // This comes after the flush, so that every op that the status counts is in the file.
+      // Report progress only after writing the buffered ops, so that every op that it counts is in the history file.
+      onStatus?.(progress.status)
     } catch (error) {
       failing.abort(error)
     }

@@ -54,7 +54,7 @@ export async function awaitReady(
         await within(questionMs, questions.answers(node, questionMs))
         return
       } catch (error) {
-        if (error instanceof PluginError) throw error // Waiting does not fix a bug in a plugin.
+        if (error instanceof PluginError) throw error // Do not retry after a plugin's bug, which waiting cannot fix.
         answer = messageOf(error)
       }
       if (nowMs() - reportedMs >= REPORT_EVERY_MS) {

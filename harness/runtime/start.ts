@@ -50,7 +50,8 @@ export async function startContainers(
   ports: readonly PortName[] = [],
 ): Promise<AsyncCluster> {
   await requireLibraries(system)
-  // The process id alone is not unique, because CI jobs in separate containers may share one engine.
+  // Add a random suffix to the name, because CI jobs in separate containers may share one engine and have the same
+  // process id.
   const run = `${basename(directory)}-${process.pid}-${randomBytes(2).toString('hex')}`
   const logs = join(directory, 'nodes')
   const { localProcess } = system
@@ -109,7 +110,8 @@ function refuseContainerOptions({ name }: ContainerSystem, { image, limits, atta
  * made and nothing else.
  */
 export async function startCluster(system: ContainerSystem, options: ClusterOptions): Promise<AsyncCluster> {
-  // Every plugin imports this function through `ordeal`, and the container libraries take half a second to load.
+  // Load the container libraries only now. They take half a second, and every plugin imports this function through
+  // `ordeal`.
   const docker = await import('./docker/cluster.ts')
   return docker.startCluster(system, options)
 }

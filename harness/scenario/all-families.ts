@@ -24,8 +24,9 @@ export function allFamilies(
   const reasonAgainst = (family: FaultFamily): string | undefined => {
     const [lack] = lacking(family, system, settings)
     if (lack !== undefined) return lack
-    // A real cluster may refuse administrative requests for many seconds. In a short run such a fault might never be in
-    // force, which would make the verdict unknown.
+    // On containers, leave out faults that administer the cluster, such as membership changes. A real cluster may
+    // refuse them for many seconds, so in a short run they might never be in force, which would make the verdict
+    // unknown.
     if (system.runtime === 'containers' && isAdministration(family)) return 'runs on containers only when it is named'
     const canHit = nodes >= (family.minNodes ?? 1) && family.targets.some((target) => isPossibleTarget(target, cluster))
     if (!canHit) return `can hit nothing in a cluster of ${nodes}`

@@ -69,7 +69,10 @@ function checkConcurrency({ concurrency, nodes, roles, workload }: Scenario, per
   )
 }
 
-/** A stored scenario may come from an older definition of the system, with the same number of nodes but other roles. */
+/**
+ * Throws UsageError ROLES if the scenario's node roles (such as store and worker) differ from the system's. A stored
+ * scenario may come from an older definition of the system.
+ */
 function checkRoles({ roles, attached }: Scenario, system: System): void {
   if (attached !== undefined || isDeepStrictEqual(roles, system.roles)) return
   throw new UsageError('ROLES', `the nodes of ${system.name} have other roles than those of the scenario`, {
@@ -112,7 +115,7 @@ function checkWorkload(scenario: Scenario, system: System): void {
         facts: { missing: refusal.missing, functions: system.functions },
       },
     )
-  // A plugin's workload may name an unknown checker or model. That should be reported before the run, not after it.
+  // Look up the workload's checkers and model now, so that an unknown name in a plugin is reported before the run.
   for (const checker of workload.checkers) checkerNamed(checker)
   if (workload.model !== undefined) modelNamed(workload.model)
   if (scenario.stopOnViolation === true && watchOf(workload.checkers, runFacts(scenario, workload)) === undefined)

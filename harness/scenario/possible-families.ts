@@ -73,12 +73,13 @@ function where(system: System, settings: Scenario['settings']): string {
 
 /** Returns one sentence for each thing that the family needs and the system's runtime lacks. */
 export function lacking(family: FaultFamily, system: System, settings: Scenario['settings']): readonly string[] {
-  for (const port of family.needs) portFacts(port) // A port without a row is a bug, and must not pass for a missing feature.
+  // Throw for a fault port that the table `PORTS` lacks. That is a bug, and must not pass for a missing feature.
+  for (const port of family.needs) portFacts(port)
   if (isLocal(system))
     return family.needs.filter((port) => port !== 'process').map((port) => `local processes have no port '${port}'`)
   const ports = portsOf(system, settings)
   if (system.runtime === 'containers' && system.ports !== undefined) {
-    // The user gives commands that kill and start such servers, but none that pauses them.
+    // Refuse pauses for servers outside containers: the user's commands can only kill and start them.
     if (family.effects?.includes('pauses-node') === true) return ['no command does that to a server outside containers']
     const missing = family.needs.find((port) => !system.ports?.includes(port))
     return missing === undefined

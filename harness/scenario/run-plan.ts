@@ -63,7 +63,7 @@ export async function planStoredRun(path: string, trustPlugins: boolean): Promis
   const file = existsSync(inside) ? inside : path
   const scenario = readScenario(file)
   const named = scenario.nemeses.flatMap(({ from }) => from ?? [])
-  // A run's folder keeps copies of the user's files, because the originals may have changed or be gone.
+  // Given a run's folder, load its copies of the user's code, because the originals may have changed or be gone.
   const isKept = existsSync(inside)
   if (!trustPlugins) isKept ? requireTrust(path) : requireTrustedFile(file, scenario)
   const plugins = await loadPlugins(scenario.plugins ?? [], isKept ? codeKeptIn(path, 'plugins') : undefined)
@@ -75,7 +75,10 @@ export async function planStoredRun(path: string, trustPlugins: boolean): Promis
   return { scenario: withSecretsHidden(complete), own, nemeses: codeOf(families.keys(), kept), plugins }
 }
 
-/** The scenario is stored with the run, so the commands of an attached cluster must not contain secrets. */
+/**
+ * Replaces the secrets in an attached cluster's shell commands with placeholders, because the scenario is stored with
+ * the run.
+ */
 function withSecretsHidden(scenario: Scenario): Scenario {
   return scenario.attached === undefined ? scenario : { ...scenario, attached: withoutSecrets(scenario.attached) }
 }

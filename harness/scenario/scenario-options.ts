@@ -53,7 +53,8 @@ export type LimitOptions = {
 }
 
 /**
- * A higher concurrency is almost certainly a typo. Each worker is a client, and in containers it holds a connection.
+ * The largest accepted concurrency. A higher one is almost certainly a typo, since each worker is a client that may
+ * hold a connection.
  */
 const CONCURRENCY_MAX = 1_000
 const RATE_MAX = 1_000_000

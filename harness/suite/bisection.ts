@@ -72,7 +72,8 @@ export async function bisectVersions(
     unknown: 0,
     unknownInRow: 0,
   }))
-  // One wrong step misleads the whole search, so its steps share the allowed error.
+  // Divide the allowed error probability among the steps of the binary search, because one wrong step misleads all of
+  // it.
   const steps = Math.ceil(Math.log2(versions.length)) + 1
   const ofStep = { ...certainty, confidence: 1 - (1 - certainty.confidence) / steps }
   for (;;) {
@@ -126,7 +127,7 @@ function nextToTest(tested: readonly Tested[]): Tested | undefined {
   return between?.[(between.length - 1) >> 1]
 }
 
-/** A gap lies between a passing and a failing version that have no decided version between them. */
+/** A passing and a failing version, in either order, with only undecided versions between them. */
 type Gap = { readonly older: Tested; readonly newer: Tested; readonly between: readonly Tested[] }
 
 function gapsIn(tested: readonly Tested[]): readonly Gap[] {

@@ -1,4 +1,7 @@
-/** Checks the options of one cell, and turns their values into the text that the command line would have. */
+/**
+ * Checks the options of one cell (one entry of a suite's test matrix), and turns their values into the text that the
+ * command line would have.
+ */
 
 import { SYSTEMS } from '../../systems/index.ts'
 import type { Settings } from '../contracts/options.ts'

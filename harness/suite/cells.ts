@@ -1,4 +1,7 @@
-/** Expands the matrix of a suite into its cells. `ordeal suite` and the helper for vitest both start here. */
+/**
+ * Expands the matrix of a suite into its cells, each of which is one combination of options to test. `ordeal suite` and
+ * the helper for vitest both start here.
+ */
 import { UsageError } from '../core/errors.ts'
 import {
   CELL_OPTIONS,

@@ -106,8 +106,8 @@ function shardName(shard: Shard): string {
 }
 
 /**
- * Turns hung runs into errors. Any other run with a drawn seed may be stopped by the budget without making the suite
- * incomplete.
+ * Turns a run that the time budget stopped into an error if it took far longer than the finished runs. Other stopped
+ * runs stay as they are, and with a random seed they do not make the suite incomplete.
  */
 function hangsAsErrors(made: readonly Made[]): readonly Made[] {
   const judged = made.filter((attempt) => 'verdict' in attempt)
@@ -124,7 +124,10 @@ function hangsAsErrors(made: readonly Made[]): readonly Made[] {
   })
 }
 
-/** A pass no longer counts if its shard finished and then ran again. The seed must pass in the new execution too. */
+/**
+ * Returns true for a passing run whose shard finished and was later run again. Such a pass no longer counts: the seed
+ * must pass in the new execution too.
+ */
 function isOldPass({ status, isReplaced, journal }: Made & TimedRun): boolean {
   return status === 'passed' && isReplaced && journal.isFinished
 }
@@ -155,7 +158,8 @@ function combineSeed(attempts: readonly Made[], isDrawn: boolean): SeedResult {
     if (!judged.every(isOldPass)) return { run, ...(last && { note: `retried after an error: ${last.error}` }) }
   }
   if (final !== undefined) return { whyNotRun: final.error }
-  // The error of a drawn seed becomes a mere note if its shard ran again, because the new seeds replace this one.
+  // If a randomly drawn seed ended in an error and its shard ran again, only note the error, because the new seeds
+  // replace this one.
   if (last !== undefined) return isDrawn && last.isReplaced ? { note: last.error } : { whyNotRun: last.error }
   return {}
 }

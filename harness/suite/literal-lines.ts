@@ -32,7 +32,10 @@ export function literalLines(code: string): (place: Place) => number | undefined
   return (place) => lines.get(place.join('.'))
 }
 
-/** After a spread, the positions in a list are unknown. */
+/**
+ * Returns the property name or list index of the value that starts with this token. After a spread (`...`), list
+ * indexes are unknown.
+ */
 function nextKey({ bracket, key }: Level, token: string): Level['key'] {
   if (bracket === '{') return token.replace(/^["']|["']$/g, '')
   return typeof key === 'number' && token !== '...' ? key + 1 : COMPUTED

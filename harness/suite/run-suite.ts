@@ -35,7 +35,10 @@ export type Execution = ReadySuite & {
 
 type Abortable = Observer & { readonly signal: AbortSignal }
 
-/** Runs every turn that the scheduler gives until the budget is spent, and appends each outcome to the journal. */
+/**
+ * Executes the runs that the scheduler picks until the time budget is spent, and appends each outcome to the shard's
+ * journal file.
+ */
 export async function runShard(scheduler: Scheduler, execution: Execution, observer: Abortable): Promise<void> {
   const { cells, budgetMs, directory } = execution
   const { signal, onMessage = () => {} } = observer

@@ -72,8 +72,8 @@ export class Scheduler {
   }
 
   /**
-   * Returns the next turn, or undefined at the end. The turn starts in the future if all remaining cells are pausing
-   * after an error.
+   * Returns the next run to make (its cell, seed and start time), or undefined at the end. The start is in the future
+   * if all remaining cells are pausing after an error.
    */
   next(nowMs: number): Turn | undefined {
     const { budgetMs = Number.POSITIVE_INFINITY, shard, firstSeed } = this.#options
@@ -88,7 +88,7 @@ export class Scheduler {
     return { ...run, cell: chosen.cell, startMs: startOf(chosen) }
   }
 
-  /** Records how a turn ended. Only an environment error is retried. */
+  /** Records how a run ended. Only a run that ended in an environment error is queued for a retry. */
   finish({ cell, seed, errors, startMs }: Turn, ending: Ending, nowMs: number): void {
     const progress = this.#cells[cell] as Progress
     progress.spentMs += nowMs - startMs

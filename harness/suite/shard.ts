@@ -13,7 +13,8 @@ const SWARM_SLOT = 'ORDEAL_SWARM_SLOT'
  * job.
  */
 const SOURCES = [
-  { index: 'ORDEAL_JOB_INDEX', total: TOTAL, first: 0 }, // GitHub has strategy.job-index, but sets no variable for it.
+  // A GitHub workflow sets this from strategy.job-index, for which GitHub has no variable.
+  { index: 'ORDEAL_JOB_INDEX', total: TOTAL, first: 0 },
   { index: SWARM_SLOT, total: TOTAL, first: 0 },
   { index: 'JOB_COMPLETION_INDEX', total: TOTAL, first: 0 },
   { index: 'CI_NODE_INDEX', total: 'CI_NODE_TOTAL', first: 1 },
@@ -49,7 +50,7 @@ export function shardOf(option: string | undefined, variables: { readonly [name:
     })
   }
   const [index = '', total = ''] = [variables[source.index], variables[source.total]]
-  // The slots of a Swarm job count from 0, and {{.Task.Slot}} gives an id in place of 0.
+  // Treat a task id as slot 0. The slots of a Swarm job count from 0, but {{.Task.Slot}} gives an id in place of 0.
   const number = source.index === SWARM_SLOT && /^[a-z0-9]{25}$/.test(index) ? 0 : Number(index)
   return parseShard(
     `${number - source.first + 1}/${total}`,

@@ -42,8 +42,8 @@ export function chosenEvents(
   const findings = focus.findings.filter(isFirstOfItsChecker).slice(0, FINDINGS_MAX).map(findingNote)
   const core = [...lastEndings(until, wrong[0]), ...wrong, ...operations, ...lives.slice(0, LIVES_MAX), ...findings]
   const fromNs = Math.min(violationNs, ...core.map(({ timeNs }) => timeNs)) - BEFORE_NS
-  // A fault that a script heals at the moment of a client's answer is irrelevant. An event at the moment of a monitor's
-  // finding may be its cause.
+  // Keep the background events from before the violation. Those at the same instant count only for a monitor's finding,
+  // which they may have caused. A fault that a script heals just as a client gets its answer is irrelevant.
   const context = [...until.filter(({ weight }) => weight === 'context'), ...faultNotes(focus, until, fromNs)]
     .filter(({ timeNs }) => timeNs < violationNs || (timeNs === violationNs && focus.operations.length === 0))
     .sort((a, b) => a.timeNs - b.timeNs)

@@ -18,7 +18,8 @@ export class CopyTracker {
   note(timeNs: number, { node, log }: NodeNow, hasRestarted: boolean, entries: Iterable<Entry>): void {
     for (const entry of entries) {
       const { term, index, description } = entry
-      if (index <= log.snapshot.index) continue // A snapshot does not show which entries it covers.
+      // Skip an entry that the snapshot covers, because a snapshot does not show which entries it holds.
+      if (index <= log.snapshot.index) continue
       const changes = this.#changes.get(entry) ?? []
       this.#changes.set(entry, changes)
       const had = changes.findLast((change) => change.node === node)?.how === 'appended'

@@ -98,8 +98,8 @@ function drawClients(names: readonly string[], random: Random): readonly string[
 
 function drawLoad(style: FaultStyle, random: Random) {
   const writesOnly = style === 'storm' && chance(random, 50)
-  // A new leader's mistake shows only for a few milliseconds, on the register that the old leader changed last.
-  // Ambushes therefore need a high rate and few keys.
+  // Use a high rate and few keys for ambushes (faults that hit the leader just after a write begins). A new leader's
+  // mistake shows only for a few milliseconds, on the register that the old leader changed last.
   const isAmbush = style === 'ambushes'
   return {
     rate: random.pick(isAmbush ? [50, 100, 200] : style === 'swarm' ? [5, 20, 50, 100] : [20, 50, 100]),

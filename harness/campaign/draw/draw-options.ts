@@ -26,7 +26,10 @@ const GUARANTEE = 'linearizability'
  */
 export const BUG_SETTING = 'bug'
 
-/** Returns true if a promise applies to these settings. A setting that the promise does not name may have any value. */
+/**
+ * Returns true if one of the system's documented guarantees applies to these settings. A setting that the guarantee
+ * does not name may have any value.
+ */
 function appliesTo({ settings }: PromiseRow, drawn: Settings): boolean {
   return settings.every((text) => {
     const [name = '', value] = text.split('=')
@@ -34,7 +37,10 @@ function appliesTo({ settings }: PromiseRow, drawn: Settings): boolean {
   })
 }
 
-/** Returns true if the system promises linearizability with these settings under some faults, and no row denies it. */
+/**
+ * Returns true if the system's table of guarantees promises linearizability with these settings under some faults, and
+ * no matching row denies it.
+ */
 export function arePromised(promises: readonly PromiseRow[], settings: Settings): boolean {
   const rows = promises.filter((row) => row.guarantee === GUARANTEE && appliesTo(row, settings))
   return rows.some(({ promised }) => promised === 'promised') && rows.every(({ promised }) => promised === 'promised')

@@ -24,7 +24,7 @@ export type Shrunk = { readonly smallest: Case; readonly tries: number; readonly
 
 /** Returns undefined if the original case does not fail. */
 export async function shrinkCase(failing: Case, parts: ShrinkParts): Promise<Shrunk | undefined> {
-  let tries = -1 // The run of the original case does not count as a try.
+  let tries = -1 // Start at -1, so that running the original case does not count as a shrinking step.
   let kept = -1
   let smallest = failing
   const cases = new SmallerCases(failing, parts)

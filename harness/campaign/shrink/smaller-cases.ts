@@ -36,7 +36,7 @@ function* chunksOut(
   { pass: number, chunk, at }: Place,
 ): Generator<Smaller> {
   const size = pass.size(planned)
-  // The first try removes all items at once.
+  // Try removing all items at once first, and then chunks of half the previous size.
   let from = at
   for (let count = chunk === 0 ? size : Math.min(chunk, size); count > 0; count = Math.floor(count / 2)) {
     for (; from < size; from += count) {

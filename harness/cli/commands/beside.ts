@@ -45,7 +45,7 @@ export async function beside(
   // The arguments are only parsed here, so that a wrong option is reported before an image is built.
   await command.action(() => {}).parseAsync(rest, { from: 'user' })
   const { out, shard } = command.opts<{ readonly out?: string; readonly shard?: string }>()
-  // This check must happen here, because the container does not see the files that its reports will replace.
+  // Refuse now if the suite's reports would overwrite unrelated files, because the container cannot see those files.
   if (name === 'suite' && out !== undefined && shardOf(shard, process.env).total === 1) refuseUnrelatedFiles(out)
   const files = filesToSend(command, options.with ?? [])
   const variables = [...PASSED_ON, ...(options.env ?? [])].flatMap((each) =>
@@ -73,7 +73,7 @@ export async function beside(
     () => 'stopping the container, and copying its files back',
   )
   if (stepSummary !== '') addStepSummary(stepSummary)
-  // The index is written again, because the one from the container lists only the container's own runs.
+  // Rewrite the index page of all runs, because the one from the container lists only the container's own runs.
   if (out !== undefined && name !== 'suite') indexRuns(out, MESSAGES)
   if (exitCode === EXIT.usage)
     printMessage('The container has only the files that the command names. To send others: ordeal beside --with PATH')

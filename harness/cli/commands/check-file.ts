@@ -13,7 +13,7 @@ import type { CheckOptions } from './check-options.ts'
 
 /** This many bytes at the start of a file are enough to detect its format. */
 const START_BYTES = 1 << 16
-/** A larger number of workers is almost certainly a typo. */
+/** The largest accepted number of worker threads. A larger number is almost certainly a typo. */
 const WORKERS_MAX = 256
 
 /**
@@ -21,7 +21,7 @@ const WORKERS_MAX = 256
  */
 export function isOwnHistory(path: string, { model, format, initial }: CheckOptions): boolean {
   const start = startOf(path)
-  // The first bytes reveal a gzipped file, or an encoding with more than one byte per character.
+  // Return false for --initial, and if the first bytes show gzip or an encoding such as UTF-16.
   if (initial !== undefined || start.startsWith('\u{1f}') || start.slice(0, 4).includes('\0')) return false
   if (formatOfFile(format, start) !== 'jsonl') return false
   return (

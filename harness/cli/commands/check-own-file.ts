@@ -26,7 +26,10 @@ export function checkOwnFile(path: string, options: CheckOptions, budget: Budget
   return exitCodeOf(record)
 }
 
-/** Undefined for what another reader may understand, which needs a model. */
+/**
+ * Returns the result of `read`. If the history is malformed, it returns undefined when another reader may understand
+ * the file (`mayBeOther`), and otherwise throws with a hint to use `--model`.
+ */
 function unlessMalformed<Read>(read: () => Read, mayBeOther: boolean): Read | undefined {
   try {
     return read()

@@ -29,7 +29,7 @@ export async function checkStored(given: string, options: CheckOptions): Promise
   if (isScriptRun(given)) return checkAttempt(given, options)
   const isFolder = statSync(given).isDirectory()
   const directory = isFolder ? given : dirname(given)
-  // With --isolation, a folder may also hold the history of another tool.
+  // With --isolation, leave a folder that is no run to the caller, since it may hold another tool's history.
   if (options.isolation !== undefined && !isRun(directory)) return undefined
   const run = readRun(directory)
   if (options.plugin?.length) await loadNamed({ plugin: options.plugin })
@@ -48,12 +48,14 @@ async function checkRun(run: StoredRun, path: string, options: CheckOptions, bud
     })
   }
   const { directory, scenario } = run
-  // Another isolation level needs the run's plugins, because the stored record has no verdict for that level.
+  // With --isolation, refuse a run whose workload comes from an untrusted plugin. Judging at another level must execute
+  // that plugin.
   if (options.isolation !== undefined && options.trustPlugins !== true && !isKnownWorkload(scenario.workload))
     requireTrust(directory)
   const canJudge =
     isKnownWorkload(scenario.workload) || (await loadKept(directory, scenario.plugins, options.trustPlugins))
-  if (canJudge) checker?.forEach(checkerNamed) // A plugin of the run may define the checker.
+  // Validate the checker names only now, because a plugin of the run may define them.
+  if (canJudge) checker?.forEach(checkerNamed)
   const history = wholeLines(path, readHistoryFile(path))
   const record = canJudge ? judgeAgain(atLevel(run, options), history, checker, budget) : storedRecord(run)
   const reportPath = join(directory, 'report.html')

@@ -27,7 +27,7 @@ const REPEAT_MAX = 100_000
 
 const LINES_ABOVE_TABLE = 20
 
-/** Makes `repeat` attempts of each form of the named scenarios. Resolves with the exit code. */
+/** Runs each form (variant) of the named directed scenarios `repeat` times. Resolves with the exit code. */
 export async function guarantees(args: readonly string[], typed: GuaranteesOptions): Promise<number> {
   const { names, options } = await loadNamedScripts(args, typed)
   const plans = planScripts(names, options, randomSeed())
@@ -40,8 +40,8 @@ export async function guarantees(args: readonly string[], typed: GuaranteesOptio
         forms.push(form)
         terminal.status.clear()
         if (options.json === true) continue
-        // With several forms, only the first that does not hold prints its facts. The table at the end lists every
-        // form.
+        // With several forms (variants of scenarios), print details only for the first that does not hold. The table at
+        // the end lists them all.
         if (plans.length === 1) printColoured(formText(form.attempts, colour))
         else if (forms.find(({ attempts }) => !isHeld(attempts)) === form)
           printColoured(formText(form.attempts, colour, LINES_ABOVE_TABLE))

@@ -40,12 +40,13 @@ export async function run(paths: readonly string[], options: RunCommandOptions):
   const reruns = integer('confirm', confirm, 0, CONFIRM_MAX)
   if (paths.length > 0) refuseTogether(scenarioOptions)
   const plans = paths.length === 0 ? [await planFromOptions(scenarioOptions)] : []
-  // The files load one at a time, because their paths are relative to the file that is being loaded.
+  // Load the scenario files one at a time, because paths in a plugin are resolved relative to the file that is being
+  // loaded.
   for (const path of paths) plans.push(await planStoredRun(path, trustPlugins))
   const exitCodes: number[] = []
   for (const plan of plans) {
     const finished = await executeAtTerminal(plan, out)
-    // The reports are written first, so the finding survives whatever happens to the re-runs.
+    // Write the reports before any re-runs (--confirm), so that the violation is on disk even if those fail.
     const reportPath = writeRunReports(finished, MESSAGES)
     if (finished.record.verdict === 'invalid' && reruns > 0)
       await confirmAndPrint(plan, finished, reruns, { json, verbose })

@@ -55,7 +55,7 @@ export async function interruptible<Result>(
       compute: killable,
     })
   } finally {
-    // If the process is already ending, this wait keeps errors that the abort caused from being printed.
+    // If a signal is already ending the process, wait here forever, so that errors caused by the abort are not printed.
     await unlessEnding()
     status.clear()
     current = undefined

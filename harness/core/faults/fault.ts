@@ -22,16 +22,19 @@ export type FaultPhase = 'planned' | 'applied' | 'verified' | 'impugned' | 'heal
 export const TARGETS = ['one', 'minority', 'majority', 'leader', 'all'] as const
 
 /**
- * The targets that select a node by its current role. A fault family that can hit the leader can hit every role,
- * although it picks at random only among the targets that it lists. Add a new role here and resolve it in
- * nemesis/targets.ts.
+ * The targets that select a node by its current part in consensus, such as leader or follower. A fault family that can
+ * hit the leader can hit all of them, although it picks at random only among the targets that it lists. Add a new one
+ * here and resolve it in nemesis/targets.ts.
  */
 const ROLES = ['leader', 'follower'] as const
 
 export const EVERY_TARGET = [...TARGETS, 'follower'] as const
 export type Target = (typeof EVERY_TARGET)[number]
 
-/** Returns true if the target is a role, so that resolving it requires asking for the current leader. */
+/**
+ * Returns true for a target such as 'leader' or 'follower', which can be resolved only by asking for the current
+ * leader.
+ */
 export function isRole(target: Target): boolean {
   return ROLES.some((role) => role === target)
 }
@@ -40,7 +43,10 @@ export function isRole(target: Target): boolean {
 export type Fault = {
   readonly type: string
   readonly target: Target
-  /** If set, the fault hits only nodes with this role. Otherwise the target is chosen among all nodes. */
+  /**
+   * If set, the fault hits only nodes of this kind, such as 'worker' in a cluster of stores and workers. Otherwise the
+   * target is chosen among all nodes.
+   */
   readonly role?: string
   readonly parameters: { readonly [name: string]: Json }
 }

@@ -47,7 +47,10 @@ const WRITES = 5
  * yet.
  */
 const CRASHES_MAX = 4
-/** The script waits for this many writes before the kill. The other writes keep the member busy until then. */
+/**
+ * The number of concurrent writes that must complete before the member is killed. The remaining ones keep it busy until
+ * then.
+ */
 const AWAITED = 2
 /** etcd's default of --max-txn-ops. */
 const WRITES_PER_CHANGE = 128

@@ -11,7 +11,10 @@ export type Subject = {
   /** The client's write as it appears in the log. */
   readonly write: LoggedWrite | undefined
   readonly nodes: readonly string[]
-  /** Returns the node that had a role. If none had it, the result is the role's name, which matches no node's log. */
+  /**
+   * Returns the node that the script noted under a label such as L for the leader. If there is none, the result is the
+   * label itself, which matches no node's log.
+   */
   role(name: string): string
   number(name: string): number
 }

@@ -8,7 +8,8 @@ import type { ScriptNotes } from '../../core/script-notes.ts'
 import { momentOf } from './evidence-of.ts'
 
 export function facts(notes: ScriptNotes, { history }: ScriptEvidence): readonly Fact[] {
-  // Sessions use up zxids too, so the index that the script noted at its start is not the index of the write.
+  // Ignore the log index that the script noted at its start. It is not the write's index, because ZooKeeper sessions
+  // use up zxids too.
   const withoutNumbers = { ...notes, numbers: {} }
   const reads = readsSaw(
     withoutNumbers,

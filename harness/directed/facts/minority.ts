@@ -25,7 +25,7 @@ export function minorityFacts(
     ? fact('reached', 'failure-answered-by-the-system', endedBy(notes, history, 'system'))
     : fact('reached', 'client-stopped-waiting', endedBy(notes, history, 'client'))
   return [
-    // If the write was acknowledged, that is already the violation, and there is no need to ask who gave up on it.
+    // Omit the fact about how the write ended if it was acknowledged, since that is already the violation.
     ...(isAcknowledged ? [] : [ended]),
     fact('reached', 'held-by-leader-and-follower', heldBy(raft, [L, role('F')], id, write)),
     fact('reached', 'commit-unknown-to-all', commitUnknownTo(raft, nodes, id)),

@@ -102,7 +102,7 @@ function noneBelow(revisions: readonly number[], start: number, what: string, op
 
 /**
  * Returns the revisions of the acknowledged writes under the watched prefix, from `start` to `until`. Each write has
- * its own.
+ * its own revision.
  */
 function expected(history: History, start: number, until: number): readonly number[] {
   const revisions: number[] = []

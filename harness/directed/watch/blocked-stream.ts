@@ -4,7 +4,10 @@ import { begin, finish, now, ready, sleep, succeed } from '../../contracts/scrip
 import { reached, watchesOf, watchGuarantees } from './facts.ts'
 import { CALL_MS, change, ON_WATCHES, puts, stream, WATCHED } from './steps.ts'
 
-/** etcd buffers 128 responses for a stream (mvcc/watchable_store.go, chanBufLen); gRPC holds some 20 more of this size. */
+/**
+ * This many unread responses block a watch stream. etcd buffers 128 (mvcc/watchable_store.go, chanBufLen), and gRPC
+ * holds some 20 more of this size.
+ */
 const BLOCKING_RESPONSES = 200
 const VALUE_BYTES = 32_000
 const FILLING_WATCHES = 80

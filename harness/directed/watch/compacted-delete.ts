@@ -83,7 +83,8 @@ export const watchAfterCompactionCrash: DirectedScenario = {
     yield* finish(compaction)
     tell.moment('restarted', yield* start(node), `${node} restarts and finishes the compaction.`)
     yield* ready([node], 30_000)
-    // etcd refuses the same compaction again, but only after the resumed one has ended (mvcc/kvstore.go, compactBarrier).
+    // Request the same compaction again, to wait for the one that etcd resumed after the crash. etcd refuses the
+    // request only after that one has ended (mvcc/kvstore.go, compactBarrier).
     tell.operation('compact-again', (yield* invoke(node, compact, COMPACTION_MS)).operation)
     tell.operation('watch', (yield* succeed(node, watch, CALL_MS)).operation)
   },

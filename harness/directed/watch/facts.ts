@@ -21,7 +21,7 @@ export function watchesOf(notes: ScriptNotes, history: History, name = 'watch'):
   return completion?.type === 'ok' ? (completion.value as StreamResult).watches : []
 }
 
-/** Returns a fact about whether the situation was reached, with the operation `op` as its proof. */
+/** Returns a fact about whether the script forced its intended situation, with the operation `op` as its proof. */
 export function reached(name: string, holds: boolean, sentence: string, op: number | undefined): Fact {
   const proofs = op === undefined ? [] : [{ op, shows: 'its result' }]
   return fact(
@@ -49,7 +49,8 @@ function checked(notes: ScriptNotes, history: History): Finding {
   if (reason !== undefined) return unknown(reason)
   const until = (operationOf(notes, history, 'watch')?.invocation.value as StreamRequest | undefined)?.until ?? 0
   const watches = watchesOf(notes, history)
-  // The checker has already accepted every cancellation due to a compaction. Any other cancellation proves nothing.
+  // A watch is complete if it reached revision `until`, or was cancelled by a compaction, which the checker has already
+  // validated. Any other cancellation proves nothing.
   const isLast = (message: WatchMessage) => 'compacted' in message || deliveredThrough(message) >= until
   return watches.length > 0 && watches.every(({ messages }) => messages.some(isLast))
     ? proved(`all ${stats['events']} events agree with the history of revisions, and none is missing`)

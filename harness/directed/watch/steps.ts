@@ -16,7 +16,7 @@ export const ON_WATCHES = {
   object: { checkers: ['watch'], ready: READ, closing },
 } satisfies Partial<DirectedScenario>
 
-/** Applies a change and returns its revision. */
+/** Runs one transaction of puts and deletes, and returns its revision. */
 export function* change(node: string, value: Change): Step<number> {
   const { completion } = yield* succeed(node, { f: CHANGE, value }, CALL_MS)
   return (completion.value as Changed).revision
@@ -36,7 +36,7 @@ export function stream(request: Omit<StreamRequest, 'ms'>, ms = CALL_MS): Client
 /** The value of the final write. It is higher than any value that a script writes. */
 const LAST_VALUE = 1_000_000
 
-/** Makes a final change, and checks that a watch on every node delivers it. */
+/** Makes a final write, and checks that a watch on every node delivers it. */
 function* closing({ nodes }: Pick<ScriptContext, 'nodes'>): Script {
   const last = yield* puts(nodes[0] ?? '', LAST_VALUE)
   for (const node of nodes)

@@ -1,4 +1,7 @@
-/** Runs an attempt of a directed scenario in containers, and stores and judges each of its tries. */
+/**
+ * Runs an attempt of a directed scenario in containers. An attempt may need several tries (executions of the script),
+ * and each is stored and judged.
+ */
 
 import type { Tries } from '../../../reports/text/guarantees.ts'
 import { writeScriptReports } from '../../../reports/write.ts'
@@ -18,7 +21,10 @@ import { ownVersions } from '../version.ts'
 import { warnOfUnwritten } from '../write-reports.ts'
 import { type AttemptPlan, replayOf } from './plan-attempts.ts'
 
-/** Repeats the attempt until it reaches its situation, and resolves with all tries. Rejects as `executeRun` does. */
+/**
+ * Runs the script on fresh clusters until it forces its intended situation or the retries run out, and resolves with
+ * every execution. Rejects as `executeRun` does.
+ */
 export function attemptInContainers(
   attemptPlan: AttemptPlan,
   system: ContainerSystem,

@@ -32,7 +32,7 @@ export type ScriptOptions = LimitOptions & {
 export type AttemptPlan = {
   readonly scenario: DirectedScenario
   readonly system: System
-  /** The plan for the first try of the first attempt. */
+  /** The plan for the first execution of the scenario's script. The plans of repetitions and retries derive from it. */
   readonly plan: ScriptPlan
 }
 
@@ -84,8 +84,8 @@ export function replayOf(plan: ScriptPlan): string {
 }
 
 /**
- * Returns the forms that the system can run. Scenarios about an upstream issue are left out, since they run only by
- * name.
+ * Returns the forms (variants of scenarios) that the system can run. Scenarios that reproduce an upstream bug are left
+ * out, since they run only by name.
  */
 function formsOfGuarantees(system: System): readonly Chosen[] {
   return SCENARIOS.filter(({ upstream }) => upstream === undefined)

@@ -7,11 +7,14 @@ import { type SimulatedForm, simulatedForms } from './simulated-attempts.ts'
 
 export type FormResult = {
   readonly attempts: FormAttempts
-  /** The form's part of the output of `--json`. */
+  /** The data that `--json` prints for this form (one variant of a directed scenario). */
   readonly json: unknown
 }
 
-/** Makes `repeat` attempts of each form, keeps them below `out`, and yields each form's results. Rejects as runs do. */
+/**
+ * Runs each form (variant of a scenario) `repeat` times, stores the attempts below `out`, and yields each form's
+ * results. Rejects as `executeRun` does.
+ */
 export async function* runForms(
   plans: readonly AttemptPlan[],
   { repeat, out }: { readonly repeat: number; readonly out: string },
@@ -33,7 +36,10 @@ export async function* runForms(
   }
 }
 
-/** The records of thousands of simulated attempts would take gigabytes, so the JSON has only counts and folders. */
+/**
+ * Builds the `--json` output for simulated attempts. It has only counts and folders, because thousands of full records
+ * would take gigabytes.
+ */
 function jsonOf({ plan, results, kept }: SimulatedForm) {
   return { plan, ...countsOf(results), kept: kept.flatMap((tries) => tries.map(({ folder }) => folder)) }
 }

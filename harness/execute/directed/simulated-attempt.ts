@@ -23,10 +23,13 @@ import { ownVersions } from '../version.ts'
 import { warnOfUnwritten } from '../write-reports.ts'
 import { type AttemptPlan, attemptPlanOf, replayOf } from './plan-attempts.ts'
 
-/** The result of a simulated attempt. It took `tries` tries, and the last of them decided the outcome. */
+/**
+ * The result of one simulated attempt of a directed scenario. The script is run again if it misses the situation that
+ * it should force. `tries` counts these executions, and the last one decides the outcome.
+ */
 export type SimulatedAttempt = Pick<ScriptRecord, 'outcome' | 'verdict'> & {
   readonly tries: number
-  /** The duration of the last try, in simulated seconds. */
+  /** The simulated seconds that the last execution of the script took. */
   readonly seconds: number
 }
 
@@ -36,7 +39,7 @@ export type SimulatedAttempt = Pick<ScriptRecord, 'outcome' | 'verdict'> & {
 export type SimulationTask = { readonly plan: ScriptPlan; readonly first: number; readonly count: number }
 
 export async function serveSimulations({ plan, first, count }: SimulationTask): Promise<readonly SimulatedAttempt[]> {
-  await loadPlugins(plan.plugins ?? []) // A new worker thread has no plugins loaded yet.
+  await loadPlugins(plan.plugins ?? []) // Load the plan's plugins, because a new worker thread has none yet.
   return Array.from({ length: count }, (_, i) => simulate(attemptPlanOf(nthAttempt(plan, first + i))))
 }
 
@@ -54,7 +57,7 @@ export function simulate(attemptPlan: AttemptPlan): SimulatedAttempt {
   })
 }
 
-/** Simulates one try, and writes its files and reports into a new folder below `out`. */
+/** Executes the script once in the simulator, and writes its files and reports into a new folder below `out`. */
 export function simulateAndKeep(
   attemptPlan: AttemptPlan,
   out: string,

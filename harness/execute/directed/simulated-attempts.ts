@@ -21,24 +21,27 @@ import {
 const PARCEL = 20
 /** With fewer attempts than this, the main thread finishes them before worker threads could start. */
 const ATTEMPTS_FOR_THREADS = 200
-/** At most this many attempts of a form are kept as files. The others can be repeated from their seeds. */
+/**
+ * At most this many attempts of each scenario variant are kept as files. The others can be repeated from their seeds.
+ */
 const KEPT_MAX = 20
 
 export type SimulatedForm = FormAttempts & {
-  /** The tries of each attempt that was kept as files. */
+  /** For each attempt that was kept as files, its tries: the first execution of the script and any retries. */
   readonly kept: readonly Tries[]
 }
 
 export type SimulatedOptions = {
-  /** The number of attempts of each form. */
+  /** The number of times to run each form (variant of a scenario). */
   readonly repeat: number
   /** The folder below which attempts are kept. */
   readonly out: string
 }
 
 /**
- * Yields the attempts of each form, whose seeds count up from the plan's seed. It keeps the files of the first attempt,
- * and of those that did not hold at their first try. Throws an attempt's error, or the signal's reason.
+ * Yields the attempts of each form (variant of a scenario), whose seeds count up from the plan's seed. It keeps the
+ * files of the first attempt, and of those that needed a retry or did not hold. Throws an attempt's error, or the
+ * signal's reason.
  */
 export async function* simulatedForms(
   plans: readonly AttemptPlan[],
@@ -69,7 +72,7 @@ function keepAttempt(plans: AttemptPlan, tries: number, out: string, observer: O
   )
 }
 
-/** Yields the result of every attempt, one form after the other. */
+/** Yields the result of every attempt, one scenario variant after the other. */
 async function* attemptsOf(plans: readonly AttemptPlan[], repeat: number, signal: AbortSignal | undefined) {
   const parcels =
     plans.length * repeat < ATTEMPTS_FOR_THREADS

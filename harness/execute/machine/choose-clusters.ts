@@ -29,7 +29,7 @@ const RECONNECTED_MS = 2_000
  */
 const TAKEN_MS = 60_000
 
-/** A choice holds the clusters to remove, and a line for each cluster that stays. */
+/** The clusters that `ordeal clean` will remove, and a message for each cluster that it leaves alone. */
 export type Choice = { readonly chosen: readonly FoundCluster[]; readonly skipped: readonly string[] }
 
 /** Chooses the clusters that dead processes of this machine left behind. */
@@ -121,11 +121,14 @@ function nameFrom(typed: string): string {
   try {
     return basename(realpathSync(typed))
   } catch {
-    return basename(typed) // The folder was removed, or is on another machine.
+    return basename(typed) // The path does not exist here, so use its last part as the run's name.
   }
 }
 
-/** A cluster's name is its folder's name, a process id and a random suffix. See startContainers in runtime/start.ts. */
+/**
+ * Returns true if the name is that of the cluster's run folder, or of one of its containers, networks or volumes. A
+ * cluster is named after its folder, a process id and a random suffix (startContainers in runtime/start.ts).
+ */
 function isNamed({ run, containers, leaseContainer, networks, volumes }: FoundCluster, name: string): boolean {
   if (run.startsWith(`${name}-`) && /^-\d+-[0-9a-f]{4}$/.test(run.slice(name.length))) return true
   const objects = [...containers, ...networks, ...volumes, ...(leaseContainer === undefined ? [] : [leaseContainer])]

@@ -14,7 +14,10 @@ import type { RunStore } from '../store.ts'
 const PLAN_FILE = 'script.json'
 const ATTEMPT_FILE = 'play.json'
 
-/** The circumstances of an attempt, which play.json stores together with the script's notes. */
+/**
+ * The details of one execution of a directed scenario, such as its start time, versions and timings. play.json stores
+ * them with the script's notes.
+ */
 export type AttemptFacts = {
   readonly startedAt: string
   readonly versions: { readonly [name: string]: string }

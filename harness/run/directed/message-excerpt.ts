@@ -27,7 +27,7 @@ export function messageExcerpt(
   const cited = new Set(facts.flatMap(({ proofs }) => proofs.flatMap((proof) => ('trace' in proof ? proof.trace : []))))
   const relevant = trace.records.filter((record) => {
     if (record.message.readId !== undefined && cited.has(record.n)) return true
-    // A negative time means that the cluster was still starting.
+    // Skip irrelevant messages, and those from the cluster's startup, whose times are negative.
     if (record.timeNs < 0 || !isRelevant(record, T, i)) return false
     const key = copyKey(record)
     const count = (copies.get(key) ?? 0) + 1

@@ -1,16 +1,19 @@
 /**
- * Retries a directed scenario until it reaches its situation. A try that misses the situation shows nothing about the
- * guarantee, and timing differs from one cluster to the next.
+ * Retries a directed scenario until its script forces the intended situation. A try (one execution of the script) that
+ * misses the situation shows nothing about the guarantee, and timing differs from one cluster to the next.
  */
 import type { ScriptRecord } from '../../core/results/script-record.ts'
 
-/** An attempt takes at most this many tries, each on a fresh cluster. */
+/** The script of a directed scenario is executed at most this many times per attempt, each time on a fresh cluster. */
 const TRIES_MAX = 5
 
-/** These fields of a record decide whether another try follows. */
+/** The fields of a record that decide whether the script must be run again. */
 type Decisive = Pick<ScriptRecord, 'outcome' | 'verdict'>
 
-/** Makes tries in sequence, numbered from 1, and returns all of them. The last one decides the outcome. */
+/**
+ * Runs the script until no retry is needed or allowed, numbering the executions from 1, and returns all of them. The
+ * last one decides the outcome.
+ */
 export async function tryUntilReached<Try extends { readonly record: Decisive }>(
   tryOnce: (attempt: number) => Promise<Try>,
 ): Promise<readonly Try[]> {
@@ -23,14 +26,16 @@ export async function tryUntilReached<Try extends { readonly record: Decisive }>
   return tries
 }
 
-/** This is the synchronous form of `tryUntilReached`, for the simulator. It returns only the deciding try. */
+/** This is the synchronous version of `tryUntilReached`, for the simulator. It returns only the last execution. */
 export function simulateUntilReached<Try extends Decisive>(tryOnce: (attempt: number) => Try): Try {
   let result = tryOnce(1)
   for (let attempt = 2; attempt <= TRIES_MAX && !settles(result); attempt++) result = tryOnce(attempt)
   return result
 }
 
-/** A try is final if it reached its situation. A violation in the clients' history is final even if it did not. */
+/**
+ * No retry is needed if the script forced its intended situation, or if the clients' history shows a violation anyway.
+ */
 function settles({ outcome, verdict }: Decisive): boolean {
   return outcome !== 'not reached' || verdict === 'invalid'
 }

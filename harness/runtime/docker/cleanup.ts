@@ -105,7 +105,7 @@ export function endProcess(exitCode: number, onLeft: OnLeft): void {
   if (isEnding) return
   isEnding = true
   process.on('exit', () => {
-    process.exitCode = exitCode // This code applies even if other code calls process.exit meanwhile.
+    process.exitCode = exitCode // Keep this exit code even if other code calls process.exit during the cleanup.
   })
   void undoAll().then((left) => {
     onLeft(left)

@@ -90,7 +90,10 @@ function handlerOf(handlers: Handlers, port: PortName): Handler<PortName> {
   return handler
 }
 
-/** A restarted server has the true time until the clock port has patched its new process. */
+/**
+ * Wraps the handler that kills and starts servers, so that clock skew is reapplied after each step. A restarted server
+ * would otherwise see the true time for a while.
+ */
 function keepingClocksSkewed(processes: ProcessPort, wallClocks: WallClockPort | undefined): Handler<'process'> {
   return {
     async perform(step) {

@@ -168,7 +168,10 @@ async function requireImages({ docker }: Engine, options: ClusterOptions, helper
   return options.image === id ? id : `${options.image} ${id}`
 }
 
-/** Both clock ports work by patching the same time functions of the server process. */
+/**
+ * Returns true for the two kinds of clock fault, wall and monotonic. Both patch the same time functions of the server
+ * process.
+ */
 function isClock(port: PortName): boolean {
   return port === 'wall-clock' || port === 'clock'
 }
@@ -192,7 +195,7 @@ async function planNodes(
   const plan: ClusterPlan = { run, version, nodes, settings }
   const gateway = gatewayOf(subnet)
   if (system.usesPeerProxy?.(options.settings) !== true) return { plan, gateway, proxy: undefined }
-  // The proxy listens on the gateway address, so that address must belong to this machine.
+  // Check that the network's gateway address belongs to this machine, because the proxy listens on it.
   await assertReachable(gateway, [], routeQuestions(system.clientPort, docker))
   const proxy = await system.startPeerProxy?.({ nodes, listenAddress: gateway })
   const proxied = proxy === undefined ? plan : { ...plan, peerAddresses: proxy.addresses }

@@ -109,8 +109,8 @@ function foundCluster(
 }
 
 /**
- * The lease container is created first and removed first, so a cluster without it is being removed or is left over from
- * a removal.
+ * Derives the state of a cluster's lease (lease.ts) from its container. A missing container counts as a lost lease: it
+ * is created first and removed first, so the cluster's removal has begun.
  */
 function leaseState(container: ContainerObject | undefined): LeaseState {
   if (container === undefined || ['exited', 'dead', 'removing'].includes(container.state)) return 'lost'
@@ -155,8 +155,8 @@ export function standingOf(cluster: FoundCluster, place: Place): Standing {
 function makerLiveness({ maker, containers }: FoundCluster, { machine, look, isEngineLocal }: Place): Liveness {
   if (maker === undefined || !isEngineLocal) return 'elsewhere'
   const liveness = livenessOf(maker, maker.startedAtMs, machine, look)
-  // No container keeps running across a reboot. So a running container means that the engine is on another machine,
-  // behind a forwarded socket.
+  // If the creator seems to have died in an earlier boot but its containers still run, treat it as being on another
+  // machine. No container survives a reboot, so the engine must be behind a forwarded socket.
   const isRunning = containers.some(({ state }) => state === 'running' || state === 'paused')
   return liveness === 'dead' && maker.boot !== machine.boot && isRunning ? 'elsewhere' : liveness
 }

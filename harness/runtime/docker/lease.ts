@@ -77,7 +77,7 @@ export class Lease {
     connection.resume()
     if (connection instanceof Socket) {
       connection.setKeepAlive(true, KEEP_ALIVE_MS)
-      connection.unref() // The connection must not keep a finished program from exiting.
+      connection.unref() // Let a finished program exit even while this connection is open.
     }
     try {
       await tolerating([ALREADY_RUNS], this.#container.start())
@@ -130,7 +130,8 @@ export async function createLease(docker: Docker, image: string, labels: Labels)
       throw error
     }
   }
-  // Old ordeal versions made clusters without a lease, so a free lease name does not prove that the run name is free.
+  // Also look for other clusters with this run name, because old ordeal versions made clusters without a lease
+  // container.
   let [lease, found] = await Promise.all([create(), others()])
   if (lease === undefined || found.length > 0) {
     await reap(docker)

@@ -16,7 +16,7 @@ const NAME = /^ordeal-[a-z]+-([0-9a-f]{12})-([0-9a-f]{12})-(\d{1,10})-(\d+)-[A-Z
 export async function makeTemporaryFolder(kind: string): Promise<string> {
   const { host, boot, pid, start } = ownIdentity()
   const folder = await mkdtemp(join(tmpdir(), `ordeal-${kind}-${hash(host)}-${hash(boot)}-${pid}-${start || 0}-`))
-  await chmod(folder, 0o711) // apt drops root to download packages, and must still reach the subfolders.
+  await chmod(folder, 0o711) // Let other users reach the subfolders, because apt drops root to download packages.
   return folder
 }
 
@@ -61,7 +61,8 @@ export async function removeDeadFolders(): Promise<RemovedFolders> {
 async function isDead(path: string, name: string, machine: Machine): Promise<boolean> {
   const maker = makerOf(name)
   if (maker === undefined) return false
-  const stats = await lstat(path).catch(() => undefined) // Another process may have just removed it.
+  // Ignore errors, since another process may have just removed the folder.
+  const stats = await lstat(path).catch(() => undefined)
   if (stats?.isDirectory() !== true || stats.uid !== process.getuid?.()) return false
   if (name.startsWith(KEPT) && Date.now() - stats.mtimeMs < KEPT_MS) return false
   return livenessOf(maker, stats.mtimeMs, machine, lookAt) === 'dead'

@@ -29,7 +29,7 @@ export async function withContainer<Result>(
     created.resolve(container)
     return await use(container)
   } finally {
-    created.resolve(undefined) // This has an effect only if the creation failed.
+    created.resolve(undefined) // If the creation failed, unblock the cleanup that waits for the container.
     await remove()
   }
 }

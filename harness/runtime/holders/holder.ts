@@ -19,8 +19,8 @@ export class Holder {
   readonly #node: string
   readonly #open: () => AsyncClient
   /**
-   * The tokens that this holder has acquired, with their handles. Work under the tokens of an earlier process ended
-   * with that process.
+   * Maps each fencing token that this lock holder has acquired to the extra data that `commit` needs. A restarted
+   * holder starts with none, since work under older tokens ended with its process.
    */
   readonly #tokens = new Map<number, Json | undefined>()
   #client: AsyncClient

@@ -76,7 +76,7 @@ export async function startLocalCluster(system: LocalSystem, options: LocalClust
       open: (name) => system.open(nodeNamed(nodes, name), settings),
       ready,
       ...systemQuestions(system, () => nodes, settings),
-      saveLogs: async () => {}, // The servers write directly to the run's log files.
+      saveLogs: async () => {}, // There is nothing to save, because the servers write directly to the run's log files.
       stop,
     }
   } catch (error) {

@@ -58,7 +58,7 @@ export async function attachServers(
     versions: { servers: nodes.map(({ name, address }) => `${name} ${address}`).join(', ') },
     open: (name) => withOwnKeys(system.open(nodeNamed(nodes, name), settings), run),
     ready,
-    saveLogs: async () => {}, // The commands write directly to the run's log files.
+    saveLogs: async () => {}, // There is nothing to save, because the commands write directly to the run's log files.
     stop: async () => processes?.startKilled(),
   }
 }

@@ -41,9 +41,14 @@ export type PortTargets = {
   readonly wallClocks: WallClocks
   readonly disks: Disks
   readonly clientWays: ClientWays
-  /** It is undefined if the system supports no leadership transfer or no membership change. */
+  /**
+   * Sends requests for leadership transfers and membership changes. It is undefined if the system lacks either of them.
+   */
   readonly operator: Operator | undefined
-  /** It is undefined if the simulator cannot decode the messages between the nodes. */
+  /**
+   * Holds the rules that drop, delay or hold messages between nodes. It is undefined if the simulator cannot decode
+   * those messages.
+   */
   readonly traffic: { rules: readonly MessageRule[] } | undefined
 }
 
@@ -181,8 +186,9 @@ function operatorOf(world: World): PortTargets['operator'] {
 }
 
 /**
- * Returns everything that the faults with these ids can have changed in the world. The laws of fault families compare such
- * pictures before and after a fault. Only clock jumps and operator requests are read through `ports`, which alone remember them.
+ * Returns a snapshot of all simulator state that the faults with these ids can have changed. The conformance tests of
+ * fault families compare such snapshots before and after a fault. Only clock jumps and operator requests are read
+ * through `ports`, which alone remember them.
  */
 export function pictureOf(targets: PortTargets, ports: SimPorts, faults: readonly number[]): Json {
   const { nodes, wallClocks } = targets

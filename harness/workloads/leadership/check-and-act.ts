@@ -8,11 +8,11 @@ import type { Claim } from '../../core/election.ts'
 import { isClient, pending } from '../../generator/steps.ts'
 
 type NodeState = {
-  /** The leader's token from the check that started the node's current work. */
+  /** The fencing token that the node reported when it confirmed its leadership. Its next write carries this token. */
   readonly token: number | null
   /**
-   * In 'working', the write is due. In 'finishing', its last attempt is due at once. In 'written', the next check is
-   * due at once.
+   * The node's place in its cycle of checking leadership and writing. In 'working', the write is due. In 'finishing',
+   * the write's last attempt is due at once. In 'written', the next leadership check is due at once.
    */
   readonly stage: 'idle' | 'working' | 'finishing' | 'written'
   /** The number of unsuccessful attempts to write since the last check. */
@@ -29,8 +29,8 @@ type State = {
 
 const IDLE: NodeState = { token: null, stage: 'idle', failures: 0 }
 /**
- * A node is checked again after this many failed writes. It exceeds 1, so that a resumed node usually gets the write
- * first.
+ * After this many failed writes, the node is asked again whether it leads. The number exceeds 1, so that a node that
+ * resumes from a pause usually gets the stale write first.
  */
 const FAILURES_BEFORE_CHECK = 3
 
@@ -75,10 +75,11 @@ function afterAnswer(node: NodeState, { type, f, value }: GeneratorEvent): NodeS
   if (f === 'act')
     return type === 'ok' || node.stage === 'finishing' ? enter('written') : { ...node, failures: node.failures + 1 }
   if (f !== 'leads') return node
-  // A leader keeps working until a check denies its leadership. If it does not answer, it may be paused, and it writes
-  // when it resumes.
+  // If a leader does not answer the leadership check, keep its write due. It may be paused, and then writes when it
+  // resumes.
   if (type !== 'ok') return node.token === null ? node : enter('working')
-  // The write began before this check, so the answer does not stop it.
+  // If the write has failed before, try it once more whatever this leadership check answered, because the write began
+  // before the check.
   if (node.failures > 0) return enter('finishing')
   const { token } = value as Claim
   return token === null ? IDLE : { token, stage: 'working', failures: 0 }

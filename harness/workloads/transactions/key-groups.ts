@@ -12,7 +12,10 @@ function groupSize(usual: string): SettingOption {
   return { summary: 'keys that a transaction reads together', values: ['2', '3', '5', '10'], default: usual }
 }
 
-/** Accounts start at 0 and may be overdrawn. The state counts the transfers. */
+/**
+ * The bank workload transfers money between accounts, which start at 0 and may be overdrawn. The generator's state is
+ * the number of transfers.
+ */
 export const bank: Workload = transactional<number>({
   name: 'bank',
   summary: 'transactions that move money between accounts, or read all accounts',
@@ -43,7 +46,10 @@ export const bank: Workload = transactional<number>({
   },
 })
 
-/** Two readers that see two writes in opposite orders show a long fork. The state is the next key to write. */
+/**
+ * The long-fork workload looks for two readers that see two writes in opposite orders. The generator's state is the
+ * next key to write.
+ */
 export const longFork: Workload = transactional<number>({
   name: 'long-fork',
   summary: 'transactions that write one fresh key, or read the group of the latest one',

@@ -17,8 +17,8 @@ export const PATTERN: SettingOption = {
 }
 
 /**
- * The number of transactions that begin between the two of a long write skew. By then the first of the two has done its
- * read.
+ * In the long write-skew pattern, this many other transactions begin between the two that conflict. By then the first
+ * of the two has done its read.
  */
 const PARTNER_AFTER = 10
 const BLIND_WRITES_PER_KEY = 32
@@ -42,7 +42,7 @@ function pairs(random: Random, statements: (pair: number, side: number) => State
   return together(source({ random, state: 0, draw }), true)
 }
 
-/** The first transaction of a pair waits until a worker is free for the second one too. */
+/** Makes transactions start in pairs: the first of a pair waits until a worker is free for the second one too. */
 function together(inner: Generator, isFirst: boolean): Generator {
   return {
     next(context) {
@@ -58,13 +58,19 @@ function together(inner: Generator, isFirst: boolean): Generator {
 
 type LongState = {
   readonly nextKey: number
-  /** The open transaction that read `key`, and the number of transactions that have begun since. */
+  /**
+   * The unfinished first transaction of a write-skew pair: it read `key`, and `since` other transactions have begun
+   * after it.
+   */
   readonly open?: { readonly worker: number; readonly key: number; readonly since: number } | undefined
   /** The latest blind write of each worker. */
   readonly blind: { readonly [worker: number]: { readonly key: number; readonly value: number } }
 }
 
-/** Only the first of the pair begins with a read, so a client can recognise it and keep it open (PostgreSQL's `hold`). */
+/**
+ * Generates write-skew pairs with other transactions between the two. Only the first of a pair begins with a read, so a
+ * client can recognise it and keep it open (PostgreSQL's `hold`).
+ */
 function longWriteSkew(writes: Writes, random: Random): Generator {
   return source<LongState>({
     random,

@@ -54,7 +54,10 @@ function randomStatements(name: string, writes: 'append' | 'w', summary: string)
   })
 }
 
-/** With hot keys each slot is half as likely as the one before it. */
+/**
+ * Picks the position of one of the keys in use. Unless `key-choice` is uniform, each position is about half as likely
+ * as the one before it.
+ */
 function slotOf(slots: number, random: Random, settings: Settings): number {
   if (settings['key-choice'] === 'uniform') return random.integer(0, slots - 1)
   let slot = 0

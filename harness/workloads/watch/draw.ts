@@ -4,7 +4,7 @@ import { CHANGE, WATCH_STREAM, type WatchOptions, type Write } from '../../core/
 import type { Request } from '../../generator/source.ts'
 import type { Knowledge } from './knowledge.ts'
 
-/** `drawn` counts the operations other than streams. */
+/** The generator's state. `drawn` counts the operations so far, except those that open a watch stream. */
 export type State = Knowledge & { readonly drawn: number }
 type Drawn = { readonly request: Request; readonly state: State }
 
@@ -38,7 +38,10 @@ export function drawUpdate(before: State, random: Random, canDefragment: boolean
   return { state, request: { f: CHANGE, value: { writes } } }
 }
 
-/** Any worker may resume a watch, so it often continues on another node. */
+/**
+ * Draws an operation that opens a stream with a few watches. It may also resume an interrupted watch of any worker, so
+ * a watch often continues on another node.
+ */
 export function drawStream(state: State, random: Random, longestMs: number): Drawn {
   const ms = random.integer(longestMs / 4, longestMs)
   const watches = Array.from({ length: random.integer(2, 4) }, () => drawWatch(state, random, ms))

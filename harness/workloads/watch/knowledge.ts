@@ -19,7 +19,10 @@ export type Knowledge = {
   readonly revision: number
   /** The highest revision that a client has asked to compact. */
   readonly compacted: number
-  /** The revision of a change with large values, until a watch has received fragments or a compaction has passed it. */
+  /**
+   * The revision of a write with large values, which new watches request in order to get a fragmented response. It is
+   * cleared once a watch has received fragments or a compaction has passed it.
+   */
   readonly large: number | undefined
   /** Watches whose stream has ended, with the revision at which they continue. */
   readonly interrupted: readonly WatchOptions[]

@@ -11,7 +11,7 @@ import { ALL_KEYS, drawStream, drawUpdate, type State } from './draw.ts'
 import { type Knowledge, learn, NO_KNOWLEDGE } from './knowledge.ts'
 import { WATCH_SCHEMA } from './schema.ts'
 
-/** Short streams end within the default deadline of an operation. */
+/** The longest duration of a short watch stream, which fits within the default deadline of an operation. */
 const SHORT_MS = 1_600
 const LONG_MS = 16_000
 /** The number of final streams per client. A node may still be behind when the first stream ends. */

@@ -13,8 +13,8 @@ import { VersionPort } from './version-port.ts'
 const RETRY_MS = 200
 const PATIENCE_MS = 30_000
 /**
- * The shorter wait that applies during a kill, pause or partition. That fault may be what blocks the change, and it
- * cannot be healed while the nemesis waits.
+ * The shorter time to wait for a membership change or an upgrade during a kill, pause or partition. That fault may be
+ * what blocks it, and cannot be healed while the nemesis waits.
  */
 const DISTURBED_PATIENCE_MS = 6_000
 
@@ -84,7 +84,8 @@ export class Administrator {
         saveRaftLogs: async (directory: string) => {
           this.#over.abort()
           await members.stopped()
-          // Checkers count majorities among all nodes, which is right only if all of them vote.
+          // Report the log of a node that has not rejoined yet as unusable. Checkers count majorities among all nodes,
+          // which is right only if all of them vote.
           const joining = members.joining.map((node) => [node, 'the node had not joined the cluster again'])
           return { ...(await saveRaftLogs(directory)), ...Object.fromEntries(joining) }
         },

@@ -97,7 +97,8 @@ export class AttachedNode implements PortNode {
     helper: Docker.Container,
   ): Promise<AttachedNode> {
     await helper.start()
-    await execIn(helper, REMOVE_RULES) // An earlier run may have left rules behind if its keeper was killed too.
+    // Remove any packet rules left by an earlier run that was killed together with its clean-up process.
+    await execIn(helper, REMOVE_RULES)
     return new AttachedNode(setting, container, helper)
   }
 

@@ -12,7 +12,9 @@ import { reap } from '../reaper.ts'
 import { alreadyAttached, helperName } from './attached-node.ts'
 import { type Examined, examine, type Inspected, nameOf } from './examination.ts'
 
-/** The time to wait for another run's keeper process, which needs a few seconds to restore the containers. */
+/**
+ * The time to wait for another run's clean-up process (keeper.ts), which needs a few seconds to restore the containers.
+ */
 const RESTORED_WITHIN_MS = 15_000
 /**
  * The time to wait for another run's lease to end, since a process that was just killed still holds it for a moment.
@@ -74,7 +76,8 @@ async function awaitFree(docker: Docker, names: readonly string[]): Promise<void
     const held = names.find((name) => all.some(({ Names }) => Names.includes(`/${helperName(name)}`)))
     if (held === undefined) return
     const holder = all.find(({ Names }) => Names.includes(`/${helperName(held)}`))
-    if (!isReaped) await reap(docker) // This cleans up after a run whose keeper was killed too.
+    // Remove what dead runs left behind, in case a run was killed together with its clean-up process.
+    if (!isReaped) await reap(docker)
     isReaped = true
     const run = holder?.Labels[RUN_LABEL] ?? ''
     const isHeld = (await findClusters(docker, `${RUN_LABEL}=${run}`)).some(({ lease }) => lease === 'held')

@@ -27,7 +27,7 @@ export class Keeper {
     const entry = fileURLToPath(new URL(`./keeper-main${here.slice(here.lastIndexOf('.'))}`, here))
     // The keeper is detached (setsid), so that a signal to the terminal's process group does not end it too.
     const child = fork(entry, [], { detached: true, stdio: ['ignore', 'ignore', 'ignore', 'ipc'] })
-    child.on('error', () => {}) // `watch` reports the failure.
+    child.on('error', () => {}) // Ignore the error here, because `watch` reports a keeper process that failed.
     if (child.pid === undefined) throw noKeeper('its process did not start')
     child.unref()
     return new Keeper(child, child.pid)
@@ -49,7 +49,7 @@ export class Keeper {
       throw noKeeper('its process ended')
     } finally {
       this.#process.off('exit', exited)
-      this.#process.channel?.unref() // The channel must not keep ordeal from exiting.
+      this.#process.channel?.unref() // Let ordeal exit even while the IPC channel is open.
     }
   }
 

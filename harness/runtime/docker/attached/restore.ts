@@ -84,6 +84,6 @@ async function removeRules(docker: Docker, attachment: Attachment, { id, helper 
 
 async function restoreClocks(server: Docker.Container): Promise<void> {
   const clock = new NodeClock(await processesOf(server, undefined))
-  clock.follow() // This also finds clock patches that another process made.
+  clock.follow() // Find the container's processes, including those whose clocks another ordeal process patched.
   clock.revert()
 }

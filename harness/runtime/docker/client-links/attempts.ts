@@ -16,8 +16,8 @@ export type Address = { readonly address: string; readonly port: number }
 
 export async function attempt(to: Address, withinMs: number): Promise<Attempt> {
   const { end, socket } = await open(to, withinMs)
-  // Only an established connection is reset. A pending one would be reset only once it connects, which may be after the
-  // fault.
+  // Reset an established connection, but just close a pending one. That would be reset only once it connects, which may
+  // be after the fault.
   if (end === 'connected') socket.resetAndDestroy()
   else socket.destroy()
   return end
@@ -30,7 +30,7 @@ export class Witness {
 
   private constructor(socket: Socket) {
     this.#socket = socket
-    socket.unref() // The socket must not keep an aborted run from exiting.
+    socket.unref() // Let an aborted run exit even while this socket is open.
     socket.on('error', (error: NodeJS.ErrnoException) => {
       this.#isReset ||= error.code === 'ECONNRESET' || error.code === 'EPIPE'
     })

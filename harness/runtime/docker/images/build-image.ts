@@ -282,7 +282,7 @@ function replaceInTar(archive: Readable, path: string, text: string): Readable {
       const isReplaced = entry.header.name === path
       if (isReplaced) {
         entry.resume()
-        // The entry may be stored as a hard link to another name of the file.
+        // Write the entry as a regular file, even if the archive stored it as a hard link.
         const { linkname: _, ...header } = entry.header
         result.entry({ ...header, type: 'file', size: Buffer.byteLength(text) }, text)
       } else await pipeline(entry, result.entry(entry.header))

@@ -28,7 +28,7 @@ export async function findUnusedImages(docker: Docker): Promise<readonly UnusedI
   const usedIds = new Set(containers.map(({ ImageID }) => ImageID))
   const layersOf = async (id: string): Promise<readonly string[]> =>
     (await docker.getImage(id).inspect()).RootFS.Layers ?? []
-  // The image may have been removed by force.
+  // Ignore a container's image that cannot be inspected, since it may have been removed by force.
   const usedLayers = await Promise.all([...usedIds].map((id) => layersOf(id).catch(() => [])))
   const all = await Promise.all(ours.map(async (image) => ({ image, layers: await layersOf(image.Id) })))
   return all
@@ -57,7 +57,7 @@ export function labelStages(dockerfile: string, name: string): string {
   let isContinued = false
   let isFrom = false
   const labelled = dockerfile.split('\n').flatMap((line) => {
-    // A comment may stand inside an instruction, which then continues on the next line.
+    // Pass comment lines through, since one may stand in the middle of a multi-line instruction.
     if (/^\s*#/.test(line)) return [line]
     if (!isContinued) isFrom = /^\s*FROM\s/i.test(line)
     isContinued = continues.test(line)

@@ -79,7 +79,10 @@ async function pause(server: Docker.Container): Promise<void> {
   }
 }
 
-/** A container cannot lose power, because all nodes share this machine's kernel, which keeps their unsynced writes. */
+/**
+ * Returns the error for a power-loss fault on containers. They share this machine's kernel, which keeps their unsynced
+ * writes.
+ */
 function noPower(): UsageError {
   return new UsageError(
     'NO_POWER',

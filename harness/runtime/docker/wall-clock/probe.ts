@@ -48,7 +48,7 @@ function effectiveCapabilities(): bigint {
     const hex = /^CapEff:\s*([0-9a-f]+)$/m.exec(readFileSync('/proc/self/status', 'latin1'))?.[1]
     return BigInt(`0x${hex ?? '0'}`)
   } catch {
-    return 0n // This is not Linux, which is refused before the capabilities matter.
+    return 0n // Assume no capabilities. Only Linux reports them, and other systems are refused anyway.
   }
 }
 

@@ -57,7 +57,7 @@ function decode(image: Buffer, from: number): Instruction | undefined {
   const hasRex = (byte(image, at) & 0xf0) === 0x40
   if (hasRex) at++
   const code = byte(image, at++)
-  if (code >= 0x50 && code <= 0x57) return { bytes: at - from } // This is a push.
+  if (code >= 0x50 && code <= 0x57) return { bytes: at - from } // These opcodes push a register.
   if (code >= 0xb8 && code <= 0xbf && !hasRex) return { bytes: at + 4 - from } // This is a 32-bit mov to a register.
   const immediate = IMMEDIATE_BYTES.get(code)
   if (immediate === undefined && !WITH_MODRM.has(code)) return undefined
