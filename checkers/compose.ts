@@ -30,8 +30,8 @@ export function compose(
 }
 
 /**
- * Returns the watch of the first named checker that can check the run while it is in progress, or undefined if none
- * can.
+ * Returns the online monitor (`Watch`) of the first named checker that can check the run while it is in progress, or
+ * undefined if none can.
  */
 export function watchOf(names: readonly string[], run: RunFacts): Watch | undefined {
   const watcher = names

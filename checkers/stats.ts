@@ -75,7 +75,7 @@ function functionDoubts(functions: ReadonlyMap<string, OpCounts>, { schema }: Ru
   }
   return expected.flatMap((f) => {
     const count = functions.get(f)
-    // An optional function may be one that the client does not implement.
+    // An optional function need not have been invoked, because the client may not implement it.
     if (count === undefined && schema[f]?.optional === true) return []
     if (count === undefined) return [`'${f}' was never invoked`]
     return count.ok > 0 ? [] : [`'${f}' never succeeded (${count.fail} failed, ${count.info} of unknown outcome)`]
@@ -83,7 +83,8 @@ function functionDoubts(functions: ReadonlyMap<string, OpCounts>, { schema }: Ru
 }
 
 /**
- * An answer that breaks the client contract is recorded as an unknown outcome. A run with such a client proves nothing.
+ * Returns the reason for an unknown verdict if any answer broke the client contract, since a run with such a client
+ * proves nothing.
  */
 function breachDoubts(history: History): readonly string[] {
   const breaches = [...history.columns.error.values()].filter(({ code }) => code === 'contract-breach')
@@ -97,7 +98,10 @@ function faultDoubt(family: string, phases: PhaseCounts | undefined): readonly s
   return [`the fault '${family}' was never in force (${seen.join(', ') || 'never planned'})`]
 }
 
-/** Every key that was used before the final phase must get at least one ok answer within that phase. */
+/**
+ * Returns the reasons why the final phase is incomplete. Every key that was used before it must get at least one ok
+ * answer within it.
+ */
 function finalPhaseDoubts(history: History): readonly string[] {
   const start = finalPhaseStart(history)
   if (start === undefined) return ['the final phase was never reached']

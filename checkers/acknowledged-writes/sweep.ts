@@ -6,7 +6,10 @@
 import { type History, NEMESIS, NO_PAIR } from '../../harness/core/history/history.ts'
 import type { Json } from '../../harness/core/json.ts'
 
-/** The highest revision of a key that was acknowledged so far, and the invocation of the operation that made it. */
+/**
+ * The highest revision of a key that was acknowledged so far, and the invocation index of the operation that created
+ * that revision.
+ */
 export type Acknowledged = { readonly revision: number; readonly invocation: number }
 
 /** A revision that an ok operation saw, with the index of that operation's invocation. */
@@ -14,7 +17,7 @@ export type Observation = { readonly invocation: number; readonly revision: numb
 
 /**
  * An operation that missed the acknowledged write `due`. A read should have seen that revision or a later one, and a
- * change should have created a later one. `key` is the key's number in the key column.
+ * write or compare-and-set should have created a later one. `key` is the key's number in the key column.
  */
 export type Miss = Observation & { readonly due: Acknowledged; readonly key: number; readonly isChange: boolean }
 
@@ -53,7 +56,7 @@ export function sweepOf(history: History): Sweep {
   /** Records the value that the operation at `completion` saw, if nobody can have written that value by then. */
   function noteIfUnwritten({ tried }: Register, completion: number, seen: Json): void {
     if (tried.get(seen) === true) return
-    tried.set(seen, true) // so that the value is reported only once
+    tried.set(seen, true) // Marking the value as written ensures that it is reported only once.
     unwrittenReads.push({
       invocation: pair[completion] as number,
       value: seen,

@@ -52,7 +52,7 @@ export const isolation: Checker = {
   },
 }
 
-/** A transaction is named after the index of its invocation. */
+/** Converts an operation of the history into a transaction. If its invocation has the index 12, it is named T12. */
 function transactionOf({ columns }: History, { invocation, completion, outcome }: Operation): Transaction {
   const name = `T${invocation}`
   const answer = outcome === 'ok' ? columns.value[completion as number] : undefined

@@ -5,7 +5,10 @@ import { type History, type Initial, MalformedHistory, type Operation, type Tran
 import type { PairedOperation, PairedOperations } from 'porcupine-ts'
 import { operationsOf, withoutAnswers } from './statements.ts'
 
-/** A transaction is named after the line of its invocation. Throws MalformedHistory. */
+/**
+ * Converts Jepsen's operations into transactions. One that was invoked on line 12 is named T12. Throws
+ * MalformedHistory.
+ */
 export function jepsenTransactions({ operations, failed }: PairedOperations): History {
   const hasSets = operations.some((each) => isRead(each) && Array.isArray(located(each).answered))
   const accounts = accountsOf([...operations, ...failed])

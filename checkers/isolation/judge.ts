@@ -60,8 +60,7 @@ export function judgeTransactions(
     return { verdict: 'valid', anomalies: [], strongestKept: ['strict-serializable'], undecided: [] }
   const steps = Math.min(options.steps, Math.max(OTHER_LEVELS_STEPS_MIN, OTHER_LEVELS_FACTOR * outcome.steps))
   const { strongestKept, weakestViolated, undecided } = checkAllLevels(history, { ...options, steps })
-  // The time limit may have expired during the check of all levels, so its result is completed with what the verdict
-  // already implies.
+  // The code below adds what the verdict implies about the other levels, since their check may have run out of time.
   const isKept = outcome.verdict === 'kept'
   const follows = (other: Guarantee) => (isKept ? implies(asked, other) : implies(other, asked))
   const lacksAsked = isKept && !strongestKept.some((other) => implies(other, asked))

@@ -7,8 +7,8 @@ import { finalPhaseStart } from '../stats.ts'
 import { finding } from './finding.ts'
 
 /**
- * Checks the first answer of each node after the time bound for an election. The final phase lasts that long only if no
- * leader became stable earlier.
+ * Returns an anomaly if several nodes lead, or none does, `boundMs` after the last fault was healed. It uses each
+ * node's first answer after that time. There are no such answers if a stable leader ended the final phase earlier.
  */
 export function missedBound(history: History, claims: readonly Answer<Claim>[], boundMs: number): Anomaly | undefined {
   const start = finalPhaseStart(history)

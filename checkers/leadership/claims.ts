@@ -1,6 +1,7 @@
 /**
- * Finds contradictions between the nodes' answers to `leads`. Each function returns the first one that it finds. `tokenName`
- * is the system's name for its token, such as "term".
+ * Finds contradictions between the nodes' answers to `leads`, the operation that asks a node whether it is the leader.
+ * Each function returns the first one that it finds. `tokenName` is the system's name for its fencing token, such as
+ * "term".
  */
 import type { Claim } from '../../harness/core/election.ts'
 import type { Answer, Tenure } from '../../harness/core/tenures.ts'

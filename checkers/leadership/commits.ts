@@ -1,6 +1,6 @@
 /**
- * Finds contradictions between commits, which must be in order of completion. Each function returns the first one that
- * it finds.
+ * Finds contradictions between the `commit` operations of leaders, which the caller passes in order of completion. Each
+ * function returns the first one that it finds.
  */
 import type { Commit, Proposal } from '../../harness/core/election.ts'
 import type { History } from '../../harness/core/history/history.ts'

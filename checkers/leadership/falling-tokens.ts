@@ -39,8 +39,8 @@ export function tokenUsedAgain(claims: readonly Answered[], tokenName: string): 
 }
 
 /**
- * Returns a reason for doubt if the only remaining leader has a lower token than an earlier leader, so that fencing
- * would refuse it. That is not a violation, since the node may be about to step down.
+ * Returns the reason for an unknown verdict if the only remaining leader has a lower token than an earlier leader, so
+ * that fencing would refuse it. That is not a violation, since the node may be about to step down.
  */
 export function lowTokenRemains(claims: readonly Answered[], tokenName: string): string | undefined {
   const last = new Map(claims.map((claim) => [claim.node, claim]))

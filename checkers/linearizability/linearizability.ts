@@ -79,7 +79,7 @@ function conclude(
   }
   if (undecided.length > 0) return { ...unknown(NAME, undecidedReason(undecided, budget)), stats }
   if (operations === 0) return { ...unknown(NAME, 'there is no operation to judge'), stats }
-  // A history in which no operation was answered is trivially linearizable, so it must not count as valid.
+  // The verdict is unknown if no operation was answered, because such a history is trivially linearizable.
   const answered = outcomes.some(({ keyHistory }) =>
     keyHistory.operations.some((operation) => operation.return !== undefined),
   )

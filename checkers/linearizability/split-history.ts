@@ -46,8 +46,8 @@ function okValue({ columns }: History, { completion, outcome }: RecordedOperatio
 }
 
 /**
- * Returns the growing history of the operation's key. `named` is a key given in the operation's value, and takes
- * precedence.
+ * Finds or creates the entry of `byKey` that collects the operations on this operation's key. `named` is a key given in
+ * the operation's value, and takes precedence over the op's `key` field.
  */
 function keyOf(
   { columns }: History,

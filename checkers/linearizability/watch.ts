@@ -12,8 +12,8 @@ import type { HistoryModel } from './history-model.ts'
 import { findModel } from './models/index.ts'
 
 /**
- * The watch reports nothing if the model does not exist, and stops once the model cannot read an op. The checker
- * reports both cases later.
+ * Creates the monitor that checks a run in progress. It reports nothing if the model does not exist, and stops once the
+ * model cannot read an op. The checker reports both cases after the run.
  */
 export function watchLinearizability({ model, schema }: RunFacts, budget: Budget): Watch {
   const historyModel = findModel(model)

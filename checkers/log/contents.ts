@@ -37,7 +37,10 @@ export function unsentReads({ polls }: LogHistory, { sends }: LogTable): readonl
   return [...found.values()]
 }
 
-/** Finds the records that polls skipped. Each missed value is reported once, with the first poll that missed it. */
+/**
+ * Finds the records that a poll did not return although their offset is in its range. Each missed value is reported
+ * once, with the first poll that missed it.
+ */
 export function missedRecords({ polls }: LogHistory, table: LogTable): readonly Oddity[] {
   const found = new Map<number, Oddity>()
   for (const poll of polls) {

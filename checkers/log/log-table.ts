@@ -9,9 +9,9 @@ import type { LogHistory, Send } from './log-history.ts'
 export type Claim = { readonly offset: number; readonly value: number; readonly by: number }
 
 export type LogTable = {
-  /** Maps each offset to the first claim about it. */
+  /** Maps each offset to the first report of a value at that offset. */
   readonly at: ReadonlyMap<number, Claim>
-  /** Maps each value to the first claim about it. */
+  /** Maps each value to the first report of its offset. */
   readonly of: ReadonlyMap<number, Claim>
   /** Pairs of claims that put different values at the same offset, the earlier claim first. */
   readonly conflicts: readonly (readonly [Claim, Claim])[]
@@ -19,7 +19,7 @@ export type LogTable = {
   readonly copies: readonly (readonly [Claim, Claim])[]
   /** Maps each value to the invocation index of the first poll that returned it. */
   readonly shown: ReadonlyMap<number, number>
-  /** Maps each offset to the first claim about it that came from a poll. */
+  /** Maps each offset to the first report by a poll of a value at that offset. */
   readonly shownAt: ReadonlyMap<number, Claim>
   /** Maps each value to the operation that sent it. */
   readonly sends: ReadonlyMap<number, Send>

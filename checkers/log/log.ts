@@ -130,8 +130,8 @@ function doubtOf(judged: readonly JudgedLog[], unread: number): string | undefin
 }
 
 /**
- * Counts the acknowledged sends whose offset no poll passed. If the run should have a final phase, only the polls of
- * that phase count.
+ * Counts the acknowledged sends whose offset lies in the range of no poll. If the run should have a final phase, only
+ * the polls of that phase count.
  */
 function unreadIn(history: History, { log, table }: JudgedLog, { expectsFinalPhase }: RunFacts): number {
   const since = expectsFinalPhase ? finalPhaseAt(history) : 0
@@ -194,7 +194,7 @@ function withSends(sends: LogTable['sends'], claims: readonly Claim[]): readonly
  */
 function lossesWithoutOffset({ sends, polls }: LogHistory, { of, shown }: LogTable): readonly Oddity[] {
   const end = passedFromStart(polls)
-  // The sends are in order of invocation, so this finds the latest send that the polls reached.
+  // This finds the last-invoked send whose record a poll returned at an offset below `end`.
   const later = sends.findLast(({ value }) => shown.has(value) && (of.get(value)?.offset ?? end) < end)
   if (later === undefined) return []
   return sends.flatMap(({ value, invocation, acknowledged, offset }): readonly Oddity[] => {
@@ -213,7 +213,7 @@ function lossesWithoutOffset({ sends, polls }: LogHistory, { of, shown }: LogTab
   })
 }
 
-/** Returns the first offset that no poll passed. */
+/** Returns the lowest offset that lies in the range of no poll. */
 function passedFromStart(polls: readonly Poll[]): number {
   const byStart = [...polls].sort((a, b) => a.from - b.from)
   return byStart.reduce((end, { from, next }) => (from <= end && next > end ? next : end), 0)

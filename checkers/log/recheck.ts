@@ -56,7 +56,7 @@ function wrongWith({ sends, polls }: Log): ReadonlySet<string> {
     ...seen.flatMap(({ records }) => records.map(([offset, value]) => ({ offset, value, rank: rank++ }))),
   ]
   const byOffset = claims.toSorted((a, b) => a.offset - b.offset || a.rank - b.rank)
-  // For each value, the first claim about its offset wins.
+  // This maps each value to the first offset that an operation reported for it.
   const places = new Map(claims.toReversed().map(({ value, offset }) => [value, offset]))
   const placed = ok.map(({ offset, ...send }) => ({ ...send, offset: offset ?? places.get(send.value) }))
   return new Set([
@@ -94,7 +94,7 @@ function unsentReads(sends: readonly Send[], polls: readonly Poll[]): readonly s
   )
 }
 
-/** Finds offsets that some operation reported, and that a poll passed without returning them. */
+/** Finds records that a poll did not return, although some operation reported them at an offset in the poll's range. */
 function leftOut(
   ok: ReadonlySet<number>,
   shown: ReadonlySet<number>,

@@ -105,8 +105,8 @@ function taking({ exchange, pattern }: Growing): Binding['takes'] {
 }
 
 /**
- * Finds or creates a binding. Several operations may subscribe to the same one, so it may exist from the first
- * invocation on, even if that one failed.
+ * Finds or creates the record of a binding. If several subscribes ask for the same binding, it may exist from the
+ * invocation of the first on, even if that one failed.
  */
 function bindingOf(
   bindings: Map<string, Map<string, Growing>>,

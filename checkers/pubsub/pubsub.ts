@@ -222,7 +222,7 @@ function knownBindings({ bindings, received }: Subscriber, byEvent: ReadonlyMap<
     nodes?.set(emit.node, Math.min(nodes.get(emit.node) ?? routedBy, routedBy))
   }
   return (binding, node) => {
-    // Two operations for which the history names no node may have gone to different nodes.
+    // Nothing is known for an operation that names no node, since two such operations may have used different nodes.
     const shown = node === NO_NAME ? undefined : known.get(binding)?.get(node)
     return Math.max(shown ?? Infinity, binding.since ?? Infinity)
   }

@@ -122,8 +122,8 @@ function ended(emits: ReadonlyMap<number, Emit>, subscriber: Subscriber, call: C
 }
 
 /**
- * A delivered event was routed before it was received, and before it was confirmed. If only one binding matches it, the
- * publishing node had that binding by then.
+ * Records that the publishing node had a binding, if that binding is the only one that can have routed this delivered
+ * event. The node had it by the time the event was confirmed or, without a confirm, received.
  */
 function showsBinding(made: Emit, bindings: readonly Binding[], receivedAt: number): void {
   const routedBefore = made.outcome === 'ok' ? made.confirmedAt : receivedAt

@@ -120,8 +120,8 @@ export const STATE_ANOMALIES: DeclaredAnomalies = {
 const NO_LOGS: InsideEvidence = { raft: { members: [], atRest: false }, logged: () => undefined }
 
 /**
- * The checker settled-linearizability has the anomalies of linearizability, and finds them even if the logs settle no
- * outcome.
+ * The anomalies of settled-linearizability are those of linearizability. Their samples get empty Raft logs, because the
+ * checker finds them without the help of logs.
  */
 export const SETTLED_ANOMALIES: DeclaredAnomalies = Object.fromEntries(
   Object.entries(LINEARIZABILITY_ANOMALIES).map(([name, { meaning, samples }]) => [

@@ -27,14 +27,14 @@ export const raftLog: Checker = {
     const anomalies = [
       ...members.flatMap(brokenPromises),
       ...logMismatches(members),
-      // If a log is missing, it is impossible to count whether an entry is on a majority.
+      // Durability is checked only if all logs are complete, since it counts whether an entry is on a majority.
       ...(isWhole ? brokenDurability(history, inside.raft, inside.logged) : []),
     ]
     const entries = members.reduce((sum, { events }) => sum + events.filter(({ type }) => type === 'entry').length, 0)
     const stats = { members: members.length, entries }
     if (anomalies.length > 0) return { checker: NAME, verdict: 'invalid', anomalies, stats }
     if (isWhole && entries > 0) return { checker: NAME, verdict: 'valid', anomalies, stats }
-    // Missing logs say nothing about the system, so the verdict of the black-box checkers is left as it is.
+    // Without complete logs this checker does not apply, so that the other checkers alone decide the run's verdict.
     const reason =
       unreadable[0] ??
       (atRest ? 'the logs are empty' : 'the logs were copied while something may still have been under way')

@@ -46,7 +46,8 @@ function inversions(history: History, { key, publishes, deliveries }: QueueHisto
   /** For each publisher, its latest message that the current consumer has received. */
   let latest = new Map<number, Publish>()
   for (const { message, redelivered, isDeadLetter, invocation } of deliveries) {
-    if (isDeadLetter) continue // A dead letter went through another queue.
+    // A message that came through the dead-letter queue is skipped, since this queue did not decide its order.
+    if (isDeadLetter) continue
     if (invocation !== consumer) {
       consumer = invocation
       latest = new Map()

@@ -71,7 +71,8 @@ function judge(history: History, queue: QueueHistory): Judged {
     const seen = deliveries.get(delivery.message) ?? { count: 0, unflagged: 0 }
     deliveries.set(delivery.message, seen)
     seen.count++
-    // A dead letter is skipped, because its redelivered flag does not reflect deliveries from the original queue.
+    // This counts deliveries without the redelivered flag. Those from the dead-letter queue are left out, because their
+    // flag does not reflect deliveries from the original queue.
     if (!delivery.redelivered && !delivery.isDeadLetter) seen.unflagged++
     if (publish === undefined || publish.invocation > delivery.completion) odd.push({ delivery, kind: UNEXPECTED })
     else if (publish.outcome === 'fail') odd.push({ delivery, kind: THOUGH_FAILED })

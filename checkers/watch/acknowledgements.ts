@@ -1,12 +1,15 @@
-/** Checks that the acknowledged changes form one history of revisions. If they do not, no watch can be compared with it. */
+/**
+ * Checks that the revisions which acknowledged writes and deletes report are consistent with one another. If they are
+ * not, no watch can be compared with them.
+ */
 import type { KnownAnomaly } from '../../harness/core/results/anomaly-kinds.ts'
 import { canReplace, type Revisions } from './revisions.ts'
 import { beforeText, eventText, versionText } from './sentences.ts'
 import { type ChangeCall, opsOf } from './watch-history.ts'
 
 /**
- * Each change that causes an event needs its own revision, which must be above all that were acknowledged before its
- * invocation.
+ * Finds acknowledged changes whose revision is not unique, or is not above all revisions that were acknowledged before
+ * their invocation. Only changes that cause an event count.
  */
 export function* revisionConflicts(changes: readonly ChangeCall[], revisions: Revisions): Generator<KnownAnomaly> {
   const effective = changes.filter(madeEvent)

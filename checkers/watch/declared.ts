@@ -8,7 +8,7 @@ import {
   type WatchOptions,
 } from '../../harness/core/watch.ts'
 
-/** Builds the sample of an acknowledged change that causes these events. */
+/** Builds a sample of an acknowledged `change`, a transaction of puts and deletes, that causes these watch events. */
 export function changeOf(...events: readonly [WatchEvent, ...WatchEvent[]]): SampleOperation {
   const returns = { revision: events[0][0], previous: events.map((event) => event[3]) }
   return { f: CHANGE, key: null, value: { writes: events.map(([, key, value]) => [key, value]) }, returns }

@@ -105,8 +105,9 @@ class Cursor {
   }
 
   /**
-   * A compacted previous value may be absent (etcd's rpc.proto, prev_kv). etcd also forgets the option as soon as it gets a
-   * cancel request, while events may still be queued (api/v3rpc/watch.go, recvLoop).
+   * Returns true if the watch may report `previous` as the value that the event replaced. A compacted previous value
+   * may be absent (etcd's rpc.proto, prev_kv). etcd also forgets the option as soon as it gets a cancel request, while
+   * events may still be queued (api/v3rpc/watch.go, recvLoop).
    */
   #allowsPrevious(event: KnownEvent, previous: Version | null): boolean {
     if (previous !== null) return canReplace(event, previous)
@@ -125,8 +126,8 @@ class Cursor {
         about: [absent],
         absent,
       }
-    // A client resumes after the notified revision, so one that is too low would give it events twice, or events from
-    // before its start.
+    // A progress notification with too low a revision is a violation. A client that resumed from it would get events
+    // twice, or events from before its start.
     if (revision < this.#revision)
       return { name: 'stale-progress', text: `${text} after revision ${this.#revision}`, about: [] }
     if (revision + 1 < this.#watch.options.start)

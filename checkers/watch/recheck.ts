@@ -75,9 +75,9 @@ class Claims {
   readonly owners = new Map<number, Pair>()
   readonly byId = new Map<string, WatchEvent>()
   readonly #before = new Map<string, WatchEvent | undefined>()
-  /** The revisions whose change is known, in ascending order. */
+  /** The revisions, in ascending order, for which it is known which operation created them. */
   readonly #owned: readonly number[]
-  /** The writes of unknown outcome that no claim has used yet, grouped by key and value. */
+  /** The writes of unknown outcome that have not yet been matched to a revision, grouped by key and value. */
   readonly #open: Map<string, { readonly change: Pair }[]>
 
   constructor(changes: readonly Pair[], watches: readonly Watch[]) {
@@ -114,7 +114,7 @@ class Claims {
       }
   }
 
-  /** Returns true if the change of every revision from `first` up to, but not including, `end` is known. */
+  /** Returns true if it is known which operation created each revision from `first` up to, but not including, `end`. */
   #areOwned(first: number, end: number): boolean {
     return lowerBound(this.#owned, end) - lowerBound(this.#owned, first) === end - first
   }

@@ -1,7 +1,8 @@
 /**
- * Reconstructs the history of revisions, as far as clients can prove it. An acknowledged change reports its revision. A
- * change of unknown outcome gets its revision from the first client that saw one of its values, which are unique. What
- * nobody saw stays undetermined, so no search is needed, and no state is stored per revision.
+ * Reconstructs the history of revisions, as far as clients can prove it. A change is a transaction of puts and deletes.
+ * An acknowledged change reports its revision. A change of unknown outcome gets its revision from the first client that
+ * saw one of its values, which are unique. What nobody saw stays undetermined, so no search is needed, and no state is
+ * stored per revision.
  */
 import { selects, type Version, type WatchEvent, type WatchOptions } from '../../harness/core/watch.ts'
 import { type Call, type ChangeCall, eventsOf, type WatchHistory } from './watch-history.ts'
@@ -11,8 +12,8 @@ export type KnownEvent = {
   readonly key: string
   readonly value: number | null
   /**
-   * The change that caused the event. It is undefined for a delete that any of several changes of unknown outcome may
-   * have made.
+   * The operation that caused the event. It is undefined for a delete that any of several operations of unknown outcome
+   * may have made.
    */
   readonly change: ChangeCall | undefined
   /** The operation that reported the revision. */
@@ -25,8 +26,8 @@ export type KnownEvent = {
   /** The previous known event of the same key. */
   before?: KnownEvent | undefined
   /**
-   * This is true if the change of every revision since `before` is known, so that no unseen delete can lie between the
-   * two events.
+   * This is true if the operation behind every revision since `before` is known, so that no unseen delete can lie
+   * between the two events.
    */
   followsBefore?: boolean
 }
@@ -40,7 +41,7 @@ export class Revisions {
   /** All known events, in order of revision. */
   readonly events: readonly KnownEvent[]
   readonly #revisions = new Map<number, Revision>()
-  /** The changes of unknown outcome that have no revision yet, keyed by each value that they put. */
+  /** The operations of unknown outcome whose revision is not known yet, keyed by each value that they put. */
   readonly #unplaced = new Map<WatchEvent[2], ChangeCall>()
   /** For each key, the number of deletes of unknown outcome that no watch has seen. */
   readonly #unseenDeletes = new Map<string, number>()
@@ -56,7 +57,8 @@ export class Revisions {
         if (value !== null) this.#placePut(key, [revision, value], watch)
         this.#placePut(key, previous, watch)
       }
-    // Deletes carry no value, so they are placed last, when it is known which change made each revision.
+    // Deletes are matched to their operations last. They carry no value to identify them, so the match relies on
+    // knowing which operation created each revision.
     for (const watch of watches)
       for (const [revision, key, value] of eventsOf(watch)) if (value === null) this.#placeDelete(key, revision, watch)
     this.events = this.#inOrder()
@@ -132,7 +134,7 @@ export class Revisions {
    */
   #inOrder(): readonly KnownEvent[] {
     const latest = new Map<string, KnownEvent>()
-    /** The latest revision so far whose change is not known. */
+    /** The latest revision so far for which it is not known which operation created it. */
     let open = 0
     const isCurrent = (key: string) => (latest.get(key)?.revision ?? -1) >= open
     return [...this.#revisions]
@@ -152,7 +154,10 @@ export class Revisions {
       })
   }
 
-  /** Watches with the same selector share one list, so a watch costs only as much as it receives. */
+  /**
+   * Builds the list of matching events for each watch. Watches that select the same events share one list, so a watch
+   * costs only as much as it receives.
+   */
   #index(watches: readonly WatchOptions[]): void {
     for (const options of watches) {
       const ofKey = this.#selections.get(options.key) ?? new Map()

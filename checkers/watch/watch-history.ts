@@ -1,4 +1,7 @@
-/** Reads the changes, watches and compactions of a history. Operations that failed had no effect and are left out. */
+/**
+ * Reads the changes (transactions of puts and deletes), watches and compactions of a history. Operations that failed
+ * had no effect and are left out.
+ */
 import type { History } from '../../harness/core/history/history.ts'
 import type { ClientOp } from '../../harness/core/history/op.ts'
 import {
@@ -27,7 +30,7 @@ export type WatchCall = Call &
   }
 
 export type WatchHistory = {
-  /** The changes that did not fail, in order of invocation. */
+  /** The transactions of puts and deletes that did not fail, in order of invocation. */
   readonly changes: readonly ChangeCall[]
   readonly watches: readonly WatchCall[]
   readonly brokenStreams: number

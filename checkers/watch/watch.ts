@@ -77,8 +77,8 @@ function malformed(history: History, schema: OpSchema): string | undefined {
 }
 
 /**
- * Returns a reason for doubt if no watch of some kind received a new event. The final watches replay old events, so
- * they cannot show that new ones arrive.
+ * Returns the reason for an unknown verdict if no watch of some kind received a new event. The final watches replay old
+ * events, so they cannot show that new ones arrive.
  */
 function silentKind(watches: readonly WatchCall[]): string | undefined {
   const waiting = watches.filter(
@@ -90,7 +90,10 @@ function silentKind(watches: readonly WatchCall[]): string | undefined {
   return undefined
 }
 
-/** A silent watch breaks no safety rule, so this checks that after recovery some watch on each node caught up. */
+/**
+ * Returns the reason for an unknown verdict if, on some node, no watch caught up after the faults were healed. Without
+ * this check, a watch that delivers nothing would pass.
+ */
 function neverCaughtUp(history: History, watches: readonly WatchCall[]): string | undefined {
   const final = finalPhaseStart(history) ?? history.length
   const byNode = Map.groupBy(

@@ -1,6 +1,6 @@
 /**
- * Sample histories for the laws of the broker checkers. They are written out here, because no simulated system is a
- * broker.
+ * Sample histories for the conformance tests of the broker checkers. They are written out here, because no simulated
+ * system is a broker.
  */
 
 import type { Sample } from '../../harness/conformance/checker-laws.ts'

@@ -102,8 +102,8 @@ it('the healthy sample of transactions is valid, and the broken one is invalid',
 })
 
 /**
- * These checkers use only white-box evidence, which only their declared samples have. test/checkers/raft/ tests them
- * further.
+ * These checkers read only the nodes' internal state, so they are tested here only on the samples that they declare
+ * themselves. test/checkers/raft/ tests them further.
  */
 const OF_EVIDENCE = ['raft-log', 'state-hash']
 for (const checker of CHECKERS) {

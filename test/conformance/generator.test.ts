@@ -196,8 +196,8 @@ describe('the laws of generators hold for', () => {
         fc.array(fc.integer({ min: 0, max: 90 }), { minLength: 1, maxLength: 9 }),
         fc.integer({ min: 0, max: 5 }),
         (generator, latencies, latenessNs) => {
-          // clients() keeps the nemesis out. Otherwise eachWorker would give it a copy of a generator that only clients
-          // can run.
+          // clients() restricts the generator to the clients. Otherwise eachWorker would give the nemesis a copy of a
+          // generator that only clients can run.
           simulateLawfully(clients(generator), {
             workers: workersAndNemesis(2),
             latencyNs: (_op, n) => latencies[n % latencies.length] ?? 0,

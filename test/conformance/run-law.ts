@@ -1,4 +1,7 @@
-/** The one law that applies to every system, whatever its client can do: a short run of its own workload under faults is valid. */
+/**
+ * The one conformance test that applies to every system, whatever its client can do: a short run of its own workload
+ * under faults must be valid.
+ */
 import { expect, onTestFinished, vi } from 'vitest'
 import type { Settings } from '../../harness/contracts/options.ts'
 import { isLocal, type System } from '../../harness/contracts/system.ts'
@@ -17,7 +20,10 @@ function ownWorkload(system: System): string {
   return workload
 }
 
-/** A system with leases asks for faults that outlast a lease, which would take minutes. This gives it ordinary short faults. */
+/**
+ * Makes the system use ordinary short faults. A system with leases would otherwise ask for faults that outlast a lease,
+ * which would take minutes.
+ */
 function shortenFaults(system: System): void {
   const { election } = system
   if (election === undefined) return
@@ -44,12 +50,16 @@ async function recordOf(system: System, families: readonly string[], seconds: nu
   return record
 }
 
-/** A single server and local processes cannot be partitioned, so they are only killed. */
+/**
+ * Runs the system under kills and partitions, and asserts that the run is valid. A single server and local processes
+ * cannot be partitioned, so they are only killed.
+ */
 export async function expectValidRun(system: System, settings: Settings = {}): Promise<void> {
   const families = system.nodes.max === 1 || isLocal(system) ? ['kill'] : ['kill', 'partition']
   shortenFaults(system)
   const short = await recordOf(system, families, SHORT_SECONDS, settings)
-  // On a busy machine a short run can end before any write succeeds. Only that verdict gets a longer run, never an invalid one.
+  // A run with the verdict unknown is repeated for longer, because on a busy machine a short run can end before any
+  // write succeeds. An invalid run is never repeated.
   const { verdict, reasons, faults } =
     short.verdict === 'unknown' ? await recordOf(system, families, LONG_SECONDS, settings) : short
   expect({ verdict, reasons }).toEqual({ verdict: 'valid', reasons: [] })

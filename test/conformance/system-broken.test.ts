@@ -141,8 +141,7 @@ const BROKEN: readonly (readonly [string, Broken, readonly string[]])[] = [
   ],
   ['a read of the wrong shape', { breaks: okOf('read', () => 'x') }, ['a write is seen']],
   ['a leader that serves reads without a quorum', { settings: { bug: 'leader-local-read' } }, ['a node cut off']],
-  // If only one node at a time is killed, the others still have the data, so only killing all nodes reliably reveals an
-  // empty disk.
+  // Only the law that kills all nodes reliably reveals a disk that keeps nothing. Otherwise other nodes have the data.
   ['a disk that keeps nothing', { system: volatile }, ['an acknowledged write survives']],
   ['a reported leader that never changes', { breaks: stubborn }, ['its leader']],
   ['a reported leader that is not a node', { breaks: () => ({ leader: () => 'n9' }) }, ['its leader']],

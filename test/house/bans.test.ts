@@ -4,8 +4,7 @@ import { ROOT, sourceFiles } from '../support/source-files.ts'
 
 /** Each ban has a pattern of forbidden code, and lists in `but` the only paths that may contain it. */
 const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly but: readonly string[] }[] = [
-  // Real clocks are read only at the edges of a run: where it is set up, where real clusters are managed, and for
-  // client deadlines.
+  // Only the listed paths may read real clocks. They set up runs, manage real clusters or enforce client deadlines.
   {
     what: 'wall and monotonic clocks',
     pattern: /\b(Date\.now|new Date\(\)|performance\.now|hrtime)\b/,

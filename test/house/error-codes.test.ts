@@ -1,4 +1,4 @@
-/** Holds docs/reference/troubleshooting.md to the error codes of the source, in both directions. */
+/** Checks that docs/reference/troubleshooting.md lists every error code of the source, and no others. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
@@ -12,7 +12,10 @@ function directCodes(text) {
   return [...calls].map(([, kind = 'Usage', code]) => ({ code, exit: EXIT_CODES[kind] }))
 }
 
-/** These patterns find codes that a helper throws later. `{ code, message }` is the outcome of an operation, and EIO that of a simulated disk. */
+/**
+ * These patterns find error codes that are passed to a helper, which throws them later. They exclude `{ code, message
+ * }`, the outcome of an operation, and EIO, the error of a simulated disk.
+ */
 const INDIRECT = [
   /\b(?:code|notLoaded|noDefault): '(?!EIO)([A-Z_]+)'(?!,\s*message)/g,
   /#break\(\s*'([A-Z_]+)'/g,

@@ -10,15 +10,15 @@ const STALE = 'docs/generated is stale: run `npm run docs` and commit what it wr
 describe('docs/generated', () => {
   const expected = referencePages()
 
-  it('holds the printed pages and nothing else', () => {
+  it('contains exactly the pages that `npm run docs` generates', () => {
     expect(readdirSync(FOLDER).sort(), STALE).toEqual([...expected.keys()].sort())
   })
 
-  it.each([...expected])('%s is what the registries say', (name, text) => {
+  it.each([...expected])('%s equals the page that is generated from the current source', (name, text) => {
     expect(readFileSync(join(FOLDER, name), 'utf8'), STALE).toBe(text)
   })
 
-  it.each([...expected])('%s has tables with as many cells in every row as in the head', (_name, text) => {
+  it.each([...expected])('%s has as many cells in every table row as in the table’s header', (_name, text) => {
     const tables = text.match(/(?:^\|.*\n)+/gm) ?? []
     const cells = (row: string) => row.split(/(?<!\\)\|/).length
     const broken = tables.flatMap((table) => {

@@ -8,7 +8,7 @@ import manifest from '../../package.json' with { type: 'json' }
 export type ImportRow = { readonly of: string; readonly may: readonly string[] }
 
 const CORE = 'harness/core/'
-/** The contracts and the core are all that a plugin may import. */
+/** A plugin may import only this folder and harness/core/. */
 const CONTRACTS = 'harness/contracts/'
 const CLIENT_LIBRARIES = Object.keys(manifest.optionalDependencies)
 

@@ -8,7 +8,10 @@ function rowOf(path: string): ImportRow | undefined {
   return IMPORT_TABLE.filter(({ of }) => path.startsWith(of)).sort((a, b) => b.of.length - a.of.length)[0]
 }
 
-/** Every import of the file that its row does not allow. */
+/**
+ * Describes each import of the file that the import table does not allow. It records the table's entries that were
+ * needed in `used`.
+ */
 function forbidden({ path, imports }: SourceFile, used: Set<string>): readonly string[] {
   const row = rowOf(path)
   if (row === undefined) return [`${path} is in no row of the import table`]
@@ -21,7 +24,7 @@ function forbidden({ path, imports }: SourceFile, used: Set<string>): readonly s
   })
 }
 
-/** Import cycles that are not of types alone, each named by the file that closes it. */
+/** Returns the import cycles as chains of files, such as 'a.ts -> b.ts -> a.ts'. Type-only imports are ignored. */
 function cycles(files: readonly SourceFile[]): readonly string[] {
   const byPath = new Map(files.map((file) => [file.path, file]))
   const state = new Map<string, 'open' | 'done'>()
@@ -40,14 +43,19 @@ function cycles(files: readonly SourceFile[]): readonly string[] {
   return found
 }
 
-/** The two entries of one folder that an import connects. The entries of harness/ count as top-level ones. */
+/**
+ * Returns both paths up to the first segment in which they differ: a/b/x.ts and a/c/y.ts give a/b and a/c. The files
+ * and folders directly in harness/ count as top-level ones.
+ */
 function entriesOf(from: string, to: string): readonly [string, string] {
   const steps = (path: string) => path.split(/(?<!^harness)\//)
   const depth = steps(from).findIndex((step, i) => step !== steps(to)[i]) + 1
   return [steps(from).slice(0, depth).join('/'), steps(to).slice(0, depth).join('/')]
 }
 
-/** Folders that import themselves through their neighbours, types included. */
+/**
+ * Returns the folders that are part of an import cycle among sibling folders and files. Type-only imports count too.
+ */
 function foldersInCircles(files: readonly SourceFile[]): readonly string[] {
   const edges = files.flatMap(({ path, imports }) =>
     imports.filter(({ relative }) => relative).map(({ target }) => entriesOf(path, target)),
@@ -67,34 +75,34 @@ describe('imports', () => {
   const used = new Set<string>()
   const broken = files.flatMap((file) => forbidden(file, used))
 
-  it('keep to the import table', () => expect(broken).toEqual([]))
+  it('are all allowed by the import table', () => expect(broken).toEqual([]))
 
-  it('use every entry of the table: a stale entry is a hole', () => {
+  it('use every entry of the import table, so that no obsolete permission remains', () => {
     const entries = IMPORT_TABLE.flatMap(({ of, may }) => may.map((allowed) => `${of} -> ${allowed}`))
     expect(entries.filter((entry) => !used.has(entry))).toEqual([])
   })
 
-  it('never lead into the command line from outside it', () => {
+  it('of harness/cli/ come only from files inside that folder', () => {
     const users = files.filter(({ imports }) => imports.some(({ target }) => target.startsWith('harness/cli/')))
     expect(users.length).toBeGreaterThan(0)
     expect(users.map(({ path }) => path).filter((path) => !path.startsWith('harness/cli/'))).toEqual([])
   })
 
-  it('make no cycles', () => expect(cycles(files)).toEqual([]))
+  it('form no cycle between files, apart from type-only imports', () => expect(cycles(files)).toEqual([]))
 
-  it('make no circle of folders, types included', () => {
-    // porcupine-ts is a package of its own.
+  it('form no cycle between folders, even if type-only imports are counted', () => {
+    // porcupine-ts is left out, because it is a separate package.
     expect(foldersInCircles(files.filter(({ path }) => !path.startsWith('checkers/porcupine-ts/')))).toEqual([])
   })
 
-  it('go out from index.ts alone where a folder is passed on whole', () => {
+  it('of the form `export * from` appear only in index.ts files', () => {
     const barrels = files.filter(({ path, text }) => !path.endsWith('index.ts') && /^export \* from/m.test(text))
     expect(barrels.map(({ path }) => path)).toEqual([])
   })
 })
 
-describe('the import reader', () => {
-  it('sees static, type, side-effect, re-exporting and dynamic imports', () => {
+describe('the check of imports', () => {
+  it('recognises static, type-only, side-effect, re-exporting and dynamic imports', () => {
     const text = `import a from './a.ts'\nimport type { B } from '../b.ts'\nimport {\n  c,\n  d,\n} from 'c'\nimport './e.ts'\nexport { f } from './f.ts'\nconst g = await import('./g.ts')\n`
     expect(importsOf('x/y.ts', text).map(({ target, typeOnly }) => `${target}${typeOnly ? ' type' : ''}`)).toEqual([
       'x/a.ts',
@@ -106,7 +114,7 @@ describe('the import reader', () => {
     ])
   })
 
-  it('finds a forbidden import and a cycle when there is one', () => {
+  it('detects a forbidden import and a cycle', () => {
     const file = (path: string, text: string): SourceFile => ({ path, text, lines: 1, imports: importsOf(path, text) })
     const core = file('harness/core/x.ts', `import { y } from '../run/y.ts'\n`)
     const run = file('harness/run/y.ts', `import { x } from '../core/x.ts'\n`)

@@ -8,7 +8,7 @@ import { DEBIAN_BASE } from '../../systems/debian-base.ts'
 import { SYSTEMS } from '../../systems/index.ts'
 import { ROOT } from '../support/source-files.ts'
 
-/** What `npm pack` would put into the package, without building it. */
+/** Returns the paths that `npm pack` would put into the package, without building it. */
 function packed(): readonly string[] {
   const json = execFileSync('npm', ['pack', '--dry-run', '--json', '--ignore-scripts'], { cwd: ROOT, encoding: 'utf8' })
   const parsed: unknown = JSON.parse(json)
@@ -16,8 +16,8 @@ function packed(): readonly string[] {
   return entry?.files.map(({ path }) => path) ?? []
 }
 
-describe('the package', () => {
-  it('holds what its code reads beside itself: the bin, every image’s folder, the protocol of etcd', () => {
+describe('the npm package', () => {
+  it('contains the files that are read at run time: the launcher, every image’s build folder and etcd.proto', () => {
     const paths = packed()
     const recipes = SYSTEMS.flatMap((system) =>
       hasImages(system) ? system.versions.map((version) => system.image(version)) : [],
@@ -30,7 +30,7 @@ describe('the package', () => {
     expect(needed.filter((path) => !paths.some((each) => each.startsWith(path)))).toEqual([])
   })
 
-  it('brings its two packages along, so that it installs from one tarball or a git URL', () => {
+  it('bundles porcupine-ts and isolation-ts, so that it installs from one tarball or a git URL', () => {
     expect(packed()).toEqual(
       expect.arrayContaining([
         'node_modules/porcupine-ts/bin/porcupine-ts.js',
@@ -39,12 +39,12 @@ describe('the package', () => {
     )
   })
 
-  it('names every optional client library under devDependencies too: else npm on an old Node leaves it out of a clone', () => {
+  it('also lists every optional client library in devDependencies, so that npm on an old Node installs it in a clone', () => {
     const { devDependencies, optionalDependencies } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'))
     expect(devDependencies).toMatchObject(optionalDependencies)
   })
 
-  it('holds no tests, runs or sources that its build replaces', () => {
+  it('contains no tests, stored runs, docs, scripts or TypeScript sources of the harness', () => {
     expect(
       packed().filter((path) => /^(test|runs|docs|scripts)\//.test(path) || /^harness\/.*\.ts$/.test(path)),
     ).toEqual([])

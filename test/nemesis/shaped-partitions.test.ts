@@ -7,7 +7,7 @@ import { bridge, halves, majoritiesRing, minorityThird, oneWay } from '../../nem
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5']
 const random = Random.stream(1, 'shapes')
 
-/** Plans 40 faults of the family, and returns their grudges. */
+/** Plans 40 faults of the family, and returns their grudges, which say whose packets each node drops. */
 function grudges(family: FaultFamily, target: Target, hit: readonly string[], nodes = NODES): readonly Grudge[] {
   return Array.from({ length: 40 }, () => {
     const applied = { id: 7, fault: family.plan(random, target), hit, nodes }

@@ -41,7 +41,7 @@ function hasWorkingMajority(nodes: readonly string[], faults: readonly Applied[]
   return false
 }
 
-/** Returns the faults that are in force after each fault of a harsh rotation has been applied. */
+/** Plans a harsh fault schedule, and returns for the start of each fault all faults that are then in force. */
 function overlapping(seed: number, count: number, families: readonly FaultFamily[]): Applied[][] {
   const nodes = nodesOf(count)
   const schedule = planRotation({

@@ -55,7 +55,7 @@ describe('the node logs of a run', () => {
   beforeAll(() => {
     folder = mkdtempSync(join(tmpdir(), 'ordeal-logs-'))
     for (const node of ['n1', 'n2', 'n10']) mkdirSync(join(folder, 'nodes', node), { recursive: true })
-    // This log is larger than a single read, so the reader has to search for the moment.
+    // n1's log is too large to be read in one chunk, so the reader has to search it for the requested time.
     const long = Array.from({ length: 66_000 }, (_, i) => line(i * 1e6, `${i} ${'x'.repeat(60)}`)).join('')
     writeFileSync(join(folder, 'nodes', 'n1', 'server.log'), long)
     writeFileSync(join(folder, 'nodes', 'n10', 'server.log'), 'no stamps\nat all\n')

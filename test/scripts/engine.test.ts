@@ -26,7 +26,7 @@ const COMMANDS = {
   apparmor_parser: '',
   dockerd: `echo $$ >>"$MACHINE/started"; exec node -e "$LISTEN" "$MACHINE/var/run/docker.sock"`,
   systemctl: 'for word; do case $word in --property=*) cat "$MACHINE/unit/${word#--property=}" ;; esac; done',
-  // Like dpkg, the fake lets packages find their commands on the path that apt passes to it.
+  // The fake apt-get logs which invoke-rc.d a package's scripts would find on the path given as DPkg::Path.
   'apt-get': `case " $* " in *" install "*) ;; *) exit 0 ;; esac
 for word; do case $word in DPkg::Path=*) path=\${word#DPkg::Path=} ;; esac; done
 echo "invoke-rc.d is $(PATH=$path; command -v invoke-rc.d)" >>"$MACHINE/calls"

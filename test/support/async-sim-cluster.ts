@@ -62,7 +62,8 @@ class WaitedWorld {
         this.#waiting.delete(reject)
         resolve(result)
       })
-      // This comes after `begin`, which may throw but never calls back before the simulation advances.
+      // The caller is registered as waiting only after `begin`, because `begin` may throw. That is early enough, since
+      // `begin` never calls back before the simulation advances.
       this.#waiting.add(reject)
       if (!this.#isMoving) void this.#move()
     })
@@ -72,7 +73,8 @@ class WaitedWorld {
     this.#isMoving = true
     try {
       for (let events = 1; ; events++) {
-        // Without a turn of the event loop, the test runner's timeout could not fire for a test that waits forever.
+        // This yields to the event loop periodically, so that the test runner's timeout can fire if a test waits
+        // forever.
         if (events % EVENTS_PER_YIELD === 0) await setImmediate()
         else await undefined
         if (this.#waiting.size === 0) return

@@ -40,7 +40,7 @@ export async function openGateway(): Promise<EngineGateway> {
       from.on('error', () => {})
       from.on('close', () => {
         sockets.delete(from)
-        to.destroy() // The other side must see the close even while the proxy forwards no data.
+        to.destroy() // The close is passed on even while the proxy forwards no data.
       })
       from.on('data', (bytes) => {
         if (from === client) for (const each of waiting) if (each.isMet(String(bytes))) each.resolve()

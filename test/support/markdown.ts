@@ -1,4 +1,4 @@
-/** Parses the Markdown of the docs as far as the house tests need it: links, headings and code. */
+/** Parses the Markdown of the docs as far as the tests in test/house need it: links, headings and code. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ROOT } from './source-files.ts'

@@ -19,7 +19,7 @@ const [environment, refusals] = [{ ...process.env }, linkRefusals()]
 function sharedState(): object {
   return {
     registrySizes: REGISTRIES.map(({ length }) => length),
-    // Only the names are compared, so that a failure prints no secret.
+    // This lists only the names of changed environment variables, so that a failing test prints no secret value.
     changedVariables: Object.keys({ ...environment, ...process.env }).filter(
       (name) => process.env[name] !== environment[name],
     ),

@@ -57,7 +57,7 @@ function settings(folder: string): object {
         'isolation-ts': [join(ROOT, 'checkers/isolation-ts/src/index.ts')],
         'porcupine-ts': [join(ROOT, 'checkers/porcupine-ts/src/index.ts')],
       },
-      // A snippet may end with a variable that only shows its result.
+      // Unused variables are allowed, because a snippet may end with one that only shows its result.
       noUnusedLocals: false,
     },
     include: [folder],

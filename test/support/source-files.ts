@@ -1,4 +1,4 @@
-/** Lists the project's TypeScript files and their imports, for the house tests. */
+/** Lists the project's TypeScript files and their imports, for the tests of coding rules in test/house. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { dirname, join, posix } from 'node:path'
 

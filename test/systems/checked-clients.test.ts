@@ -5,8 +5,8 @@ import { checkedClientOf, checkedSystems } from '../../systems/checked-clients.t
 import { SYSTEMS } from '../../systems/index.ts'
 
 /**
- * The client check tracks an operation by its key, and leadership operations have none. coordination/clients.test.ts
- * tests their outcomes instead.
+ * Returns true for a function whose operations have a key, which the client check needs to track them. Leadership
+ * operations have none, so coordination/clients.test.ts tests their outcomes instead.
  */
 const hasKey = (f: string) => !(f in LEADERSHIP_SCHEMA)
 

@@ -118,7 +118,7 @@ describe('a downloaded file that does not match its checksum', () => {
     )
     expect(exitCode).not.toBe(0)
     expect(output).toContain('Checksum validation failed')
-    // Maven requests a jar only after it has accepted the POM that describes it.
+    // Maven must have requested a POM but no jar, which shows that it rejected the POM.
     expect(repository.asked.filter((path) => path.endsWith('.pom'))).not.toEqual([])
     expect(repository.asked.filter((path) => path.endsWith('.jar'))).toEqual([])
   })

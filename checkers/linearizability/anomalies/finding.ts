@@ -16,9 +16,9 @@ export type Suspect = {
   readonly history: History
   readonly historyModel: RegisterModel
   readonly keyHistory: KeyHistory
-  /** The operation whose return ends the shortest illegal prefix. */
+  /** The first operation whose return no linearization can explain. */
   readonly failed: Deed
-  /** The operations that were called before the failing return, in order of call. The failed operation is included. */
+  /** The operations that were called before `failed` returned, including `failed` itself, in order of call. */
   readonly deeds: readonly Deed[]
 }
 

@@ -8,8 +8,8 @@ import type { HistoryModel } from '../history-model.ts'
 export const OWN_MODELS: readonly ObjectModel[] = []
 
 /**
- * Explanations get few steps, because a user-defined model is slow, and a witness is correct even if it is not the
- * smallest.
+ * The step limit for shrinking a violation to a small witness. It is low because a user-defined model is slow, and a
+ * witness is correct even if it is not the smallest.
  */
 const EXPLANATION_STEPS = 100_000
 

@@ -15,7 +15,7 @@ export function registerInput(f: string, invoked: Json): RegisterInput | string 
     case 'read':
       return { f, value: null }
     case 'write':
-    // These variants count as plain writes. Whatever else their transaction reads does not concern the register.
+    // The next two functions count as plain writes. Anything else that they read does not concern the register.
     case 'write-after-range':
     case 'slow-write':
       return isScalar(invoked)

@@ -21,7 +21,7 @@ function translate(f: string, invoked: Json, completed: Json | undefined): Trans
   if (typeof input === 'string') return problem(input)
   if (completed === undefined) return { type: 'operation', input }
   if (!isOkValue(input.f, completed)) return problem(`an ok ${f} of ${JSON.stringify(completed)}`)
-  // The reply to a write repeats the written value. If it does not, the client is at fault and not the system.
+  // A reply that does not repeat the written value is rejected as malformed, since that is a bug of the client.
   if (input.f === 'write' && Array.isArray(completed) && completed[1] !== input.value)
     return problem(`a write of ${input.value} that was answered with ${JSON.stringify(completed)}`)
   return { type: 'operation', input, output: completed }

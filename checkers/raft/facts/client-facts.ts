@@ -86,7 +86,9 @@ export function unacknowledged(notes: ScriptNotes, history: History): Finding {
   return refuted(`the write${ofEntry(notes)} was acknowledged, though it was not committed`, proofs)
 }
 
-/** Checks who ended the write: the system with its own error, or the client by its deadline. */
+/**
+ * Checks that the write ended with an error from the expected side: the system's own error, or the client's timeout.
+ */
 export function endedBy(notes: ScriptNotes, history: History, who: 'system' | 'client'): Finding {
   const completion = operationOf(notes, history, 'write')?.completion
   if (completion === undefined) return unknown('the end of the write is not recorded')

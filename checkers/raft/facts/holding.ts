@@ -84,7 +84,7 @@ function ledTerm({ members }: RaftEvidence, { node }: MemberLog, term: number): 
 function someCandidateHadIt({ members }: RaftEvidence, id: EntryId): boolean {
   return members.some(({ events }) => {
     const self = events.find((event) => event.type === 'identity')?.member
-    // A member whose log does not record its identity may have voted for itself.
+    // If the log does not record the member's own id, the member is assumed to have been a candidate.
     const stood = events.some(
       (event) =>
         event.type === 'hard-state' &&

@@ -89,8 +89,8 @@ function requestOf(trace: Trace, candidate: string, afterTerm: number): TraceRec
 }
 
 /**
- * The term is not compared, because a refusal carries the voter's term, which need not be the candidate's
- * (etcd-io/raft, Step).
+ * Returns true if the record is a delivered vote or pre-vote reply from `voter` to `candidate`. The term is not
+ * compared, because a refusal carries the voter's term, which need not be the candidate's (etcd-io/raft, Step).
  */
 function isAnswer(record: TraceRecord, voter: string, candidate: string): boolean {
   const { type, from, to } = record.message

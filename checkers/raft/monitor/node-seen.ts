@@ -14,8 +14,8 @@ export const EMPTY_LOG: LogView = {
 export class NodeSeen {
   readonly node: string
   /**
-   * This is true until the node's first step after a start. The other fields are then from before the restart, or are
-   * defaults.
+   * This is true from a node's start until its first step. Meanwhile, the other fields hold defaults or the values from
+   * before the restart.
    */
   isFresh = true
   role: RaftView['role'] = 'follower'

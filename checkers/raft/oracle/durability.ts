@@ -85,8 +85,8 @@ function isCovered(log: LogReplay, term: number, index: number): boolean {
 }
 
 /**
- * State Machine Safety (Raft paper, 5.4.3) requires that no two members consider different entries committed at one
- * index.
+ * Reports each index at which two members consider different entries committed, which violates State Machine Safety
+ * (Raft paper, 5.4.3).
  */
 function conflictsOf({ conflicts }: CommittedLog): readonly KnownAnomaly[] {
   return conflicts.map(({ index, one, other }) =>
@@ -97,7 +97,10 @@ function conflictsOf({ conflicts }: CommittedLog): readonly KnownAnomaly[] {
   )
 }
 
-/** Leader Completeness (Raft paper, 5.4) requires that a committed entry stays in the logs of a majority. */
+/**
+ * Reports committed entries that are not in a majority of the final logs, which violates Leader Completeness
+ * (Raft paper, 5.4).
+ */
 function committedAndGone({ entries }: CommittedLog, finals: readonly LogReplay[]): readonly KnownAnomaly[] {
   return [...entries.values()].flatMap(({ entry, node, proof }) =>
     isOnMajority(entry, finals)
@@ -129,7 +132,7 @@ function writersOf(history: History, logged: Logged): ReadonlyMap<string, readon
   return writers
 }
 
-/** A refused compare-and-set wrote nothing, even though the log has an entry for it. */
+/** Returns false for the result of a refused compare-and-set, which wrote nothing even though it has a log entry. */
 function wasApplied(value: unknown): boolean {
   return !(typeof value === 'object' && value !== null && 'applied' in value && value.applied === false)
 }

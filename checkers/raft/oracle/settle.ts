@@ -91,7 +91,7 @@ function fateOf(
       fate: 'cannot-tell',
       why: `an entry at index ${open.index} of which no log proves whether it is committed`,
     }
-  // If a log is missing or incomplete, the write may be in that log at another index.
+  // The write counts as superseded only if all logs are complete, since a missing part may hold it at another index.
   return whyIncomplete === undefined
     ? { fate: 'superseded', index: first.index }
     : { fate: 'cannot-tell', why: whyIncomplete }

@@ -87,7 +87,7 @@ describe('the statistics of the leadership checker', () => {
   it('do not count a paused node as a leader', () => {
     const { stats, allowed } = judged([...overlapping, fault(10, 'pause', 'applied'), fault(99, 'pause', 'healed')])
     expect(stats).toMatchObject({ elections: 1, overlapMs: 0, leaderlessMs: 70 })
-    expect(allowed).toEqual(['overlap']) // The overlap comes from its answer after the pause.
+    expect(allowed).toEqual(['overlap']) // n1 still claims to lead after its pause, when n2 already leads.
   })
 
   it('count the messages sent after the first leader appeared, even across a restart', () => {
@@ -238,7 +238,8 @@ it('the leadership checker agrees with its recheck on random histories', () => {
     const { broken, history, facts } = judged(calls, { exclusiveUnder: [] }, seed % 2 === 0 ? { isUnfenced: true } : {})
     const second = recheck(history, facts).map(({ name }) => name)
     expect(second, `seed ${seed}`).toEqual(expect.arrayContaining(broken))
-    // If tokens repeat or decrease, the checker and the recheck may disagree about which leader is the successor.
+    // Every anomaly of the recheck must be found by the checker too, except for three that depend on which leader is
+    // the successor. If tokens repeat or decrease, the two may disagree about that.
     const exact = second.filter((name) => !['overlap', 'stale-effect', 'lease-ended-early'].includes(name))
     expect(broken, `seed ${seed}`).toEqual(expect.arrayContaining(exact))
     for (const name of broken) seen.add(name)

@@ -285,7 +285,8 @@ describe('the linearizability verdict is unknown, with a reason,', () => {
   })
 
   it('only if a hard key also needs more steps than the easy keys leave over', () => {
-    // Two crashed writes have the same value, and a read saw it. The decider declines that, so the search must run.
+    // Key a needs the general search. The fast algorithm for registers declines it, because two crashed writes have the
+    // same value and a read saw that value.
     const hard = [9, 8, 7, 6]
       .map((revision, row) => `${'ABCD'[row]}: |------a/w${revision}@${revision}------|`)
       .concat('E: |-a/w5@0-~', 'I: |-a/w5@0-~', `J: ${' '.repeat(30)}|-a/r5@12-|`)

@@ -30,7 +30,8 @@ function randomHistory(seed: number): History {
     if (random.fraction() < 0.5) {
       const value = step + 1
       const end = random.pick(['ok', 'ok', 'ok', 'info', 'fail'])
-      // An acknowledgement may have no offset, and such a record may be lost without leaving a hole.
+      // Some sends are acknowledged without an offset, and a few of those records are lost without leaving a gap in the
+      // offsets.
       const hasNoOffset = end === 'ok' && random.fraction() < 0.3
       const isLost = hasNoOffset && random.fraction() < 0.1
       if (
@@ -118,7 +119,7 @@ function bruteForce(history: History): ReadonlySet<string> {
     })
     for (let offset = from; offset < next; offset++) {
       if (records.some(([shown]) => shown === offset)) continue
-      // The first claim about an offset wins, and the claims of sends come before those of polls.
+      // The value at a skipped offset is the first one reported for it. Reports by sends come before those by polls.
       const there = claims.find((each) => each.offset === offset)
       if (there === undefined) continue
       also(shows(there.value) ? 'poll-skip' : 'lost-write', true)
@@ -165,7 +166,7 @@ it('the log checker, its recheck and brute force agree on 3 000 small histories,
         expect(names.sort()).toEqual([...naive].sort())
       }
       expect(verdict === 'invalid').toBe(naive.size > 0)
-      // The recheck is a third implementation, and must agree too.
+      // The checker's independent second implementation, the recheck, must find the same anomalies as the naive one.
       expect(
         recheckLog(history)
           .map(({ name }) => name)

@@ -25,7 +25,7 @@ describe('the log checker', () => {
   it.each([
     ['lost-write 2,3,6,7', `${SENT}\n1 poll 0-3 1 _ 3`],
     ['poll-skip 2,3,6,7,8,9', `${SENT}\n1 poll 0-3 1 2 3\n2 poll 0-3 1 _ 3`],
-    // The send has an unknown outcome, but one poll has returned its value.
+    // The send of 2 has an unknown outcome. One poll returned 2, so the other must not skip it.
     ['poll-skip 2,3,4,5,6,7', '0 send 1 @0\n0 send 2 info\n1 poll 0-2 1 2\n2 poll 0-2 1'],
     ['poll-skip 6,7,8,9', `${SENT}\n1 poll 0-1 1\n1 poll 2-3 3`],
     ['duplicate 0,1,2,3', '0 send 1 @0\n1 poll 0-2 1 1'],
@@ -34,7 +34,7 @@ describe('the log checker', () => {
     ['garbage-read 2,3,4,5', '0 send 1 @0\n1 poll 0-2 1 2\n0 send 2 @1'],
     ['nonmonotonic-poll 6,7', `${SENT}\n1 poll 0-3 1 3@2 2@1`],
     ['nonmonotonic-poll 6,7,8,9', `${SENT}\n1 poll 0-3 1 2 3\n1 poll 0-3 1 2 3`],
-    // The offset of 2 was never reported, but 3 was sent after 2 was acknowledged, so 2 must come before 3.
+    // Record 2 is lost although its offset is unknown: 3 was sent after 2 was acknowledged, so 2 must precede 3.
     ['lost-write 2,3,4,5,6,7', '0 send 1 @?\n0 send 2 @?\n4 send 3 @?\n1 poll 0-2 1 3'],
     ['lost-write 0,1,2,3,4,5', '0 send 1 @?\n4 send 2 info\n1 poll 0-1 2'],
     ['nonmonotonic-send 0,1,2,3', '0 send 1 @?\n0 send 2 @?\n1 poll 0-2 2 1'],
@@ -90,7 +90,8 @@ describe('the verdict of the log checker', () => {
   it.each([
     ['1 acknowledged records were never reached by the final polls', `${SENT}\nfinal\n1 seek 0-2 1 2`],
     ['3 acknowledged records were never reached by the final polls', `${SENT}\n1 seek 0-3 1 2 3\nfinal`],
-    // No poll returns a record that was sent after 2 was acknowledged, so 2 may lie beyond what the polls reached.
+    // Record 2 is not provably lost. Its offset is unknown and no poll returns a later record, so it may lie beyond the
+    // offsets that the polls covered.
     ['1 acknowledged records were never reached by the final polls', '0 send 1 @?\n0 send 2 @?\nfinal\n1 seek 0-1 1'],
     ['no record is known to have been acknowledged and polled', '0 send 1 info\nfinal\n1 seek 0-1 1'],
   ])('is unknown with the reason: %s', (reason, text) => {

@@ -24,8 +24,8 @@ it.each([
 ])('rejects the invalid budget option %j', (options) => expect(() => historyOptions(options)).toThrow(WrongValue))
 
 /**
- * This history has ten concurrent writes with repeated values, so no decider can help, and no order explains the last
- * read.
+ * This history is slow to check. It has ten concurrent writes with repeated values, so only the general search applies,
+ * and no order explains the last read.
  */
 const HARD = [
   ...Array.from({ length: 10 }, (_, i) => `${i}\t:invoke\t:write\t${i % 3}`),

@@ -75,7 +75,10 @@ describe('the independent parts of a history', () => {
   })
 })
 
-/** These options turn the deciders off, because the tests of budgets are about the search. */
+/**
+ * These options turn off the deciders (fast algorithms for particular data types), because the tests of budgets are
+ * about the general search.
+ */
 const SEARCH = { decide: false } as const
 
 describe('the budget of a check', () => {

@@ -103,8 +103,8 @@ describe.each(Object.entries(OBJECTS))('for the model %s', (name, draws) => {
 })
 
 /**
- * Builds overlapping writes and compare-and-sets with repeated values. No decider can handle them, and the search would
- * take hours.
+ * Builds overlapping writes and compare-and-sets with repeated values. No specialised algorithm can handle them, and
+ * the general search would take hours.
  */
 function hard(size: number): readonly Operation<never, unknown>[] {
   const writes = Array.from({ length: size }, (_, i) => ({

@@ -1,7 +1,7 @@
 /**
- * Compares each decider with the general search on random histories that meet its preconditions, with crashed
- * operations and falsified answers. Every legal order is replayed, and every shortest illegal prefix is compared. The
- * same comparison must also catch an error planted in each rule of a decider.
+ * Compares each decider (a fast algorithm for one data type) with the general search on random histories that meet its
+ * preconditions, with crashed operations and falsified answers. Every legal order is replayed, and every shortest
+ * illegal prefix is compared. The same comparison must also catch an error planted in each rule of a decider.
  */
 import { checkOperations } from 'porcupine-ts'
 import { describe, expect, it } from 'vitest'

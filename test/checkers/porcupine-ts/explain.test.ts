@@ -1,6 +1,6 @@
 /**
- * Tests the cores of violations. An independent check confirms that each weakening is sound, and a plain search that
- * the core is illegal and minimal.
+ * Tests the core of a violation, a minimal part of the history that is still illegal. An independent check confirms
+ * that each step that shrinks the history is sound, and a plain search confirms that the core is illegal and minimal.
  */
 import { casRegister, checkOperations, explainViolation, type Model, modelOf, type Operation } from 'porcupine-ts'
 import { describe, expect, it } from 'vitest'
@@ -49,7 +49,7 @@ describe('the core of a violation', () => {
       C: |-----w3-----|`)
     const outcome = checkOperations(casRegister, operations)
     if (outcome.type !== 'violation') throw new Error('it is legal')
-    // The core is the read and the two writes that precede it. The concurrent write of 3 is not needed.
+    // The minimal illegal part is the read and the two writes that precede it. The concurrent write of 3 is not needed.
     const explanation = explainViolation(casRegister, operations, outcome)
     expect(explanation).toMatchObject({ core: [0, 2, 3], answers: [], isMinimal: true })
   })

@@ -1,4 +1,7 @@
-/** Tests the initial state of each shipped model. The model's example must be accepted, and must change the verdict. */
+/**
+ * Tests the option that sets a model's initial state. Each shipped model must accept its own example of such a state,
+ * and starting from it must change the verdict.
+ */
 import { checkHistory, checkText, modelOf, SHIPPED_MODELS, shippedModel, WrongValue } from 'porcupine-ts'
 import { describe, expect, it } from 'vitest'
 
@@ -32,7 +35,7 @@ describe.each(Object.entries(SEEN))('the model %s', (model, seen) => {
     expect(checkText('h', historyOf(seen), { model }).exitCode).toBe(1)
     const { exitCode, output } = checkText('h', historyOf(seen), { model, initial, json: true })
     expect(exitCode).toBe(0)
-    // The synthetic operations that set up the state are not counted or listed.
+    // The output must not count or list the synthetic operations that set up the initial state.
     expect(JSON.parse(output)).toMatchObject({ operations: 1, order: [{ invoked: 1 }] })
   })
 })
@@ -40,7 +43,8 @@ describe.each(Object.entries(SEEN))('the model %s', (model, seen) => {
 it('every shipped model accepts an initial state, and these tests cover each of them', () => {
   const names = SHIPPED_MODELS.map(({ name }) => name.replace('N', '2'))
   expect(names.filter((name) => shippedModel(name)?.initial === undefined)).toEqual([])
-  // Any fence is legal on a fresh lock, so for this model the initial state makes a history illegal instead of legal.
+  // A fresh lock accepts any fencing token, so for this model the initial state makes a history illegal instead of
+  // legal.
   expect(names.filter((name) => !(name in SEEN))).toEqual(['fenced-mutex'])
   const fence = historyOf(['acquire', 'nil', '33'])
   expect(checkText('h', fence, { model: 'fenced-mutex' }).exitCode).toBe(0)

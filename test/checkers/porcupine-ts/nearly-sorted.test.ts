@@ -1,5 +1,6 @@
 /**
- * Compares the deciders' sort with the built-in one, on keys that are sorted, nearly sorted, random, equal or infinite.
+ * Compares the package's own sort function with the built-in one, on keys that are sorted, nearly sorted, random, equal
+ * or infinite.
  */
 import { describe, expect, it } from 'vitest'
 import { sortedBy } from '../../../checkers/porcupine-ts/src/nearly-sorted.ts'

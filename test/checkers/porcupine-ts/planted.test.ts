@@ -267,7 +267,10 @@ it.each(PLANTS)('the tests of the search find the planted error $name', async (p
   expect(found).not.toBe(undefined)
 })
 
-/** After changing a plant, rewrite the page with `npx vitest run test/checkers/porcupine-ts/planted.test.ts -u`. */
+/**
+ * After changing a planted error, regenerate the page that lists them with `npx vitest run
+ * test/checkers/porcupine-ts/planted.test.ts -u`.
+ */
 it('planted-errors.md lists every planted error', async () => {
   await expect(plantedPage(PLANTS)).toMatchFileSnapshot('../../../docs/measured/results/planted-errors.md')
 })

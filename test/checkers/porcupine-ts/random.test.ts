@@ -1,5 +1,6 @@
 /**
- * Compares the search with brute-force implementations. Both verdicts must always be right, and both must be frequent.
+ * Compares the search with brute-force implementations on random histories. Its verdict must always be right, and both
+ * legal and illegal histories must be frequent.
  */
 import {
   casRegister,
@@ -36,7 +37,8 @@ function compare<State, Input, Output>(
   if (outcome.type !== wanted) expect.fail(`${outcome.type}, not ${wanted}: ${JSON.stringify(operations)}`)
   if (outcome.type === 'linearizable') expect(replayProblem(model, operations, outcome.order)).toBe(undefined)
   if (outcome.type === 'violation') {
-    // The failing return must be exact: the history is linearizable up to just before it, and not linearizable with it.
+    // This checks that the search blames the right return: the history is linearizable up to just before that return,
+    // and not linearizable with it.
     const end = operations[outcome.failed]?.return as number
     expect(isLinearizableByBruteForce(model, cutAt(operations, end - 0.5))).toBe(true)
     expect(isLinearizableByBruteForce(model, cutAt(operations, end))).toBe(false)

@@ -23,7 +23,7 @@ function found(run: RunFacts, rows: readonly string[]): readonly string[] {
   return [verdict, ...names]
 }
 
-/** In each of these cases, event 9 is the one that is missing. */
+/** In each of these cases, the event that was never delivered is e9. */
 describe('with lagging bindings, an event that was never delivered is a violation', () => {
   it.each<[string, readonly string[]]>([
     ['the binding was made through the node that it was published through', ['0@n1 s q fanout', '0@n1 e9 fanout']],

@@ -246,7 +246,7 @@ const LIFO = (first: Each, second: Each) => isBefore(second, first)
 const GREATEST = (first: Each, second: Each) => first.input.value > second.input.value
 const isOfPieces = (history: History) => history.every(({ input }) => input.f === 'get' || input.value.endsWith(';'))
 
-/** Applies the plant only to histories in which no value is written twice. */
+/** Restricts a planted contradiction to histories in which no value is written twice. */
 const ifOnce =
   (plant: Contradiction): Contradiction =>
   (random, history) => {

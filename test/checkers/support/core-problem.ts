@@ -1,6 +1,7 @@
 /**
- * Checks the core of a violation, independently of the code that computed it. The core must be illegal, must follow
- * from the history by weakening steps that keep a legal history legal, and must become legal after any further step.
+ * Checks the core of a violation (a minimal illegal part of the history), independently of the code that computed it.
+ * The core must be illegal, must follow from the history by weakening steps that keep a legal history legal, and must
+ * become legal after any further step.
  */
 import type { Explanation, Model, Operation } from 'porcupine-ts'
 

@@ -1,5 +1,6 @@
 /**
- * Compares each decider (a fast algorithm for one data type) with the general search, on random and directed histories.
+ * Compares each decider (a fast algorithm for one data type) with the general search, on random histories and on fixed
+ * edge cases.
  */
 import {
   checkOperations,
@@ -195,7 +196,7 @@ export function deciderDisagreement(
     if (each.searched === undefined) tally.unsearched++
     if (history.some((operation) => operation.return === undefined)) tally.crashed++
     const problem = problemWith(decider, each, decision)
-    // A decider must not decline a directed history.
+    // The fixed edge cases were written for this algorithm, so declining one of them counts as a failure.
     if (decision.type === 'declined' && DIRECTED.has(history)) return `${name} ${i}: ${decision.reason}`
     if (problem !== undefined) return `${name} ${i}: ${problem}: ${JSON.stringify(history)}`
     i++

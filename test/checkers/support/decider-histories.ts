@@ -1,6 +1,6 @@
 /**
- * Random histories for the deciders, with crashed operations, falsified answers, and records that no real client would
- * produce.
+ * Random histories for the deciders (fast algorithms for particular data types), with crashed operations, falsified
+ * answers, and records that no real client would produce.
  */
 import type { Operation } from 'porcupine-ts'
 import { Random } from '../../../harness/core/random.ts'
@@ -146,10 +146,10 @@ const twoStuck = (first: number, second: number): AnyOperations => [
 export const QUEUES: readonly AnyOperations[] = [
   twoStuck(10, 30),
   twoStuck(21, 30),
-  // Two crashed dequeues, one with the answer 1 and one with no known answer, both begin in time to explain the empty
-  // answer.
+  // Two crashed dequeues, one with the answer 1 and one with no known answer, both begin early enough to explain why a
+  // third found the queue empty.
   [enqueue(1, 0, 2), dequeue(null, 3, 15), knownDequeue(1, 4), crashedDequeue(5)],
-  // The value 1 must be gone before the empty answer, so the dequeue of 2 has to come after that answer.
+  // The value 1 must be gone before a dequeue finds the queue empty, so the dequeue of 2 has to come after that one.
   [
     crashedDequeue(0),
     enqueue(1, 1, 4),
@@ -158,8 +158,8 @@ export const QUEUES: readonly AnyOperations[] = [
     dequeue(2, 11, 20),
     knownDequeue(1, 13),
   ],
-  // Placing the first empty answer late leaves the two dequeues without a known answer for 2 and 3. A third one has to
-  // take 5.
+  // If the first dequeue that finds the queue empty takes effect late, the two dequeues without a known answer remain
+  // to remove 2 and 3. A third one has to remove 5.
   [
     crashedDequeue(0),
     crashedDequeue(1),
@@ -186,7 +186,7 @@ export const QUEUES: readonly AnyOperations[] = [
     dequeue(1, 10, 12),
     knownDequeue(2, 30),
   ],
-  // The queue can have been empty at either of the two empty answers, but not at both.
+  // Two dequeues find the queue empty. Either of these answers can be right, but not both.
   [
     enqueue(2, 1, 4),
     crashedDequeue(2),
@@ -197,7 +197,8 @@ export const QUEUES: readonly AnyOperations[] = [
     dequeue(null, 12, 15),
     knownDequeue(2, 13),
   ],
-  // The empty answer must fall after 2 has left the queue and before 1, whose enqueue was called earlier, enters it.
+  // The dequeue that finds the queue empty must take effect after 2 has left the queue and before 1, whose enqueue was
+  // called earlier, enters it.
   [enqueue(1, 0, 20), enqueue(2, 2, 4), dequeue(2, 5, 30), dequeue(null, 10, 12), dequeue(1, 13, 22)],
 ]
 
@@ -205,7 +206,8 @@ const took = (f: string, output: number | null, call: number, end: number) => op
 const put = (f: string, value: number, call: number, end: number) => operation(f, value, null, call, end)
 
 /**
- * These histories test which values a crashed take without a known answer must have removed, or cannot have removed.
+ * These histories test which values a crashed dequeue or pop without a known answer must have removed, or cannot have
+ * removed.
  */
 export const HELD: { readonly [name: string]: readonly AnyOperations[] } = {
   'unordered-queue': [

@@ -12,12 +12,13 @@ export type Shape = {
   readonly clients: number
   /** Values are drawn from 1 to this number. With 0, all values are distinct. */
   readonly values: number
-  /** The probability that a client with a running operation crashes on its turn. */
+  /** The probability that a client with a running operation crashes each time that the generator picks it. */
   readonly crashRate: number
   /** The probability that an answer is falsified, or that an operation that should block is let through. */
   readonly lieRate: number
   /**
-   * The probability that a client with a running operation skips its turn. Higher values make more operations overlap.
+   * The probability that a client with a running operation does nothing when the generator picks it. Higher values make
+   * more operations overlap.
    */
   readonly eagerness?: number
 }
@@ -59,7 +60,7 @@ export function objectHistory<State, Input, Output>(
       client.last = undefined
       client.name = names++
     } else if (random.fraction() < (shape.eagerness ?? 0)) {
-      // The client skips this turn, so its operation stays open for longer.
+      // The client does nothing in this step, so its operation stays open for longer.
     } else if (running.answer === undefined) {
       const lies = random.fraction() < shape.lieRate
       const output = object.answer(state, running.input)

@@ -175,8 +175,8 @@ export const counterObject: TestObject<number, CounterInput, number> = {
 }
 
 /**
- * This object uses few letters, so that several orders of writes can explain what a get returned. Its model has a
- * look-ahead.
+ * A key-value object that writes only the letters a to h, so that several orders of writes can explain what a get
+ * returned. Its model has a look-ahead.
  */
 export const kvObject: TestObject<string, KvInput, KvOutput> = {
   model: kv,

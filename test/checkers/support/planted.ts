@@ -10,13 +10,16 @@ import { SourceTextModule } from 'node:vm'
 
 const SOURCE = fileURLToPath(new URL('../../../checkers/porcupine-ts/src', import.meta.url))
 
-/** A plant replaces the text `from` in `file` with `to`. */
+/** A deliberate error, which is planted by replacing the text `from` in `file` with `to`. */
 export type Plant = {
   readonly name: string
   readonly file: string
   readonly from: string
   readonly to: string
-  /** A second replacement in the same file, for example in a hash that would hide the error. */
+  /**
+   * A second text replacement in the same file, for example in a hash function that would otherwise hide the planted
+   * error.
+   */
   readonly also?: { readonly from: string; readonly to: string }
 }
 

@@ -11,8 +11,8 @@ export type HistoryShape = {
   readonly clients: number
   readonly values: number
   /**
-   * The probability that a running operation crashes on its turn. The default, 0.12, crashes about one operation in
-   * five.
+   * The probability that a running operation crashes each time that the generator picks it. The default, 0.12, crashes
+   * about one operation in five.
    */
   readonly crashRate?: number
 }

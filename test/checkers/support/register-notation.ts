@@ -1,5 +1,5 @@
 /**
- * Register operations as short texts for timelines. `_` is null; `@` gives a revision.
+ * Defines the short texts that stand for register operations in timelines. `_` is null, and `@` gives a revision.
  *
  * | text      | unversioned              | text          | versioned                            |
  * |-----------|--------------------------|---------------|--------------------------------------|

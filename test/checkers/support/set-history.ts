@@ -1,16 +1,16 @@
 /**
- * Histories of sets as pictures (test/support/timeline.ts). Row A is process 0 on node n0, row B process 1, ...; a column
- * is 0.1 s; calls come first in a column.
+ * Builds histories of sets from timelines (test/support/timeline.ts). Row A is process 0 on node n0, row B is process 1
+ * on n1, and so on. One column is 0.1 s, and within a column calls come before returns.
  *
- * | text   | operation                    |
- * |--------|------------------------------|
- * | a3     | 3 is added                   |
- * | a3x    | definitely not added             |
- * | r1,3   | a whole read shows 1 and 3   |
- * | r_     | it shows nothing             |
- * | F      | the final phase begins       |
+ * | text | operation                               |
+ * |------|-----------------------------------------|
+ * | a3   | 3 is added                              |
+ * | a3x  | the add of 3 definitely fails           |
+ * | r1,3 | a read of the whole set returns 1 and 3 |
+ * | r_   | a read returns the empty set            |
+ * | F    | the final phase begins                  |
  *
- * A text may begin with the key of its set: `x/a3`.
+ * A text may begin with the key of its set, as in `x/a3`.
  */
 import type { History } from '../../../harness/core/history/history.ts'
 import { HistoryBuilder } from '../../../harness/core/history/history-builder.ts'

@@ -18,7 +18,10 @@ export type Case = {
   readonly about: string
 }
 
-/** These are the shares of operations that crash. An operation has about two turns on which it can crash. */
+/**
+ * The fractions of operations that crash in the generated histories. The generator gives each operation about `TURNS`
+ * chances to crash.
+ */
 const CRASHED = [0, 0.02, 0.1]
 const TURNS = 2
 

@@ -145,7 +145,7 @@ function itemsOf(state: unknown): readonly number[] {
 /** Maps ascending numbers to distinct ones in a scattered order. 10 007 is a prime. */
 const scattered = (value: number) => (value * 7919) % 10_007
 
-/** With these shares of puts a collection is empty often, sometimes, and hardly ever. */
+/** With these fractions of insertions among its operations, a collection is empty often, sometimes, and hardly ever. */
 const SHARES = [0.4, 0.5, 0.6]
 
 /** This key-value object never writes or appends the same string twice. */

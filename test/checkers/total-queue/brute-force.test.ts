@@ -87,7 +87,7 @@ function totalByBruteForce(history: History): string {
     const last = drains.at(-1)?.end.value as { ready?: number; held?: number } | undefined
     return last?.ready === 0 && last.held === 0
   })
-  // The first drain is always on n0, and counts even if nothing was published through n0.
+  // The first drain must also find the queue empty. It always runs on n0, even if nothing was published through n0.
   const first = operations.find(({ call }) => call.f === 'drain')?.end.value as { ready?: number; held?: number }
   const isUnaccounted = operations.some(({ end }) => end.error?.code === 'deadline')
   const isSettled = isEmpty && first.ready === 0 && first.held === 0 && !isUnaccounted

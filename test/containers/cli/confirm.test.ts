@@ -28,7 +28,7 @@ describeWithEngine('ordeal run --confirm on a real cluster', () => {
     const [mine, out] = [join(folder, 'mine.mjs'), join(folder, 'runs')]
     writeFileSync(mine, CUT)
     const planted = ['--system', 'etcd', '--nodes', '3', '--set', 'reads=serializable', '--nemesis', mine]
-    // The deadline is short because a client of the isolated node blocks in each write, and must get to read again
+    // The client timeout is short because each write at the isolated node blocks, and its client must get to read again
     // during the partition.
     const pace = ['--time', '7s', '--rate', '200', '--deadline', '250ms']
     const args = [...planted, ...pace, '--seed', '1', '--confirm', '1', '--out', out]

@@ -127,7 +127,7 @@ describeWithEngine('a run that ends abnormally', () => {
       const [gateway, out] = [await openGateway(), smallDisk()]
       const args = [...RUN, '--nemesis', 'partition', '--out', out]
       const { ended } = ordeal(args, { DOCKER_HOST: gateway.address })
-      // The servers are killed just before their logs are copied. That request passes through this process.
+      // The test fills the disk when it sees the run's request to kill the servers, just before their logs are copied.
       await gateway.asked('/kill?')
       fill(out)
       const { end, output, run } = await ended

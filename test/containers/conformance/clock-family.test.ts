@@ -1,6 +1,7 @@
 /**
- * Checks the laws of the clock faults on real containers. The picture reads the clocks from the servers' processes,
- * bypassing the ports under test. One target is enough, because the ports see only the resolved nodes.
+ * Checks the laws of the clock faults on real containers. The `picture` function, which captures the cluster's state,
+ * reads the clocks from the servers' processes, bypassing the fault ports under test. One target is enough, because the
+ * ports see only the resolved nodes.
  */
 import { setTimeout as later } from 'node:timers/promises'
 import { afterAll, beforeAll } from 'vitest'
@@ -21,7 +22,7 @@ import { describeWithWallClocks } from '../wall-clock-gate.ts'
 const PERIOD_MS = 20
 /** The fault ids that the laws may use. */
 const FAULTS = Array.from({ length: 12 }, (_, i) => [i, i + 100]).flat()
-/** There are enough samples to see both states of a strobing clock. */
+/** Each clock is read this many times, which is enough to see both states of a strobing clock. */
 const SAMPLES = Array.from({ length: 20 })
 const quickStrobe: FaultFamily = {
   ...wallStrobe,
@@ -65,14 +66,14 @@ describeWithWallClocks('clock faults on containers', () => {
           for (const _ of SAMPLES) {
             for (const [i, held] of clocks.entries()) {
               const { wall, monotonic } = held.read()
-              // A drifting clock's offset depends on when the drift began, so the picture records only its rate.
+              // Only the rate of a drifting clock is recorded, because its offset depends on when the drift began.
               const wallIs = wall.rate === 0n ? `off ${wall.off}` : `rate ${wall.rate}`
               seen[i]?.add(`${wallIs}, monotonic rate ${monotonic.rate}`)
             }
             await later(PERIOD_MS / 5)
           }
-          // A monotonic clock keeps its offset after a jump is healed, so the picture asks the port which jumps are in
-          // force.
+          // This asks the fault port which jumps are in force. Reading a monotonic clock cannot show that, because it
+          // keeps its offset after a jump is healed.
           const jumped = await Promise.all(
             nodes.flatMap((node) =>
               FAULTS.map((jumpedBy) => ports.measure({ port: 'clock', nodes: [node], jumpedBy })),

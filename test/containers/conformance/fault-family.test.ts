@@ -1,6 +1,6 @@
 /**
- * Checks the laws of fault families on real containers, with one cluster for all laws. The picture reads the state from
- * the engine and the kernel, bypassing the ports under test.
+ * Checks the laws of fault families on real containers, with one cluster for all laws. The `picture` function captures
+ * the nodes' state from the engine and the kernel, bypassing the fault ports under test.
  */
 import { afterAll, beforeAll } from 'vitest'
 import { type FaultRig, faultFamilyLaws } from '../../../harness/conformance/fault-family-laws.ts'
@@ -18,7 +18,7 @@ describeWithEngine('fault families on containers', () => {
   })
   afterAll(() => listeners?.cluster.stop())
 
-  // Each family is tested with one fault at one target, because a law on containers takes a second per fault.
+  // Each family is tested with one fault at one target, because on containers each test takes a second per fault.
   const facts = { ports: CONTAINER_PORTS, nodes: 3, faultsMax: 1, firstOf: ['one', 'all'] } as const
   faultFamilyLaws('three containers', FAULT_FAMILIES, facts, async (): Promise<FaultRig> => {
     const { docker } = await connectEngine()
@@ -41,7 +41,7 @@ describeWithEngine('fault families on containers', () => {
       nodes,
       ports,
       picture: () => Promise.all(nodes.map(nodePicture)),
-      // Everything is healed here, because faults left by a failed law would break the laws after it.
+      // All faults are healed here, because those left by a failed test would break the tests after it.
       close: async () => {
         for (let fault = 0; fault < 12; fault++) {
           await ports.perform({ port: 'links', do: 'restore', fault })

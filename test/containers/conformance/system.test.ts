@@ -29,7 +29,7 @@ async function start(system: ContainerSystem): Promise<AsyncCluster> {
 }
 
 for (const system of SYSTEMS) {
-  // These laws need registers. run-law.test.ts covers the other systems.
+  // Systems without registers are skipped, because these tests read and write registers. run-law.test.ts covers them.
   if (system.runtime !== 'containers' || !hasRegisters(system)) continue
   describeWithEngine(`${system.name} in containers`, () => {
     let cluster: AsyncCluster

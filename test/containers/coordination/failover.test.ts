@@ -55,8 +55,8 @@ describeWithEngine('a failover', () => {
     await whilePaused(cluster, [node], async () => {
       expect(await client.invoke({ f: 'act', value: token }, 100)).toMatchObject({ type: 'info' })
     })
-    // The statement that was sent during the pause outlives its client. Only a later `act` with the same token gets its
-    // result.
+    // The SQL statement that timed out during the pause is still pending. An `act` with another token must not get its
+    // result, but one with the same token does.
     expect(await ask(client, 'act', 0)).toBeNull()
     expect(await ask(open(cluster, node), 'act', token)).toBe(token)
     const standbys = ['n2', 'n3', 'n4'].filter((other) => other !== node)

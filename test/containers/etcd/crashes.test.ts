@@ -5,7 +5,7 @@ import { image } from '../../../systems/etcd/images.ts'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 
-/** This etcd release has all three crash bugs. */
+/** This etcd release has all three bugs that the crash scenarios reproduce. */
 const BAD = '3.5.2'
 const BUILD_MS = 900_000
 

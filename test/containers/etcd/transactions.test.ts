@@ -4,7 +4,8 @@ import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 
 describeWithEngine('transactions of etcd', () => {
-  // The workload `append` uses etcd's comparisons, and `rw-register` does not.
+  // Both workloads are tested because `append` uses the conditions (`compare`) of etcd's transactions, and
+  // `rw-register` does not.
   it.each(['append', 'rw-register'])(
     'are strictly serializable under the workload %s, and agree with the Raft log',
     async (workload) => {

@@ -26,7 +26,7 @@ describeWithEngine('attaching to containers that the user started', () => {
   async function startAnother(HostConfig: Docker.HostConfig): Promise<string> {
     const name = `${users.prefix}-other-${nextRun()}`
     const container = await users.docker.createContainer({ name, Image: users.image, HostConfig })
-    // A container with --rm has already been removed at this point.
+    // A failure to remove the container is ignored, because one that was started with --rm may be gone already.
     onTestFinished(() => container.remove({ force: true }).catch(() => {}))
     await container.start()
     return name

@@ -85,7 +85,8 @@ describeWithEngine('the links from clients to nodes in containers', () => {
     expect(await measure({ port: 'clients', nodes, mishap: 'cut' })).toMatchObject({ holds: true })
     await perform({ port: 'links', do: 'restore', fault: 4 })
     await perform({ port: 'process', do: 'kill', nodes })
-    // The cut is still measurable with a dead server, because the node's kernel answers everyone except clients.
+    // The clients' partition can be verified even with the server dead, because the node's kernel still answers
+    // everyone except clients.
     expect(await measure({ port: 'clients', nodes, mishap: 'cut' })).toMatchObject({ holds: true })
     await perform({ port: 'clients', do: 'restore', fault: 4 })
     expect(await attempt(to('n1'), 1000)).toBe('refused')

@@ -70,6 +70,6 @@ describeWithEngine('a command that runs in a server’s namespaces', () => {
   it('leaves no container behind', async () => {
     const { docker } = await connectEngine()
     const all = await docker.listContainers({ all: true, filters: { label: [`${RUN_LABEL}=${listeners.run}`] } })
-    expect(all).toHaveLength(5) // Each of the two nodes has two containers, and the cluster's lease has one.
+    expect(all).toHaveLength(5) // Five remain: two for each of the two nodes, and one that holds the cluster's lease.
   })
 })

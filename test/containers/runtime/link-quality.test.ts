@@ -37,8 +37,8 @@ describeWithEngine('a degraded link between containers', () => {
    * refused.
    */
   async function refusedAfterMs(from: string, to: string): Promise<number> {
-    // No process is started between the two timestamps, because on a busy machine that alone can exceed the test's
-    // bounds.
+    // The script uses only bash built-ins, because on a busy machine starting a process can alone exceed the test's
+    // time bounds.
     const script = `s=$EPOCHREALTIME; echo > /dev/tcp/${await listeners.addressOf(to)}/81; echo $s $EPOCHREALTIME`
     const [start, end] = (await inHelper(from, ['bash', '-c', script])).stdout.split(' ')
     return (Number(end) - Number(start)) * 1_000

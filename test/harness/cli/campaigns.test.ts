@@ -6,7 +6,7 @@ import type { CampaignRecord } from '../../../harness/core/results/campaign-reco
 import { BUGS } from '../../../systems/raft-kv/bugs/index.ts'
 import { ordeal, ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 
-/** Nearly every seed finds this bug. */
+/** The deliberate bug of raft-kv that these tests use, because nearly every seed finds it. */
 const BUG = 'ack-on-leader-write'
 
 async function campaign(...args: readonly string[]): Promise<CampaignRecord> {
@@ -42,7 +42,7 @@ describe('ordeal explore', () => {
     const { exitCode, stdout } = await ordealHere(args)
     expect(exitCode).toBe(1)
     expect(stdout).toMatch(/^✗ INVALID {2}[A-Z].*\n +raft-kv · bug=ack-on-leader-write · \d+ seeds?/m)
-    // Paths are never wrapped, so they may be longer.
+    // Lines with a path are exempt from the limit of 80 columns, because paths are never wrapped.
     const lines = stdout.split('\n').filter((line) => !line.includes('/'))
     expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(80)
     expect(stdout).toMatch(/^ {2}never /m)

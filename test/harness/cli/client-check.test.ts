@@ -69,9 +69,9 @@ describe('a signal to ordeal client-check', () => {
     ]
     const running = spawn(process.execPath, [ordeal, ...args], { stdio: 'ignore' })
     const [socket] = (await once(numbers, 'connection')) as [Socket]
-    socket.on('error', () => {}) // The connection is reset when the client is killed.
+    socket.on('error', () => {}) // Killing the client resets the connection, so this error is ignored.
     const [pid] = (await once(socket, 'data')) as [Buffer]
-    const gone = once(socket, 'close') // The kernel closes the socket when the client dies.
+    const gone = once(socket, 'close') // The socket closes when the client process dies.
     const ended = once(running, 'exit')
     running.kill('SIGTERM')
     expect(await ended).toEqual([143, null])

@@ -7,7 +7,7 @@ import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 /** Makes a complete run, whose history the tests then truncate. */
 async function run(): Promise<string> {
   const out = temporaryFolder()
-  // With one client, every second line completes an operation.
+  // The run has one client, so that invocations and completions alternate in the history file.
   const args = ['run', '--time', '2s', '--nemesis', 'none', '--concurrency', '1', '--seed', '1', '--out', out]
   expect((await ordealHere(args)).exitCode).toBe(0)
   return join(out, 'latest')
@@ -24,7 +24,7 @@ async function expectUnknown(folder: string, why: RegExp): Promise<void> {
   expect(await ordealHere(['check', folder])).toMatchObject({ exitCode: 5 })
 }
 
-/** Some final reads remain in each history, so no checker would notice the cut by itself. */
+/** Each truncated history keeps some of its final reads, so no checker would notice the truncation by itself. */
 describe('`check` and `report` give the verdict unknown to a history that was cut off during the final reads', () => {
   it('in the middle of a line', async () => {
     const folder = await run()

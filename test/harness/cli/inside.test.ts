@@ -26,7 +26,7 @@ describe('the account of what happened inside a simulated run', () => {
   )
 
   it.each(['run --nemesis kill:leader --rate 20 --time 10s --seed 1', 'explore --seeds 1 --workers 1 --keep'])(
-    'shows the roles of the nodes of a valid run, also in a report that is written again: %s',
+    'shows each node’s Raft role over time in a valid run, even after `ordeal report` rewrites the report: %s',
     async (command) => {
       const { record, page, folder } = await ran(command)
       expect(record.verdict).toBe('valid')

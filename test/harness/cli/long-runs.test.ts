@@ -13,7 +13,7 @@ describe('a long run', () => {
     expect(snapshots({ time: '10s', rate: '100000' })).toBe('1000')
   })
 
-  // Without compaction, a run of 60 s needs about 300 MB, and more as it continues.
+  // The heap is limited to 120 MB. Without log compaction, this run of 60 s would need about 300 MB.
   it('stays within a small heap if its logs are compacted', { timeout: 180_000 }, async () => {
     const args = ['run', '--time', '60s', '--nemesis', 'none', '--set', 'snapshots=1000', '--out', temporaryFolder()]
     const { exitCode, stdout } = await ordeal(args, { env: { NODE_OPTIONS: '--max-old-space-size=120' } })

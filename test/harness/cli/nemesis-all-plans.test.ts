@@ -28,10 +28,10 @@ describe.each(CASES)('$system.name $version with the workload $workload', ({ sys
     system: system.name,
     workload,
     ...(version === undefined ? {} : { version }),
-    // On RabbitMQ, the workload log needs streams. Without this setting the run is refused.
+    // RabbitMQ refuses the workload `log` unless its queues are streams.
     ...(system.name === 'rabbitmq' && workload === 'log' ? { set: ['queue-type=stream'] } : {}),
     nemesis: 'all',
-    // In the workload leadership, each fault outlasts a lease and faults come one at a time, so the run must be long.
+    // The workload `leadership` gets a long run, because its faults come one at a time and each outlasts a lease.
     time: workload === 'leadership' ? '20m' : '120s',
   }
 

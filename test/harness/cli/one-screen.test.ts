@@ -34,7 +34,7 @@ describe('the output for a failure', () => {
   ])('fits one screen: %s', async (command) => {
     const out = temporaryFolder()
     const { exitCode, stdout } = await ordealHere([...command.split(' '), '--out', out])
-    // A path stays on one line, however long it is.
+    // Paths are replaced by a short placeholder, because the output never wraps them.
     expect([exitCode, stdout.replaceAll(/\S*ordeal-test-\S*/g, 'PATH')]).toEqual([1, ONE_SCREEN])
   })
 })

@@ -111,7 +111,7 @@ describe('ordeal run in the simulator', () => {
     const { fd, end, filled } = fullPipe()
     const child = spawn(process.execPath, [SHIM, '--help'], { cwd: ROOT, stdio: ['ignore', end, 'inherit'] })
     const ended = new Promise((resolve) => child.on('exit', resolve))
-    await Promise.race([ended, sleep(2_000)]) // By now the command has printed everything.
+    await Promise.race([ended, sleep(2_000)]) // This gives the command time to print before any reading.
     let printed = ''
     const read = () => {
       for (let chunk = readNow(fd); chunk !== ''; chunk = readNow(fd)) printed += chunk
@@ -286,7 +286,7 @@ describe('a run that was killed', () => {
     const out = temporaryFolder()
     const args = ['run', '--nodes', '5', '--time', '1h', '--seed', '7', '--out', out]
     const child = spawn(process.execPath, [SHIM, ...args], { cwd: ROOT, stdio: ['ignore', 'ignore', 'pipe'] })
-    // The first status line is written after the first flush.
+    // The test waits for the first progress line, by which time part of the history has been written to disk.
     await new Promise<void>((resolve) => {
       child.stderr.on('data', (text: Buffer) => text.includes('left ·') && resolve())
     })

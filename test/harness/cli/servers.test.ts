@@ -55,7 +55,7 @@ describe('ordeal run --servers', () => {
 
   it('finds no violation if the server persists each write before it answers', async () => {
     const { args } = await store('FILE=FOLDER/data')
-    // The default nemesis here is kill, the only possible fault.
+    // No --nemesis is given, so the run kills the server, which is the only possible fault here.
     const { exitCode, stdout, stderr } = await ordeal(args)
     expect(exitCode, stdout + stderr).toBe(0)
     expect(stderr).toMatch(/^client {5}checked: 4 answers are as documented/m)

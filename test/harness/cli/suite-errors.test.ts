@@ -149,8 +149,8 @@ describe('the output folder of a suite', { timeout: 300_000 }, () => {
   })
 
   it('gets its reports even if a signal arrives during a check', async () => {
-    // The hook is preloaded instead of being a plugin, because a process that has loaded a plugin survives this signal
-    // anyway.
+    // This module sends SIGTERM during the check. It is preloaded instead of being loaded as a plugin, because a
+    // process that has loaded a plugin survives this signal anyway.
     write(
       'signal.mjs',
       `import { checkerNamed } from '${new URL('../../../checkers/index.ts', import.meta.url)}'

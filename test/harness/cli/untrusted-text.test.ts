@@ -125,7 +125,7 @@ describe('third-party text that is printed', () => {
       expect(actsOn(printed(() => printMessage(text)))).toEqual([])
       expect(actsOn(printed(() => printError(error)))).toEqual([])
       expect(actsOn(printed(() => printError(new TypeError(text))))).toEqual([])
-      // A test runner would print these parts of an error.
+      // The error's stack, cause and fields must be harmless too, because a test runner prints them.
       expect(
         actsOn(`${error.stack}\n${String(error.cause)}\n${JSON.stringify(error.facts)}\n${inspect(error)}`),
       ).toEqual([])

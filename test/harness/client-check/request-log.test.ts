@@ -28,7 +28,7 @@ const HTTP2 = Buffer.concat([
 ])
 const RESP = Buffer.from(
   '*1\r\n$4\r\nINFO\r\n' +
-    '*3\r\n$3\r\nSET\r\n$5\r\nkey-a\r\n$5\r\n1\r\n*1\r\n' + // This value looks like the start of a command.
+    '*3\r\n$3\r\nSET\r\n$5\r\nkey-a\r\n$5\r\n1\r\n*1\r\n' + // The value of this SET contains `*1`, like a new command.
     '*2\r\n$3\r\nGET\r\n$5\r\nkey-b\r\n' +
     '*2\r\n$3\r\nGET\r\n$5\r\nkey-a\r\n',
 )

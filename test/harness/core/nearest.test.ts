@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { editDistance, nearestName, unknownName } from '../../../harness/core/nearest.ts'
 
-describe('spelling help', () => {
+describe('suggestions for misspelt names', () => {
   it.each([
     ['', '', 0],
     ['', 'abc', 3],
@@ -9,7 +9,7 @@ describe('spelling help', () => {
     ['partiton', 'partition', 1],
     ['kitten', 'sitting', 3],
     ['ab', 'ba', 2],
-  ])('counts the edits from %j to %j as %i', (a, b, distance) => {
+  ])('compute the edit distance from %j to %j as %i', (a, b, distance) => {
     expect([editDistance(a, b), editDistance(b, a)]).toEqual([distance, distance])
   })
 
@@ -20,9 +20,9 @@ describe('spelling help', () => {
     ['klil', 'kill'],
     ['clock', undefined],
     ['', undefined],
-  ])('for %j proposes %j', (got, proposed) => expect(nearestName(got, ['kill', 'partition'])).toBe(proposed))
+  ])('correct %j to %j', (got, proposed) => expect(nearestName(got, ['kill', 'partition'])).toBe(proposed))
 
-  it('lists the valid names in the error, and suggests one only if it is close', () => {
+  it('appear in an error only if a name is close, next to the list of valid names', () => {
     expect(unknownName('UNKNOWN_X', 'x', 'kil', ['kill', 'pause'])).toMatchObject({
       code: 'UNKNOWN_X',
       exitCode: 2,

@@ -85,7 +85,7 @@ describe('leader-crash-after-commit', () => {
     const notRefused = runScript(NAME, 'full', (command) =>
       refused(command) ? ({ met: undefined } as never) : undefined,
     )
-    expect(notRefused.roles['W']).toBe('n4') // The node that was not rejected leads, so the read goes to it.
+    expect(notRefused.roles['W']).toBe('n4') // If no voter rejects n4, the script takes n4 for the new leader, W.
     const isLate = (command: ScriptCommand) => command.do === 'wait-for' && command.condition.is === 'messages'
     expect(
       runScript(NAME, 'full', (command) => (isLate(command) ? ({ met: undefined } as never) : undefined)).notReached,

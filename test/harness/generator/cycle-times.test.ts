@@ -28,7 +28,7 @@ describe('cycleTimes', () => {
 
   it('creates quiet periods with a slot whose generator only waits', () => {
     const generator = cycleTimes({ forNs: 30, generator: delay(10, counting('a')) }, { forNs: 70, generator: waiting })
-    // After each quiet period, delay() catches up by its maximum of two operations.
+    // After each quiet period, delay() issues two extra operations at once, the most by which it may catch up.
     const { operations } = simulate(timeLimit(230, generator), { workers: [0], latencyNs: () => 1 })
     expect(operations.map(({ atNs }) => atNs)).toEqual([0, 10, 20, 100, 101, 102, 110, 120, 200, 201, 202, 210, 220])
   })

@@ -19,7 +19,8 @@ describe('cycle', () => {
   })
 
   it('runs the given number of rounds, each without the state of earlier rounds', () => {
-    // A round begins as soon as the previous one is done, so it receives the completion of that round's last operation.
+    // Each value counts the completions that its round has seen. Later rounds start at 1, because they also see the
+    // completion of the previous round's last operation.
     const { operations } = simulate(cycle(limit(2, listening('a')), 3), { workers: [0] })
     expect(operations.map(({ value }) => value)).toEqual([0, 1, 1, 2, 1, 2])
   })

@@ -17,8 +17,8 @@ describe('processLimit', () => {
 
   it('never lets more than the given number of processes act', () => {
     const simulated = simulate(processLimit(4, counting('a')), { workers: clientWorkers(3), outcome: perfectInfo })
-    // There are three processes at first. One unknown outcome creates the fourth, which may act. The next would create
-    // a fifth.
+    // Three processes start, and each `info` outcome replaces one by a new process. So the fourth process may act, but
+    // the fifth may not.
     expect(schedule(simulated)).toEqual(['0 2 a 1', '0 1 a 2', '0 0 a 3', '10 2 a 4'])
   })
 

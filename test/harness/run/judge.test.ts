@@ -88,7 +88,7 @@ describe('the documented exceptions that checkers allow a system', () => {
   it('include lagging bindings if RabbitMQ stores them in Khepri', () => {
     expect(rabbitmq('by-version', '4.3.6')).toBe(true)
     expect(rabbitmq('khepri', '4.0.5')).toBe(true)
-    expect(rabbitmq('by-version')).toBe(true) // This is a user's image, which may hold any version.
+    expect(rabbitmq('by-version')).toBe(true) // A user's image has no known version, so it may use Khepri.
     expect(rabbitmq('by-version', '4.0.5')).toBe(undefined)
     expect(rabbitmq('mnesia', '4.0.5')).toBe(undefined)
     expect(facts({ system: 'etcd', version: '3.5.16', settings: {} }).bindingsMayLag).toBe(undefined)

@@ -1,4 +1,7 @@
-/** These tests run a fake system that hangs after its faults, and check the record and the verdict. */
+/**
+ * Tests the recovery phase of a run with a fake system whose nodes are healthy, stuck until restarted, or stuck for
+ * good.
+ */
 import { describe, expect, it } from 'vitest'
 import { Conductor } from '../../../harness/conductor/conductor.ts'
 import { Nemesis } from '../../../harness/conductor/nemesis-script.ts'

@@ -93,7 +93,8 @@ describe('a run’s folder', () => {
 
   it('is created even if the link latest cannot be written', () => {
     const root = temporaryFolder()
-    mkdirSync(join(root, 'latest', 'taken'), { recursive: true }) // A non-empty folder cannot be replaced by renaming.
+    // A non-empty folder named `latest` prevents the store from putting its link there.
+    mkdirSync(join(root, 'latest', 'taken'), { recursive: true })
     const store = create(root)
     store.close()
     expect(readRun(store.directory).scenario).toEqual(SCENARIO)

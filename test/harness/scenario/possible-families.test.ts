@@ -47,7 +47,7 @@ describe('fault families of a run', () => {
 
   it('exclude wall-clock faults, with a reason, if the engine is on another machine', async () => {
     vi.stubEnv('DOCKER_HOST', 'tcp://engine:2376')
-    vi.resetModules() // The probe's result is cached, so the module must be loaded again.
+    vi.resetModules() // The module caches whether clocks can be skewed, so it is loaded again.
     const fresh = await import('../../../harness/scenario/possible-families.ts')
     const { families, leftOut } = fresh.possibleFamilies(asked('kill', 'wall-jump'), etcd)
     expect(families.map(({ type }) => type)).toEqual(['kill'])

@@ -227,7 +227,8 @@ describe('the replay command', () => {
     expect(replayCommand(limited)).toContain(' --node-memory 1536m --node-processes 200 --node-log 100m ')
     const memoryAlone = made({ system: 'etcd', nodeMemory: '64m' })
     expect(memoryAlone.limits).toEqual({ memoryBytes: 64 * 2 ** 20 })
-    expect(made({ system: 'etcd' })).not.toHaveProperty('limits') // Older versions can then still read the scenario.
+    // Without limits the field is left out, so that older releases of ordeal can read the scenario.
+    expect(made({ system: 'etcd' })).not.toHaveProperty('limits')
   })
 
   it('keeps an image, and omits the name if it is the default one', () => {
@@ -248,7 +249,8 @@ function optionsOf(command: string): ScenarioOptions {
   const all = [...command.matchAll(/(?:'[^']*'|\\'|[^\s'\\])+/g)].map(([arg]) =>
     arg.replaceAll(/'([^']*)'|\\(')/g, (_all, quoted?: string, escaped?: string) => quoted ?? escaped ?? ''),
   )
-  const args = all.filter((arg) => arg !== '--stop-on-violation') // This is the only option without a value.
+  // --stop-on-violation is handled separately, because it is the only option that takes no value.
+  const args = all.filter((arg) => arg !== '--stop-on-violation')
   const options: Record<string, string | string[] | boolean> = args.length < all.length ? { stopOnViolation: true } : {}
   for (let i = 2; i < args.length; i += 2) {
     const name = (args[i] as string).slice(2)

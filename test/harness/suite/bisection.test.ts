@@ -4,7 +4,10 @@ import { attemptsNeeded, bisectVersions, releaseBranches } from '../../../harnes
 
 const USUAL = { confidence: 0.95, maxAttempts: 100 }
 
-/** Each character is a version. A dot passes, ? is unknown, and x fails whenever `shows` returns true. */
+/**
+ * Bisects a list of fake versions, one per character. A dot always passes, ? gives the verdict unknown, and x fails
+ * whenever `shows` returns true.
+ */
 async function search(versions: string, shows = () => true) {
   let attempts = 0
   const { boundaries } = await bisectVersions(Object.keys(versions), USUAL, async (version) => {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { checkAndAct } from '../../../harness/workloads/leadership/check-and-act.ts'
 
-/** The first 20 operations of a node that leads only at its first check. */
+/** Returns the first 20 operations that the generator gives a node which is leader only the first time it is asked. */
 function operations(outcome: (f: string, turn: number) => 'ok' | 'fail' | 'info'): readonly string[] {
   let generator = checkAndAct(1, false)
   return Array.from({ length: 20 }, (_, turn) => {

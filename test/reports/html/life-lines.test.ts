@@ -1,4 +1,7 @@
-/** Tests the picture of life lines: what it shows, that its text stays inside it, and that it stays small. */
+/**
+ * Tests the picture of life lines, which trace what happened to a message or record: what it shows, that its text stays
+ * inside it, and that it stays small.
+ */
 import { describe, expect, it } from 'vitest'
 import { totalQueue } from '../../../checkers/total-queue/total-queue.ts'
 import { DEFAULT_BUDGET } from '../../../harness/contracts/checker.ts'

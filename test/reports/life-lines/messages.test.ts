@@ -1,4 +1,4 @@
-/** Tests the life lines of messages and events on small histories with planted anomalies. */
+/** Tests the life lines that trace what happened to a message or event, on small histories with planted anomalies. */
 import { describe, expect, it } from 'vitest'
 import { pubsub } from '../../../checkers/pubsub/pubsub.ts'
 import { queueOrder } from '../../../checkers/total-queue/queue-order.ts'

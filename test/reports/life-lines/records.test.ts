@@ -1,4 +1,4 @@
-/** Tests the life lines of log records on small histories with planted anomalies. */
+/** Tests the life lines that trace what happened to a log record, on small histories with planted anomalies. */
 import { describe, expect, it } from 'vitest'
 import { logChecker } from '../../../checkers/log/log.ts'
 import { DEFAULT_BUDGET } from '../../../harness/contracts/checker.ts'

@@ -143,7 +143,7 @@ export class FakeEtcd {
       call.write({ header: this.#header(), created: true, watch_id: create_request.watch_id })
       for (const response of this.watched) call.write(response)
     })
-    call.on('error', () => {}) // The error is expected, because the client cancels the stream.
+    call.on('error', () => {}) // The error that occurs when the client cancels the stream is ignored.
   }
 
   #header(): ResponseHeader {

@@ -25,7 +25,8 @@ describe('the outcome of an etcd write', () => {
     ['UNAVAILABLE', 'etcdserver: no leader', 'fail'],
     ['UNKNOWN', 'raft proposal dropped', 'fail'],
     ['RESOURCE_EXHAUSTED', 'grpc: received message larger than max (3145999 vs. 2097152)', 'fail'],
-    // This almost identical text comes from the client itself, when it rejects a reply that is too large.
+    // The next message resembles the previous one, but the client raises it for an oversized reply, so the write may
+    // have happened.
     ['RESOURCE_EXHAUSTED', 'Received message larger than max (5 vs 4)', 'info'],
     // These errors look like definite failures but leave the outcome unknown.
     ['RESOURCE_EXHAUSTED', 'etcdserver: mvcc: database space exceeded', 'info'],
@@ -36,7 +37,7 @@ describe('the outcome of an etcd write', () => {
     ['UNAVAILABLE', 'etcdserver: request timed out', 'info'],
     ['UNAVAILABLE', 'etcdserver: request timed out, possibly due to previous leader failure', 'info'],
     ['UNAVAILABLE', 'etcdserver: request timed out, possibly due to connection lost', 'info'],
-    // These errors are not in the table.
+    // Errors that the client does not recognise leave the outcome unknown.
     ['UNKNOWN', 'etcdserver: something new', 'info'],
     ['', '', 'info'],
   ])('after the error %s "%s" is %s', (code, details, completion) => {

@@ -50,8 +50,8 @@ it.each(['platformatic', 'kafkajs'] as const)(
 )
 
 /**
- * A real broker never returns these errors for a record without a sequence number. The default library resends the
- * record anyway, and kafkajs does not.
+ * These tests record how each library handles sequence errors without idempotence, although a real broker never returns
+ * them then. The default library resends the record, and kafkajs does not.
  */
 describe.each([
   [45, 'OUT_OF_ORDER_SEQUENCE_NUMBER'],

@@ -112,7 +112,7 @@ describe('a RabbitMQ consume', () => {
     const { consume, close } = await client(
       consuming((peer, channel) => {
         deliver(peer, channel, 1, 5)
-        // The server waits one turn, so that the client reads the delivery first.
+        // The server ends the consumer one event-loop turn later, so that the client reads the delivery first.
         setImmediate(() => end(peer, channel))
       }),
     )
@@ -124,7 +124,7 @@ describe('a RabbitMQ consume', () => {
     let message = 4
     const { publish, consume, close } = await client((received, peer) => {
       if (received.method === 'BasicPublish') peer.send('BasicAck', received.channel, { deliveryTag: 1 })
-      // Delivery tags start at 1 on every channel.
+      // Every delivery gets the tag 1, because a real broker starts the tags at 1 on every channel.
       return consuming((_, channel) => deliver(peer, channel, 1, ++message))(received, peer)
     })
     expect(await publish()).toMatchObject({ type: 'ok' })

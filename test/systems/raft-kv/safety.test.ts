@@ -23,7 +23,7 @@ function firstViolation(rules: Partial<Rules>, settings = {}): string | undefine
   return undefined
 }
 
-/** These few random runs find the following bugs. Scripts and campaigns find the others. */
+/** The deliberate bugs that these few random runs must find. Scripts and campaigns find the others. */
 const FOUND = [
   'forget-vote-on-restart',
   'log-before-fsync',

@@ -55,7 +55,7 @@ it.each<Json>([
     ],
   },
   { ms: 1, watches: [null] },
-])('raft-kv refuses a change, compaction or watch stream with the value %j', (value) => {
+])('raft-kv rejects the malformed argument %j in requests to write watched keys, to compact and to watch', (value) => {
   expect(parseRequest({ f: 'change', value })).toBeUndefined()
   expect(parseRequest({ f: 'compact', value })).toBeUndefined()
   expect(openStream(1, value)).toBeUndefined()

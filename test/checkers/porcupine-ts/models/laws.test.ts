@@ -78,7 +78,7 @@ function drawn(model: string): fc.Arbitrary<Drawn> {
     fc.record({ f: fc.constant(f), asked, answered, process }) as fc.Arbitrary<Drawn>
   const any = fc.oneof(...Object.entries(VALUES[model] ?? {}).map(one))
   if (model !== 'versioned-register') return any
-  // The reply to a write must repeat the written value.
+  // The reply to a write is made to repeat the written value, which this model requires.
   return any.map((each) => (each.f === 'write' ? { ...each, answered: [each.answered, each.asked] } : each))
 }
 
@@ -112,7 +112,7 @@ describe.each(SHIPPED_MODELS.map(({ name }) => name))('the model %s', (name) => 
         const state = after(before)
         const known = input(one, one.answered)
         const next: unknown = model.step(state, known.input, known.output)
-        // An operation that turned out to be read-only, such as a refusal, is equivalent to leaving it out.
+        // Illegal operations are skipped. So are read-only ones, such as a refusal, which equal not happening at all.
         if (next === ILLEGAL || model.isReadOnly?.(known.input, known.output) === true) return
         let unknown: unknown = model.step(state, input(one, undefined).input, undefined)
         expect(unknown).not.toBe(ILLEGAL)
@@ -136,7 +136,8 @@ describe.each(SHIPPED_MODELS.map(({ name }) => name))('the model %s', (name) => 
       fc.assert(
         fc.property(fc.array(fc.tuple(drawn(name), interval), { maxLength: 6 }), (drawings) => {
           const history = drawings.map(([one, { call, length, crashed }], at) => {
-            // No two events get the same time, and the owner of a lock mostly runs one operation at a time.
+            // These call times are all distinct. For owner-mutex they are also spread out, so that the owner of a lock
+            // mostly runs one operation at a time.
             const start = 2 * (name === 'owner-mutex' ? 10 * at + call : 20 * call) + at / 8
             if (crashed === 0) return { ...input({ ...one, process: at + 2 }, undefined), call: start }
             return { ...input(one, one.answered), call: start, return: start + 20 * length + 0.01 }

@@ -68,7 +68,10 @@ type Table = {
   readonly form: string
   readonly valid: Forgery
   readonly refuted: readonly Case[]
-  /** The facts that the table for another form of the same scenario already refutes. */
+  /**
+   * The facts that need no refuting case in this table, because the table for another form of the same scenario has
+   * one.
+   */
   readonly elsewhere?: readonly string[]
   readonly unknown: readonly Case[]
 }

@@ -185,7 +185,10 @@ const poll = (name: string, node: string, records: readonly (readonly number[])[
   seen: { from: 0, next: records.length, records: records.map((each) => [...each]) },
 })
 
-/** The record with value 2 is at offset 1. There are no node logs, so all evidence comes from what clients saw. */
+/**
+ * Valid evidence for acknowledged-record-survives, in which the record with value 2 is at offset 1. There are no node
+ * logs, so all evidence comes from what clients saw.
+ */
 export const RECORD_SURVIVES: Forgery = {
   roles: { L: 'n1', F1: 'n2', F2: 'n3', W: 'n2' },
   numbers: {},

@@ -4,7 +4,7 @@ import { FAILED, judging, moment, obligations, op } from './obligations.ts'
 
 const ROLES = { L: 'n5', A: 'n4', B: 'n1' }
 
-/** The write lasts from 10 to 15 ms. */
+/** Evaluates the scenario's facts on made-up evidence, in which the write lasts from 10 to 15 ms. */
 const judged = judging(laggingNodeLeads, 'kills', {
   roles: { ...ROLES, W: 'n4' },
   numbers: {},

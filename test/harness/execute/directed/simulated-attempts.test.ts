@@ -91,7 +91,8 @@ describe('simulated attempts', () => {
       { onProgress, signal: stop.signal },
     ).next()
     await expect(running).rejects.toThrow('interrupted')
-    expect(finished).toBeLessThan(repeat < 200 ? 2 : repeat) // Worker threads deliver whole batches.
+    // Many attempts run in worker threads, which report whole batches, so more than one may finish before the abort.
+    expect(finished).toBeLessThan(repeat < 200 ? 2 : repeat)
   })
 })
 

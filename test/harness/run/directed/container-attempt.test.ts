@@ -83,7 +83,8 @@ describe('an attempt in containers', () => {
   it('is judged from its files: the facts from notes and evidence, and the client history by the checker', async () => {
     const { record, directory, cluster } = await attempt(scenario(sampleScript))
     expect(record).toMatchObject({ outcome: 'held', verdict: 'valid', story: { roles: { L: 'n1' } } })
-    // The events are one write, two flush writes, a hard state and the end.
+    // n1's Raft log has five records: the script's write, two writes that the harness adds before the final reads, a
+    // hard state, and an end marker.
     expect(record.facts[1]?.sentence).toBe('5 events')
     expect(record.results.map(({ checker, verdict }) => [checker, verdict])).toEqual([['linearizability', 'valid']])
     expect(Object.keys(record.story.operations)).toEqual(['write', 'final-n1', 'final-n2', 'final-n3'])
@@ -128,7 +129,8 @@ describe('an attempt in containers', () => {
       throw new NotReached('no leader came')
     }
     expect((await attempt(scenario(stops))).record).toMatchObject({ outcome: 'not reached', verdict: 'unknown' })
-    let answers = 0 // This counts answers for the script's key at revision 1: first the write, and then the reads.
+    // This cluster acknowledges the script's write, and then answers reads of that key as if it were empty.
+    let answers = 0
     const forgetful = scriptCluster(3, ({ type, value }) => ({
       type,
       value: Array.isArray(value) && value[0] === 1 && answers++ > 0 ? [0, null] : value,
@@ -138,8 +140,8 @@ describe('an attempt in containers', () => {
   })
 
   it('is invalid if the client history is not linearizable, whatever the facts show', async () => {
-    // The tenth answer is the first final read. Before it come three readiness reads, the write, three more reads and
-    // two flush writes.
+    // This cluster makes the first final read stale, which is its tenth ok answer. Before it come three readiness
+    // reads, the script's write, three more reads and two writes that the harness adds.
     let answers = 0
     const stale = scriptCluster(3, (completion) =>
       completion.type === 'ok' && answers++ === 9 ? { type: 'ok', value: [0, null] } : completion,

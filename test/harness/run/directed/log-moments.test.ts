@@ -7,7 +7,7 @@ const moments = (logs: { readonly [node: string]: string }) => {
   const { story, evidence } = forged({ ...OVERWRITTEN_8D, logs })
   return logMoments(story, evidence.raft)
 }
-/** Formats a log such as 'n1 1:2', which is an entry of term 1 at index 2. */
+/** Formats each node's log as a text such as 'n1 1:2', which means that n1 has an entry of term 1 at index 2. */
 const shown = ({ members }: ReturnType<typeof moments>[number]) =>
   members.map(({ node, entries }) => `${node} ${entries.map(({ term, index }) => `${term}:${index}`).join(' ')}`)
 

@@ -143,7 +143,7 @@ describe('the script runtime for the simulator', () => {
     run(function* () {
       yield* ready(['n1', 'n2', 'n3'], 1_000)
     })
-    // Each of the two rounds takes 2 ms, with 50 ms between them.
+    // All three nodes are asked twice. Each round of reads takes 2 ms, and the retry waits 50 ms.
     expect([asked, cluster.nowNs()]).toEqual([6, 54 * MS])
   })
 

@@ -89,7 +89,8 @@ describe('a simulated attempt', () => {
       facts: record.facts,
       results: record.results,
     })
-    // The events are one write, two flush writes, a hard state and the end.
+    // n1's Raft log has five records: the script's write, two writes that the harness adds before the final reads, a
+    // hard state, and an end marker.
     expect(record.facts[1]?.sentence).toBe('5 events')
     expect(Object.keys(record.story.operations)).toEqual(['write', 'final-n1', 'final-n2', 'final-n3'])
     expect(record).toMatchObject({ versions: { ordeal: '0', register: 'simulated' }, timings: { startMs: 0 } })

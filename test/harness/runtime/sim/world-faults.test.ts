@@ -79,7 +79,7 @@ describe('simulated disks', () => {
       finish()
       return JSON.stringify(values().at(-1))
     })
-    // The write is durable if the kernel finished the sync, and otherwise behaves like any unsynced write.
+    // Both outcomes must occur: the write survives if the kernel finished the sync, and may be lost otherwise.
     expect(outcomes.filter((one) => one === '["a"]').length).toBeGreaterThan(15)
     expect(outcomes).toContain('[]')
   })

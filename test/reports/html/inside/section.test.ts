@@ -46,7 +46,7 @@ describe.each(PAGES)('the page of %s', (_, run) => {
     for (const [i] of operations.entries()) expect(inside).toContain(`<span class="badge">${i + 1}</span>`)
     expect(count(inside, '<rect class="strong"') + count(inside, '<path class="strong-open"')).toBe(
       operations.length + 1,
-    ) // The legend adds one more bar.
+    ) // Each operation has one bar, and the legend has one more.
   })
 
   it('has a lane for each node, and names every term in which a node led', () => {
@@ -59,7 +59,7 @@ describe.each(PAGES)('the page of %s', (_, run) => {
   it('has a table of the logs for each key moment, and an arrow for every message', () => {
     expect(count(section(text, 'logs'), '<table class="log">')).toBe(insideRecord.moments.length)
     expect(count(section(text, 'messages'), '<path class="message ')).toBe(
-      // A lost message has a second path, for its cross.
+      // Each message has one SVG path, and a lost one has a second for the cross that marks it.
       insideRecord.messages.length + insideRecord.messages.filter(({ lost }) => lost !== undefined).length,
     )
   })

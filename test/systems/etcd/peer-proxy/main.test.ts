@@ -81,7 +81,7 @@ async function proxied() {
   const proxy = await startPeerProxy({ nodes, listenAddress: '127.0.0.1' })
   undo.push(() => proxy.stop())
   const { n1 = '', n2 = '' } = proxy.addresses
-  // This request teaches the proxy a member id, which it needs because both members share an address.
+  // The proxy learns a member's id from this request. It cannot use addresses, because both members share one.
   await ask(n2, '/version', 1, 2)
   const from1 = await ask(n1, '/raft/stream/message/1', 2, 1)
   const from2 = await ask(n2, '/raft/stream/message/2', 1, 2)
@@ -151,7 +151,8 @@ describe('the peer proxy’s process', () => {
     const frame = vote(100, 1n).length
     for (let cut = 0; cut < frame; cut++) {
       for (const [i, { member }] of streams.entries()) member.write(vote(100, BigInt(i + 1)).subarray(0, cut))
-      if (cut % 2 === 0) await turn() // The proxy may or may not have read the first part of the frame yet.
+      // In half of the cases, this gives the proxy time to read the partial frame before the rules change.
+      if (cut % 2 === 0) await turn()
       await proxy.setRules(DROP)
       for (const [i, { member, arrived }] of streams.entries()) {
         const id = BigInt(i + 1)

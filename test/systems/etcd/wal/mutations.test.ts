@@ -141,7 +141,9 @@ describe('a damaged WAL', () => {
           label,
         ).toEqual([end])
         const before = plain(events.slice(0, -1))
-        const isSuffix = events[0]?.type === 'snapshot' // The reader reports missing first segments as a snapshot.
+        // A WAL that has lost its first segments is read as starting with a snapshot, so it is no prefix of the intact
+        // one.
+        const isSuffix = events[0]?.type === 'snapshot'
         if (!isSuffix) expect(before, label).toEqual((wholes[which] ?? []).slice(0, before.length))
       }
     },

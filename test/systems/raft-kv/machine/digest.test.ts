@@ -29,7 +29,8 @@ describe('the state machine’s digest', () => {
   it('is equal for two machines exactly if their contents are equal', () => {
     fc.assert(
       fc.property(log, fc.nat(), fc.nat(), (entries, at, gone) => {
-        // This log differs in only one entry, whose effect a later entry often overwrites.
+        // `other` replaces one entry with a no-op. It often ends in the same contents, because a later entry overwrites
+        // the difference.
         const other = entries.map((entry, i) =>
           i === at % entries.length ? { ...entry, command: { type: 'no-op' } as const } : entry,
         )

@@ -79,7 +79,8 @@ describe('a watch query of the state machine', () => {
       const ops = Array.from({ length: 30 }, (_, i) => ['w', 'k', i] as const)
       machine = applyCommand(machine, index, { type: 'txn', compares: [], ops }, undefined).machine
     }
-    // There are 90 events in chunks of 32. The first chunk has been dropped, including two events of entry 2.
+    // The 90 events are kept in chunks of 32, and the oldest chunk has been dropped. It held two events of entry 2, so
+    // a watch can start only at entry 3.
     expect(watched(machine, 2)).toEqual({ compacted: 3 })
     expect(watched(machine, 3)).toMatchObject({ next: 4, events: { length: 30 } })
   })

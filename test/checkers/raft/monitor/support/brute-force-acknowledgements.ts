@@ -27,8 +27,8 @@ export function acknowledgementsBroken({ steps, sent }: Execution): readonly num
 }
 
 /**
- * Returns true if the step keeps the promise. If the leader of a higher term replaced some of the entries, the promise
- * is shortened.
+ * Returns true if the node still holds the entries that it acknowledged. If the leader of a higher term replaced some
+ * of them, only those before the replaced ones must stay from now on.
  */
 function isKept(promise: Promise, { view: { log, term }, before }: Step): boolean {
   if (has(log, promise.index, promise.term)) return true

@@ -27,7 +27,7 @@ async function steps(count: number, changed: Partial<Versioning & Servers> = {})
   for (let fault = 0; fault < count; fault++) {
     const step = { port: 'version', do: 'next', fault, nodes: NODES } as const
     await port.perform(step)
-    await port.perform(step) // Repeating a step must have no further effect.
+    await port.perform(step) // Each step is performed twice, to show that a repeat changes nothing.
     if (port.measure({ port: 'version', fault }).holds) confirmed++
   }
   return { log: log.join(', '), confirmed }

@@ -28,7 +28,7 @@ describe('relocating the first instructions of a function', () => {
   })
 
   it('adjusts RIP-relative operands so that they still point to the same address', () => {
-    // `lea rax, [rip+0x20]` points to 0x10 + 7 + 0x20 = 0x37, which is -0x50 from 0x80 + 7.
+    // `lea rax, [rip+0x20]` at 0x10 points to 0x10 + 7 + 0x20 = 0x37. Moved to 0x80, it needs the displacement -0x50.
     expect(moved('488d0520000000')).toBe(thenJump('488d05b0ffffff', 7))
     // `cmp dword [rip+0x20], 1` has an immediate operand after the displacement.
     expect(moved('833d2000000001')).toBe(thenJump('833db0ffffff01', 7))
