@@ -4,7 +4,10 @@
  * half the time of a large check.
  */
 
-/** The integers reserved per operation and per transaction. They suffice for the index, one decision and its replay. */
+/**
+ * The number of integers reserved per operation and per transaction. That is enough to index the history, decide one
+ * guarantee and replay the order that was found.
+ */
 const INTS_EACH = 28
 /** The limits of the arena's size, counted in integers: 64 MiB and 1 GiB. */
 const ROOM_MIN = 2 ** 24
@@ -15,8 +18,8 @@ export class Arena {
   #used = 0
 
   /**
-   * `size` is the number of operations plus transactions in the history. The operating system commits only the pages
-   * that are used.
+   * Allocates the shared buffer for a history with `size` operations plus transactions. The operating system commits
+   * only the pages that are used.
    */
   constructor(size = 0) {
     const room = INTS_EACH * size

@@ -52,8 +52,8 @@ export function checkIsolation(history: History, options: CheckOptions): Outcome
 }
 
 /**
- * Returns the reason why the witness does not explain the history, or undefined if it does. The replay has no budget,
- * and throws the same errors as `checkIsolation`.
+ * Replays the witness (a claimed commit order), and returns the reason why it does not explain the history, or
+ * undefined if it does. The replay has no budget, and throws the same errors as `checkIsolation`.
  */
 export function replayProblem(
   history: History,

@@ -20,7 +20,7 @@ const FEW_SESSIONS = 1_000
 /** Reading one operation takes the time of this many steps. */
 const OP_STEPS = 20
 
-/** Returns a witness or a refutation of the guarantee. Throws BudgetSpent. */
+/** Returns a witness (an order that satisfies the guarantee) or a refutation. Throws BudgetSpent. */
 export function decide(
   indexed: IndexedHistory,
   guarantee: Guarantee,
@@ -32,8 +32,8 @@ export function decide(
   const observation = observe(indexed, assumed)
   if (isRefutation(observation)) return observation
   const decision = decideObserved(observation, guarantee, meter)
-  // The reads of optional transactions (unknown outcome) were left out. They count if the transaction committed, so
-  // both outcomes are tried.
+  // If a transaction that may or may not have committed has reads, decide again for each of its two outcomes. Its reads
+  // were left out so far, but count if it committed.
   const reader = observation.optional.find((txn) => indexed.history[txn]?.ops.some(isAnsweredRead))
   if (reader === undefined || isRefutation(decision)) return decision
   const ifAborted = decide(indexed, guarantee, meter, new Map(assumed).set(reader, false))
@@ -56,14 +56,15 @@ function decideObserved(observation: Observation, guarantee: Guarantee, meter: M
 }
 
 /**
- * The cost of checking causality grows with the number of paths that cover the graph. Few sessions give few paths, so
- * session order is tried first. With many sessions, prefix consistency in real-time order is cheaper to check, and it
- * implies causal consistency.
+ * Decides a weak level for the reads whose writers are known. The cost of checking causality grows with the number of
+ * paths that cover the graph. Few sessions give few paths, so session order is tried first. With many sessions, prefix
+ * consistency in real-time order is cheaper to check, and it implies causal consistency.
  */
 function decideKnownReads(observation: Observation, guarantee: Guarantee, meter: Meter): Decision {
   if (guarantee.level !== 'causal') return decideWeak(observation, guarantee, meter)
   const { columns, history } = observation.indexed
-  // A transaction of unknown outcome precedes nothing in its session, so it needs a path of its own.
+  // Count each transaction of unknown outcome as an extra session. It precedes nothing in its own session, so it needs
+  // a separate path in the graph.
   const sessions = columns.sessionCount + observation.participants.length - columns.committed.length
   if (sessions > FEW_SESSIONS && observation.ambiguous.length === 0 && history.every(hasTimes)) {
     const witness = witnessWithinShare(observation, { level: 'prefix', sessionOrder: true, realTime: true }, meter)
@@ -76,8 +77,9 @@ function decideKnownReads(observation: Observation, guarantee: Guarantee, meter:
 }
 
 /**
- * Most systems respect sessions and real time even where they do not promise it. Those orders leave the search far fewer
- * choices, and a witness that respects them also proves the weaker guarantee.
+ * Tries to prove a stronger guarantee than the requested one, and returns the order that proves it. Most systems
+ * respect sessions and real time even where they do not promise it, and those orders leave the search far fewer
+ * choices.
  */
 function tryStronger(observation: Observation, asked: Guarantee, meter: Meter): Witness | undefined {
   if (![REGISTER, COUNTER].some((kind) => observation.indexed.writes.kinds.includes(kind))) return undefined
@@ -91,7 +93,10 @@ function tryStronger(observation: Observation, asked: Guarantee, meter: Meter): 
   return undefined
 }
 
-/** Returns a witness, or undefined if the guarantee is violated or the attempt uses up its share of the budget. */
+/**
+ * Searches for an order that satisfies the guarantee, within a share of the budget. Returns undefined if the guarantee
+ * is violated or that share runs out.
+ */
 function witnessWithinShare(observation: Observation, guarantee: Guarantee, meter: Meter): Witness | undefined {
   const decision = meter.attempt(TRY_SHARE, () => decideStrong(observation, guarantee, meter))
   return decision === undefined || isRefutation(decision) ? undefined : decision

@@ -17,7 +17,8 @@ export type Witness = {
    */
   readonly snapshots?: readonly number[]
   /**
-   * The chosen sources of each read whose value does not identify its writers. Only the levels below prefix have it.
+   * For each read whose value does not identify its writers, the writers that were chosen for it. Only the levels below
+   * prefix consistency have this field.
    */
   readonly readsFrom?: readonly ReadFrom[]
 }

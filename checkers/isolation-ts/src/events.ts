@@ -23,7 +23,7 @@ export class Events {
   readonly #byEnd: readonly number[] | undefined
   readonly #ends: Float64Array | undefined
 
-  /** The new graph already holds the edges of session order, if the guarantee asks for them. */
+  /** Creates the graph, and adds the edges of session order if the guarantee asks for them. */
   constructor(
     indexed: IndexedHistory,
     participants: readonly number[],
@@ -35,8 +35,8 @@ export class Events {
     this.#participants = participants
     this.excludesWriters = level === 'snapshot-isolation'
     this.#split = this.excludesWriters || level === 'prefix' ? 1 : 0
-    // This estimates the number of edges. Real time adds up to three for each transaction, and the strong levels add
-    // edges to missed writers.
+    // This estimates the number of edges. Real time adds up to three for each transaction, and the levels from prefix
+    // consistency up add edges from each reader to the writers that it did not see.
     const edges = (realTime ? 4 : 1) * history.length + (isAtLeast(level, 'prefix') ? 2 : 1) * indexed.opCount
     this.graph = new Graph(history.length << this.#split, meter, edges, indexed.columns.arena)
     this.#ends = history.every(hasTimes) ? this.#times(endOf) : undefined
@@ -93,7 +93,10 @@ export class Events {
       this.#addVersionOrder(writersOf(indexed.key(key)))
   }
 
-  /** An append that no read shows follows all appends that some read shows. */
+  /**
+   * Adds edges that order the writers of one list as its reads show them. An append that no read shows follows all
+   * appends that some read shows.
+   */
   #addVersionOrder({ ordered, unordered }: Writers): void {
     for (let at = 1; at < ordered.length; at++)
       this.graph.add(this.commit(ordered[at - 1] as number), this.overwrite(ordered[at] as number))
@@ -107,7 +110,10 @@ export class Events {
     return 'cycle' in order ? this.refutation(order.cycle) : order
   }
 
-  /** Does what `order` does, but for a history without times it guesses an order that is close to the real one. */
+  /**
+   * Returns a topological order of the events, as `order` does. For a history without times it guesses one that is
+   * close to the real order.
+   */
   likelyOrder(predecessors?: Groups): Int32Array | Refutation {
     const order = this.order()
     if (isRefutation(order) || this.#byEnd !== undefined) return order
@@ -119,7 +125,8 @@ export class Events {
   }
 
   witness(events: Int32Array): Witness {
-    // If the counts are equal, each event is one whole participating transaction.
+    // If there are as many events as transactions, each event is a whole transaction, so the event order is already the
+    // commit order.
     if (events.length === this.#participants.length) return { order: Array.from(events) }
     const takesPart = marked(this.#participants, this.#history.length)
     const snapshot = new Int32Array(this.#history.length)
@@ -139,7 +146,8 @@ export class Events {
       if (before !== -1) this.graph.add(this.commit(before), this.begin(txn))
     }
     committed.forEach(add)
-    // These edges come last, so that the path of a session does not end at a transaction of unknown outcome.
+    // Add the session edges of transactions of unknown outcome last. The path cover prefers earlier edges, and a
+    // session's path should not end at such a transaction.
     if (this.#participants.length > committed.length)
       this.#participants.filter((txn) => statuses[txn] !== COMMITTED).forEach(add)
   }
@@ -159,7 +167,10 @@ function sortedBy(txns: readonly number[], times: Float64Array): number[] {
   return txns.toSorted((a, b) => Math.sign((times[a] as number) - (times[b] as number)))
 }
 
-/** Puts each node halfway between the earliest and the latest place that the longest paths through it allow. */
+/**
+ * Re-sorts a topological order, so that each node lies halfway between the earliest and the latest position that the
+ * longest paths through it allow.
+ */
 function centred(order: Int32Array, predecessors: Groups): Int32Array {
   const depth = depths(order, predecessors)
   const height = heights(order, predecessors)

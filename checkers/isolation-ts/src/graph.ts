@@ -114,7 +114,10 @@ export class Graph {
     return paths.sort((a, b) => b.length - a.length)
   }
 
-  /** Joins paths along each edge that leads from the end of one path to the start of another. */
+  /**
+   * Builds the path cover greedily, by joining two paths wherever an edge leads from the end of one to the start of the
+   * other.
+   */
   #link(next: Int32Array, isFirst: Uint8Array): void {
     for (let edge = 0; edge < this.edges; edge++) {
       const from = this.#from[edge] as number

@@ -8,7 +8,9 @@ export class KeyIds {
   readonly #small: Int32Array
   readonly #others = new Map<KeyName, number>()
 
-  /** `zeros` becomes the lookup table for names that are natural numbers below its length. */
+  /**
+   * Takes a zero-filled array, and uses it to look up the ids of keys whose names are natural numbers below its length.
+   */
   constructor(zeros: Int32Array) {
     this.#small = zeros
   }

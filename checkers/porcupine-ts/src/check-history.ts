@@ -97,8 +97,8 @@ export function checkHistory(text: string, shipped: ShippedModel, options: Histo
 }
 
 /**
- * A violation may depend on an uncertain reading of the file. In that case this returns the operations under the
- * cautious reading, which must be checked too.
+ * Returns the operations to check anew if a violation may depend on an uncertain detail of the file (tied timestamps, a
+ * truncated last value). They assume only what is certain. Otherwise it returns undefined.
  */
 export function certainlyIn({ certain }: ReadHistory, outcome: CheckOutcome): ReadHistory['operations'] | undefined {
   return outcome.type === 'violation' ? certain?.operations : undefined

@@ -14,12 +14,15 @@ import { PartSearch } from './search/part-search.ts'
 import { type Part, splitOperations } from './split.ts'
 
 /**
- * The number of steps that one part is searched before the next part's turn, so that a quick answer never waits behind
- * a hard part.
+ * The independent parts of a history are searched in turns of this many steps, so that a quick answer never waits
+ * behind a hard part.
  */
 const TURN_STEPS = 200
 
-/** The estimated memory that a decider needs for one operation. Each operation also counts as one step. */
+/**
+ * The estimated memory per operation of a decider, the model's specialized algorithm that replaces the search. Each
+ * operation also counts as one step.
+ */
 const DECIDER_BYTES = 120
 
 /**
@@ -110,8 +113,8 @@ class Turns<State, Input, Output> {
   }
 
   /**
-   * Tries the model's decider. Returns 'done' for a linearizable part, an outcome for a violation, and undefined if the
-   * part must be searched.
+   * Tries the model's specialized algorithm on one part of the history. Returns 'done' if the part is linearizable, an
+   * outcome for a violation, and undefined if the part must be searched.
    */
   #decide(part: Part): 'done' | CheckOutcome | undefined {
     const size = part.members?.length ?? this.#operations.length

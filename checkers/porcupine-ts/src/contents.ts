@@ -12,8 +12,8 @@ type Items = Item | readonly Item[] | null
 /** Describes which items a model's operations put into the object, and which items they see there. */
 export type Contents<State, Input, Output> = {
   /**
-   * Returns the model that this description is valid for. It is ignored for a derived model with another `step` or
-   * `init`.
+   * Returns the model that this description of puts and reads was written for. The description is ignored for a derived
+   * model with another `step` or `init`.
    */
   model(): Pick<Model<State, Input, Output>, 'step' | 'init'>
   /**

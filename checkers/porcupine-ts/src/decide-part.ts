@@ -11,7 +11,9 @@ import { proofWith } from './proof.ts'
 import type { Violation } from './result.ts'
 import { PartSearch } from './search/part-search.ts'
 
-/** The budget for searching a prefix that the decider declines. */
+/**
+ * The budget for the general search of a prefix of the history that the model's specialized algorithm cannot decide.
+ */
 const PREFIX_STEPS = 20_000
 const PREFIX_BYTES = 1 << 26
 
@@ -20,8 +22,8 @@ export type PartDecision =
   | { readonly type: 'violation'; readonly violation: Omit<Violation, 'steps'> }
 
 /**
- * Returns the decider's verdict, or undefined if it declines. `members` selects the part's operations, and undefined
- * means all.
+ * Runs the model's specialized algorithm on one part, and returns its verdict, or undefined if it cannot decide.
+ * `members` selects the part's operations, and undefined means all.
  */
 export function decidePart<State, Input, Output>(
   model: Model<State, Input, Output>,
@@ -68,8 +70,8 @@ function shortestPrefix<State, Input, Output>(
   returns.sort((a, b) => endOf(a) - endOf(b) || callOf(a) - callOf(b))
   let legal = 0
   let illegal = returns.length
-  // Usually the prefix is illegal once the last operation of the proof has returned, so that is tried first. Some
-  // proofs also depend on later operations.
+  // First try the prefix that ends when the last operation named in the proof has returned, which is usually illegal
+  // already. Some proofs also depend on later operations.
   const last = Math.max(...decision.operations.map(endOf))
   const named = returns.findLastIndex((index) => endOf(index) <= last) + 1
   const soon = named === 0 ? undefined : decide(prefixThrough(part, returns.slice(0, named), endOf).operations)

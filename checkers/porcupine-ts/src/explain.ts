@@ -31,24 +31,29 @@ export type Explanation = {
    */
   readonly answers: readonly number[]
   /**
-   * The weakened prefix, which is still illegal. The core is unchanged, other operations are opened or forgotten, and
-   * other read-only ones are dropped.
+   * The shrunk history, which is still illegal. The operations of `core` are unchanged. The others have lost their
+   * return and perhaps their answer, or are dropped if they are read-only.
    */
   readonly weakened: readonly Operation<unknown, unknown>[]
   /**
-   * This is true if any further weakening makes the history legal. It is false if the steps ran out before that was
-   * known.
+   * This is true if removing any further return or answer makes the history legal. It is false if the steps ran out
+   * before that was known.
    */
   readonly isMinimal: boolean
   readonly steps: number
 }
 
-/** The levels to which an operation can be weakened. */
+/**
+ * How much of an operation remains while a violation is shrunk: everything, its answer without its return time, or
+ * neither.
+ */
 const KEPT = 0
 const OPEN = 1
 const FORGOTTEN = 2
 
-/** The step limit for checking one weakened history. If that check is undecided, the weakening is rejected. */
+/**
+ * The step limit for checking one attempt to shrink the violation. If that check is undecided, the attempt is rejected.
+ */
 const QUESTION_STEPS = 100_000
 
 /**
@@ -69,7 +74,10 @@ class Weakening<State, Input, Output> {
   readonly #operations: readonly Operation<Input, Output>[]
   readonly #violation: Pick<Violation, 'failed' | 'proof'>
   readonly #bytes: number
-  /** The indices of the operations in the illegal prefix, in order of call. `#levels` says how far each is weakened. */
+  /**
+   * The indices of the operations in the illegal prefix, in order of call. `#levels` says whether each still has its
+   * return time and its answer.
+   */
   readonly #members: readonly number[]
   #levels: Uint8Array
   #left: number
@@ -130,7 +138,10 @@ class Weakening<State, Input, Output> {
     }
   }
 
-  /** Weakens each of these operations by one more level, if the history stays illegal. Returns true if it did. */
+  /**
+   * Removes the return time of each of these operations, or its answer if the return is gone already. Keeps the change
+   * and returns true if the history stays illegal.
+   */
   #weaken(places: readonly number[]): boolean {
     if (places.length === 0) return false
     const levels = this.#levels.slice()

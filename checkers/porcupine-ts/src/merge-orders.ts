@@ -8,9 +8,9 @@ import { Memory } from './search/memory.ts'
 import { inOrderOfCall } from './search/order-of-call.ts'
 
 /**
- * `orders` holds indices of operations. Every moment is the call of some operation, so the operations of that moment
- * are listed under it, and the lists are read in order of call. The cost is O(n) if the operations are in order of
- * call, and otherwise O(n log n).
+ * Merges the parts' orders, which hold indices of operations, into one. Each operation is listed under the latest call
+ * among itself and its predecessors, and these lists are read in order of call. The cost is O(n) if the operations are
+ * in order of call, and otherwise O(n log n).
  */
 export function mergeOrders(
   operations: readonly { readonly call: number }[],

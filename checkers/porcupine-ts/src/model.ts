@@ -40,9 +40,9 @@ export type Model<State, Input, Output> = {
    */
   refines?(state: State, other: State): boolean
   /**
-   * Names what the operation does. Operations of the same kind must behave the same in every state. By default, inputs
-   * and outputs are compared structurally, as JSON would be, so define this if that is slow or too fine. Return
-   * undefined to use the default for one operation.
+   * Returns a name (the kind) that interchangeable operations share. Operations of the same kind must behave the same
+   * in every state. By default, inputs and outputs are compared structurally, as JSON would be, so define this if that
+   * is slow or too fine. Return undefined to use the default for one operation.
    */
   kind?(input: Input, output: Output | undefined): KindName | undefined
   /**
@@ -79,13 +79,14 @@ export type Model<State, Input, Output> = {
   describeState?(state: State): string
 }
 
-/** The name of a kind of operation. It is a single name, or a pair such as the function and its value. */
+/**
+ * A name that interchangeable operations share. It is a single value, or a pair such as the function and its argument.
+ */
 export type KindName = string | number | readonly [string, string | number]
 
 /** An operation's input and output, without its times. `output` is absent if the outcome is unknown. */
 export type Deed<Input, Output> = { readonly input: Input; readonly output?: Output | undefined }
 
-/** Describes a state with the model's `describeState`, or else with String. */
 export function describeState<State>(model: Pick<Model<State, never, never>, 'describeState'>, state: State): string {
   return model.describeState?.(state) ?? String(state)
 }

@@ -14,8 +14,8 @@ export type CheckOptions = {
    */
   readonly signal?: { readonly aborted: boolean }
   /**
-   * A time limit in milliseconds from the start of the check, polled as often as the signal. A decider that has begun
-   * always finishes first.
+   * A time limit in milliseconds from the start of the check, polled as often as the signal. A model's specialized
+   * algorithm (`decide`) is not interrupted once it has begun.
    */
   readonly deadline?: number
   /** The clock for the deadline, in milliseconds. It must never go backwards, and defaults to the monotonic clock. */

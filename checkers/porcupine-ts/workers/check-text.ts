@@ -14,7 +14,7 @@ import { refuseUnknownOptions } from '../src/options.ts'
 import type { CheckOutcome } from '../src/result.ts'
 import { checkOperationsInWorkers } from './check-in-workers.ts'
 
-/** The promise rejects with the same errors that `checkText` throws. */
+/** Checks the text of a history in worker threads. The promise rejects with the same errors that `checkText` throws. */
 export async function checkTextInWorkers(
   file: string,
   text: string,

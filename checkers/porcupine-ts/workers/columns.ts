@@ -10,8 +10,8 @@ import type { Part } from '../src/split.ts'
 
 export type Columns = {
   /**
-   * The kind, call position and return position of each operation. A return of NaN means that the operation never
-   * returned.
+   * For each operation, its kind (an index into `inputs` and `outputs`), call position and return position. A return of
+   * NaN means that the operation never returned.
    */
   readonly kind: Int32Array
   readonly call: Float64Array
@@ -21,7 +21,10 @@ export type Columns = {
   readonly ends: Int32Array
   /** Two counters that all threads share: the next part to claim, and a flag that makes them stop. */
   readonly control: Int32Array
-  /** The input and output of each kind of operation. An undefined output means that the outcome is unknown. */
+  /**
+   * The distinct pairs of input and output, which operations refer to by index. An undefined output means that the
+   * outcome is unknown.
+   */
   readonly inputs: readonly unknown[]
   readonly outputs: readonly unknown[]
 }
@@ -35,8 +38,8 @@ export function columnsOf(
   parts: readonly Part[],
 ): Columns {
   const size = operations.length
-  // The model's own `kind` is left out, so that operations are compared structurally, because a result may quote their
-  // exact values.
+  // Deduplicate the operations by structure, and not by the model's own `kind`, because a result may quote their exact
+  // values.
   const kinds = new Kinds({ name: model.name, init: model.init, step: model.step, describe: model.describe })
   const columns = {
     kind: shared(Int32Array, size),

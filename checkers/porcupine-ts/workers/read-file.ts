@@ -8,7 +8,8 @@ import { MalformedHistory } from '../src/history/recorded-event.ts'
 const BYTES_MAX = 500 * 2 ** 20
 
 /**
- * Throws MalformedHistory if the file is not text or is larger than 500 MB, and passes on errors of the file system.
+ * Reads and decodes a history file. Throws MalformedHistory if the file is not text or is larger than 500 MB, and
+ * passes on errors of the file system.
  */
 export function readHistoryText(path: string): string {
   const { size } = statSync(path)

@@ -60,7 +60,10 @@ export function forbiddenCycle(edges: readonly Dependency[], level: Level, meter
   return cycles.sort((a, b) => assumptions(a) - assumptions(b) || a.length - b.length || keys(a) - keys(b))[0] ?? []
 }
 
-/** Sorts the edges: those that need no assumption come first, and among them those on the same key as `first`. */
+/**
+ * Sorts the edges by preference: those that the history proves come before assumed ones, and within each group those on
+ * the same key as `first` come first.
+ */
 function preferring(first: Dependency, edges: readonly Dependency[]): readonly Dependency[] {
   const cost = ({ isAssumed, key }: Dependency) => (isAssumed === true ? 2 : 0) + (key === first.key ? 0 : 1)
   return edges.toSorted((a, b) => cost(a) - cost(b))

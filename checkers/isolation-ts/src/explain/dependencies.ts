@@ -37,8 +37,8 @@ export type Dependency = {
 }
 
 /**
- * Returns the dependencies in a part of a history. `witness` satisfies the next weaker level, and settles the choices
- * that the history leaves open.
+ * Returns the dependency edges between the transactions of a reduced history. Choices that the history leaves open are
+ * taken from `witness`, an order that satisfies the next weaker level.
  */
 export function dependenciesOf(
   part: IndexedHistory,

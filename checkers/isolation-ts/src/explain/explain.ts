@@ -18,7 +18,10 @@ import { nearestFirst, partOf } from './shrink.ts'
 export type Edge = Dependency & { readonly sentence: string }
 
 export type Anomaly = {
-  /** The name `no-order` means that every choice of writers for the reads fails, but no single cycle shows that. */
+  /**
+   * The name of the anomaly. `no-order` means that every choice of writers for the reads fails, but no single cycle
+   * shows that.
+   */
   readonly name: CycleName | BadRead['name'] | 'no-order'
   /** The common name of the cycle, if it has one. */
   readonly pattern?: Pattern
@@ -60,8 +63,7 @@ export function explain(whole: IndexedHistory, guarantee: Guarantee, refutation:
     transactions: ascending(suspects),
     isMinimal: false,
   }
-  // A wrong total is proved by the invariant and is not shrunk, because a smaller history would still need every
-  // transfer.
+  // Report a wrong bank total without shrinking the history, because a smaller history would still need every transfer.
   if (badRead?.name === 'wrong-total') {
     const part = meter.attempt(SHARE, () => partialTransfer(whole.history, whole.initial, badRead.txn, meter))
     return {
@@ -122,8 +124,8 @@ function anomalyOf(whole: IndexedHistory, { txns, guarantee }: Core, meter: Mete
 }
 
 /**
- * Finds the forbidden cycle in a part that satisfies the next weaker level. Using the choices of that level's witness
- * keeps the cycle from being a worse anomaly than necessary.
+ * Finds the forbidden cycle in a reduced history that satisfies the next weaker level. Open choices are taken from the
+ * order found for that level, which keeps the cycle from being a worse anomaly than necessary.
  */
 function cycleIn(part: IndexedHistory, guarantee: Guarantee, meter: Meter): readonly Dependency[] {
   const level = DISTINCT_LEVELS[DISTINCT_LEVELS.indexOf(guarantee.level) - 1]

@@ -80,8 +80,8 @@ export function partialTransfer(
   const name = nameOf(history, reader)
   const at = (txn: number) => history[txn] as Transaction
   const known: Visibility = (txn) => (endsBefore(history, reader, txn) ? 'missed' : 'open')
-  // With many transfers, many subsets give the same sums. Assuming that the reader saw all earlier commits leaves only
-  // the concurrent transfers open.
+  // As a fallback, assume that the reader saw every transfer that committed before it began, so that only concurrent
+  // transfers remain in doubt. With many transfers in doubt, many subsets give the same sums.
   const assumed: Visibility = (txn) => {
     if (at(txn).status === 'aborted') return 'missed'
     return isCommitted(at(txn)) && endsBefore(history, txn, reader) ? 'seen' : known(txn)
@@ -117,8 +117,8 @@ export function partialTransfer(
 type Visibility = (txn: number) => 'seen' | 'missed' | 'open'
 
 /**
- * Finds two increments of one transaction such that every subset that explains the balances holds the first, and none
- * holds the second.
+ * Finds two increments of one transfer, of which the reader must have seen the first and missed the second. It tries
+ * every subset of the increments that explains the balances read.
  */
 function seenInPart(
   balances: readonly Balance[],

@@ -10,7 +10,10 @@ import { totalSentence } from './partial-transfer.ts'
 
 const NOUNS = { r: 'read of', w: 'write of', append: 'append of', add: 'add of', inc: 'increment by' } as const
 
-/** These levels allow some cycles, so a cycle alone does not show that they are broken. */
+/**
+ * For each level that allows some cycles, the sentence that states its rule. Explanations quote it, because a cycle
+ * alone does not show that such a level is broken.
+ */
 const RULES: { readonly [level in Level]?: string } = {
   'monotonic-read-committed': 'Once a read has seen a transaction, later reads must see all its writes.',
   'read-atomic': 'A transaction must see all writes of another one, or none.',
@@ -45,8 +48,8 @@ export function cycleSentence(history: History, cycle: readonly Dependency[], le
 }
 
 /**
- * Says why the other choices fail too. If both writers of a lost update first read the same value, the opposite order
- * of the writes has the same cycle with their roles swapped.
+ * Builds the sentence that says that the alternatives to a cycle's assumed edges fail too. If both writers of a lost
+ * update first read the same value, the opposite order of the writes has the same cycle with their roles swapped.
  */
 function otherChoices(history: History, cycle: readonly Dependency[]): string {
   const { from, to, key, op = 0, isAssumed } = cycle[0] as Dependency
@@ -98,7 +101,10 @@ export function badReadSentence(indexed: IndexedHistory, badRead: BadRead): stri
   }
 }
 
-/** Says that no order explains the reads. Each item of `reads` is a transaction index and an operation index. */
+/**
+ * Builds the message that no order of the transactions explains the given reads. Each item of `reads` is a transaction
+ * index and an operation index.
+ */
 export function noOrderSentence(indexed: IndexedHistory, reads: readonly (readonly [number, number])[]): string {
   const { history } = indexed
   const which = reads.length === 0 ? '' : `: ${firstFew(reads, ([txn, op]) => readText(history, txn, op), '; ')}`

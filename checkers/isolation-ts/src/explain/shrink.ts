@@ -37,7 +37,10 @@ export function partOf(whole: IndexedHistory, txns: readonly number[]): IndexedH
   return new IndexedHistory(history, whole.initial)
 }
 
-/** Returns all transactions, sorted by their distance from the suspects along read and session edges. */
+/**
+ * Returns all transactions, sorted by their distance along read and session edges from the ones suspected of the
+ * violation.
+ */
 export function nearestFirst(whole: IndexedHistory, suspects: readonly number[], meter: Meter): number[] {
   const graph = new Graph(whole.history.length, meter)
   const latest = new Map<Transaction['session'], number>()

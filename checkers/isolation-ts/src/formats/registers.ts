@@ -11,8 +11,8 @@ export function exactInteger(digits: string | bigint): number | string {
 }
 
 /**
- * Sets the initial values for formats with unique values. A key starts at `value`, unless a transaction writes that
- * value to it.
+ * Returns the history with the initial values of its keys, for formats with unique values. A key starts at `value`, or
+ * at null if a transaction writes that value to it.
  */
 export function startingAt(value: number, history: History): RegisterFile {
   const ops = history.flatMap((transaction) => (transaction.status === 'aborted' ? [] : transaction.ops))

@@ -34,7 +34,8 @@ export function readPlume(text: string): RegisterFile {
     transactions.set(`${session} ${id}`, transaction)
   }
   const history = [...transactions.values()]
-  // IsoVista writes the initial state as a first transaction. It precedes all others, whatever their sessions.
+  // Drop a first transaction that only writes zeros. IsoVista records the initial state that way, and it precedes all
+  // transactions, whatever their sessions.
   const startsWithInitial = history[0]?.ops.every(([f, , value]) => f === 'w' && value === 0) === true
   return { history: history.slice(startsWithInitial ? 1 : 0), initial: 0 }
 }

@@ -31,22 +31,28 @@ export const COMMITTED = 0
 export const ABORTED = 1
 export const UNKNOWN = 2
 
-/** The code of a value that occurs nowhere in the history. */
+/** The integer code that a lookup returns for a value that occurs nowhere in the history. */
 const ABSENT = -1
-/** The code of a read that returned a list or was not answered. */
+/** A placeholder for the integer code of a read's value, used if the read returned a list or was not answered. */
 const NO_CODE = -2
 
 export class Columns {
-  /** The kind, transaction and key of each operation, indexed by row. Row 0 is not used. */
+  /**
+   * For each operation (one row each), whether it reads or what type of object it writes, its transaction, and its key.
+   * Row 0 is not used.
+   */
   readonly kinds: Uint8Array
   readonly txns: Int32Array
   readonly keys: Int32Array
   /**
-   * The value of each row as an integer code. Equal values have equal codes. A natural number below 2^31 is its own
-   * code, and the other codes are negative.
+   * The value of each operation, encoded as an integer. Equal values have equal codes. A natural number below 2^31 is
+   * its own code, and the other codes are negative.
    */
   readonly codes: Int32Array
-  /** The first row of each transaction. An extra entry marks the end of the last transaction. */
+  /**
+   * For each transaction, the index of its first operation in the per-operation arrays. An extra entry marks the end of
+   * the last transaction.
+   */
   readonly starts: Int32Array
   readonly statuses: Uint8Array
   /** For each transaction, the last committed transaction before it in its session, or -1. */
@@ -66,7 +72,7 @@ export class Columns {
   readonly #otherCodes = new Map<ReadValue, number>()
   readonly #latestInSession = new Map<Transaction['session'], number>()
 
-  /** Throws MalformedHistory if the history is not well formed. */
+  /** Copies the history into the arrays. Throws MalformedHistory if it is not well formed. */
   constructor(history: History) {
     if (!Array.isArray(history)) throw new MalformedHistory('a history must be a list of transactions')
     const rows = opCountOf(history) + 1

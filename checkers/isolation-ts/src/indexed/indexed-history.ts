@@ -1,4 +1,7 @@
-/** A history with an index that gives the kind of each key and the writer of each value. */
+/**
+ * A history with an index that gives the object type of each key (register, list, set or counter) and the writer of
+ * each value.
+ */
 import { type Groups, group, inverted } from '../graph.ts'
 import {
   type History,
@@ -13,7 +16,7 @@ import {
 import { COUNTER, Columns, LIST, READ, REGISTER, SET, UNANSWERED } from './columns.ts'
 import { NO_WRITE, Writes } from './writes.ts'
 
-/** The names of the key kinds, indexed by their numeric codes. */
+/** The names of the object types that a key can have, indexed by their numeric codes. */
 const KIND_NAMES = ['unwritten', 'register', 'list', 'set', 'counter'] as const
 
 export type Key = {
@@ -36,16 +39,16 @@ export class IndexedHistory {
   readonly opCount: number
   readonly readCount: number
   readonly keyCount: number
-  /** The code of each key's initial value. */
+  /** Each key's initial value, encoded as an integer like the values of operations. */
   readonly initialCodes: Int32Array
   /**
-   * The key objects and their writers are built on demand, because the weak levels need neither for registers with
-   * unique values.
+   * Caches of the key objects and their writers. They are built on demand, because the weak levels need neither for
+   * registers with unique values.
    */
   readonly #keys: (Key | undefined)[]
   #writers: Groups | undefined
 
-  /** Throws MalformedHistory if the history is not well formed. */
+  /** Indexes the history. Throws MalformedHistory if it is not well formed. */
   constructor(history: History, initial: Initial) {
     const columns = new Columns(history)
     const { names } = columns.keyIds

@@ -6,7 +6,7 @@ import { type Columns, READ, SET, UNANSWERED } from './columns.ts'
 export const NO_WRITE = 0
 
 export class Writes {
-  /** For each row, read or write, the previous write of the same transaction to the same key. */
+  /** For each operation, read or write, the previous write of the same transaction to the same key. */
   readonly previous: Int32Array
   /** For each write, 1 if its transaction writes the same key again later. */
   readonly isReplaced: Uint8Array
@@ -17,7 +17,10 @@ export class Writes {
   readonly count: number
   /** For each key, the number of writes to it and to all keys with lower ids. */
   readonly countsUpTo: Int32Array
-  /** For each key, the kind of its first write, or READ if it is never written. */
+  /**
+   * For each key, the type of object that its first write implies (register, list, set or counter), or READ if it is
+   * never written.
+   */
   readonly kinds: Uint8Array
   readonly #columns: Columns
   /** The latest write to each key so far. */
@@ -65,8 +68,8 @@ export class Writes {
   }
 
   /**
-   * Returns true if the order of the key's writes makes no difference. A read of such a key sees a set of writers, not
-   * a version.
+   * Returns true if the key is a set or counter, so that the order of its writes makes no difference. A read of such a
+   * key sees a set of writers, not a version.
    */
   commute(key: number): boolean {
     return (this.kinds[key] as number) >= SET

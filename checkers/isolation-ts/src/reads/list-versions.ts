@@ -18,19 +18,26 @@ export class ListVersions {
    * writer appends more.
    */
   readonly #counts: number[] = []
-  /** The last write in the longest read if its transaction appends more, and otherwise NO_WRITE. */
+  /**
+   * The append at the end of the longest read, if its transaction appends to this list again afterwards. Otherwise it
+   * is NO_WRITE.
+   */
   #unfinished = NO_WRITE
   readonly #writes: Writes
   readonly #accept: Accept
 
-  /** `accept` is called once for each element of the longest read. */
+  /**
+   * `accept` validates each newly seen element of the list and the write that appended it. It returns a problem, such
+   * as a duplicate or an aborted writer, or undefined.
+   */
   constructor(writes: Writes, accept: Accept) {
     this.#writes = writes
     this.#accept = accept
   }
 
   /**
-   * Records a read of the list and returns its sources or its problem. `own` holds what the reader has appended so far.
+   * Records a read of the list. Returns the transactions whose appends it saw, or the anomaly that it shows. `own`
+   * holds what the reader has appended so far.
    */
   read(place: ReadPlace, list: readonly Scalar[], own: readonly Scalar[]): Read | Problem {
     const length = list.length - own.length

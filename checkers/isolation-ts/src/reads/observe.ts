@@ -1,6 +1,6 @@
 /**
- * Finds the sources of every read, and thereby the transactions of unknown outcome that must have committed. The pass
- * stops at a read that read committed forbids in every order.
+ * Finds the transactions whose writes each read returned, and thereby the transactions of unknown outcome that must
+ * have committed. The pass stops at a read that read committed forbids in every order.
  */
 import { type Refutation, refutedBy } from '../decision.ts'
 import type { ReadValue, Scalar } from '../history.ts'
@@ -38,11 +38,15 @@ export type Observation = {
   readonly writersOf: (key: Key) => Writers
   readonly reads: Reads
   readonly ambiguous: readonly AmbiguousRead[]
-  /** The committed and the optional transactions, in ascending order. */
+  /**
+   * The transactions that must be ordered, by ascending index: the committed ones, and those of unknown outcome that a
+   * read may have seen.
+   */
   readonly participants: readonly number[]
   /**
-   * The transactions of unknown outcome that an ambiguous read may have seen. Their own reads are left out. Nothing has
-   * to follow them, so placing such a commit after all others is equivalent to an abort.
+   * The transactions of unknown outcome that are among several possible writers of a value that was read. Their own
+   * reads are left out. Nothing has to follow them, so placing such a commit after all others is equivalent to an
+   * abort.
    */
   readonly optional: readonly number[]
 }
@@ -50,7 +54,10 @@ export type Observation = {
 /** The assumed outcomes of some transactions of unknown outcome: true for committed, false for aborted. */
 export type Assumptions = ReadonlyMap<number, boolean>
 
-/** An extra status code, for a transaction of unknown outcome that an ambiguous read may have seen. */
+/**
+ * An extra status code, for a transaction of unknown outcome that is one of several possible writers of a value that
+ * was read.
+ */
 const OPTIONAL = 3
 
 /** The result of examining one read. It is undefined if the read is fine and there is nothing to record. */
@@ -71,7 +78,10 @@ class Observer {
   readonly #lists: (ListVersions | undefined)[]
   /** For each write, 1 if a read of its list has shown it. */
   readonly #isListed: Uint8Array
-  /** A cache of possible sources. All reads of a counter share one set, as do all reads of one repeated value. */
+  /**
+   * A cache of the transactions that a read may have seen. All reads of a counter share one set, as do all reads of one
+   * repeated value.
+   */
   readonly #candidates = new Map<Key | number, ReadonlySet<number>>()
 
   constructor(indexed: IndexedHistory, assumed: Assumptions) {
@@ -93,8 +103,8 @@ class Observer {
   }
 
   /**
-   * Examines the reads of a transaction, and returns false at a wrong read. The common case is handled inline: a read
-   * of a register whose value has one possible source.
+   * Finds the writers that each read of a transaction saw, and returns false at a wrong read. The common case is
+   * handled inline: a read of a register whose value has one possible writer.
    */
   #execute(txn: number): boolean {
     const { columns, writes, initialCodes } = this.#indexed

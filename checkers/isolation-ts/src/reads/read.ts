@@ -19,8 +19,8 @@ export type Read = ReadPlace & { readonly sources: readonly number[]; readonly c
 export type OpenRead = Pick<Read, 'txn' | 'key' | 'from'>
 
 /**
- * A read whose value does not identify its sources. One of the `candidates` wrote the register, or the increments of
- * some of them add up to `sum`.
+ * A read whose value does not identify the writers that it saw. One of the `candidates` wrote the register, or the
+ * increments of some of them add up to `sum`.
  */
 export type AmbiguousRead = ReadPlace & { readonly candidates: ReadonlySet<number>; readonly sum: number }
 
@@ -38,7 +38,10 @@ export function elementsOf(value: ReadValue): readonly Scalar[] | undefined {
   return typeof value === 'object' ? (value ?? NONE) : undefined
 }
 
-/** The kind of a key that is never written is unknown, so a read of it may return the empty value of any kind. */
+/**
+ * Returns true if a read of a key that nobody writes can return this value. The key's object type is unknown, so the
+ * empty value of any type is accepted.
+ */
 export function fitsUnwritten({ initial }: Key, value: ReadValue): boolean {
   return Array.isArray(value) ? value.length === 0 : (value ?? 0) === (initial ?? 0)
 }

@@ -1,16 +1,25 @@
-/** Stores the sources of all reads whose sources are known. A read is identified by its row number. */
+/**
+ * Stores which transactions each read saw (its sources), for the reads where that is known. A read is identified by its
+ * row number.
+ */
 import type { IndexedHistory } from '../indexed/indexed-history.ts'
 import { INITIAL, NONE, type Read } from './read.ts'
 
-/** This marks a row without a source: a write, or a read whose sources are unknown or do not matter. */
+/**
+ * This marks an operation for which no writer is recorded: a write, or a read whose writers are unknown or do not
+ * matter.
+ */
 export const NO_READ = -2
 
 export class Reads {
-  /** For each row, the last source of the read, or INITIAL, or NO_READ. A read of a register needs no other field. */
+  /**
+   * For each operation, the last writer that the read saw, or INITIAL for the initial value, or NO_READ. A read of a
+   * register needs no other field.
+   */
   readonly from: Int32Array
-  /** For each row, the number of sources that the read has before its last one. */
+  /** For each read, the number of writers that it saw besides the last one. */
   readonly earlierCounts: Int32Array
-  /** For each row, the index of its list of sources in `#lists`. */
+  /** For each read that saw several writers, the index in `#lists` of the list of those writers. */
   readonly #listOf: Int32Array
   readonly #lists: (readonly number[])[]
   readonly #indexed: IndexedHistory
@@ -38,7 +47,7 @@ export class Reads {
     return this.#lists.length > 0
   }
 
-  /** Returns one of the read's sources before its last one. */
+  /** Returns the writer at index `at` among those that the read saw before its last one. */
   earlierSource(row: number, at: number): number {
     return this.#sourceList(row)[at] as number
   }

@@ -37,7 +37,10 @@ export class DirtyReads {
   /** The writes to each key that is a list, set or counter. */
   readonly #written = new Map<number, Written>()
 
-  /** `places` gives each transaction's position in the commit order, or -1 if it did not commit. */
+  /**
+   * Collects all writes of the history. `places` gives each transaction's position in the commit order, or -1 if it did
+   * not commit.
+   */
   constructor(history: History, places: Int32Array, initial: Initial) {
     this.#history = history
     this.#places = places

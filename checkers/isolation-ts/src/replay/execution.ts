@@ -9,8 +9,8 @@ import type { Schedule } from './schedule.ts'
 import type { Store } from './store.ts'
 
 /**
- * The replay takes only unused memory from the arena. It counts steps only where the work can outgrow the size of the
- * history.
+ * The memory arena and the step counter that the replay uses. It takes only unused memory from the arena, and counts
+ * steps only where the work can outgrow the size of the history.
  */
 export type Resources = { readonly arena: Arena; readonly meter: Meter }
 
@@ -22,7 +22,7 @@ export type StaleRead = {
   readonly firstMissed: number
   /** For a set or counter, this returns all writers that the read missed. */
   readonly missed: (() => readonly number[]) | undefined
-  /** The sources of the transaction's earlier reads end at this index of `Execution.sources`. */
+  /** The index in `Execution.sources` at which the writers seen by this transaction's earlier reads end. */
   readonly sourcesEnd: number
 }
 
@@ -51,10 +51,10 @@ export type Execution = {
    */
   readonly firstWrites: Int32Array
   /**
-   * The writers that reads saw, with -1 for an initial value. Below causal, only transactions with stale reads keep
-   * their entries.
+   * The writers that reads saw, with -1 for an initial value. At levels weaker than causal, entries are kept only for
+   * transactions that have a stale read.
    */
   readonly sources: Sources
-  /** For each transaction in commit order, the index at which its entries in `sources` begin. */
+  /** For each transaction in commit order, the index in `sources` at which the writers that it read from begin. */
   readonly firstSources: Int32Array
 }

@@ -1,4 +1,7 @@
-/** Executes the transactions of a witness, for read committed and all stronger levels. */
+/**
+ * Executes the transactions in a claimed commit order and checks their reads, for read committed and all stronger
+ * levels.
+ */
 import { type History, isCommitted, type Operation, type ReadValue, type Transaction } from '../history.ts'
 import { isAtLeast, type Level } from '../levels.ts'
 import { type Execution, type Resources, Sources } from './execution.ts'
@@ -7,14 +10,17 @@ import { forbiddenRead } from './stale-reads.ts'
 import type { Store } from './store.ts'
 import { WeakReads } from './weak-reads.ts'
 
-/** A read that comes before the first write of its key, when the kind of the key is not yet known. */
+/**
+ * A read that comes before the first write of its key, when it is not yet known whether the key is a register, list,
+ * set or counter.
+ */
 type EarlyRead = { readonly place: number; readonly key: number; readonly value: ReadValue }
 
 export class Executor {
   readonly #history: History
   readonly #level: Level
   readonly #execution: Execution
-  /** The checker of reads for the levels below prefix. It is undefined at the stronger levels. */
+  /** The checker of reads for the levels weaker than prefix consistency. It is undefined at the stronger levels. */
   readonly #weak: WeakReads | undefined
   readonly #namesSources: boolean
   readonly #early: EarlyRead[] = []
@@ -62,8 +68,8 @@ export class Executor {
       else if (write === 0) this.#early.push({ place, key, value })
       else if (!this.#canRead(place, at, key, value)) return true
     }
-    // Below causal, sources matter only for the stale reads of the same transaction. Keeping those of all list reads
-    // would fill the memory.
+    // Discard the list of writers that this transaction read from, unless it had a stale read or the level is causal.
+    // Nothing else needs that list, and keeping it for every read of a list would fill the memory.
     if (this.#level !== 'causal' && this.#weak?.lastStaleReader !== place) sources.count = firstSources[place] as number
     firstSources[place + 1] = sources.count
     firstWrites[place + 1] = store.count + 1
@@ -79,7 +85,8 @@ export class Executor {
     const object = store.object(key)
     const own = object.writesOf(place)
     const version = object.versionAt(schedule.snapshots[place] as number)
-    // A list that is read with the reader's own appends must be a prefix of the version that the reader commits.
+    // Reject a read of a list that includes the reader's own appends, if another writer committed to the list after the
+    // reader's snapshot. The list read must be a prefix of the version that the reader commits.
     if (object.f === 'append' && own.length > 0 && version !== object.versionAt(place)) return false
     return object.returns(version, own, value)
   }

@@ -1,6 +1,7 @@
 /**
- * Checks a witness against the definition of its level. It executes the history as it was given and uses nothing that
- * the decision algorithms derived, so a bug in one of them cannot make a history pass.
+ * Checks a witness (a claimed commit order) against the definition of its isolation level. It executes the history as
+ * it was given and uses nothing that the decision algorithms derived, so a bug in one of them cannot make a history
+ * pass.
  */
 import { TRY_SHARE } from '../budget.ts'
 import type { Witness } from '../decision.ts'
@@ -13,8 +14,8 @@ import { scheduleOf } from './schedule.ts'
 import { Store } from './store.ts'
 
 /**
- * Returns the reason why the witness does not explain the history, or undefined if it does. The history must be well
- * formed. Throws BudgetSpent.
+ * Replays the witness (a claimed commit order), and returns the reason why it does not explain the history, or
+ * undefined if it does. The history must be well formed. Throws BudgetSpent.
  */
 export function replay(
   history: History,
@@ -24,8 +25,8 @@ export function replay(
   resources: Resources,
 ): string | undefined {
   const { level, sessionOrder } = guarantee
-  // Session order is tried first. It only adds constraints, and it lets the readers of a session share one search for
-  // their ancestors.
+  // For causal consistency, first replay with session order added, which is cheaper: the readers of a session share one
+  // search for their ancestors. It only adds constraints, so success also proves the weaker guarantee.
   const holdsWithSessions = () =>
     replay(history, { ...guarantee, sessionOrder: true }, witness, initial, resources) === undefined
   if (level === 'causal' && !sessionOrder && resources.meter.attempt(TRY_SHARE, holdsWithSessions)) return undefined

@@ -26,7 +26,10 @@ export type Schedule = {
   readonly isContinued: Uint8Array
 }
 
-/** Returns the schedule of a witness, or a sentence that says what is wrong with its order. */
+/**
+ * Validates a claimed commit order, and returns it with its snapshots and sessions. If the order is invalid, it returns
+ * a sentence that says why.
+ */
 export function scheduleOf(history: History, guarantee: Guarantee, witness: Witness, arena: Arena): Schedule | string {
   const { level, sessionOrder, realTime } = guarantee
   const schedule = {
@@ -48,8 +51,8 @@ export function scheduleOf(history: History, guarantee: Guarantee, witness: Witn
 }
 
 /**
- * Fills in the positions and snapshots. Returns a problem if a transaction cannot commit there or a snapshot is
- * malformed.
+ * Fills in each transaction's commit position and snapshot. Returns an error message if a transaction cannot commit
+ * there or a snapshot is malformed.
  */
 function setPlaces(
   history: History,
@@ -67,7 +70,10 @@ function setPlaces(
   return undefined
 }
 
-/** Returns a problem if the order breaks a session, lacks a committed transaction or holds an aborted one. */
+/**
+ * Links each transaction to its predecessor in its session. Returns an error message if the commit order breaks a
+ * session, lacks a committed transaction or holds an aborted one.
+ */
 function setSessions(history: History, schedule: Schedule, sessionOrder: boolean): string | undefined {
   const { places, snapshots, previous, sessions, isContinued } = schedule
   const latest = new Map<Transaction['session'], number>()

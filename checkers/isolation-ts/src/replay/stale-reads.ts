@@ -9,7 +9,10 @@ import type { Execution, StaleRead } from './execution.ts'
 /** One lookup in a Set costs about as much as scanning this many writes. */
 const LOOKUP_COST = 32
 
-/** Returns a read that missed a visible writer, if there is one. `reads` must be in execution order. */
+/**
+ * Returns a stale read that the level forbids, because it missed a writer that its transaction was required to see.
+ * `reads` must be in execution order.
+ */
 export function forbiddenRead(reads: readonly StaleRead[], level: Level, execution: Execution): StaleRead | undefined {
   if (reads.length === 0) return undefined
   const view = new View(execution, level)
@@ -56,17 +59,23 @@ function byChain(reads: readonly StaleRead[], { schedule, sources, firstSources 
 }
 
 /**
- * The set of transactions that are visible to a reader. It leaves out those that committed before all missed writers.
- * Starting a new round empties the set.
+ * The set of transactions whose writes a reader is required to see. It leaves out those that committed before all
+ * writers that were missed. The set is reused, and is emptied by incrementing a round counter.
  */
 class View {
   readonly #execution: Execution
   readonly #level: Level
   #round = 0
   #reads: readonly StaleRead[] = []
-  /** For each position in the commit order, the last round in which that transaction was visible. */
+  /**
+   * For each position in the commit order, the last round in which that transaction was in the visible set.
+   * Incrementing the round therefore empties the set.
+   */
   readonly #roundOf: Int32Array
-  /** For each key, the last round in which it had a visible writer, and the latest of those writers. */
+  /**
+   * For each key, the last round (one use of the visible set) in which the set held a writer of that key, and the
+   * latest of those writers.
+   */
   readonly #roundOfKey: Int32Array
   readonly #latestWriter: Int32Array
   /** A cache of the keys written by each transaction with many writes. */
@@ -98,8 +107,9 @@ class View {
   }
 
   /**
-   * Returns a read that missed an ancestor of its transaction. All `reads` belong to one session or chain, whose view
-   * only grows. At read atomic, only the earlier transactions of the session count as ancestors.
+   * Returns a read that missed a write by a causal ancestor of its transaction. All `reads` belong to one session or
+   * chain of sessions, so the set of ancestors only grows. At read atomic, only the earlier transactions of the session
+   * count as ancestors.
    */
   againstAncestors(reads: readonly StaleRead[]): StaleRead | undefined {
     const oldest = reads.map(({ firstMissed }) => firstMissed)
@@ -132,7 +142,7 @@ class View {
     this.#execution.meter.spend(steps)
   }
 
-  /** Makes a transaction visible. Returns false if it was visible already. */
+  /** Adds a transaction to the set of those that the reader must see. Returns false if it was in the set already. */
   #add(place: number): boolean {
     if (this.#roundOf[place] === this.#round) return false
     this.#roundOf[place] = this.#round
@@ -146,8 +156,8 @@ class View {
   }
 
   /**
-   * Handles a very large writer by key lookups, so that a transaction that fills the whole database is not scanned once
-   * for each reader.
+   * Records the writes of a very large transaction as visible, by looking up only the keys that were read. So a
+   * transaction that fills the whole database is not scanned once for each reader.
    */
   #addLarge(place: number, written: Int32Array): void {
     const keys = this.#keysOf.get(place) ?? new Set(written)

@@ -42,7 +42,8 @@ export class Store {
     this.earlier = arena.ints(room)
     this.keys = arena.ints(room)
     this.writers = arena.ints(room).fill(-1, 0, 1)
-    // Null is the only initial value that an object of any kind may return.
+    // Write 0 stands for the initial value of every key. It gets a value only if that is null, the one initial value
+    // that a read of any type of object may return.
     this.values = [initial === null ? null : undefined]
     this.#initial = initial
     this.#applied = arena.ints(room)

@@ -4,13 +4,13 @@ import type { Operation, ReadValue, Scalar } from '../history.ts'
 
 const NO_WRITES: readonly Scalar[] = []
 
-/** Version `n` is the state after the first `n` writers. */
+/** The successive versions of one key. Version `n` is its state after the first `n` transactions that wrote it. */
 export class StoredObject {
   /** The function that writes this key. It is `r` until the first write. */
   f: Operation[0] = 'r'
   #lastVersion = 0
   #lastWriter = -1
-  /** Each version has two entries, its writer and its state. One array needs half the memory accesses of two. */
+  /** The versions, as alternating entries of writer and state. One array needs half the memory accesses of two. */
   readonly #versions: Scalar[]
   /** The elements of a list or set, in the order in which they were added. */
   #elements: Scalar[] | undefined
@@ -24,7 +24,10 @@ export class StoredObject {
     this.#versions = [-1, initial]
   }
 
-  /** Sets the kind of the object. A list or set starts empty, whatever the initial value is. */
+  /**
+   * Makes the object a register, list, set or counter, according to the function that writes it. A list or set starts
+   * empty, whatever the initial value is.
+   */
   setKind(f: Operation[0]): void {
     this.f = f
     if (f === 'append' || f === 'add') this.#versions[1] = 0
@@ -115,7 +118,10 @@ export class StoredObject {
     return true
   }
 
-  /** Does what `returns` does, for a set or counter that holds only the changes of the given versions. */
+  /**
+   * Returns true if a read of a set or counter gives `value` when it sees only the changes of the given versions, plus
+   * the reader's own additions `own`.
+   */
   returnsOnly(versions: readonly number[], own: readonly Scalar[], value: ReadValue): boolean {
     const added = [...versions.flatMap((version) => this.#addedBy(version)), ...own]
     return this.f === 'add' ? isSameSet(value, added) : (value ?? 0) === Number(this.#state(0)) + sumOf(added)

@@ -13,7 +13,10 @@ export class WeakReads {
   lastStaleReader = -1
   readonly #level: Level
   readonly #execution: Execution
-  /** The sources that the witness names, grouped by the reader's position in the commit order. */
+  /**
+   * The writers that the proof being replayed assigns to ambiguous reads, grouped by the reader's position in the
+   * commit order.
+   */
   readonly #named: ReadonlyMap<number | undefined, readonly ReadFrom[]>
 
   constructor(execution: Execution, level: Level) {
@@ -52,7 +55,10 @@ export class WeakReads {
     return true
   }
 
-  /** A read of a set or counter may see any subset of the earlier writers. */
+  /**
+   * Checks a read of a set or counter, which may see any subset of the earlier writers, and records which of them it
+   * saw and missed.
+   */
   #readUnordered(place: number, key: number, value: ReadValue, named: readonly number[] | undefined): boolean {
     const { store, sources } = this.#execution
     const object = store.object(key)

@@ -79,7 +79,10 @@ class Walk {
   readonly #fixed: Groups
   readonly #added: (Link | undefined)[]
   readonly #places: Int32Array
-  /** For each event, the last round that reached it, the event that it was reached from, and the label of that edge. */
+  /**
+   * For each event, the number of the last graph search that reached it, the event that it was reached from, and the
+   * label of that edge.
+   */
   readonly #roundOf: Int32Array
   readonly #parent: Int32Array
   readonly #label: Int32Array
@@ -128,7 +131,10 @@ class Walk {
     return this.#roundOf[event] === this.#round
   }
 
-  /** Follows the fixed or the added edges of one event, and returns the cost. */
+  /**
+   * Expands one event of the search, along either its original edges or those added later, and returns the cost in
+   * steps.
+   */
   step(): number {
     let cost = 1
     if (this.#fixedDone < this.#reached) {

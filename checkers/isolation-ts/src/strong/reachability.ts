@@ -44,7 +44,8 @@ export class Reachability {
     for (let place = 0; place < order.length; place++) {
       const event = order[place] as number
       const own = event * width
-      // The latest edges are the shortest, and often imply the others.
+      // Visit the incoming edges newest first. Those are the shortest, and often imply the others, which can then be
+      // skipped.
       for (let at = (starts[event + 1] as number) - 1; at >= (starts[event] as number); at--) {
         const before = items[at] as number
         if (this.reaches(before, event)) continue

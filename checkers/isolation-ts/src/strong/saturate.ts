@@ -14,12 +14,12 @@ import { Reachability } from './reachability.ts'
 
 const PASSES_MAX = 40
 /**
- * A scan of writers ends after SCAN_MAX writers, or after KNOWN_IN_A_ROW consecutive writers whose order is already
- * known.
+ * A scan of a key's writers for new ordering edges ends after SCAN_MAX writers, or after KNOWN_IN_A_ROW consecutive
+ * writers whose order is already known.
  */
 const SCAN_MAX = 64
 const KNOWN_IN_A_ROW = 4
-/** Saturation stops after a pass that adds no more than this many edges per event. */
+/** The inference of ordering edges stops after a pass that adds no more than this many edges per event. */
 const PROGRESS_MIN = 0.001
 
 export type Saturated = { readonly order: Int32Array; readonly reachability: Reachability }
@@ -76,8 +76,8 @@ class Rules {
   }
 
   /**
-   * Applies the rules to one key, whose `writers` are in commit order. It keeps in `reads` only those that may give
-   * more edges in a later pass.
+   * Infers ordering edges for one key, whose `writers` are in commit order. It keeps in `reads` only those that may
+   * give more edges in a later pass.
    */
   apply(writers: readonly number[], reads: OpenRead[]): void {
     if (this.#events.excludesWriters) for (let at = 1; at < writers.length; at++) this.#separate(writers, at)
@@ -102,8 +102,8 @@ class Rules {
   }
 
   /**
-   * Applies the rule that a writer that precedes the reader must precede the read's source. Returns true if some writer
-   * is still undecided.
+   * Adds edges by this rule: a writer of the key that precedes the reader must also precede the writer whose value was
+   * read. Returns true if the order of some writer is still unknown.
    */
   #earlierWriters({ txn, from }: OpenRead, writers: readonly number[], end: number): boolean {
     const events = this.#events
@@ -125,14 +125,14 @@ class Rules {
   }
 
   /**
-   * Applies the rule that a writer that follows the read's source must follow the reader. Returns true if some writer
-   * is still undecided.
+   * Adds edges by this rule: a writer of the key that follows the writer whose value was read must also follow the
+   * reader. Returns true if the order of some writer is still unknown.
    */
   #laterWriters({ txn, from }: OpenRead, writers: readonly number[], start: number): boolean {
     const events = this.#events
     const graph = this.#reachability
     const reader = events.begin(txn)
-    // Without exact reachability from the reader, every pass would add the same edges again.
+    // Skip a reader for which the reachability index is not exact, because every pass would add the same edges again.
     if (!graph.knows(reader)) return false
     let added = reader
     let isOpen = false
@@ -149,8 +149,8 @@ class Rules {
   }
 
   /**
-   * Under snapshot isolation, writers of a key cannot overlap: if A begins before B commits, then A also commits before
-   * B begins.
+   * Adds edges that keep the writers of a key from overlapping, as snapshot isolation requires: if A begins before B
+   * commits, then A also commits before B begins.
    */
   #separate(writers: readonly number[], later: number): void {
     const events = this.#events

@@ -43,7 +43,10 @@ export class Search {
     this.#meter = meter
   }
 
-  /** Changes the order until it needs no repair. Returns false if no such order exists. */
+  /**
+   * Reorders the events until `nextRepairs` finds no more violations of the level. Returns false if no such order
+   * exists.
+   */
   solve(nextRepairs: () => readonly Precedence[] | undefined): boolean {
     for (;;) {
       this.#meter.hold(this.#bytes)

@@ -21,7 +21,10 @@ import { Sweep } from './sweep.ts'
  * quadratic.
  */
 const DIRECT_EDGES_MAX = 16
-/** With fewer unexplained reads per transaction than this, the search is faster without saturation. */
+/**
+ * The inference of further edges (saturate.ts) is skipped if there are at most this many unexplained reads per
+ * transaction, because the search is then faster without it.
+ */
 const SATURATION_SHARE = 0.02
 
 export function decideStrong(
@@ -53,8 +56,8 @@ export function decideStrong(
 }
 
 /**
- * Adds the edges that a read shows. Returns true if every order with these edges explains the read. Otherwise the read
- * is left to the search.
+ * Adds the ordering edges that follow from what a read returned. Returns true if every order with these edges explains
+ * the read. Otherwise the read is left to the search.
  */
 function addEdges(
   events: Events,

@@ -76,8 +76,9 @@ export class Sweep {
   }
 
   /**
-   * Returns precedences that the current order lacks, nearest first. Every valid order has at least one of them.
-   * Returns undefined if the current order is valid.
+   * Executes the order up to its first violation, and returns the possible repairs, nearest first. Each is a pair of
+   * events to put in the opposite order, and every valid order has at least one of them. Returns undefined if the
+   * current order is valid.
    */
   nextRepairs(): readonly Precedence[] | undefined {
     const { events } = this.#order
@@ -137,8 +138,8 @@ export class Sweep {
   }
 
   /**
-   * Lists the repairs for a read of the wrong version. The reader must precede the wrong writer, or a right writer must
-   * come between the two.
+   * Lists the reorderings that could fix a read of the wrong version. The reader must precede the wrong writer, or a
+   * right writer must come between the two.
    */
   #repairsOfVersion(txn: number, wrong: number, right: Iterable<number>): readonly Precedence[] {
     const events = this.#events
@@ -152,8 +153,8 @@ export class Sweep {
   }
 
   /**
-   * Lists the repairs for a wrong counter value. Some increment must move to the other side of the reader, so that the
-   * difference shrinks.
+   * Lists the reorderings that could fix a read of a wrong counter value. Some increment must move to the other side of
+   * the reader, so that the difference shrinks.
    */
   #repairsOfSum(
     { txn, candidates }: AmbiguousRead,
@@ -171,7 +172,8 @@ export class Sweep {
       const gain = (amounts.get(writer) as number) * Math.sign(isSeen ? -missing : missing)
       if (gain > 0) gains.set(repair, gain)
     }
-    // The farthest repairs are left out as long as all of them together would not suffice.
+    // Drop the most distant reorderings, as long as all dropped ones together could not make up the difference in the
+    // counter.
     const repairs = this.#nearestFirst([...gains.keys()])
     for (let rest = Math.abs(missing); repairs.length > 0; repairs.pop()) {
       rest -= gains.get(repairs.at(-1) as Precedence) as number

@@ -1,7 +1,7 @@
 /**
- * Under causal consistency, all ancestors of the reader are visible. The graph is covered with paths, and a vector
- * clock says how much of each path precedes a transaction. Without sessions there can be thousands of paths, so one
- * pass handles only some of them.
+ * Derives the constraints of causal consistency, where a read must see the writes of all ancestors of its transaction.
+ * The graph is covered with paths, and a vector clock says how much of each path precedes a transaction. Without
+ * sessions there can be thousands of paths, so one pass handles only some of them.
  */
 import type { Meter } from '../budget.ts'
 import { firstIndex } from '../first-index.ts'
@@ -13,7 +13,10 @@ import type { Demands } from './demands.ts'
 
 const PATHS_PER_PASS = 32
 
-/** Makes the ancestors of each reader visible to its reads. `order` is a topological order of the graph. */
+/**
+ * Adds the constraints that follow because each read must see the writes of all causal ancestors of its transaction.
+ * `order` is a topological order of the graph.
+ */
 export function showAncestors(
   observation: Observation,
   graph: Graph,
@@ -22,7 +25,8 @@ export function showAncestors(
   meter: Meter,
 ): void {
   const { starts } = observation.indexed.writes.written
-  // The edges are copied now, because those that `demands` adds later order the commits but make nothing visible.
+  // Take a snapshot of the causal edges now. The edges that `demands` adds later only order the commits, and must not
+  // count as causality.
   const causes = graph.links()
   const cost = graph.nodes + graph.edges + observation.indexed.readCount
   const ancestors = marked(causes.from.subarray(0, graph.edges), graph.nodes)
@@ -38,31 +42,43 @@ export function showAncestors(
   }
 }
 
-/** One pass over some paths. It numbers their writers path by path, from 1, and that number is a writer's rank. */
+/**
+ * Applies the causal visibility rule for the writers on a batch of the graph's paths. It numbers those writers path by
+ * path, from 1, and that number is a writer's rank.
+ */
 class Pass {
   readonly #observation: Observation
   readonly #causes: Links
   readonly #demands: Demands
   readonly #meter: Meter
   readonly #width: number
-  /** These two arrays are indexed by rank: the writer's transaction, and its path. */
+  /**
+   * These two arrays are indexed by a writer's number in this pass (its rank): its transaction, and the graph path that
+   * it lies on.
+   */
   readonly #writers = [INITIAL]
   readonly #pathOf: Uint8Array
-  /** The rank of each transaction, or 0 if it is on none of this pass's paths. */
+  /**
+   * For each transaction, its number among the writers on the graph paths that this pass handles, or 0 if it is not one
+   * of them.
+   */
   readonly #rankOf: Int32Array
   /**
-   * The vector clocks: for each transaction and path, the highest rank among the transaction's ancestors. They are
-   * indexed by transaction plus 1, so that INITIAL has the first clock.
+   * The vector clocks: for each transaction and graph path, the number (rank) of the last writer on that path that is
+   * an ancestor of the transaction. They are indexed by transaction plus 1, so that INITIAL has the first clock.
    */
   readonly #clocks: Int32Array
   /**
-   * The ranks of the writers of each key, in descending order. Those of a key run from `#firsts[key]` up to, but not
-   * including, `#ends[key]`.
+   * The numbers (ranks) of the writers of each key, in descending order. Those of a key run from `#firsts[key]` up to,
+   * but not including, `#ends[key]`.
    */
   readonly #ranks: Int32Array
   readonly #firsts: Int32Array
   readonly #ends: Int32Array
-  /** For each item of `#ranks`, the index of the next item that belongs to another path or key. */
+  /**
+   * For each entry in the list of writers by key (`#ranks`), the index of the next entry that belongs to another graph
+   * path or key.
+   */
   readonly #pathEnds: Int32Array
 
   constructor(observation: Observation, causes: Links, paths: Paths, demands: Demands, meter: Meter) {
@@ -147,10 +163,11 @@ class Pass {
         const highest = ranks[first] as number
         const lowest = ranks[(pathEnds[first] as number) - 1] as number
         const visible = clocks[reader + (pathOf[highest] as number)] as number
-        // An ancestor of the read's source already precedes that source, so it needs no new edge.
+        // This is the last writer on the path that is an ancestor of the writer whose value was read. Writers up to it
+        // already precede that writer, so they need no new edge.
         const replaced = clocks[source + (pathOf[highest] as number)] as number
-        // Nearly always the path's writers are all replaced or all invisible. One test of two sign bits skips both
-        // cases.
+        // Skip the path if its writers all precede the version that was read, or if none is an ancestor of the reader.
+        // That is nearly always so, and one test of two sign bits covers both cases.
         if (((highest - replaced - 1) | (visible - lowest)) >= 0 && highest !== sourceRank)
           this.#showOfPath(read, first, replaced, visible)
       }
@@ -158,8 +175,8 @@ class Pass {
   }
 
   /**
-   * Makes the highest rank above `replaced` and up to `visible` visible to the read, or all those ranks if the key's
-   * writes commute.
+   * Requires the read to see the last writer on one path whose number is above `replaced` and at most `visible`. For a
+   * set or counter, it must see all writers in that range.
    */
   #showOfPath(read: number, first: number, replaced: number, visible: number): void {
     const { columns, writes } = this.#observation.indexed

@@ -1,7 +1,7 @@
 /**
- * Decides the weak levels with ambiguous reads, by a backtracking search over the reads' sources. More reads only add
- * constraints, so a binary search finds the first choice that fails, and the earlier choices that the failure depends
- * on. The search jumps back to those.
+ * Decides the weak levels when values do not identify their writers, by a backtracking search over the writers that
+ * each such read saw. More reads only add constraints, so a binary search finds the first choice that fails, and the
+ * earlier choices that the failure depends on. The search jumps back to those.
  */
 import type { Meter } from '../budget.ts'
 import { type Decision, isRefutation, type Witness } from '../decision.ts'
@@ -16,17 +16,20 @@ import { decideWeak } from './weak.ts'
 
 type Places = ReadonlyMap<number, number>
 
-/** The choice of sources for one read. `causes` holds the earlier choices that have made its options fail so far. */
+/**
+ * The search's choice of the writers that one read saw. `causes` holds the earlier choices that have made its options
+ * fail so far.
+ */
 type Choice = { readonly options: Iterator<readonly number[]>; read: Read; readonly causes: Set<number> }
 
 /** The cost of one read in a pass over the history, counted in steps of the budget. */
 const READ_STEPS = 20
-/** The memory that one source takes, stored once in a list and once in a set. */
+/** The memory that one possible writer of a read takes, stored once in a list and once in a set. */
 const SOURCE_BYTES = 40
 
 /**
- * Searches for sources of the ambiguous reads that satisfy the guarantee. `guess` is an order that explains all other
- * reads.
+ * Searches for writers to assign to the reads that have several possible ones, such that the guarantee holds. `guess`
+ * is an order that explains all other reads.
  */
 export function chooseSources(observation: Observation, guarantee: Guarantee, guess: Witness, meter: Meter): Decision {
   const places = placesOf(guess)
@@ -70,7 +73,10 @@ export function chooseSources(observation: Observation, guarantee: Guarantee, gu
   }
 }
 
-/** Decides the guarantee with the chosen sources for some ambiguous reads, ignoring the other ambiguous reads. */
+/**
+ * Decides the guarantee, assuming the given writers for some of the reads that have several possible writers. The other
+ * such reads are ignored.
+ */
 export function decideWith(
   observation: Observation,
   chosen: readonly Read[],
@@ -86,7 +92,9 @@ export function decideWith(
   return { ...decision, readsFrom: chosen.map(({ txn, op, sources }) => ({ txn, op, sources })) }
 }
 
-/** Returns the ambiguous reads, each with the sources that it has in the witness. */
+/**
+ * Returns the reads that have several possible writers, each with the writers that it sees in the execution `witness`.
+ */
 export function sourcesIn(witness: Witness, { ambiguous }: Observation, meter: Meter): Read[] {
   holdSources(ambiguous, meter)
   const places = placesOf(witness)
@@ -111,7 +119,7 @@ function holdSources(reads: readonly AmbiguousRead[], meter: Meter): void {
   meter.hold(reads.reduce((bytes, { candidates }) => bytes + SOURCE_BYTES * candidates.size, 0))
 }
 
-/** Yields every list of sources that gives the value of the read, the likely ones first. */
+/** Yields every list of writers that explains the value of the read, the likely ones first. */
 function* sourcesOf(read: AmbiguousRead, history: History, places: Places, meter: Meter): Generator<readonly number[]> {
   meter.spend(READ_STEPS * read.candidates.size)
   const placeOf = (txn: number) => places.get(txn) ?? -1

@@ -1,15 +1,15 @@
-/** Adds the constraints that follow when a writer is visible to a read of its key. */
+/** Adds the constraints that follow when the isolation level requires a read to see a certain writer of its key. */
 import type { Refutation } from '../decision.ts'
 import type { Graph } from '../graph.ts'
 import type { Observation } from '../reads/observe.ts'
 import { INITIAL } from '../reads/read.ts'
 
 export class Demands {
-  /** This is set when a read is found that missed a visible writer in every order. */
+  /** This is set when a read missed a writer that it was required to see, and no commit order can explain that. */
   refutation: Refutation | undefined
   readonly #observation: Observation
   readonly #graph: Graph
-  /** A cache of the sources of each read of a set or counter. */
+  /** A cache of the writers that each read of a set or counter saw. */
   readonly #sources = new Map<number, ReadonlySet<number>>()
 
   constructor(observation: Observation, graph: Graph) {

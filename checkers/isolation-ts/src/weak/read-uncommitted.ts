@@ -17,8 +17,8 @@ export function decideReadUncommitted(indexed: IndexedHistory, guarantee: Guaran
   const { kinds, keys, codes, txns, statuses } = columns
   const events = new Events(indexed, columns.committed, guarantee, meter)
   /**
-   * Returns the next read that needs a closer look, or -1. It skips reads of registers that return an initial or
-   * written value.
+   * Returns the next read that needs the full validity check, or -1. It skips reads of registers that return an initial
+   * or written value.
    */
   const nextAfter = (last: number): number => {
     for (let row = last + 1; row < kinds.length; row++) {

@@ -1,4 +1,7 @@
-/** Under read atomic, the earlier committed transactions of the reader's session are visible to it. */
+/**
+ * Enforces the rule of read atomic that a read must see the writes of the earlier committed transactions of its
+ * session.
+ */
 import type { Meter } from '../budget.ts'
 import { COMMITTED } from '../indexed/columns.ts'
 import type { Observation } from '../reads/observe.ts'
@@ -47,7 +50,8 @@ export class VisibleSessions {
         write = this.#earlierWrite[write] as number
       ) {
         this.#demands.mustSee(read, this.#writerOf[write] as number)
-        // The earlier writers of a register or list already precede this writer, so they need no edges.
+        // For a register or list, stop after the session's latest writer. Its earlier writers already precede that one,
+        // so they need no edges.
         if (!indexed.writes.commute(key)) break
         this.#meter.spend(1)
       }

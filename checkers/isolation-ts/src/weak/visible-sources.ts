@@ -1,6 +1,6 @@
 /**
- * Under monotonic read committed and read atomic, a transaction that one read saw is visible to other reads of the same
- * reader.
+ * Enforces the rule that once a read has seen a transaction, the reader's other reads must see that transaction's
+ * writes too: the later reads under monotonic read committed, and all reads under read atomic.
  */
 import type { Meter } from '../budget.ts'
 import { firstIndex } from '../first-index.ts'
@@ -57,14 +57,15 @@ export class VisibleSources {
   }
 
   /**
-   * Makes the writer visible to the reads in the rows [first, end). It may skip the read that saw the writer. Returns
-   * the cost in steps.
+   * Requires the reads in the rows [first, end) to see the writes of this writer. It may skip the read that saw the
+   * writer. Returns the cost in steps.
    */
   #show(writer: number, first: number, end: number, seenAt: number): number {
     const { starts, items } = this.#observation.indexed.writes.written
     const itemsEnd = starts[writer + 1] as number
     const size = itemsEnd - (starts[writer] as number)
-    // A transaction that fills the whole database must not be scanned once for each reader.
+    // If the writer has far more writes than there are reads, look up each read's key instead. A transaction that fills
+    // the whole database must not be scanned once for each reader.
     if (size > SEARCH_COST * (end - first)) return this.#showBySearch(writer, first, end)
     let cost = size
     for (let item = itemsEnd - size; item < itemsEnd; item++) {

@@ -35,7 +35,8 @@ export function decideWeak(observation: Observation, guarantee: Guarantee, meter
   if (demands.refutation !== undefined) return demands.refutation
   events.addVersionOrders(observation)
   if (realTime) events.addRealTime()
-  // The search for the sources of ambiguous reads starts from this order.
+  // If some reads have several possible writers, guess an order close to the real one, because the search for those
+  // writers starts from it.
   const order = ambiguous.length > 0 ? events.likelyOrder() : events.order()
   return isRefutation(order) ? order : events.witness(order)
 }
@@ -43,8 +44,8 @@ export function decideWeak(observation: Observation, guarantee: Guarantee, meter
 function addEarlierSources(graph: Graph, { indexed, reads }: Observation, isCausal: boolean): void {
   const { txns, keys } = indexed.columns
   reads.earlierCounts.forEach((count, read) => {
-    // The earlier writers of a list already precede its last writer. Only causal consistency needs edges from each of
-    // them.
+    // Skip the edges from a list's earlier writers to the reader, since they already precede its last writer. Only
+    // causal consistency needs an edge from each of them.
     if (!isCausal && indexed.writes.kinds[keys[read] as number] === LIST) return
     for (let at = 0; at < count; at++) graph.add(reads.earlierSource(read, at), txns[read] as number)
   })

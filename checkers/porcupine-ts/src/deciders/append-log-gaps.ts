@@ -20,14 +20,14 @@ export type Gap = { readonly offset: number; readonly due: number; readonly valu
 type Appends = readonly Operation<{ readonly value: unknown }, unknown>[]
 
 /**
- * The crashed appends of one value that name no offset. `appends` is in order of call, and `called` holds the unused
- * ones that have been called so far.
+ * The crashed appends of one value whose offset is unknown. `appends` is in order of call, and `called` holds the
+ * unused ones that have been called so far.
  */
 type Class = { readonly appends: number[]; next: number; readonly called: number[] }
 
 /**
- * Maps each gap's offset to the append that fills it, or returns the first gap that cannot be filled. `gaps` must be in
- * order of offset, and `crashed` in order of call.
+ * Assigns a crashed append to each gap (a log offset that no append returned), or returns the first gap that cannot be
+ * filled. `gaps` must be in order of offset, and `crashed` in order of call.
  */
 export function gapFillers(
   gaps: readonly Gap[],

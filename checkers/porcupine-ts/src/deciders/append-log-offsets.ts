@@ -17,7 +17,7 @@ export class LogOffsets {
   readonly #soonest: Int32Array
   #length = 0
 
-  /** `most` is an exclusive upper bound on the offsets. */
+  /** Reserves room for the log offsets below `most`. */
   constructor({ end }: Columns, most: number) {
     this.#end = end
     this.#values = new Array(most)

@@ -67,14 +67,15 @@ class BagOrder {
     else if (this.#ranks.end[index] !== this.#ranks.events) this.#empties.push(index)
   }
 
-  /** Places an operation when it returns. Returns false if it cannot be placed. */
+  /** Appends an operation to the order when it returns. Returns false if it cannot take effect there. */
   #finish(index: number): boolean {
     const { input, output } = this.#operations[index] as HeldOperations[number]
     if (input.f === this.#put) {
       this.#enqueue(this.#valueOf(input.value), index)
       return true
     }
-    // An "empty" answer that is still unplaced at its return never had a moment at which the queue could be drained.
+    // Fail if a dequeue that answered "empty" returns before it was placed in the order. The queue could not be drained
+    // at any moment while it was open.
     if (output === null) return false
     const value = this.#valueOf(output)
     if (value.held === 0) {
@@ -86,7 +87,10 @@ class BagOrder {
     return true
   }
 
-  /** Drains the queue if the open dequeues can do that, and then places the open "empty" answers. */
+  /**
+   * If the open dequeues can empty the queue, this appends them to the order, followed by the open dequeues that
+   * answered "empty".
+   */
   #clear(): void {
     let missing = 0
     for (const { held, spare, takes } of this.#there) {

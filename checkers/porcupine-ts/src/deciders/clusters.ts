@@ -32,7 +32,7 @@ export class Run {
     this.#columns = columns
   }
 
-  /** Resets the state to start a new sequence of clusters. */
+  /** Resets the tracked first return and last call, to start a new sequence of writes and their reads. */
   begin(): void {
     this.f = Number.POSITIVE_INFINITY
     this.firstReturned = -1
@@ -43,7 +43,10 @@ export class Run {
     this.#writer = -1
   }
 
-  /** Starts the next cluster with its write. Returns a conflict with real time, if there is one. */
+  /**
+   * Records the next write in the required order, to be followed by its reads. Returns a pair of operations that
+   * conflicts with real time, if there is one.
+   */
   write(writer: number): Inversion | undefined {
     this.#gBefore = this.g
     this.#lastBefore = this.lastCalled

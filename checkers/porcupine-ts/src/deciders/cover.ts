@@ -1,14 +1,15 @@
 /**
- * Finds the fewest intervals that together cover a given interval. Time is measured in gaps between events (ranks.ts).
+ * Finds the fewest intervals that together cover a given interval. Time is measured in gaps, the spans between
+ * consecutive calls or returns (ranks.ts).
  */
 
-/** One interval for each item, given by its first and its last gap. */
+/** One time interval for each item, given by its first and its last gap (span between consecutive events). */
 export type Stretches = { readonly from: Int32Array; readonly to: Int32Array }
 
 /**
- * Returns the fewest items that cover all gaps from `first` to `last`, or undefined if some gap is not covered. `items`
- * must be in order of `from`. The greedy method takes, among the items that begin in time, the one that reaches
- * furthest. The cost is O(items).
+ * Returns the fewest items whose intervals cover all time from `first` to `last`, or undefined if some time is not
+ * covered. `items` must be in order of `from`. The greedy method takes, among the items that begin in time, the one
+ * that reaches furthest. The cost is O(items).
  */
 export function fewestCover(
   { from, to }: Stretches,

@@ -1,9 +1,12 @@
 /**
- * Counts how many intervals cover each cell while intervals are removed. It is a segment tree with lazy sums and
- * minimum counts. A cell that is no longer covered is reported once.
+ * Counts how many intervals cover each cell (span of time) while intervals are removed. It is a segment tree with lazy
+ * sums and minimum counts. A cell that is no longer covered is reported once.
  */
 
-/** This value is above any real count, and marks a cell that has already been reported as free. */
+/**
+ * This value is above any real count of intervals, and marks a cell (span of time) that has already been reported as
+ * covered by none.
+ */
 const TOLD = 1 << 29
 
 export class Coverage {
@@ -15,7 +18,9 @@ export class Coverage {
   readonly #least: Int32Array
   readonly #added: Int32Array
 
-  /** `counts` gives the number of intervals that cover each cell. The cost is O(cells). */
+  /**
+   * Builds the segment tree in O(cells). `counts` gives the number of intervals that cover each cell (span of time).
+   */
   constructor(counts: Int32Array) {
     this.#leaves = 2 ** Math.ceil(Math.log2(Math.max(1, counts.length)))
     this.#least = new Int32Array(2 * this.#leaves).fill(TOLD)
@@ -25,12 +30,18 @@ export class Coverage {
       this.#least[node] = Math.min(this.#least[2 * node] as number, this.#least[2 * node + 1] as number)
   }
 
-  /** Subtracts 1 from the count of every cell from `from` to `to`, inclusive, in O(log cells). */
+  /**
+   * Removes one interval, by subtracting 1 from the count of every cell (span of time) from `from` to `to`, inclusive.
+   * The cost is O(log cells).
+   */
   remove(from: number, to: number): void {
     this.#add(1, 0, this.#leaves - 1, from, to, -1)
   }
 
-  /** Appends the newly uncovered cells to `cells`, in ascending order. Each costs O(log cells). */
+  /**
+   * Appends to `cells` the spans of time that no interval covers any more and that were not reported before, in
+   * ascending order. Each costs O(log cells).
+   */
   tellFree(cells: number[]): void {
     if (this.#least[1] === 0) this.#tell(1, 0, cells)
   }
@@ -47,7 +58,10 @@ export class Coverage {
     this.#refresh(node)
   }
 
-  /** Collects the uncovered cells below a tree node. `above` is the sum of what was added to the node's ancestors. */
+  /**
+   * Collects the cells (spans of time) below a tree node that no interval covers. `above` is the sum of what was added
+   * to the node's ancestors.
+   */
   #tell(node: number, above: number, cells: number[]): void {
     if ((this.#least[node] as number) + above !== 0) return
     if (node >= this.#leaves) {

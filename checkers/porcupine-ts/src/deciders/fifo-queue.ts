@@ -74,8 +74,8 @@ class QueueOrder {
   }
 
   /**
-   * Reports that more values had to be dequeued than crashed dequeues can have taken. The last of `those` has the
-   * latest deadline.
+   * Reports that more values had to be dequeued than crashed dequeues can have taken. `those` lists the values, and
+   * ends with the one whose deadline for leaving the queue is latest.
    */
   late(those: readonly number[]): Decision {
     const { enqueue, dequeue } = this.#values

@@ -1,6 +1,6 @@
 /**
- * Builds an order by placing operations in the gaps between events. Within one gap, the operation placed last comes
- * first.
+ * Builds a linearization by assigning each operation to a gap, the time between two consecutive calls or returns.
+ * Within one gap, the operation assigned last comes first.
  */
 import { Order } from './order.ts'
 
@@ -8,8 +8,8 @@ const NONE = -1
 
 export class GapLists {
   /**
-   * Each gap has a linked list: `#first` gives the gap's first operation, and `#next` the next operation in the same
-   * gap.
+   * The operations that take effect in each gap between two events, as linked lists: `#first` gives the gap's first
+   * operation, and `#next` the next one in the same gap.
    */
   readonly #first: Int32Array
   readonly #next: Int32Array

@@ -12,8 +12,8 @@ import type { Ranks } from './ranks.ts'
 const WORK_MAX = 20_000_000
 
 /**
- * Returns a linearizable decision, or undefined if no guess works. `decide` is called for each guess, with the guessed
- * takes entered as crashed takes of those values.
+ * Guesses which values the dequeues or pops of unknown answer removed, until `decide` finds the history linearizable.
+ * Each guess enters them as crashed removals of those values. Returns undefined if no guess works.
  */
 export function guessTakes(
   held: HeldValues,
@@ -35,7 +35,10 @@ class Guesses {
   readonly #ranks: Ranks
   readonly #valueOf = new Map<number, number>()
   readonly #free: Set<number>
-  /** For each value, only the takes called before this event are still tried. */
+  /**
+   * For each value, the event before which a dequeue or pop must have been called to still be tried as the one that
+   * removed it.
+   */
   readonly #before: Int32Array
 
   constructor(held: HeldValues, ranks: Ranks) {
@@ -49,8 +52,8 @@ class Guesses {
   }
 
   /**
-   * Assigns a take, or an earlier take than before, to one of the values that contradict each other. Returns false if
-   * that is impossible.
+   * Changes the guess after a violation: one of the values involved is assigned to a dequeue or pop of unknown answer,
+   * or to an earlier one than before. Returns false if that is impossible.
    */
   change(operations: readonly number[]): boolean {
     const { call, end, events } = this.#ranks
@@ -78,7 +81,10 @@ class Guesses {
     return true
   }
 
-  /** Makes a take available again, and keeps the set of available takes in order of call. */
+  /**
+   * Makes a dequeue or pop of unknown answer available for guesses again, and keeps the available ones in order of
+   * call.
+   */
   #release(take: number): void {
     const free = this.#held.unknown.filter((each) => each === take || this.#free.has(each))
     this.#free.clear()

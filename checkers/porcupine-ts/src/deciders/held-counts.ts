@@ -1,8 +1,8 @@
 /**
- * Finds by counting what no queue, stack or bag can do, whatever its order and however often a value is put in. By the
- * time that a take of a value returns, the value must have been put in as often as it was taken. An "empty" answer
- * needs a moment at which no more was definitely put in than can have been taken out. Takes of unknown answer can have
- * taken any value, but only the copies that other takes did not definitely remove. The cost is O(n log n).
+ * Finds violations of any queue, stack or bag by counting how often each value was put in and taken out. By the time
+ * that a take (dequeue or pop) of a value returns, the value must have been put in as often as it was taken. An "empty"
+ * answer needs a moment at which no more was definitely put in than can have been taken out. Takes of unknown answer
+ * can have taken any value, but only the copies that other takes did not definitely remove. The cost is O(n log n).
  */
 import type { Decision } from '../decision.ts'
 import { Lists } from '../lists.ts'
@@ -18,13 +18,19 @@ import type { Columns } from './history.ts'
 import { NO_NUMBER, Numbering } from './numbering.ts'
 import { type Ranks, ranksOf } from './ranks.ts'
 
-/** Returns a violation, or undefined if counting finds none or the values cannot be compared. */
+/**
+ * Counts how often each value was put in and taken out, and returns a violation if the counts are impossible. Returns
+ * undefined if they are possible or the values cannot be compared.
+ */
 export function miscounted(operations: HeldOperations, columns: Columns, object: HeldObject): Decision | undefined {
   const isFit = operations.every(({ input }) => input.f !== object.put || object.isValue(input.value))
   return isFit ? new HeldCounts(operations, columns, object).problem() : undefined
 }
 
-/** Does what `heldValuesOf` does. If that declines the history, this tries to find a violation by counting. */
+/**
+ * Matches each value's insertion with its removal, using `heldValuesOf`. If that cannot handle the history, this looks
+ * for a value that was removed more often than inserted, or an impossible "empty" answer.
+ */
 export function countedValuesOf(
   operations: HeldOperations,
   columns: Columns,
@@ -35,12 +41,14 @@ export function countedValuesOf(
 }
 
 /**
- * A value with the number of its copies that must be present in each gap. The larger `sum` is, the more it keeps the
- * object from being empty.
+ * A value with the number of its copies that must be in the queue or stack in each gap between events. `sum` totals
+ * these numbers, and measures how much the value keeps the object from being empty.
  */
 type Held = { readonly value: number; readonly surplus: Int32Array; readonly sum: number }
 
-/** This count is larger than the number of takes of unknown answer, so they can never remove that many. */
+/**
+ * This stands for a number of copies of a value that is too large for the dequeues or pops of unknown answer to remove.
+ */
 const MANY = 1 << 20
 
 const EMPTY = -2
@@ -54,7 +62,7 @@ class HeldCounts {
   readonly #valueOf: Int32Array
   /** For each value, its operations in order of call. */
   readonly #byValue: Lists
-  /** For each value, the total number of its puts minus the number of its definite takes. */
+  /** For each value, how often it was put in, minus how often a completed dequeue or pop returned it. */
   readonly #spare: Int32Array
   #stranger = -1
 
@@ -150,8 +158,8 @@ class HeldCounts {
   }
 
   /**
-   * Reports an impossible "empty" answer. It names a minimal set of values that were definitely present, and the takes
-   * of unknown answer that could have removed them.
+   * Reports an impossible "empty" answer. It names a minimal set of values that were definitely present, and the
+   * dequeues or pops of unknown answer that could have removed them.
    */
   #notEmpty(empty: number): Decision {
     const { call, end } = this.#ranks
@@ -159,7 +167,10 @@ class HeldCounts {
     const unknown: number[] = []
     for (let index = 0; index < call.length; index++)
       if (this.#valueOf[index] === UNKNOWN && (call[index] as number) < until) unknown.push(index)
-    /** For each gap, the number of further values that must be present to rule out that the object is empty. */
+    /**
+     * For each gap between events during the "empty" answer, the number of further values that must be present to rule
+     * out that the object is empty.
+     */
     const lacking = new Int32Array(until - from)
     for (let gap = from; gap < until; gap++)
       lacking[gap - from] = unknown.filter((index) => (call[index] as number) <= gap).length + 1
@@ -185,8 +196,8 @@ class HeldCounts {
   }
 
   /**
-   * Returns for each value and each gap in the range how many more copies were put in than taken. A surplus that cannot
-   * all be taken counts as MANY.
+   * Returns for each value, and each gap between events in the range, how many more copies were put in than taken out.
+   * A surplus that dequeues or pops of unknown answer may not remove in full counts as MANY.
    */
   #heldValues(from: number, until: number): Held[] {
     const { call, end } = this.#ranks

@@ -13,8 +13,8 @@ type Input = { readonly f: string; readonly value: unknown }
 export type HeldOperations = readonly Operation<Input, unknown>[]
 
 /**
- * These stand in for a take. NOBODY means that nobody took the value. LEFT_OUT means that its put crashed and nobody
- * definitely took it, so it is ignored.
+ * These stand in for the dequeue or pop that removed a value. NOBODY means that none did. LEFT_OUT means that the value
+ * is ignored, because its insertion crashed and nobody definitely removed it.
  */
 export const NOBODY = -1
 export const LEFT_OUT = -2
@@ -27,7 +27,8 @@ export type HeldValues = {
    */
   readonly take: Int32Array
   /**
-   * The takes that found the object empty, and the crashed takes of unknown answer. Both lists are in order of call.
+   * The dequeues or pops that found the object empty, and the crashed ones whose answer is unknown. Both lists are in
+   * order of call.
    */
   readonly empties: readonly number[]
   readonly unknown: readonly number[]
@@ -41,8 +42,8 @@ export type HeldObject = {
 }
 
 /**
- * Matches puts with takes in O(n). It returns a decision instead if the history must be declined, or is wrong whatever
- * the object's order.
+ * Matches the operation that inserted each value with the one that removed it, in O(n). It returns a decision instead
+ * if the history must be declined, or is wrong in whatever order the object releases its values.
  */
 export function heldValuesOf(operations: HeldOperations, columns: Columns, object: HeldObject): HeldValues | Decision {
   const puts = putsOf(operations, columns, object)
@@ -103,7 +104,8 @@ function withTakes(
   }
   for (let value = 0; value < put.length; value++)
     if (take[value] === NOBODY && end[put[value] as number] === Number.POSITIVE_INFINITY) take[value] = LEFT_OUT
-  // If several crashed takes name one value, the first to be called gets it, because it allows the most orders.
+  // If several crashed dequeues or pops name one value, the first to be called gets it, because that allows the most
+  // orders.
   for (const index of crashed) {
     const value = numberOf.get((operations[index] as HeldOperations[number]).output)
     if (value !== NO_NUMBER && take[value] === NOBODY) take[value] = index

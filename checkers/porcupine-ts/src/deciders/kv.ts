@@ -16,12 +16,15 @@ import { decideRegister } from './register.ts'
 
 type KvOperations = readonly Operation<KvInput, KvOutput>[]
 
-/** At most this many different piece lengths are tried at each position of a string. */
+/**
+ * When the result of a get is split into the strings that were written, at most this many different lengths are tried
+ * at each position.
+ */
 const LENGTHS_MAX = 16
 
 /**
- * These stand in for an operation: NOTHING is the initial empty string, and UNSEEN means that the predecessor is not
- * known.
+ * These stand in for the write that came before an append: NOTHING is the initial empty string, and UNSEEN means that
+ * no get showed that write.
  */
 const NOTHING = -1
 const UNSEEN = -2
@@ -72,7 +75,7 @@ class Strings {
   readonly #lengths: readonly number[]
   /** For each append, the operation that built the string before it, or NOTHING, or UNSEEN. */
   readonly before: Int32Array
-  /** For each append, the get that showed its predecessor. */
+  /** For each append, the get whose result showed which write came just before it. */
   readonly #witness: Int32Array
   /** The string that was read last, and the operation that completed it. The next string often begins with it. */
   #known = ''
@@ -87,8 +90,8 @@ class Strings {
   }
 
   /**
-   * Cuts the result of a get into pieces. Returns the operation that wrote the last piece, or NOTHING for the empty
-   * string.
+   * Splits the result of a get into the strings that puts and appends wrote. Returns the operation that wrote the last
+   * one, or NOTHING for the empty string.
    */
   read(text: string, get: number): number | Decision {
     if (this.#lengths.length > LENGTHS_MAX) return { type: 'declined', reason: 'pieces of too many lengths' }
@@ -122,8 +125,8 @@ class Strings {
   }
 
   /**
-   * Records that the piece written by `by` follows that of `last`. A put can follow nothing, and an append can have
-   * only one predecessor.
+   * Records that a get saw the string written by `by` directly after that of `last`. Returns a violation if a put comes
+   * after another string, or an append was seen after two different ones.
    */
   #follows(by: number, last: number, get: number): Decision | undefined {
     const isPut = this.#operations[by]?.input.f === 'put'

@@ -26,7 +26,10 @@ export class Layers {
   readonly #hi: Int32Array
   #size = 0
 
-  /** The layers are numbered from 0 up to, but not including, `count`. */
+  /**
+   * Creates `count` layers, numbered from 0. A layer is a group of operations that must all precede those of higher
+   * layers.
+   */
   constructor(columns: Columns, count: number) {
     this.#columns = columns
     this.#count = count
@@ -35,8 +38,8 @@ export class Layers {
   }
 
   /**
-   * Puts an operation in one layer, or lets it span the layers from `lo` to `hi`. An operation that is never put is
-   * left out of the order.
+   * Assigns an operation to one layer (step of the required order), or lets it take effect anywhere in the layers from
+   * `lo` to `hi`. An operation that is never assigned is left out of the order.
    */
   put(operation: number, lo: number, hi = lo): void {
     this.#lo[operation] = lo
@@ -44,22 +47,25 @@ export class Layers {
     this.#size++
   }
 
-  /** Lets an operation be in layer `lo` or any later one. By default it may be anywhere. */
+  /**
+   * Lets an operation take effect in layer (step of the required order) `lo` or any later one. By default it may be
+   * anywhere.
+   */
   putFrom(operation: number, lo = 0): void {
     this.put(operation, lo, this.#count)
   }
 
   /**
-   * Returns a valid order of the operations, or a pair that conflicts with real time. Within a layer it prefers the
-   * order of call.
+   * Returns an order of the operations that respects both real time and the layers (the order that the answers
+   * require), or a pair on which the two conflict. Within a layer it prefers the order of call.
    */
   order(): readonly number[] | Inversion {
     const { call, end, byCall } = this.#columns
     const latest = this.#latestBelow()
     const moments = new Float64Array(call.length)
     /**
-     * `single` lists for each layer the operations confined to it, and `wide` those that span several layers. Both are
-     * in order of call.
+     * `single` lists for each layer (step of the required order) the operations confined to it, and `wide` those that
+     * span several layers. Both are in order of call.
      */
     const single = new Lists(this.#count + 1, call.length)
     const wide: number[] = []
@@ -78,8 +84,9 @@ export class Layers {
   }
 
   /**
-   * Merges both kinds of operation in order of their moments. The single-layer ones are already in that order, because
-   * each layer bounds the moments of those above it.
+   * Merges the operations confined to one layer (step of the required order) with those that span several, by the
+   * earliest time at which each can take effect. The former are already in that order, because each layer bounds the
+   * times of those above it.
    */
   #merged(single: Lists, wide: readonly number[], moments: Float64Array): readonly number[] {
     const { call } = this.#columns
@@ -109,7 +116,8 @@ export class Layers {
   }
 
   /**
-   * Returns for each layer the last-called operation among those that must precede the layer, or -1 if there is none.
+   * Returns for each layer (step of the required order) the last-called operation among those that must precede it, or
+   * -1 if there is none.
    */
   #latestBelow(): Int32Array {
     const { call } = this.#columns

@@ -60,7 +60,10 @@ class ListPlaces {
     return this.#columns.end[index] !== Number.POSITIVE_INFINITY
   }
 
-  /** Places the transactions that read and returned. Every list that they show must be a prefix of the longest one. */
+  /**
+   * Derives from its reads how long the list was when each completed transaction took effect. Returns a violation
+   * unless every list that they show is a prefix of the longest one.
+   */
   #readList(): Decision | undefined {
     const lists: { readonly index: number; readonly list: readonly Scalar[] }[] = []
     for (const [index, { start, seen, appended }] of this.#transactions.entries()) {
@@ -79,8 +82,8 @@ class ListPlaces {
   }
 
   /**
-   * Orders the placed transactions. At each length of the list, the read-only transactions come first, and then those
-   * that append.
+   * Orders the transactions by the length of the list when they took effect. At each length, the read-only transactions
+   * come first, and then those that append.
    */
   #order(): readonly number[] | Inversion {
     const layers = new Layers(this.#columns, 2 * this.#list.length + 2)
@@ -90,8 +93,8 @@ class ListPlaces {
   }
 
   /**
-   * Places the remaining transactions. Returns 'once' if every value was appended once, so that there was no choice,
-   * and otherwise 'repeated'. Returns a decision if placing fails.
+   * Finds the position in the list of the transactions that no read of their own locates. Returns 'once' if every value
+   * was appended once, so that there was no choice, and otherwise 'repeated'. Returns a decision if that fails.
    */
   #placeOthers(): 'once' | 'repeated' | Decision {
     const appenders = this.#appenders()

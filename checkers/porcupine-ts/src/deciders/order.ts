@@ -5,7 +5,7 @@ export class Order {
   readonly #operations: number[]
   #size = 0
 
-  /** `most` is the greatest length that the order can reach. */
+  /** Allocates room for an order of at most `most` operations. */
   constructor(most: number) {
     this.#operations = new Array(most)
   }

@@ -60,7 +60,10 @@ function holdsOf(operations: OwnedOperations, { end, byCall }: Columns, ownerOf:
   const acquire = new Int32Array(operations.length)
   const release = new Int32Array(operations.length).fill(NEVER)
   let size = 0
-  /** For each owner, the hold that it has not released yet. The entry is NEVER or absent if there is none. */
+  /**
+   * For each owner, the index of the acquisition that it has not released yet. The entry is NEVER or absent if there is
+   * none.
+   */
   const holding: number[] = []
   for (let i = 0; i < byCall.length; i++) {
     const index = byCall[i] as number

@@ -15,17 +15,23 @@ import type { StackWindows } from './stack-windows.ts'
 import { Windows } from './windows.ts'
 
 export type Peeled = {
-  /** The indexes of the values in the order in which they were peeled off, outer before inner. */
+  /**
+   * The indexes of the values in the order in which the algorithm eliminated them. A value comes before those that lay
+   * above it on the stack.
+   */
   readonly order: readonly number[]
   /**
-   * The cells in the order in which they became free, and for each value of `order` the number that were free before it
-   * was peeled off.
+   * `freed` lists the cells (spans of time) in the order in which eliminating values left nothing definitely on the
+   * stack in them. `freedBefore` gives for each value of `order` how many were listed before it was eliminated.
    */
   readonly freed: readonly number[]
   readonly freedBefore: readonly number[]
 }
 
-/** Peels off as many values as possible, in O(n log n). The history is legal iff all values end up in `order`. */
+/**
+ * Repeatedly eliminates a value that can lie at the bottom of the stack, in O(n log n). The history is legal iff all
+ * values end up in `order`.
+ */
 export function peelStack(windows: StackWindows, cells: Cells): Peeled {
   const { values, call, on, off, end } = windows
   const size = values.length
@@ -65,8 +71,8 @@ export function peelStack(windows: StackWindows, cells: Cells): Peeled {
 }
 
 /**
- * Returns for each value the nearest cells before and after it that were free when it was peeled off. It goes backwards
- * through the order, and covers the freed cells again.
+ * Returns for each value the cells (spans of time) in which to push and pop it: the nearest ones before and after it
+ * that had no value definitely on the stack when it was eliminated. It undoes the eliminations in reverse order.
  */
 export function nearestFree({ values, on, off }: StackWindows, cells: Cells, { order, freed, freedBefore }: Peeled) {
   const before = new Int32Array(values.length)

@@ -7,8 +7,8 @@ import { type HeldOperations, type HeldValues, LEFT_OUT } from './held-values.ts
 import type { Ranks } from './ranks.ts'
 
 /**
- * A dequeue or "empty" answer that cannot be placed: in every gap from `from` to `to`, one of the `greater` greatest
- * values is definitely in the queue.
+ * A dequeue or "empty" answer that cannot take effect at any time from `from` to `to`, because one of the `greater`
+ * greatest values is definitely in the queue throughout.
  */
 export type Stuck = { readonly operation: number; readonly from: number; readonly to: number; readonly greater: number }
 
@@ -19,13 +19,13 @@ export class PriorityPlaces {
   readonly put: Int32Array
   readonly take: Int32Array
   /**
-   * For each value, the range of gaps in which it is definitely in the queue, and the gap in which it is dequeued (-1
-   * for never).
+   * For each value, the range of time in which it is definitely in the queue, and the time at which it is dequeued (-1
+   * for never). Times are indexes of gaps between events.
    */
   readonly from: Int32Array
   readonly to: Int32Array
   readonly takenAt: Int32Array
-  /** For each "empty" answer in `empties`, the gap in which it takes effect. */
+  /** For each "empty" answer in `empties`, the gap between two events in which it takes effect. */
   readonly emptyAt: Int32Array
 
   constructor(operations: HeldOperations, { put, take, empties, numberOf }: HeldValues, ranks: Ranks) {
@@ -50,8 +50,8 @@ export class PriorityPlaces {
   }
 
   /**
-   * Places all dequeues and "empty" answers, and returns the first that cannot be placed. From the event `goneAt` on,
-   * values that nobody definitely dequeued count as gone.
+   * Chooses a time for every dequeue and "empty" answer to take effect, and returns the first for which there is none.
+   * From the event `goneAt` on, values that nobody definitely dequeued count as gone.
    */
   place(goneAt: number): Stuck | undefined {
     const { call, end, events } = this.#ranks

@@ -75,8 +75,8 @@ class PriorityDecider {
   }
 
   /**
-   * Builds the legal order. Within one gap come first the dequeues (greatest first), then values that are enqueued and
-   * dequeued at once, then "empty" answers, then an enqueue.
+   * Builds the legal order. Between two consecutive events come first the dequeues (greatest first), then values that
+   * are enqueued and dequeued at once, then "empty" answers, then an enqueue.
    */
   #order(): readonly number[] {
     const { put, take, from, takenAt, emptyAt } = this.#places
@@ -114,8 +114,8 @@ class PriorityDecider {
   }
 
   /**
-   * Returns the fewest of the `greater` greatest values such that one of them is definitely in the queue throughout the
-   * given gaps.
+   * Returns the fewest of the `greater` greatest values such that, at every time from `from` to `to`, one of them is
+   * definitely in the queue.
    */
   #cover(greater: number, from: number, to: number): readonly number[] {
     const starts = Float64Array.from(this.#places.from.subarray(0, greater))

@@ -8,8 +8,8 @@ import type { QueueTakers } from './queue-takers.ts'
 import type { QueueValues } from './queue-values.ts'
 
 /**
- * Finds such a chain of values for one "empty" answer in linear time, or declines if there is none. `empties` must be
- * in order of call.
+ * Looks for a dequeue that answered "empty" although at every moment of it some value was in the queue, and reports it
+ * with those values. It takes linear time, and declines if there is none. `empties` must be in order of call.
  */
 export function emptyProblem(
   operations: HeldOperations,

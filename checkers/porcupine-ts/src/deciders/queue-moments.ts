@@ -24,8 +24,8 @@ type Moment = {
 const START: Moment = { at: Number.NEGATIVE_INFINITY, used: 0, gone: 0, before: undefined }
 
 /**
- * Returns ascending moments such that every "empty" answer contains one, or undefined if that is impossible. `empties`
- * must be in order of call.
+ * Chooses ascending moments at which the queue is empty, such that one falls within every dequeue that answered
+ * "empty". Returns undefined if that is impossible. `empties` must be in order of call.
  */
 export function chosenMoments(
   takers: QueueTakers,
@@ -37,8 +37,8 @@ export function chosenMoments(
   const known = [START]
   let returned = 0
   /**
-   * The latest call among the "empty" answers that have returned. A moment at or after that call must already have been
-   * chosen.
+   * The latest call among the dequeues that have answered "empty" so far. A moment of emptiness at or after that call
+   * must already have been chosen.
    */
   let since = Number.NEGATIVE_INFINITY
   let first = 0
@@ -66,8 +66,8 @@ export function chosenMoments(
 }
 
 /**
- * Returns the candidate moments in ascending order. They are the calls of dequeues that fall within an "empty" answer,
- * at which no definitely dequeued value is still definitely in the queue.
+ * Returns the moments at which the queue may be empty, in ascending order. They are the calls of dequeues that fall
+ * within an "empty" answer, at which no definitely dequeued value is still definitely in the queue.
  */
 function candidates(
   takers: QueueTakers,

@@ -56,8 +56,8 @@ export class QueueTakers {
   }
 
   /**
-   * Advances from one moment at which the queue is empty to the next. Returns undefined if there are too few dequeues
-   * of unknown answer.
+   * Given the counts at one moment when the queue was empty, returns how many values must be gone and how many dequeues
+   * of unknown answer must be used to empty it again at `moment`. Returns undefined if there are too few such dequeues.
    */
   reach({ gone, used }: Reached, moment: number): Reached | undefined {
     let place = gone

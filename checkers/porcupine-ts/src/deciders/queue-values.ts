@@ -26,7 +26,10 @@ export type QueueValues = {
   readonly byEnqueueTo: Uint32Array
 }
 
-/** Builds the intervals in O(n log n), or in linear time if the history is nearly in order. */
+/**
+ * Computes when each value can have been enqueued and dequeued, in O(n log n), or in linear time if the history is
+ * nearly in order.
+ */
 export function queueValuesOf({ put, take }: HeldValues, columns: Columns): QueueValues {
   let size = 0
   for (let value = 0; value < put.length; value++) if (take[value] !== LEFT_OUT) size++

@@ -11,15 +11,18 @@ import { sortedBy } from '../nearly-sorted.ts'
 import type { Columns } from './history.ts'
 
 export type Ranks = {
-  /** The rank of each operation's call. */
+  /** The position of each operation's call among all calls and returns, in time order. */
   readonly call: Int32Array
-  /** The rank of each operation's return. For a crashed operation it is `events`. */
+  /**
+   * The position of each operation's return among all calls and returns, in time order. For a crashed operation it is
+   * `events`.
+   */
   readonly end: Int32Array
-  /** The number of events, which is also the number of gaps. */
+  /** The number of calls and returns. Each is followed by one gap of time, so this is also the number of gaps. */
   readonly events: number
 }
 
-/** Computes the ranks in O(n log n), or in linear time if the history is nearly in order. */
+/** Numbers all calls and returns in time order, in O(n log n), or in linear time if the history is nearly in order. */
 export function ranksOf({ call, end, byCall }: Columns): Ranks {
   const byEnd = sortedBy(end)
   const calls = new Int32Array(call.length)

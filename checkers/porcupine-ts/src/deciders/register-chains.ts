@@ -29,7 +29,10 @@ export class RegisterChains {
     const taker = this.#taker
     const { columns, from } = this.#history
     const run = new Run(columns)
-    /** For each chain, its first value, the time of its first return, and the time of its last call. */
+    /**
+     * For each chain (a write and the compare-and-sets and reads that build on it), its first value, the time of its
+     * first return, and the time of its last call.
+     */
     const starts = new Int32Array(taker.length)
     const f = new Float64Array(taker.length)
     const g = new Float64Array(taker.length)
@@ -60,7 +63,10 @@ export class RegisterChains {
     return { type: 'linearizable', order: this.#laidOut(starts, ordered.order) }
   }
 
-  /** Returns the operations of the given chains, one chain after another. */
+  /**
+   * Returns the operations of the given chains, one chain after another. A chain is a write with the compare-and-sets
+   * and reads that build on it.
+   */
   #laidOut(starts: Int32Array, chains: Uint32Array): readonly number[] {
     const { operations, writer, reads } = this.#history
     const order = new Order(operations.length)
@@ -81,7 +87,10 @@ export class RegisterChains {
     return inversion
   }
 
-  /** Computes the first return and last call of a chain that is known to respect real time internally. */
+  /**
+   * Computes the first return and last call of a chain (a write and the compare-and-sets and reads that build on it).
+   * The chain must be known to respect real time internally.
+   */
   #run(start: number): Run {
     const run = new Run(this.#history.columns)
     for (let value = start; value >= 0; value = this.#taker[value] as number) this.#walk(run, value)
@@ -104,8 +113,8 @@ export class RegisterChains {
   }
 
   /**
-   * Reports a cycle of compare-and-sets, each of which replaced another one's value. They are the ones that no chain
-   * reaches.
+   * Reports a cycle of compare-and-sets, each of which replaced another one's value. They are the ones that do not
+   * descend from a plain write or the initial value.
    */
   #cycle(): Decision {
     const happened = this.#happened

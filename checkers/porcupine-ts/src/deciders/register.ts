@@ -21,7 +21,10 @@ import {
   violation,
 } from './register-history.ts'
 
-/** `hasCas` is false for a register without compare-and-set. `say` describes an operation for a proof. */
+/**
+ * Decides linearizability of a register's history. `hasCas` is false for a register without compare-and-set, and `say`
+ * describes an operation for a proof.
+ */
 export function decideRegister(
   operations: RegisterOperations,
   hasCas: boolean,

@@ -19,7 +19,7 @@ export type Written = {
   readonly rivals: readonly number[]
 }
 
-/** The search gives up after examining this many choices in total. */
+/** The search for a serial order gives up after examining this many ordering constraints in total. */
 const WORK_MAX = 20_000_000
 
 /** The call and return times of one of the items that are to be ordered. */
@@ -52,7 +52,10 @@ class Choices {
     return this.#work > WORK_MAX
   }
 
-  /** Returns the precedences with all choices made, or undefined if that is impossible or the search gave up. */
+  /**
+   * Decides by backtracking, for each value, whether each other writer of its register comes before its writer or after
+   * its readers. Returns the resulting precedences, or undefined if that is impossible or the search gave up.
+   */
   settle(known: Reachability): Reachability | undefined {
     const open = this.#propagate(known)
     if (open === 'none' || this.isTired) return undefined
@@ -67,8 +70,8 @@ class Choices {
   }
 
   /**
-   * Settles all forced choices. Returns 'none' on a contradiction, 'settled' if no choice is left, and otherwise one
-   * open choice.
+   * Adds the precedences between writers and readers that the known ones force. Returns 'none' on a contradiction,
+   * 'settled' if nothing is left to choose, and otherwise a value and another writer whose order is still open.
    */
   #propagate(known: Reachability): 'none' | 'settled' | readonly [Written, number] {
     for (;;) {

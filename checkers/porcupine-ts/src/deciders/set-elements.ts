@@ -6,7 +6,7 @@
 import type { Decision } from '../decision.ts'
 import type { SetHistory } from './set-history.ts'
 
-/** The check is skipped if the number of reads times the number of changes exceeds this. */
+/** The element-by-element check is skipped if the number of reads times the number of operations exceeds this. */
 const PAIRS_MAX = 20_000_000
 
 export function misreadElement(history: SetHistory): Decision | undefined {

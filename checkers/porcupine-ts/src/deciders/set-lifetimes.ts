@@ -22,11 +22,17 @@ export type Lifetimes = {
   /** For each element, the operation that removed it, or -1. All other removes had no effect. */
   readonly remove: Int32Array
   readonly there: Float64Array
-  /** For each read in `reads`, the sum of its stages over all elements. */
+  /**
+   * For each read in `reads`, a sort key: the sum over all elements of 0 if it was not yet added, 1 if the read saw it,
+   * and 2 if it was already removed.
+   */
   readonly stages: Float64Array
 }
 
-/** Computes the lifetimes of the elements in O(n log n), or declines the history. */
+/**
+ * Determines when each element of the set was present, and from that a sort key for each read, in O(n log n). It
+ * declines the history if real time leaves that open.
+ */
 export function lifetimesOf(history: SetHistory): Lifetimes | Decision {
   const { columns, elements, elementOf, isRemove, seenBy, seenFrom } = history
   const { call, end, byCall } = columns
@@ -67,7 +73,8 @@ type Times = {
 
 function stagesOf(history: SetHistory, { remove, there, going }: Times): Float64Array | Decision {
   const { columns, reads, starts, seen, elements } = history
-  // Elements that are never removed have an infinite `there`, so they are sorted last.
+  // Sort the elements by the time from which they are definitely present. For elements that are never removed that time
+  // is set to infinity, so they come last.
   const byThere = sortedBy(there)
   const firstGoing = new Float64Array(byThere.length + 1).fill(Number.POSITIVE_INFINITY)
   for (let i = byThere.length - 1; i >= 0; i--) {

@@ -1,6 +1,7 @@
 /**
- * Sorts the reads of a set into layers by the sum of their stages (set-lifetimes.ts), and finds when each element was
- * first and last seen. If the read with the lower sum has a higher stage of some element, it also has a lower stage of
+ * Groups the reads of a set into ordered layers, and finds when each element was first and last seen. Reads are sorted
+ * by the sum of their stages: for each element 0 before its add, 1 while present, and 2 after its removal
+ * (set-lifetimes.ts). If the read with the lower sum has a higher stage of some element, it also has a lower stage of
  * another, and then each of the two reads would have to precede the other. Apart from the sort, the cost is linear in
  * the elements that the reads returned.
  */
@@ -12,13 +13,13 @@ import type { Lifetimes } from './set-lifetimes.ts'
 export type ReadLayers = {
   readonly count: number
   readonly layerOf: ReadonlyMap<number, number>
-  /** For each element, the first and the last layer of reads that saw it, or -1. */
+  /** For each element, the first and the last layer (group of reads of the same state) that saw it, or -1. */
   readonly firstSeen: Int32Array
   readonly lastSeen: Int32Array
   /**
-   * For each layer, the latest call among its first read and the first reads of earlier layers. The first read can
-   * stand for its layer: if two reads saw the same elements, but only one was called after an unseen element had been
-   * added, their sums and layers differ.
+   * For each layer (group of reads of the same state), the latest call among its first read and the first reads of
+   * earlier layers. The first read can stand for its layer: if two reads saw the same elements, but only one was called
+   * after an unseen element had been added, they are in different layers.
    */
   readonly lastCall: readonly number[]
 }
@@ -35,7 +36,7 @@ export function readLayers(history: SetHistory, lifetimes: Lifetimes): ReadLayer
   /** Returns the range of `seen` that holds the elements of this read. The end is exclusive. */
   const boundsOf = (place: number) => [starts[place] as number, starts[place + 1] as number] as const
   const opposed = (low: number, high: number) => oppositeReads(history, lifetimes, low, high)
-  /** The index of the first read of the current layer. */
+  /** The index of the first read in the current group of reads that saw the same state. */
   let first = -1
   for (const place of sortedBy(stages)) {
     const read = reads[place] as number
@@ -60,7 +61,8 @@ export function readLayers(history: SetHistory, lifetimes: Lifetimes): ReadLayer
     for (let i = fromBefore; i < toBefore; i++) {
       const element = seen[i] as number
       if (lastSeen[element] === layer) continue
-      // An element that nobody removes has an infinite `there`, so a later read that misses it is always a violation.
+      // Report a violation if an element that an earlier read saw is missing here but cannot have been removed yet. For
+      // an element that nobody removes, `there` is infinite, so that is always the case.
       if ((there[element] as number) >= (columns.call[read] as number)) return opposed(first, place)
       goneAt[element] = place
     }
@@ -74,8 +76,8 @@ export function readLayers(history: SetHistory, lifetimes: Lifetimes): ReadLayer
 const STAGES = ['not yet', 'there', 'no longer']
 
 /**
- * Reports two reads that would each have to precede the other. The read `low` has the lower sum of stages, yet a higher
- * stage of some element.
+ * Reports two reads of a set that would each have to precede the other. The read `low` was sorted first, yet for some
+ * element it saw a later stage (not yet added, present, removed) than `high` did.
  */
 function oppositeReads(history: SetHistory, { remove, there }: Lifetimes, low: number, high: number): Decision {
   const { columns, elements, reads, starts, seen } = history

@@ -38,8 +38,8 @@ export function decideSet(operations: SetOperations): Decision {
 }
 
 /**
- * Assigns the layers. The i-th group of reads is in layer 2i + 1, and the changes before it are in layer 2i. Changes
- * after all reads are in the last layer.
+ * Assigns each operation a layer, its step in the required order. The i-th group of reads is in layer 2i + 1, and the
+ * adds and removes before it are in layer 2i. Those after all reads are in the last layer.
  */
 function layersOf(
   { columns, elements, elementOf, isRemove }: SetHistory,

@@ -1,20 +1,26 @@
 /**
- * Merges consecutive gaps into one cell if the same values are definitely on the stack in all of them. That leaves
- * fewer units to count.
+ * Divides time into cells. A cell is a run of consecutive gaps between events in which the same values are definitely
+ * on the stack, so there are fewer cells than gaps to count.
  */
 import type { StackWindows } from './stack-windows.ts'
 
 export type Cells = {
   readonly count: number
-  /** The cell that each gap belongs to. */
+  /** For each gap between two events, the cell (longer span of time) that it belongs to. */
   readonly of: Int32Array
-  /** The first gap of each cell. An extra entry marks the end of the last cell. */
+  /**
+   * For each cell (span of time), the first gap between events that it includes. An extra entry marks the end of the
+   * last cell.
+   */
   readonly first: Int32Array
-  /** For each cell, the number of values that are definitely on the stack during it. */
+  /** For each cell (span of time), the number of values that are definitely on the stack during it. */
   readonly counts: Int32Array
 }
 
-/** Builds the cells in O(values + gaps). `gaps` is the number of gaps. */
+/**
+ * Divides time into cells, the spans in which the same values are definitely on the stack, in O(values + gaps). `gaps`
+ * is the number of gaps between events.
+ */
 export function cellsOf(windows: StackWindows, gaps: number): Cells {
   const { values, on, off } = windows
   const begins = new Uint8Array(gaps)

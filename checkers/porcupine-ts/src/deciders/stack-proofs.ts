@@ -34,7 +34,10 @@ export class StackProofs {
     )
   }
 
-  /** Explains a violation from the values that could not be peeled off (peel-stack.ts). */
+  /**
+   * Builds the proof of a violation from the values that peel-stack.ts left over, none of which can have been at the
+   * bottom of the stack.
+   */
   ofUnpeeled({ order }: Peeled): Decision {
     const isPeeled = new Uint8Array(this.#windows.values.length)
     for (const place of order) isPeeled[place] = 1

@@ -1,7 +1,8 @@
 /**
- * Represents the values of a stack as ranges of gaps. A value is *definitely on* the stack from the return of its push
- * to the call of its pop. A value that is never definitely on can be pushed and popped at one moment, which affects no
- * other value, so it is set aside (`through`). A value that nobody popped counts as popped after the last gap.
+ * Holds the time ranges in which each value of a stack is pushed, present and popped, measured in gaps between events.
+ * A value is *definitely on* the stack from the return of its push to the call of its pop. A value that is never
+ * definitely on can be pushed and popped at one moment, which affects no other value, so it is set aside (`through`). A
+ * value that nobody popped counts as popped after the last gap.
  */
 import { type HeldValues, LEFT_OUT } from './held-values.ts'
 import type { Ranks } from './ranks.ts'
@@ -13,21 +14,23 @@ export type StackWindows = {
    */
   readonly values: Int32Array
   /**
-   * Each value is pushed in the gaps from `call` to `on` - 1, is definitely on the stack from `on` to `off` - 1, and is
-   * popped from `off` to `end` - 1.
+   * Each value is pushed at a time from `call` to `on` - 1, is definitely on the stack from `on` to `off` - 1, and is
+   * popped from `off` to `end` - 1. Times are indexes of gaps between events.
    */
   readonly call: Int32Array
   readonly on: Int32Array
   readonly off: Int32Array
   readonly end: Int32Array
-  /** The values that are pushed and popped within one gap, and that gap for each of them. */
+  /**
+   * The values that can be pushed and popped at one moment, and for each the gap between events in which that happens.
+   */
   readonly through: Int32Array
   readonly throughAt: Int32Array
 }
 
 /**
- * Computes the ranges in O(values). From the event `goneAt` on, values that nobody definitely popped may be popped. The
- * last gap has the number `events`.
+ * Computes when each value is pushed, definitely on the stack and popped, in O(values). From the event `goneAt` on,
+ * values that nobody definitely popped may be popped. The time after all events has the number `events`.
  */
 export function stackWindowsOf({ put, take }: HeldValues, { call, end, events }: Ranks, goneAt: number): StackWindows {
   const size = put.length

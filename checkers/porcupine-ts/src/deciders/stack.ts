@@ -45,8 +45,8 @@ export function decideStack(operations: HeldOperations): Decision {
 }
 
 /**
- * Decides with unpopped values allowed to vanish from the event `goneAt` on. It builds an order only if `goneAt` is
- * after all events.
+ * Decides the stack's history, assuming that values that nobody popped may vanish from the event `goneAt` on. It builds
+ * an order only if `goneAt` is after all events.
  */
 function decideWith(operations: HeldOperations, values: HeldValues, ranks: Ranks, goneAt: number): Decision {
   const windows = stackWindowsOf(values, ranks, goneAt)
@@ -63,10 +63,12 @@ function decideWith(operations: HeldOperations, values: HeldValues, ranks: Ranks
   return { type: 'linearizable', order: lists.order() }
 }
 
-/** This stands in for a gap if no suitable gap exists. */
+/** This marks an "empty" answer during which the stack cannot have been empty at any time. */
 const NEVER = -1
 
-/** Returns for each "empty" answer a gap in which nothing is definitely on the stack, or NEVER. */
+/**
+ * Returns for each "empty" answer a time (a gap between events) at which nothing is definitely on the stack, or NEVER.
+ */
 function momentsOfEmptiness(
   empties: readonly number[],
   { call, end }: Ranks,
@@ -83,8 +85,8 @@ function momentsOfEmptiness(
 }
 
 /**
- * Places all operations in gaps. Within one gap come first pops (inner first), then "empty" answers, then values that
- * are pushed and popped at once, then pushes (outer first).
+ * Assigns each operation to the gap between two events in which it takes effect. Within one gap come first pops (top
+ * first), then "empty" answers, then values that are pushed and popped at once, then pushes (bottom first).
  */
 function putAll(
   lists: GapLists,
@@ -116,7 +118,10 @@ function putAll(
   }
 }
 
-/** Returns for each cell the first uncovered cell at or after it, or the number of cells if there is none. */
+/**
+ * Returns for each cell (span of time) the first cell at or after it in which nothing is definitely on the stack, or
+ * the number of cells if there is none.
+ */
 function nextZeros(counts: Int32Array): Int32Array {
   const next = new Int32Array(counts.length)
   let zero = counts.length

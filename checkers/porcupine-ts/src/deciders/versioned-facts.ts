@@ -21,7 +21,7 @@ export function factOf(input: RegisterInput, output: VersionedOutput): Fact {
   return { revision, value: input.f === 'cas' ? input.value[1] : input.value, isChange: true }
 }
 
-/** A list of facts, stored as one array for each field. */
+/** A list of the revision and value that each operation saw or created, stored as one array for each field. */
 export class Facts {
   readonly #values: (Scalar | null)[]
   readonly #revisions: Float64Array
@@ -29,7 +29,7 @@ export class Facts {
   readonly #operations: Int32Array
   #size = 0
 
-  /** `most` is the greatest number of facts that will be added. */
+  /** Allocates room for the revisions and values of at most `most` operations. */
   constructor(most: number) {
     this.#values = new Array(most)
     this.#revisions = new Float64Array(most)
@@ -55,8 +55,8 @@ export class Facts {
   }
 
   /**
-   * Returns the indexes of the facts in order of revision. Within one revision changes come first, and other ties keep
-   * their order of insertion.
+   * Returns the indexes of the entries in order of revision. Within one revision changes come before reads, and other
+   * ties keep their order of insertion.
    */
   byRevision(): Uint32Array {
     const isChange = this.#isChange

@@ -32,7 +32,7 @@ class VersionedDecider {
   }
 
   decide(): Decision {
-    // Facts are added in order of call, so that the reads of one revision stay in that order.
+    // Visit the operations in order of call, so that the reads of one revision stay in that order.
     const { byCall, end } = this.#columns
     const facts = new Facts(byCall.length)
     for (let i = 0; i < byCall.length; i++) {

@@ -1,6 +1,6 @@
 /**
- * A set of intervals that can be queried by a cell that they contain, and are removed when found. It is a tree of
- * maximum ends over the intervals sorted by start.
+ * A set of time intervals, in which those that contain a given cell (span of time) can be found and removed. It is a
+ * tree of maximum ends over the intervals sorted by start.
  */
 const GONE = -1
 
@@ -9,15 +9,15 @@ export class Windows {
   /** For each tree node, the furthest end of any interval below it. */
   readonly #furthest: Int32Array
   /**
-   * `#items` lists the intervals in order of their start. `#begun` gives for each cell the number of intervals that
-   * start in it or earlier.
+   * `#items` lists the intervals in order of their start. `#begun` gives for each cell (span of time) the number of
+   * intervals that start in it or earlier.
    */
   readonly #items: Int32Array
   readonly #begun: Int32Array
 
   /**
-   * `from` and `to` give the first and last cell of each interval. An interval that ends before it starts is never
-   * found. The cost is O(windows + cells).
+   * Builds the tree in O(intervals + cells). `from` and `to` give the first and last cell (span of time) of each
+   * interval. An interval that ends before it starts is never found.
    */
   constructor(from: Int32Array, to: Int32Array, cells: number) {
     this.#begun = new Int32Array(cells)

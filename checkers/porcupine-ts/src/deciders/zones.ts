@@ -19,7 +19,10 @@ import { sortedBy } from '../nearly-sorted.ts'
 /** For each block of operations, the time of its first return (`f`) and of its last call (`g`). */
 export type Zones = { readonly f: Float64Array; readonly g: Float64Array }
 
-/** Returns the blocks in a valid order, or two blocks that must each precede the other. The cost is O(n log n). */
+/**
+ * Orders blocks of operations, each of which must be contiguous, so that real time is respected. If that is impossible,
+ * it returns two blocks that must each precede the other. The cost is O(n log n).
+ */
 export function orderZones({
   f,
   g,
@@ -31,8 +34,8 @@ export function orderZones({
   let last = -1
   for (let place = 0; place < order.length; place++) {
     const block = order[place] as number
-    // The block must follow all forward zones that began earlier. Only the last of those can reach far enough to clash
-    // with it.
+    // Report a clash if this block of operations and an earlier one must each precede the other. Only the last earlier
+    // block with a forward zone (first return before last call) can reach far enough for that.
     if (last >= 0 && (f[block] as number) < (g[last] as number) && (f[last] as number) < (g[block] as number))
       return { clash: [last, block] }
     if (isForward(block)) last = block

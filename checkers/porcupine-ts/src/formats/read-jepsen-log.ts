@@ -93,7 +93,9 @@ export function isCutOp(line: string, before: string): boolean {
   const found = CUT.exec(words)
   if (found !== null) {
     const end = words.search(/\s:\w+\s+:\S+$/)
-    const isUsual = end !== -1 && before.includes(`${words.slice(end)}\n`) // Some tests log no values at all.
+    // The line does not count as truncated if an earlier, complete line ends the same way, because some tests log no
+    // values at all.
+    const isUsual = end !== -1 && before.includes(`${words.slice(end)}\n`)
     return isTypeBegun(found[1] ?? '') && !isUsual
   }
   try {

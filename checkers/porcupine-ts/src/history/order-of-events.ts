@@ -15,9 +15,9 @@ export type Positions = {
   /** This is true if the timestamps go backwards in the file, and were therefore used instead of the order of lines. */
   readonly isByTime: boolean
   /**
-   * Cautious positions, which are present only if `at` involved a guess. If several processes end one operation and
-   * begin the next at the same timestamp, no positions express exactly what is known. `at` then follows the order of
-   * lines, whereas these positions make the operations concurrent.
+   * Event positions that assume only what is certain. They are present only if `at` involved a guess: if several
+   * processes end one operation and begin the next at the same timestamp, no positions express exactly what is known.
+   * `at` then follows the order of lines, whereas these positions make the operations concurrent.
    */
   readonly sure?: Float64Array
 }

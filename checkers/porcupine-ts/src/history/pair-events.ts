@@ -16,8 +16,8 @@ export type PairedOperation = {
   readonly call: number
   readonly return?: number
   /**
-   * The operation's interval under the cautious reading. It is present if the file leaves the order of events or the
-   * last value uncertain.
+   * The operation's interval, widened so that it assumes only what is certain. It is present if the file leaves the
+   * order of events or the last value uncertain.
    */
   readonly sure?: { readonly call: number; readonly return?: number }
 }

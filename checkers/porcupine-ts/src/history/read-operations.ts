@@ -34,8 +34,8 @@ export type ReadHistory = {
   readonly failed: readonly { readonly input: Asked; readonly invocation: RecordedEvent }[]
   readonly isByTime: boolean
   /**
-   * If something in the file is uncertain, this holds the operations under the cautious reading, and the reason. A
-   * violation counts only if those operations show one too.
+   * If something in the file is uncertain (tied timestamps, a truncated last value), this holds the operations with
+   * only what is certain, and the reason. A violation counts only if those operations show one too.
    */
   readonly certain?: { readonly operations: readonly Operation<Asked, unknown>[]; readonly doubt: string }
 }

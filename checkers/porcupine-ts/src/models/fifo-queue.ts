@@ -52,8 +52,8 @@ export function foundEmpty(input: QueueInput, output: QueueOutput | undefined): 
 }
 
 /**
- * An enqueue enables the dequeue of its value. A successful dequeue may enable anything, since it uncovers the next
- * value or empties the queue.
+ * Returns true if the first operation may make `goal` legal. An enqueue can do so for the dequeue of its value. A
+ * successful dequeue can for anything, since it uncovers the next value or empties the queue.
  */
 export function queueEnables({ input, output }: Deed<QueueInput, QueueOutput>, goal: Deed<QueueInput, QueueOutput>) {
   if (input.f === 'dequeue') return output !== null

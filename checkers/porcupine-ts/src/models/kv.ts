@@ -52,8 +52,9 @@ export const kv: Model<string, KvInput, KvOutput> = {
 }
 
 /**
- * A string only grows until the next put. So the string that the get saw must begin with the current state or with the
- * value of a remaining put, and its rest must consist of remaining appends.
+ * Returns false if the remaining operations cannot produce the string that a get saw. A string only grows until the
+ * next put. So it must begin with the current state or with the value of a remaining put, and its rest must consist of
+ * remaining appends.
  */
 function viable(state: string, goal: Deed<KvInput, KvOutput>, others: readonly Deed<KvInput, KvOutput>[]): boolean {
   const seen = goal.output

@@ -53,7 +53,10 @@ function seenBy(step: ListStep | undefined): Items | undefined {
   return step?.[0] === 'r' ? itemsOf(step[2] ?? []) : undefined
 }
 
-/** A list only grows, so the list that a read saw must begin with the current contents. */
+/**
+ * Returns false if a pending read can no longer become legal. A list only grows, so the list that it saw must begin
+ * with the current contents.
+ */
 function viable(state: Items, { output }: Deed<ListAppendInput, readonly ListStep[]>): boolean {
   const seen = output?.[0] === undefined ? undefined : seenBy(output[0])
   return seen === undefined || seen.slice(0, state.length) === state

@@ -63,8 +63,8 @@ function held(key: string | number, value: Scalar | null): string {
 type Transaction = Deed<MultiRegisterInput, readonly RegisterStep[]>
 
 /**
- * Each register that the goal read must already hold the value that it saw, or a remaining transaction must write that
- * value.
+ * Returns true if a pending read-only transaction can still become legal: each register that it read already holds the
+ * value that it saw, or a remaining transaction writes that value.
  */
 function viable(state: MultiRegisterState, goal: Transaction, others: readonly Transaction[]): boolean {
   return (goal.output ?? []).every(
@@ -72,7 +72,10 @@ function viable(state: MultiRegisterState, goal: Transaction, others: readonly T
   )
 }
 
-/** A transaction can enable another one only by writing a value that the other one read. */
+/**
+ * Returns true if the first transaction writes a value that the second one read, which is the only way to make the
+ * second one legal.
+ */
 function enables(deed: Transaction, { input, output }: Transaction): boolean {
   return input.value.some(([f, key], at) => f === 'r' && writes(deed, key, output?.[at]?.[2] ?? null))
 }

@@ -26,7 +26,10 @@ export type RegisterInput =
  */
 export type RegisterOutput = Scalar | null | { readonly applied: boolean } | readonly [from: Scalar, to: Scalar]
 
-/** A compare-and-set that was applied saw the value that it replaced. */
+/**
+ * Describes which value each register operation writes and which it sees. A compare-and-set that was applied saw the
+ * value that it replaced.
+ */
 export const registerContents: Omit<Contents<unknown, RegisterInput, RegisterOutput>, 'model'> = {
   put({ f, value }, output) {
     if (f === 'cas') return isRefused(output) ? null : value[1]
@@ -61,8 +64,8 @@ export const register: Model<Scalar | null, RegisterInput, RegisterOutput> = {
 }
 
 /**
- * Operations on non-negative integers below this limit get a numeric kind, which is fast. Other operations are compared
- * structurally.
+ * Operations on non-negative integers below this limit are encoded as one number, so that equal operations are
+ * recognized quickly. Other operations are compared structurally.
  */
 const SMALL = 1 << 12
 
@@ -88,8 +91,8 @@ function isSmall(value: unknown): value is number {
 }
 
 /**
- * An operation can enable another only through the value that it leaves in the register. Reads and refused
- * compare-and-sets enable nothing.
+ * Returns true if the value that the first operation leaves in the register may make `goal` legal. Reads and refused
+ * compare-and-sets never do that.
  */
 export function registerEnables(
   { input, output }: Deed<RegisterInput, RegisterOutput>,

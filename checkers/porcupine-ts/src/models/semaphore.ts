@@ -10,7 +10,7 @@ import { ILLEGAL, type Model } from '../model.ts'
 
 export type SemaphoreInput = { readonly f: 'acquire' | 'release'; readonly value: number }
 
-/** The state is the number of permits that are taken. */
+/** Returns the model of a semaphore, whose state is the number of permits that are taken. */
 export function semaphore(permits: number): Model<number, SemaphoreInput, unknown> {
   return {
     name: `semaphore:${permits}`,

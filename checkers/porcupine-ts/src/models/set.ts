@@ -52,8 +52,8 @@ function elementsOf(output: SetOutput): Items | undefined {
 type SetDeed = Deed<SetInput, SetOutput>
 
 /**
- * Each present element that the read did not see needs a remaining remove, and each absent element that it saw needs a
- * remaining add.
+ * Returns true if a pending read can still become legal. Each present element that it did not see needs a remaining
+ * remove, and each absent element that it saw needs a remaining add.
  */
 function viable(state: Items, { output }: SetDeed, others: readonly SetDeed[]): boolean {
   if (!Array.isArray(output)) return true
@@ -66,7 +66,10 @@ function viable(state: Items, { output }: SetDeed, others: readonly SetDeed[]): 
   return true
 }
 
-/** Only a read can be illegal. An add helps it if it saw that element, and a remove helps it if it did not. */
+/**
+ * Returns true if the first operation may make a read legal: it adds an element that the read saw, or removes one that
+ * the read did not see.
+ */
 function enables({ input }: SetDeed, { output }: SetDeed): boolean {
   if (input.f === 'read') return false
   return !Array.isArray(output) || output.includes(input.value) === (input.f === 'add')

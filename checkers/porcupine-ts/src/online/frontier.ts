@@ -21,7 +21,10 @@ export type LiveOperation<Input, Output> = {
 /** The remaining budget. `steps` is counted down, and `bytes` is the memory that may be held at once. */
 export type Allowance = { steps: number; bytes: number }
 
-/** The estimated memory of one configuration: its state, its bit mask, and its entries in a Map and an array. */
+/**
+ * The estimated memory of one configuration (a possible state with the operations that have taken effect): its state,
+ * its bit mask, and its entries in a Map and an array.
+ */
 export const BYTES_PER_CONFIGURATION = BYTES_PER_STATE + 100
 
 /**
@@ -34,8 +37,9 @@ export type Return<Input, Output> = {
 }
 
 /**
- * Returns the frontier after a return, or the name of the budget that ran out. Throws TypeError if an operation that
- * the model calls read-only changes the state.
+ * Returns the frontier after a return: every possible state, with the open operations that have taken effect in it. If
+ * a budget runs out, it returns that budget's name. Throws TypeError if an operation that the model calls read-only
+ * changes the state.
  */
 export function frontierAfter<State, Input, Output>(
   model: Model<State, Input, Output>,
@@ -87,8 +91,8 @@ export function frontierAfter<State, Input, Output>(
 }
 
 /**
- * An operation that may be linearized. For an optional one, `before` is the bit of the previous optional operation of
- * the same kind, which must go first. Otherwise it is 0.
+ * An operation that may be linearized. If it has no answer, `before` is the bit of the previous identical operation
+ * without an answer, which must go first. Otherwise it is 0.
  */
 type Candidate<Input, Output> = {
   readonly operation: LiveOperation<Input, Output>
@@ -96,7 +100,7 @@ type Candidate<Input, Output> = {
   readonly before: bigint
 }
 
-/** Returns the live operations that may be linearized, which excludes read-only operations that have no answer yet. */
+/** Returns the open operations that may be linearized, which excludes read-only operations that have no answer yet. */
 function candidatesOf<State, Input, Output>(
   model: Model<State, Input, Output>,
   live: readonly LiveOperation<Input, Output>[],

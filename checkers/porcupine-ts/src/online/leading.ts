@@ -1,7 +1,8 @@
 /**
- * A set of configurations in which none dominates another, as in search/visited.ts. Take two with the same state and
- * the same required operations done. If one used only a subset of the other's optional operations, it can continue in
- * every way that the other can.
+ * A set of configurations (a state with the operations that have taken effect) that keeps only the most general ones,
+ * as in search/visited.ts. Take two with the same state and the same required operations done. If one used only a
+ * subset of the other's operations of unknown outcome, it dominates the other: it can continue in every way that the
+ * other can.
  */
 import type { Model } from '../model.ts'
 import { States } from '../search/states.ts'
@@ -15,14 +16,15 @@ export class Leading<State> {
   readonly #alike = new Map<string, Configuration<State>[]>()
   count = 0
 
-  /** `optional` is the bit mask of the operations that need not happen. */
+  /** Creates an empty set. `optional` is the bit mask of the operations that have no answer and so need not happen. */
   constructor(model: Pick<Model<State, never, never>, 'equals' | 'hash'>, optional: bigint) {
     this.#states = new States(model)
     this.#optional = optional
   }
 
   /**
-   * Adds a configuration and removes those that it dominates. Returns false if an existing configuration dominates it.
+   * Adds a configuration, and removes those that differ from it only by having used more operations of unknown outcome.
+   * Returns false if an existing one makes it redundant in the same way.
    */
   add(configuration: Configuration<State>): boolean {
     const { state, done } = configuration

@@ -25,14 +25,17 @@ export type Dead = { readonly dead: readonly string[] }
 /** At most this many possible states are reported. */
 const TOLD_MAX = 10
 
-/** The memory of one entry in a list of live operations. */
+/** The memory of one entry in a list of open operations, in bytes. */
 const BYTES_PER_PLACE = 8
 
 export class PartMonitor<State, Input, Output> {
   readonly #model: Model<State, Input, Output>
   /** The open and the crashed operations, in order of call. */
   #live: readonly Followed<Input, Output>[] = []
-  /** `#frontiers[i]` is the frontier after `#base + i` returns, and `#returns[i]` is the return that follows it. */
+  /**
+   * `#frontiers[i]` holds the possible configurations of the object after `#base + i` returns, and `#returns[i]` is the
+   * return that follows.
+   */
   #base = 0
   #frontiers: (readonly Configuration<State>[])[]
   #returns: (Return<Input, Output> & { readonly live: readonly Followed<Input, Output>[] })[] = []
@@ -42,7 +45,10 @@ export class PartMonitor<State, Input, Output> {
     this.#frontiers = [[{ state: model.init, done: 0n }]]
   }
 
-  /** The estimated memory held by this part, assuming that no two frontiers share a state. */
+  /**
+   * The estimated memory held for this part of the object, assuming that the stored sets of possible states share no
+   * state.
+   */
   get bytes(): number {
     const configurations = this.#frontiers.reduce((sum, frontier) => sum + frontier.length, 0)
     const places = this.#returns.reduce((sum, { live }) => sum + live.length, this.#live.length)
@@ -70,7 +76,7 @@ export class PartMonitor<State, Input, Output> {
   }
 
   /**
-   * Records that the operation definitely did not happen, and recomputes the frontiers that depended on it. The result
+   * Records that the operation definitely did not happen, and recomputes the possible states since its call. The result
    * is like that of `return`.
    */
   fail(operation: Followed<Input, Output>, allowance: Allowance): Dead | Budget | undefined {
@@ -88,7 +94,7 @@ export class PartMonitor<State, Input, Output> {
     this.#forget()
   }
 
-  /** Recomputes all frontiers that come after the first `since` returns. */
+  /** Recomputes the set of possible states after each return, except for the first `since` returns. */
   #doAgain(since: number, allowance: Allowance): Dead | Budget | undefined {
     for (let i = since - this.#base; i < this.#returns.length; i++) {
       const before = this.#frontiers[i] as readonly Configuration<State>[]
@@ -103,7 +109,7 @@ export class PartMonitor<State, Input, Output> {
     return undefined
   }
 
-  /** Discards the frontiers from before the call of the oldest open operation. */
+  /** Discards the sets of possible states from before the call of the oldest open operation. */
   #forget(): void {
     const now = this.#base + this.#returns.length
     const passed = this.#live.reduce((oldest, { since }) => Math.min(oldest, since), now) - this.#base

@@ -1,6 +1,6 @@
 /**
- * Tracks the configuration that got furthest: the one in the deepest layer, and within that layer the one with the most
- * linearized operations.
+ * Tracks the search node that got furthest: the one that got past the most returns (the deepest layer), and among those
+ * the one with the most linearized operations.
  */
 export class Deepest {
   node = -1

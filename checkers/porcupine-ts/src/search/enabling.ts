@@ -1,7 +1,7 @@
 /**
  * Decides whether the operation that returns next, which is illegal now, can still become legal before its return. That
- * needs a live operation, not yet linearized, that enables it (Model.enables): some step must turn it from illegal to
- * legal, and every operation that may precede it is live. If there is no such operation, the configuration is a dead
+ * needs an open operation, not yet linearized, that enables it (Model.enables): some step must turn it from illegal to
+ * legal, and only open operations can still precede it. If there is no such operation, the search has reached a dead
  * end.
  */
 import type { Live } from './live.ts'
@@ -9,7 +9,10 @@ import type { Memory } from './memory.ts'
 import type { Timeline } from './timeline.ts'
 import type { Transitions } from './transitions.ts'
 
-/** The model's answers are cached only if there are at most this many kinds of operation. */
+/**
+ * The results of `Model.enables` are cached only if there are at most this many kinds of operation (distinct pairs of
+ * input and output).
+ */
 const REMEMBERED_KINDS = 64
 
 const UNKNOWN = 0
@@ -21,10 +24,16 @@ export class Enabling {
   readonly #transitions: Pick<Transitions<unknown, unknown, unknown>, 'enables' | 'kinds'>
   readonly #live: Live
   readonly #mask: Int32Array
-  /** The cached answers of the model, indexed by the goal's kind * number of kinds + the other operation's kind. */
+  /**
+   * A cache of whether an operation of one kind (input and output) can make a goal operation legal. It is indexed by
+   * the goal's kind * number of kinds + the other operation's kind.
+   */
   readonly #known: Uint8Array | undefined
 
-  /** `live` and `mask` are shared with the search, so this object always refers to its current configuration. */
+  /**
+   * `live` (the open operations) and `mask` (those already linearized) are shared with the search, so this object
+   * always sees its current position.
+   */
   constructor(
     timeline: Timeline,
     transitions: Pick<Transitions<unknown, unknown, unknown>, 'enables' | 'kinds'>,
@@ -41,8 +50,8 @@ export class Enabling {
   }
 
   /**
-   * Returns true if some live operation that is not yet linearized enables `goal`, the kind of the operation that
-   * returns next.
+   * Returns true if some open operation that is not yet linearized can make the next operation to return legal. `goal`
+   * is the id of that operation's input and output.
    */
   isEnabled(goal: number): boolean {
     const { all, at } = this.#live

@@ -11,13 +11,16 @@ import { sameStructure, structureHash } from './structure.ts'
 
 export class Kinds<State, Input, Output> {
   readonly #model: Model<State, Input, Output>
-  /** The input and output of each kind of operation. */
+  /** The distinct pairs of input and output, indexed by their id, which is called the kind of an operation. */
   readonly deeds: Deed<Input, Output>[] = []
-  /** For each kind of operation, true if the model says that it is read-only. */
+  /** For each kind of operation (distinct input and output), true if the model says that it is read-only. */
   readonly readOnly: boolean[] = []
   readonly #byName = new Map<string | number, number>()
   readonly #byPair = new Map<string, Map<string | number, number>>()
-  /** The lookup table for operations whose kind the model does not name. */
+  /**
+   * The hash table that recognizes equal operations by their structure, for those to which the model's `kind` gives no
+   * name.
+   */
   readonly #byStructure: HashTable
 
   constructor(model: Model<State, Input, Output>, memory?: Memory) {

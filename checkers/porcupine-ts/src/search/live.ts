@@ -1,21 +1,27 @@
 /**
- * Tracks the live operations of the search's current layer as bit masks over slots. An operation is live if it was
- * called by the end of the layer and had not returned before the layer began. Moving one layer forward or back costs as
- * much as that layer has calls.
+ * Tracks the operations that are open (live) at the search's current position, as bit masks. The position is a layer,
+ * the stretch of the history up to the next return. An operation is live if it was called by the end of the layer and
+ * had not returned before the layer began. Moving one layer forward or back costs as much as that layer has calls.
  */
 import type { Memory } from './memory.ts'
 import { CRASHED, READ_ONLY, type Timeline } from './timeline.ts'
 
 export class Live {
   readonly #timeline: Timeline
-  /** The current layer. It is -1 before the first call of `forward`. */
+  /**
+   * The current layer, which is the number of returns that the search has passed. It is -1 before the first call of
+   * `forward`.
+   */
   layer = -1
   readonly all: Int32Array
   readonly crashed: Int32Array
   readonly readOnly: Int32Array
-  /** The operation in each slot. The entry is meaningless if the slot has no live operation. */
+  /**
+   * For each bit position (slot) of the masks, the open operation that has it. The entry is meaningless for an unused
+   * slot.
+   */
   readonly at: Int32Array
-  /** For each slot, the layer that ends with the return of the operation in that slot. */
+  /** For each bit position (slot) of the masks, the index of its operation's return among all returns. */
   readonly end: Int32Array
 
   constructor(timeline: Timeline, memory: Memory) {
@@ -32,7 +38,7 @@ export class Live {
     return 4 * (3 * this.all.length + 2 * this.at.length)
   }
 
-  /** Returns to the position before the first layer. */
+  /** Rewinds to the start of the history, where no operation is open. */
   reset(): void {
     this.layer = -1
     for (const mask of [this.all, this.crashed, this.readOnly]) mask.fill(0)

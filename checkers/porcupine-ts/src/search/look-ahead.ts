@@ -1,7 +1,7 @@
 /**
- * Applies the model's look-ahead to a configuration. It takes the next read-only operation to return that is not yet
- * linearized, and asks whether the operations available before that return can still make it legal. If not, the
- * configuration is abandoned at once, instead of when that return is reached.
+ * Prunes the search with the model's look-ahead. It takes the next read-only operation to return that is not yet
+ * linearized, and asks whether the operations available before that return can still make it legal. If not, the branch
+ * is abandoned at once, instead of when that return is reached.
  */
 import type { Deed } from '../model.ts'
 import type { Live } from './live.ts'
@@ -15,7 +15,10 @@ export class LookAhead {
   readonly #mask: Int32Array
   readonly #others: Deed<unknown, unknown>[] = []
 
-  /** `live` and `mask` are shared with the search, so this object always refers to its current configuration. */
+  /**
+   * `live` (the open operations) and `mask` (those already linearized) are shared with the search, so this object
+   * always sees its current position.
+   */
   constructor(
     timeline: Timeline,
     transitions: Pick<Transitions<unknown, unknown, unknown>, 'deedOf' | 'viable'>,
@@ -29,8 +32,8 @@ export class LookAhead {
   }
 
   /**
-   * Returns false if the configuration is a dead end. `layers` is the number of layers in the prefix that is being
-   * searched.
+   * Returns false if the next read-only operation to return can no longer become legal, so that this branch is a dead
+   * end. `layers` is the number of returns in the prefix that is being searched.
    */
   isViable(state: number, layers: number): boolean {
     const { returns, kind } = this.#timeline
@@ -51,8 +54,8 @@ export class LookAhead {
   }
 
   /**
-   * Collects the operations that may change the state before the goal returns at the end of layer `end`: live ones not
-   * yet linearized, and those called later.
+   * Collects the operations that may change the state before return number `end`: open ones that are not yet
+   * linearized, and those called later.
    */
   #gatherOthers(end: number): void {
     const { kind, calls, flags } = this.#timeline

@@ -24,19 +24,17 @@ export class Memory {
     if (spare.length < SPARE_MAX) spare.push(this)
   }
 
-  /** Returns a zero-filled Int32Array. */
+  /** Returns a zero-filled Int32Array, carved from the shared buffer if it fits. */
   ints(length: number): Int32Array<ArrayBuffer> {
     const at = this.#place(4 * length)
     return at < 0 ? new Int32Array(length) : new Int32Array(this.#piece, at, length)
   }
 
-  /** Returns a zero-filled Float64Array. */
   doubles(length: number): Float64Array<ArrayBuffer> {
     const at = this.#place(8 * length)
     return at < 0 ? new Float64Array(length) : new Float64Array(this.#piece, at, length)
   }
 
-  /** Returns a zero-filled Uint8Array. */
   bytes(length: number): Uint8Array<ArrayBuffer> {
     const at = this.#place(length)
     return at < 0 ? new Uint8Array(length) : new Uint8Array(this.#piece, at, length)

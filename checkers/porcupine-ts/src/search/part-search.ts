@@ -33,7 +33,7 @@ export class PartSearch {
 
   /**
    * Begins the search of a part. `members` selects its operations in ascending order, and undefined means all.
-   * `stepsMax` limits the steps for its sequential start.
+   * `stepsMax` limits how many leading operations that overlap no other are applied without a search.
    */
   static of<State, Input, Output>(
     model: Model<State, Input, Output>,
@@ -112,12 +112,12 @@ export class PartSearch {
   }
 
   /**
-   * Returns the layer that ends the shortest illegal prefix, and keeps the search of the longest legal prefix.
-   * Look-ahead abandons configurations before they get as deep as they could, so that prefix must be found by deciding
-   * prefixes, which works because prefixes of legal histories are legal. The strides first double and then halve, since
-   * look-ahead gives up shortly before the failing return, and each longer prefix costs about as much as the whole
-   * history. These steps are not counted. A prefix that costs ten times as much as the whole is abandoned, and the
-   * answer is then the shortest prefix *found* to be illegal.
+   * Finds the index of the return that ends the shortest illegal prefix, and keeps the search of the longest legal
+   * prefix. Look-ahead abandons branches before they get as deep as they could, so that prefix must be found by
+   * deciding prefixes, which works because prefixes of legal histories are legal. The strides first double and then
+   * halve, since look-ahead gives up shortly before the failing return, and each longer prefix costs about as much as
+   * the whole history. These steps are not counted. A prefix that costs ten times as much as the whole is abandoned,
+   * and the answer is then the shortest prefix *found* to be illegal.
    */
   #shortestPrefix(rest: Rest): number {
     const { timeline, transitions } = rest

@@ -36,10 +36,13 @@ type Steps = Omit<Transitions<unknown, unknown, unknown>, 'states'>
 
 export type SearchStatus = 'linearizable' | 'violation' | 'steps' | 'bytes'
 
-/** A cursor value past all others, which means that a configuration has nothing left to try. */
+/** A cursor value past all others, which means that a search node has no operation left to try. */
 const NONE_LEFT = 0x7fffffff
 
-/** At most this many forced operations are linearized in a row, before the step limit is checked again. */
+/**
+ * At most this many operations that are the only possible next step are linearized in a row, before the step limit is
+ * checked again.
+ */
 const FORCED_MAX = 32
 
 /** The initial capacity of the search stack. It doubles whenever it is full. */
@@ -72,8 +75,8 @@ export class Search {
   #told: number[] | undefined
   steps = 0
   /**
-   * This is true if look-ahead abandoned a configuration. The deepest layer reached may then not be the deepest
-   * reachable one.
+   * This is true if the model's look-ahead cut off a branch. The search may then have stopped short of the end of the
+   * longest legal prefix.
    */
   hasPruned = false
 
@@ -181,8 +184,8 @@ export class Search {
   }
 
   /**
-   * Enters the configuration that `operation` led to. `isMoved` says whether that step changed the state. Returns false
-   * if the configuration was seen before or is a dead end.
+   * Records the search node that linearizing `operation` led to, and pushes it on the stack. `isMoved` says whether
+   * that step changed the state. Returns false if the node was seen before or is a dead end.
    */
   #enter(parent: number, operation: number, isMoved: boolean): boolean {
     const isOpen = this.#close(isMoved)
@@ -209,8 +212,8 @@ export class Search {
   }
 
   /**
-   * Returns the state before `operation` if that is a crashed operation that has not yet enabled a return or a read.
-   * Otherwise it returns NO_STATE.
+   * If `operation` is a crashed one whose linearization has not yet let the search pass a return or linearize a read,
+   * this returns the state before it. Otherwise it returns NO_STATE.
    */
   #idleState(parent: number, operation: number): number {
     if (operation < 0 || ((this.#timeline.flags[operation] as number) & CRASHED) === 0) return NO_STATE
@@ -248,7 +251,7 @@ export class Search {
     }
   }
 
-  /** Advances to the first layer whose returning operation is not yet linearized. Returns false if there is none. */
+  /** Moves the search past all returns whose operations are already linearized. Returns false if no return is left. */
   #advance(): boolean {
     const { returns, slot, calls, flags } = this.#timeline
     while (this.#live.layer < this.#layers) {
@@ -258,7 +261,8 @@ export class Search {
       if (((this.#mask[word] as number) & bit) === 0) return true
       this.#mask[word] = (this.#mask[word] as number) & ~bit
       this.#live.forward()
-      // The state is unchanged, so only newly called reads can fit now. The position after the last layer has no calls.
+      // Try to linearize the newly called reads. The state is unchanged, so older reads are still illegal. After the
+      // last return there are no calls.
       const { layer } = this.#live
       for (let operation = calls[layer] as number; operation < (calls[layer + 1] ?? 0); operation++) {
         if (((flags[operation] as number) & READ_ONLY) !== 0) this.#takeIfIdle(slot[operation] as number)
@@ -267,7 +271,7 @@ export class Search {
     return false
   }
 
-  /** Returns true if only one live operation is not yet linearized. That must be the one that returns next. */
+  /** Returns true if only one open operation is not yet linearized. That must be the one that returns next. */
   #isOneLeft(): boolean {
     const { all } = this.#live
     let found = 0
@@ -301,7 +305,10 @@ export class Search {
     return grown
   }
 
-  /** The deepest layer reached. After a violation without look-ahead, its return ends the shortest illegal prefix. */
+  /**
+   * The greatest number of returns that the search got past. After a violation without look-ahead, the next return ends
+   * the shortest illegal prefix.
+   */
   get deepestLayer(): number {
     return this.#deepest.layer
   }

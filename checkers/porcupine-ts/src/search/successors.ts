@@ -1,11 +1,11 @@
 /**
- * Enumerates the operations that a configuration tries next, and skips those that need no try. First comes the
- * operation that returns next, then the other live ones in order of return, then the crashed ones that enable the next
- * return, and last the other crashed ones. There may be hundreds of crashed operations, most of which are useless at
- * the moment.
- * A cursor encodes the progress as one number in three ranges: the layer at which the last tried operation returns,
- * then (after all layers) the slot of the last enabling crashed operation, then (after all slots) the slot of the last
- * other one.
+ * Enumerates the operations that the search tries to linearize next, and skips those that need no try. First comes the
+ * operation that returns next, then the other open ones in order of return, then the crashed ones that can make the
+ * next return legal, and last the other crashed ones. There may be hundreds of crashed operations, most of which are
+ * useless at the moment.
+ * A cursor encodes the progress as one number in three ranges: the layer (index of the return) of the last tried
+ * operation, then (after all layers) the slot (mask bit) of the last enabling crashed operation, then (after all slots)
+ * the slot of the last other one.
  */
 import type { Enabling } from './enabling.ts'
 import type { Live } from './live.ts'
@@ -23,8 +23,8 @@ export class Successors {
   readonly #slots: number
 
   /**
-   * `live` and `mask` are shared with the search, and describe its current configuration. Without `enabling`, every
-   * operation counts as enabling.
+   * `live` (the open operations) and `mask` (those already linearized) are shared with the search. Without `enabling`,
+   * every operation is assumed to be able to make the next return legal.
    */
   constructor(timeline: Timeline, live: Live, mask: Int32Array, enabling: Enabling | undefined) {
     this.#timeline = timeline
@@ -35,12 +35,12 @@ export class Successors {
     this.#slots = 32 * timeline.words
   }
 
-  /** The cursor before the first successor. */
+  /** The initial cursor, which points before the first operation that the search may linearize next. */
   get begin(): number {
     return this.#live.layer - 1
   }
 
-  /** Returns the next cursor, or EXHAUSTED. The cost is O(words + live operations). */
+  /** Returns the cursor of the next operation to try, or EXHAUSTED. The cost is O(mask words + open operations). */
   after(cursor: number): number {
     const helping = this.#layers
     const others = helping + this.#slots
@@ -63,8 +63,8 @@ export class Successors {
   }
 
   /**
-   * Returns the first slot from `begin` on whose crashed operation is not yet linearized, and does or does not enable
-   * the next return, as `enables` says.
+   * Returns the first slot (mask bit) from `begin` on whose crashed operation is not yet linearized, and can or cannot
+   * make the next return legal, as `enables` says.
    */
   #nextCrashed(begin: number, enables: boolean): number {
     const { crashed, at, layer } = this.#live
@@ -83,8 +83,8 @@ export class Successors {
   }
 
   /**
-   * Returns the first later layer that ends with the return of a live operation that is not yet linearized. If there is
-   * none, it returns the number of layers.
+   * Returns the index of the first return after `after` whose operation is open and not yet linearized. If there is
+   * none, it returns the number of returns.
    */
   #nextLayer(after: number): number {
     const { all, crashed, end } = this.#live
@@ -100,8 +100,8 @@ export class Successors {
   }
 
   /**
-   * Returns true if the operation can be skipped because an unused one of the same kind stands for it: a crashed one
-   * that was called earlier, or a completed one that returns earlier.
+   * Returns true if the operation can be skipped because an identical one that is not yet linearized is tried instead:
+   * a crashed one that was called earlier, or a completed one that returns earlier.
    */
   isStoodFor(operation: number): boolean {
     const { flags, twin, layer, calls } = this.#timeline

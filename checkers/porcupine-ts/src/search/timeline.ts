@@ -23,11 +23,14 @@ export const READ_ONLY = 2
  * return get no number.
  */
 export type Timeline = {
-  /** For each layer, the operation whose return ends it. */
+  /** The completed operations in order of return. Each return ends one layer (stretch of the history). */
   readonly returns: Int32Array
-  /** For each layer, the first operation that is called in it. An extra entry marks the end of the last layer. */
+  /**
+   * For each layer (stretch of the history up to the next return), the first operation that is called in it. An extra
+   * entry marks the end of the last layer.
+   */
   readonly calls: Int32Array
-  /** The number of 32-bit words in a mask, which has one bit for each slot. */
+  /** The number of 32-bit words in a bit mask over the operations that are open at once. */
   readonly words: number
   /** For each numbered operation, its index in the operations that the caller gave. */
   readonly source: Int32Array
@@ -35,11 +38,13 @@ export type Timeline = {
   readonly slot: Int32Array
   readonly flags: Uint8Array
   /**
-   * For each operation, the previous one of the same kind, or -1. Crashed operations are linked in order of call.
-   * Completed operations that are not read-only are linked in order of return.
+   * For each operation, the previous interchangeable one (same input and output), or -1. Crashed operations are linked
+   * in order of call. Completed operations that are not read-only are linked in order of return.
    */
   readonly twin: Int32Array
-  /** For each operation, the layer that its return ends. For a crashed operation it is the number of layers. */
+  /**
+   * For each operation, the index of its return among all returns. For a crashed operation it is the number of returns.
+   */
   readonly layer: Int32Array
 }
 
@@ -99,7 +104,10 @@ function inOrderOfReturn(returnAt: Float64Array, flags: Uint8Array, count: numbe
   return sorted.sort((a, b) => (returnAt[a] as number) - (returnAt[b] as number) || a - b)
 }
 
-/** Assigns each operation the lowest slot that is free at its call. */
+/**
+ * Assigns each operation a slot, its bit in the search's masks. It gets the lowest one that no open operation holds at
+ * its call.
+ */
 function slotsOf(returns: Int32Array, calls: Int32Array, slot: Int32Array) {
   const free: number[] = [-1]
   for (let layer = 0; layer < returns.length; layer++) {
@@ -123,7 +131,10 @@ function layersOf(returns: Int32Array, layer: Int32Array): Int32Array {
   return layer
 }
 
-/** Links each operation to the previous one of its kind. `newest` is scratch space with one entry for each kind. */
+/**
+ * Links each operation to the previous interchangeable one (of the same kind). `newest` is scratch space with one entry
+ * for each kind.
+ */
 function twinsOf(
   { returns, kind, flags }: Pick<Timeline, 'returns' | 'kind' | 'flags'>,
   newest: Int32Array,

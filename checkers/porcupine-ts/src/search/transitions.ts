@@ -1,7 +1,7 @@
 /**
- * Memoizes the model's steps, (state, kind) -> state, on demand. The table is dense while there are few kinds, and
- * otherwise an open-addressing hash table. Knossos instead fills its memo beforehand, and gives up if the states are
- * unbounded.
+ * Memoizes the model's steps, (state, kind) -> state, on demand. A kind is the id of an operation's input and output.
+ * The table is dense while there are few kinds, and otherwise an open-addressing hash table. Knossos instead fills its
+ * memo beforehand, and gives up if the states are unbounded.
  */
 import { type Deed, ILLEGAL, type Model } from '../model.ts'
 import type { Kinds } from './kinds.ts'
@@ -30,13 +30,22 @@ export class Transitions<State, Input, Output> {
   readonly states: States<State>
   readonly initial: number
   readonly #width: number
-  /** The dense table, indexed by state * width + kind. It holds the next state plus SHIFT. */
+  /**
+   * The dense cache of the model's steps, indexed by state * width + kind (the id of an operation's input and output).
+   * It holds the next state plus SHIFT.
+   */
   #table: Int32Array
-  /** The sparse table, which holds triples of state, kind and next state. */
+  /**
+   * The sparse cache of the model's steps, which holds triples of state, kind (the id of an operation's input and
+   * output) and next state.
+   */
   #sparse: Int32Array | undefined
   #sparseCount = 0
 
-  /** All operations must already be entered in `kinds`. `first` is the state in which the search begins. */
+  /**
+   * Creates an empty cache of the model's steps. All operations must already be entered in `kinds`. `first` is the
+   * state in which the search begins.
+   */
   constructor(model: Model<State, Input, Output>, kinds: Kinds<State, Input, Output>, first: State, memory: Memory) {
     this.#model = model
     this.#kinds = kinds
@@ -117,7 +126,10 @@ export class Transitions<State, Input, Output> {
     return this.#model.enables !== undefined
   }
 
-  /** Asks the model whether one kind of operation can enable another. Returns true if the model has no `enables`. */
+  /**
+   * Asks the model whether the operation with the id `kind` can make the one with the id `goal` legal. Returns true if
+   * the model has no `enables`.
+   */
   enables(kind: number, goal: number): boolean {
     return this.#model.enables?.(this.deedOf(kind), this.deedOf(goal)) ?? true
   }
@@ -127,8 +139,8 @@ export class Transitions<State, Input, Output> {
   }
 
   /**
-   * Asks the model's look-ahead whether `others` can still make the kind `goal` legal. Returns true if the model has no
-   * `viable`.
+   * Asks the model's look-ahead whether `others` can still make the operation with the id `goal` legal. Returns true if
+   * the model has no `viable`.
    */
   viable(state: number, goal: number, others: readonly Deed<Input, Output>[]): boolean {
     return this.#model.viable?.(this.states.at(state), this.deedOf(goal), others) ?? true

@@ -12,13 +12,16 @@
 import type { Memory } from './memory.ts'
 
 const NONE = -1
-/** `visit` returns one of these if it gives the configuration no number. */
+/**
+ * `visit` returns one of these instead of a new search node's number: SEEN if a visited node makes it redundant, and
+ * FULL at the memory limit.
+ */
 export const SEEN = -1
 export const FULL = -2
 
 /**
- * A record begins with 7 fields: layer, state, parent, operation, idle, hash, and the next record in the bucket. The
- * words of the mask follow.
+ * The record of a visited search node begins with this many fields: layer, state, parent, operation, idle, hash, and
+ * the next record in the bucket. The bit mask of its linearized operations follows.
  */
 const HEADER = 7
 
@@ -65,8 +68,8 @@ export class Visited {
   }
 
   /**
-   * Returns the state before the configuration's last operation, if that is a crashed one that has been of no use so
-   * far, and otherwise -1. See the rule "Idle" in search.ts.
+   * If the last operation linearized at this search node is a crashed one that has not yet made anything legal, this
+   * returns the state before it, and otherwise -1. See the rule "Idle" in search.ts.
    */
   idleOf(node: number): number {
     return this.#records[node * this.#stride + 4] as number
@@ -77,7 +80,9 @@ export class Visited {
     for (let word = 0; word < this.#words; word++) into[word] = this.#records[at + word] as number
   }
 
-  /** Returns true if `mask` equals the mask of `node` with this slot added. */
+  /**
+   * Returns true if `mask` marks the same operations as linearized as `node` does, plus the one with the bit `slot`.
+   */
   isMaskWith(node: number, slot: number, mask: Int32Array): boolean {
     const at = node * this.#stride + HEADER
     for (let word = 0; word < this.#words; word++) {
@@ -88,10 +93,10 @@ export class Visited {
   }
 
   /**
-   * Records a configuration and returns its number. Returns SEEN if a visited one dominates it, and FULL if the memory
-   * limit is reached. `crashed` marks the slots of this layer's crashed operations. `parent`, `operation` and `idle`
-   * are stored for the getters above. The expected cost is O(words) for each visited configuration that differs only in
-   * crashed operations.
+   * Records a search node and returns its number. Returns SEEN if a visited node is the same or differs only by having
+   * used fewer crashed operations, and FULL if the memory limit is reached. `crashed` is the bit mask of the crashed
+   * operations. `parent`, `operation` and `idle` are stored for the getters above. The expected cost is O(words) for
+   * each visited node that differs only in crashed operations.
    */
   visit(
     layer: number,
@@ -134,7 +139,8 @@ export class Visited {
   }
 
   /**
-   * The hash ignores crashed operations, so that configurations that may dominate each other land in the same bucket.
+   * Hashes a search node without its crashed operations, so that nodes that differ only in those land in the same
+   * bucket.
    */
   #hashOf(layer: number, state: number, mask: Int32Array, crashed: Int32Array): number {
     let hash = Math.imul(state + 1, 0x9e3779b1) ^ Math.imul(layer + 1, 0xc2b2ae35)

@@ -65,7 +65,10 @@ function applied(recorded: Recorded): Translated {
   return { input: { f, value: asked }, output: { applied: !refused } }
 }
 
-/** The reply to a write repeats the written value. If it does not, the client is at fault and not the system. */
+/**
+ * Translates an operation, and rejects a write whose reply does not repeat the written value. That is a fault of the
+ * client and not of the system.
+ */
 function ownValue(recorded: Recorded): Translated {
   const { f, asked, answered } = recorded
   if (f === 'write' && Array.isArray(answered) && answered[1] !== asked)
