@@ -1,7 +1,7 @@
 /**
  * Implements the clock port on containers, which makes nodes' monotonic clocks run fast or slow, or jump forward. They
  * never go back, so time that a clock has gained stays after the fault, as in the simulator. It is only for systems
- * that tolerate this (ContainerSystem.bearsMonotonicSkew).
+ * that tolerate this (ContainerSystem.toleratesMonotonicSkew).
  */
 
 import type { Measurement, PortCheck, PortStep } from '../../../contracts/ports.ts'
