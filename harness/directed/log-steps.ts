@@ -22,13 +22,13 @@ export function send(value: number): ClientRequest {
 export type Leadership = { readonly leader: string; readonly epoch: number; readonly operation: number }
 
 /**
- * Asks the nodes in `asked` in turn, until one reports a leader among them whose epoch is at least `epochAbove`.
+ * Asks the nodes in `asked` in turn, until one reports a leader among them whose epoch is at least `minEpoch`.
  * Replies identify the leader by its position in `nodes`, counted from 1.
  */
 export function* leadership(
   nodes: readonly string[],
   asked: readonly string[],
-  epochAbove: number,
+  minEpoch: number,
   deadlineMs: number,
 ): Step<Leadership> {
   const endNs = (yield* now()) + deadlineMs * 1e6
@@ -36,7 +36,7 @@ export function* leadership(
     const { operation, completion } = yield* invoke(asked[tries % asked.length] ?? '', LEADER, CALL_MS)
     const [number = 0, epoch = 0] = completion.type === 'ok' ? (completion.value as readonly number[]) : []
     const leader = nodes[number - 1]
-    if (leader !== undefined && asked.includes(leader) && epoch >= epochAbove) return { leader, epoch, operation }
+    if (leader !== undefined && asked.includes(leader) && epoch >= minEpoch) return { leader, epoch, operation }
     yield* sleep(PAUSE_MS)
   }
   throw new NotReached(`not within ${deadlineMs} ms: a leader among ${asked.join(', ')}`)

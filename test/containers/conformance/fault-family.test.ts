@@ -2,7 +2,7 @@
  * Checks the laws of fault families on real containers, with one cluster for all laws. The `picture` function captures
  * the nodes' state from the engine and the kernel, bypassing the fault ports under test.
  */
-import { afterAll, beforeAll } from 'vitest'
+import { afterAll, beforeAll, expect } from 'vitest'
 import { type FaultRig, faultFamilyLaws } from '../../../harness/conformance/fault-family-laws.ts'
 import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
 import { execIn } from '../../../harness/runtime/docker/exec.ts'
@@ -13,6 +13,7 @@ import { startListeners } from '../runtime/listener-system.ts'
 
 describeWithEngine('fault families on containers', () => {
   let listeners: Awaited<ReturnType<typeof startListeners>>
+  let untouched: unknown
   beforeAll(async () => {
     listeners = await startListeners(3)
   })
@@ -26,21 +27,29 @@ describeWithEngine('fault families on containers', () => {
     const { nodes, ports } = cluster
     const nodePicture = async (node: string) => {
       const helper = docker.getContainer(`ordeal-${run}-${node}-net`)
-      const [{ State, HostConfig }, rules, tables, queues, limits] = await Promise.all([
+      const [{ State, HostConfig }, rules, ruleset, queues, limits] = await Promise.all([
         containerOf(node).inspect(),
         execIn(helper, ['nft', '--stateless', 'list', 'chain', 'ip', 'ordeal', 'drops']),
-        execIn(helper, ['nft', 'list', 'tables']),
+        execIn(helper, ['nft', '--stateless', 'list', 'ruleset']),
         execIn(helper, ['iptables-save', '-t', 'raw']),
         execIn(helper, ['tc', 'filter', 'show', 'dev', 'eth0']),
       ])
-      const texts = { rules: rules.stdout, tables: tables.stdout, queues: queued(queues.stdout), limits: limits.stdout }
+      const texts = {
+        rules: rules.stdout,
+        // The tables of client faults stay after a heal, so only their rules show a fault.
+        clientRules: linesWith(ruleset.stdout, /ip saddr \S+ tcp dport/),
+        queues: linesWith(queues.stdout, /NFQUEUE/),
+        limits: limits.stdout,
+      }
       const cpuQuotaUs = Math.max(0, HostConfig.CpuQuota ?? 0)
       return { node, running: State.Running, paused: State.Paused, cpuQuotaUs, ...texts }
     }
+    const picture = () => Promise.all(nodes.map(nodePicture))
+    untouched ??= await picture()
     return {
       nodes,
       ports,
-      picture: () => Promise.all(nodes.map(nodePicture)),
+      picture,
       // All faults are healed here, because those left by a failed test would break the tests after it.
       close: async () => {
         for (let fault = 0; fault < 12; fault++) {
@@ -53,15 +62,13 @@ describeWithEngine('fault families on containers', () => {
         }
         await ports.perform({ port: 'process', do: 'resume', nodes })
         await ports.perform({ port: 'process', do: 'start', nodes })
+        // If healing restored a wrong value, the next law would take that value for the state before its fault.
+        expect(await picture()).toEqual(untouched)
       },
     }
   })
 })
 
-/** Returns the iptables rules that pass packets to an NFQUEUE. */
-function queued(saved: string): string {
-  return saved
-    .split('\n')
-    .filter((line) => line.includes('NFQUEUE'))
-    .join('\n')
+function linesWith(text, pattern) {
+  return text.split('\n').filter((line) => pattern.test(line))
 }
