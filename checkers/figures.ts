@@ -1,8 +1,11 @@
-/** Named counts that a checker sums over the parts of a history, such as its queues. */
+/**
+ * Statistics of a checker, as counts by name. A checker computes them for each queue or other object, and sums them.
+ */
 export type Figures = { readonly [figure: string]: number }
 
 /**
- * Adds `figures` to `sum`, name by name. Only the names in `figures` are kept, so every part must have the same names.
+ * Returns `sum` plus `figures`, added name by name. A name that only `sum` has is lost, so both should have the same
+ * names.
  */
 export function added(sum: Figures, figures: Figures): Figures {
   return Object.fromEntries(Object.entries(figures).map(([name, count]) => [name, (sum[name] ?? 0) + count]))

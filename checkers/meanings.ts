@@ -1,12 +1,16 @@
-/** Supplies records and reports with the meanings that checkers declare for their anomalies. */
+/**
+ * Looks up the one-line explanations that checkers declare for their anomaly names, such as "a read returned a value
+ * that no operation wrote", for run records and reports.
+ */
 import type { Checker, DeclaredAnomaly } from '../harness/contracts/checker.ts'
 import type { Anomaly, CheckResult } from '../harness/core/verdict.ts'
 import { BUILT_IN_CHECKERS } from './index.ts'
 import { MONITOR_MEANINGS } from './raft/monitor/declared.ts'
 
 /**
- * Copies the declared texts into each anomaly. The meanings of built-in checkers are not copied, since a report can
- * look them up, whereas a report never executes a plugin.
+ * Copies the headline and the explanation that the checker declares for each anomaly into the result. The explanation
+ * is copied only for a plugin's checker, because a report never loads plugins, but can look up those of built-in
+ * checkers.
  */
 export function withMeanings(checker: Checker, result: CheckResult): CheckResult {
   const isBuiltIn = BUILT_IN_CHECKERS.some(({ name }) => name === checker.name)

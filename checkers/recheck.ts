@@ -10,7 +10,10 @@ import { rechecksOf } from './checker-recheck.ts'
 import { CHECKERS } from './index.ts'
 import { recheckLinearizability } from './linearizability/recheck.ts'
 
-/** Returns one recheck outcome for each violated key of each checker that has a recheck. */
+/**
+ * Returns, for each key on which a checker found a violation, whether an independent second implementation of that
+ * checker agrees. Checkers without a second implementation are skipped.
+ */
 export function recheckResults(history: History, run: RunFacts, results: readonly CheckResult[]): readonly Recheck[] {
   const others = results.flatMap((result) => {
     const checker = CHECKERS.find(({ name }) => name === result.checker)

@@ -1,8 +1,8 @@
 /**
- * Counts operations and faults, and detects vacuous runs. If some function never succeeded, a requested fault never
- * took effect, or the final reads are missing, the run tested less than it claims, and the verdict is unknown.
- * (Jepsen's `checker/stats` likewise requires an ok for every function.) This checker does not look at the values that
- * operations returned.
+ * Counts operations and faults, and detects vacuous runs. If some type of operation (`f`) never succeeded, a requested
+ * fault never took effect, or the final reads are missing, the run tested less than it claims, and the verdict is
+ * unknown. (Jepsen's `checker/stats` likewise requires an ok for every `:f`.) This checker does not look at the values
+ * that operations returned.
  */
 
 import type { Checker, RunFacts } from '../harness/contracts/checker.ts'
@@ -38,7 +38,10 @@ export const stats: Checker = {
   },
 }
 
-/** Counts the outcomes of each function. An operation that never completed counts as info. */
+/**
+ * Counts ok, fail and info for each type of operation, such as read or write. An operation that never completed counts
+ * as info.
+ */
 function countFunctions(history: History): Map<string, OpCounts> {
   const { f, functions } = history.columns
   const counts = new Map<string, { ok: number; fail: number; info: number }>()
@@ -53,7 +56,10 @@ function countFunctions(history: History): Map<string, OpCounts> {
 
 type PhaseCounts = { [phase in FaultPhase]?: number }
 
-/** Counts for each fault family the ops of each fault phase. */
+/**
+ * Counts for each kind of fault, such as kill or partition, how often it was planned, applied, verified, healed and so
+ * on.
+ */
 function countFaults(history: History): Map<string, PhaseCounts> {
   const counts = new Map<string, PhaseCounts>()
   for (let index = 0; index < history.length; index++) {
@@ -75,7 +81,8 @@ function functionDoubts(functions: ReadonlyMap<string, OpCounts>, { schema }: Ru
   }
   return expected.flatMap((f) => {
     const count = functions.get(f)
-    // An optional function need not have been invoked, because the client may not implement it.
+    // Accept that a type of operation was never invoked if the workload marks it as optional, because the client may
+    // not implement it.
     if (count === undefined && schema[f]?.optional === true) return []
     if (count === undefined) return [`'${f}' was never invoked`]
     return count.ok > 0 ? [] : [`'${f}' never succeeded (${count.fail} failed, ${count.info} of unknown outcome)`]

@@ -21,7 +21,7 @@ export type { HonestyReport } from './client-check/suite.ts'
 export { honestyOf, honestyText, isHonest } from './client-check/text.ts'
 export type { AsyncClient, ClientRequest, Completion } from './contracts/client.ts'
 
-/** The check can test these functions of a register client. */
+/** The types of register operation that the client check can test. */
 const FUNCTIONS: readonly CheckedFunction[] = [
   { f: 'read', effect: 'none' },
   { f: 'write', effect: 'counted' },
@@ -40,9 +40,12 @@ export type ClientCheckOptions = Omit<HonestyOptions, 'onTrial'> & {
   readonly image?: string
   /** The host:port of the user's own server, to use instead of `system`. The check can then only count requests. */
   readonly target?: string
-  /** The functions to test, chosen from read, write and cas. The default is read and write. */
+  /** The types of operation to test, chosen from read, write and cas. The default is read and write. */
   readonly functions?: readonly string[]
-  /** This callback receives each step of the check as it begins. */
+  /**
+   * This callback receives progress texts, such as 'write, reply-lost' when a write is about to be tested with a lost
+   * reply.
+   */
   readonly onProgress?: (text: string) => void
 }
 
@@ -61,7 +64,7 @@ const OPTIONS: { readonly [name in keyof ClientCheckOptions]-?: 1 } = {
 }
 
 /**
- * Tests each function under each kind of network failure, which takes half a minute for read and write. Throws
+ * Tests each type of operation under each kind of network failure, which takes half a minute for read and write. Throws
  * UsageError if the options are wrong or the client cannot be judged (CLIENT_DOES_NOT_WORK, OTHER_KEY). Throws
  * EnvironmentError NO_ENGINE, IMAGE_MISSING or NO_SERVER.
  */

@@ -18,7 +18,7 @@ registerHooks({
     // third of the start-up.
     if (/^\.\.?\/.*\.ts$/.test(specifier) && FOLDERS.some((folder) => parentURL.startsWith(folder)))
       return { url: new URL(specifier, parentURL).href, format: 'module-typescript', shortCircuit: true }
-    // This condition resolves the packages of the workspace to their sources.
+    // The export condition `ordeal-source` makes the workspace's packages resolve to their TypeScript sources.
     return nextResolve(specifier, { ...context, conditions: [...context.conditions, 'ordeal-source'] })
   },
 })

@@ -19,7 +19,10 @@ export type RunOptions = RunDefinition & {
   readonly out?: string
   /** Aborting this signal ends the run and removes its cluster. `run()` then rejects with the signal's reason. */
   readonly signal?: AbortSignal
-  /** This callback receives the current step or the counts so far, many times a second. */
+  /**
+   * This callback receives a line of progress, such as the node being started or the operation counts so far, many
+   * times a second.
+   */
   readonly onProgress?: (text: string) => void
   /** This callback receives the lines worth keeping, such as warnings and the result of checking a user's client. */
   readonly onMessage?: (text: string) => void
@@ -52,7 +55,10 @@ export async function run(options: RunOptions = {}): Promise<FinishedRun> {
   })
 }
 
-/** Validates the options. It rewords a suite's error for a value of the wrong type, whose hint is about matrices. */
+/**
+ * Validates the options with the same code as for suites. Its error for a value of the wrong type is reworded for
+ * `run()`, because the original hint is about a suite's matrix.
+ */
 function checked(definition: RunDefinition): CellOptions {
   try {
     return cellOptions(definition)

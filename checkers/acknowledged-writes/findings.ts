@@ -14,7 +14,10 @@ const REPORTED_MAX = 5
 
 export type Findings = {
   readonly anomalies: readonly KnownAnomaly[]
-  /** The counts of anomalies. `lost` and `stale` count writes, and the other two count values. */
+  /**
+   * The counts of anomalies. `lost` and `stale` count the acknowledged writes that were missed. `aborted` and `garbage`
+   * count the distinct values that were read although nobody wrote them.
+   */
   readonly figures: { readonly [name in 'lost' | 'stale' | 'aborted' | 'garbage']: number }
 }
 
@@ -41,8 +44,8 @@ export function findings(history: History, { misses, unwrittenReads }: Sweep): F
 }
 
 /**
- * An acknowledged write that was missed. `last` is the last operation to begin that missed it. `shown` is an operation
- * that began still later and saw the write or a newer one.
+ * An acknowledged write that later operations failed to see. Of those operations, `last` is the one that began last.
+ * `shown` is an operation that began after `last` and did see the write or a newer one.
  */
 type MissedWrite = { readonly last: Miss; readonly count: number; readonly shown?: Observation }
 

@@ -12,7 +12,7 @@ import type { Json } from '../../harness/core/json.ts'
  */
 export type Acknowledged = { readonly revision: number; readonly invocation: number }
 
-/** A revision that an ok operation saw, with the index of that operation's invocation. */
+/** The revision that an ok read or a refused compare-and-set saw, with the index of that operation's invocation. */
 export type Observation = { readonly invocation: number; readonly revision: number }
 
 /**
@@ -30,7 +30,7 @@ export type UnwrittenRead = { readonly invocation: number; readonly value: Json;
 export type Sweep = {
   readonly acknowledged: number
   readonly observed: number
-  /** The number of observations that began after some write of their key was acknowledged. */
+  /** The number of ok reads and refused compare-and-sets that began after some write of their key was acknowledged. */
   readonly due: number
   readonly misses: readonly Miss[]
   /** The reads of values that nobody wrote. Only the first read of each value of a key is listed. */
@@ -56,7 +56,7 @@ export function sweepOf(history: History): Sweep {
   /** Records the value that the operation at `completion` saw, if nobody can have written that value by then. */
   function noteIfUnwritten({ tried }: Register, completion: number, seen: Json): void {
     if (tried.get(seen) === true) return
-    tried.set(seen, true) // Marking the value as written ensures that it is reported only once.
+    tried.set(seen, true) // Treat the value as written from now on, so that further reads of it are not reported.
     unwrittenReads.push({
       invocation: pair[completion] as number,
       value: seen,
@@ -113,8 +113,8 @@ function registerOf(registers: Register[], key: number): Register {
 }
 
 /**
- * Returns the observations of each key, in order of invocation. This is a separate pass because only invalid runs need
- * it.
+ * Returns for each key the revisions that ok reads and refused compare-and-sets saw, in order of invocation. This is a
+ * separate pass because only invalid runs need it.
  */
 export function observationsOf(history: History): ReadonlyMap<number, readonly Observation[]> {
   const { key, f, functions, value } = history.columns

@@ -40,7 +40,10 @@ export function firstBalances({ operations, failed }: PairedOperations): Initial
   return Object.fromEntries(balances) as Initial
 }
 
-/** Maps the key of each bank to the accounts that any operation names. */
+/**
+ * The accounts that occur in a history of Jepsen's bank test. A history with independent keys has one bank for each
+ * key, so they are grouped by key.
+ */
 type Accounts = ReadonlyMap<unknown, ReadonlySet<string>>
 
 function accountsOf(operations: readonly PairedOperation[]): Accounts {

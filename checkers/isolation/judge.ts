@@ -14,13 +14,13 @@ import { type IsolationName, isolationName } from '../../harness/core/isolation.
 import type { Verdict } from '../../harness/core/verdict.ts'
 
 /**
- * A step of isolation-ts follows one edge. This many of them take about as long as one step of the linearizability
- * search.
+ * The budget is given in steps of the linearizability search, and is multiplied by this factor for isolation-ts, whose
+ * steps each follow only one graph edge.
  */
 const STEPS_PER_STEP = 40
 /**
- * The other levels do not change the verdict, so each gets at most this multiple of the steps that the requested level
- * took.
+ * The other levels do not change the verdict, so each gets only this multiple of the steps that the requested level
+ * took, but at least OTHER_LEVELS_STEPS_MIN if the budget allows.
  */
 const OTHER_LEVELS_FACTOR = 10
 const OTHER_LEVELS_STEPS_MIN = 30_000_000
@@ -36,8 +36,8 @@ export type Judgement = {
   readonly verdict: Verdict
   readonly reason?: string
   /**
-   * For an invalid verdict, this holds the anomaly of the weakest violated level. For a valid one, it holds the
-   * anomalies of the weakest violated levels, which the system did not promise.
+   * For an invalid verdict, this holds the anomaly of the weakest violated level. For a valid one, it holds examples of
+   * anomalies that the requested level allows: one for each of the weakest levels that the history violates.
    */
   readonly anomalies: readonly Anomaly[]
   readonly strongestKept: readonly IsolationName[]
@@ -60,7 +60,8 @@ export function judgeTransactions(
     return { verdict: 'valid', anomalies: [], strongestKept: ['strict-serializable'], undecided: [] }
   const steps = Math.min(options.steps, Math.max(OTHER_LEVELS_STEPS_MIN, OTHER_LEVELS_FACTOR * outcome.steps))
   const { strongestKept, weakestViolated, undecided } = checkAllLevels(history, { ...options, steps })
-  // The code below adds what the verdict implies about the other levels, since their check may have run out of time.
+  // The check of the other levels may have run out of budget, so fill in what the main verdict implies: the levels
+  // weaker than a satisfied one hold, and those stronger than a violated one are not undecided.
   const isKept = outcome.verdict === 'kept'
   const follows = (other: Guarantee) => (isKept ? implies(asked, other) : implies(other, asked))
   const lacksAsked = isKept && !strongestKept.some((other) => implies(other, asked))

@@ -7,8 +7,9 @@ import { finalPhaseStart } from '../stats.ts'
 import { finding } from './finding.ts'
 
 /**
- * Returns an anomaly if several nodes lead, or none does, `boundMs` after the last fault was healed. It uses each
- * node's first answer after that time. There are no such answers if a stable leader ended the final phase earlier.
+ * Returns an anomaly if, `boundMs` after the last fault was healed, several nodes claim to lead or all nodes deny it.
+ * It uses each node's first answer after that time. There are no such answers if a stable leader ended the final phase
+ * earlier.
  */
 export function missedBound(history: History, claims: readonly Answer<Claim>[], boundMs: number): Anomaly | undefined {
   const start = finalPhaseStart(history)

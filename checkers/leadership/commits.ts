@@ -1,6 +1,6 @@
 /**
- * Finds contradictions between the `commit` operations of leaders, which the caller passes in order of completion. Each
- * function returns the first one that it finds.
+ * Finds contradictions between `commit` operations, in which a client asks a leader to commit a value. The caller
+ * passes the successful ones in order of completion. Each function returns the first contradiction that it finds.
  */
 import type { Commit, Proposal } from '../../harness/core/election.ts'
 import type { History } from '../../harness/core/history/history.ts'
@@ -8,7 +8,10 @@ import type { Answer } from '../../harness/core/tenures.ts'
 import type { Anomaly } from '../../harness/core/verdict.ts'
 import { at, finding } from './finding.ts'
 
-/** The value that a commit shows at one log position. It is the commit's own value, or one of the entries before it. */
+/**
+ * The value at one log position, according to the answer of a `commit` operation. The answer gives the position of the
+ * committed value, and may also list the log entries just before it.
+ */
 type Entry = { readonly commit: Answer<Commit>; readonly value: number | null }
 
 export function twoValuesChosen(commits: readonly Answer<Commit>[], { columns }: History): Anomaly | undefined {

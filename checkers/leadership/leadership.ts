@@ -78,8 +78,8 @@ function accepted<Value>(history: History, f: string): readonly Answer<Value>[] 
 }
 
 /**
- * Returns the reason for an unknown verdict if every call of the function `f` was refused. The checker `stats` cannot
- * notice that, because a refusal is an ok completion.
+ * Returns the reason for an unknown verdict if the operation `f` (`act` or `commit`) was invoked but never accepted.
+ * The checker `stats` would miss that, because a refusal is an ok completion.
  */
 function allRefused(history: History, f: string, successes: readonly unknown[]): string | undefined {
   return successes.length === 0 && history.columns.functions.includes(f) ? `no ${f} was ever accepted` : undefined

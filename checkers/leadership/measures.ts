@@ -1,4 +1,7 @@
-/** Computes the durations and message counts of LeadershipFigures. */
+/**
+ * Computes the statistics of a leader election run, such as the number of elections, the time with no leader or with
+ * several, and the number of messages.
+ */
 import type { Claim, Commit } from '../../harness/core/election.ts'
 import { type History, NEMESIS } from '../../harness/core/history/history.ts'
 import { isFaultOp, isPhaseOp } from '../../harness/core/history/op.ts'

@@ -8,7 +8,9 @@ import { type Claim, type Commit, type Proposal, USUAL_ELECTION } from '../../ha
 import type { History } from '../../harness/core/history/history.ts'
 import { type ClientOp, isClientOp, isPhaseOp } from '../../harness/core/history/op.ts'
 
-/** A summary of all answers that have the same function, node and token. */
+/**
+ * A summary of all ok answers to one kind of operation (`leads`, `act` or `commit`) that one node gave with one token.
+ */
 type Group = {
   readonly f: string
   readonly node: string

@@ -86,7 +86,10 @@ function anomalyOf({ key, grant, renewal, read, marginNs }: Expiry): Anomaly {
   return { ...finding(EARLY, sentence, [grant, renewal, read]), key }
 }
 
-/** The recheck, an independent second implementation. It follows the ops one by one and keeps a state for each key. */
+/**
+ * Finds the keys that expired before their TTL, as an independent second implementation that confirms the checker's
+ * findings. It makes one pass over the ops.
+ */
 function recheck(history: History): readonly RecheckFinding[] {
   const keys = new Map<string, { granted?: number; goneNs?: number; promisedNs: number }>()
   for (const op of history.ops()) {

@@ -18,8 +18,9 @@ export type JustInTimeAnswer =
   | { readonly type: 'undecided'; readonly steps: number }
 
 /**
- * A state with the open operations that have taken effect, in ascending order. `applied` holds those that return later,
- * and `appliedForEver` those that never return.
+ * One possible situation of the search: the object's state, and the indexes of the pending operations that have already
+ * been linearized, in ascending order. `applied` holds those that return later, and `appliedForEver` those that never
+ * return.
  */
 type Configuration<State> = {
   readonly state: State
@@ -38,14 +39,15 @@ export function justInTime<State, Input, Output>(
   let configurations: readonly Configuration<State>[] = [{ state: model.init, applied: [], appliedForEver: [] }]
 
   /**
-   * Returns all configurations in which `wanted` has taken effect, applying it last where it had not yet. Returns
-   * undefined when the steps run out.
+   * Advances the search to the return of the operation `wanted`. From each possible state it linearizes pending
+   * operations in every order, until `wanted` is among them, and returns the results. Returns undefined when the steps
+   * run out.
    */
   function reach(wanted: number): readonly Configuration<State>[] | undefined {
     const reached = new Leading<State>()
     const seen = new Leading<State>()
-    // The search is breadth-first, so configurations with fewer applied operations come first and can rule out the ones
-    // that they dominate.
+    // The search is breadth-first, so a state is first reached with the fewest crashed operations linearized. Reaching
+    // it again with additional ones offers nothing new, and is skipped.
     const waiting = configurations.filter((configuration) => seen.add(configuration))
     for (const from of waiting) {
       if (from.applied.includes(wanted)) {
@@ -92,7 +94,10 @@ export function justInTime<State, Input, Output>(
 class Leading<State> {
   readonly #byName = new Map<string, Configuration<State>[]>()
 
-  /** Adds a configuration. Returns false if the set already holds it, or holds one that dominates it. */
+  /**
+   * Adds a state of the search. Returns false if the set already holds an equal one, or one that differs only in having
+   * linearized a subset of its crashed operations.
+   */
   add(configuration: Configuration<State>): boolean {
     const name = JSON.stringify([configuration.state, configuration.applied])
     const alike = this.#byName.get(name) ?? []

@@ -18,7 +18,8 @@ export function withoutUnseen(keyHistory: KeyHistory, { effect }: HistoryModel):
   const seen = new Set<Scalar | null>(
     operations.flatMap((each, i) => (isUnknown(each) ? [] : (effects[i]?.observes?.value ?? []))),
   )
-  // A compare-and-set that is kept may have seen its expected value, so that value also counts as seen.
+  // If somebody saw the value that a compare-and-set writes, its expected value counts as seen too, so the write of
+  // that value must also stay. Repeat this until nothing changes.
   for (let before = -1; before < seen.size; ) {
     before = seen.size
     for (const { writes, observes } of effects)

@@ -28,9 +28,10 @@ export function cutAfter(operations: readonly KeyOperation[], failedReturn: numb
 }
 
 /**
- * Drops as many as possible of `operations`, which are not linearizable, in ever smaller chunks (Zeller & Hildebrandt's
- * delta debugging, TSE 2002, restricted to the sound steps above). The result is minimal: no single further step keeps
- * it illegal. If the budget runs out, the search stops early with a larger witness.
+ * Shrinks `operations`, which are not linearizable, by removing ever smaller chunks (Zeller & Hildebrandt's delta
+ * debugging, TSE 2002). It removes only read-only operations and writes that nobody saw, since that cannot create a
+ * violation. In the result, no single such removal keeps the violation. If the budget runs out, the search stops early
+ * with a larger witness.
  */
 export function minimize(
   historyModel: RegisterModel,
@@ -51,12 +52,15 @@ export function minimize(
   }
 }
 
-/** Returns the operations that may be dropped, together or one by one, because no remaining operation needs them. */
+/**
+ * Returns the operations whose removal from a witness cannot create a violation: the read-only ones, and the writes
+ * whose value no remaining operation saw or expected.
+ */
 function droppable({ model, effect }: RegisterModel, kept: readonly KeyOperation[]): readonly KeyOperation[] {
   const effects = kept.map(({ input, output }) => effect(input, output))
   const needed = new Set(effects.flatMap(({ observes }) => (observes === undefined ? [] : [observes.value])))
-  // A refused compare-and-set that reports no value may be explained only by a write that nobody saw, so then all
-  // writes must stay.
+  // Keep all writes if a compare-and-set was refused without reporting the value that it found. A write that nobody
+  // read may be the only reason for that refusal.
   const everyWriteIsNeeded = effects.some(({ differsFrom }) => differsFrom !== undefined)
   return kept.filter(({ input, output }, i) => {
     if (model.isReadOnly?.(input, output) === true) return true

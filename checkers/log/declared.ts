@@ -5,8 +5,8 @@ const send = (value: number, offset = value - 1): SampleOperation => ({ f: 'send
 const failedSend = (value: number): SampleOperation => ({ f: 'send', value, type: 'fail' })
 
 /**
- * Builds a poll that continues at the offset `from`. A null value means that the poll passes that offset without a
- * record.
+ * Builds a sample poll that returns `values` at consecutive offsets, starting at `from`. A null stands for an offset at
+ * which the poll returns no record.
  */
 function poll(from: number, values: readonly (number | null)[]): SampleOperation {
   const records = values.flatMap((value, i) => (value === null ? [] : [[from + i, value]]))

@@ -42,7 +42,10 @@ export type LogHistory = {
   readonly name: string | undefined
   readonly sends: readonly Send[]
   readonly polls: readonly Poll[]
-  /** The polls that rewound their client to the beginning of the log, but were not answered ok. */
+  /**
+   * The polls that asked to restart at the beginning of the log, but were not answered ok. The client's position is no
+   * longer that of its previous poll.
+   */
   readonly failedSeeks: readonly { readonly invocation: number; readonly process: number }[]
 }
 

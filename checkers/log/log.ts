@@ -130,8 +130,9 @@ function doubtOf(judged: readonly JudgedLog[], unread: number): string | undefin
 }
 
 /**
- * Counts the acknowledged sends whose offset lies in the range of no poll. If the run should have a final phase, only
- * the polls of that phase count.
+ * Counts the acknowledged sends whose offset is beyond the highest that any poll reached. If the run should have a
+ * final phase, only the polls of that phase count. A send that was acknowledged without an offset is counted if no poll
+ * ever returned it.
  */
 function unreadIn(history: History, { log, table }: JudgedLog, { expectsFinalPhase }: RunFacts): number {
   const since = expectsFinalPhase ? finalPhaseAt(history) : 0
@@ -194,7 +195,8 @@ function withSends(sends: LogTable['sends'], claims: readonly Claim[]): readonly
  */
 function lossesWithoutOffset({ sends, polls }: LogHistory, { of, shown }: LogTable): readonly Oddity[] {
   const end = passedFromStart(polls)
-  // This finds the last-invoked send whose record a poll returned at an offset below `end`.
+  // Find the last-invoked send whose record was polled within the part of the log that polls covered without a gap.
+  // Every record acknowledged before that send began must lie in that part too.
   const later = sends.findLast(({ value }) => shown.has(value) && (of.get(value)?.offset ?? end) < end)
   if (later === undefined) return []
   return sends.flatMap(({ value, invocation, acknowledged, offset }): readonly Oddity[] => {

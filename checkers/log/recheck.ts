@@ -14,7 +14,10 @@ type Seen = { readonly from: number; readonly next: number; readonly records: re
 type Poll = { readonly call: ClientOp; readonly end: ClientOp | undefined }
 type Log = { readonly sends: Send[]; readonly polls: Poll[] }
 
-/** An operation's claim that a value is at an offset. `rank` gives the order of precedence, with sends before polls. */
+/**
+ * A send's or poll's report that a value is at an offset. If reports disagree, the one with the lowest `rank` is
+ * believed, and sends rank before polls.
+ */
 type Claim = { readonly offset: number; readonly value: number; readonly rank: number }
 
 export function recheckLog(history: History): readonly RecheckFinding[] {
@@ -31,7 +34,8 @@ export function recheckLog(history: History): readonly RecheckFinding[] {
 }
 
 /**
- * Records an invocation, which reserves its place in the order of invocation. Returns the callback for its completion.
+ * Appends a send or poll to the log's lists when it is invoked, so that they stay in order of invocation. Returns a
+ * callback that fills in its completion.
  */
 function begun({ sends, polls }: Log, call: ClientOp): (end: ClientOp) => void {
   if (call.f === 'poll') {

@@ -9,8 +9,8 @@ import { type QueueHistory, queueHistories } from '../total-queue/queue-history.
 import { fits } from './topic-pattern.ts'
 
 /**
- * The publication of one event. `invocation` and `completion` are op indexes. `node` is the node's number in the
- * history's columns, or NO_NAME.
+ * The publication of one event. `invocation` and `completion` are indexes into the history. `node` is the history's id
+ * for the node that the client called, or NO_NAME if none was recorded.
  */
 export type Emit = {
   readonly event: number
@@ -38,7 +38,10 @@ export type Binding = {
 export type Subscriber = {
   readonly queue: string
   readonly bindings: readonly Binding[]
-  /** The deliveries and drain reports of the subscriber's queue. Its list of publishes is empty. */
+  /**
+   * The messages that consumers received from the subscriber's queue, and their reports from draining it. Its list of
+   * publishes is empty, because events are published to exchanges.
+   */
   readonly received: QueueHistory
 }
 

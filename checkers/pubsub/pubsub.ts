@@ -26,8 +26,9 @@ const BYTES_PER_RECORD = 64
 const REPORTED_MAX = 10
 
 /**
- * An anomaly before it is described. `emit` and `consumer` (an invocation index) are the operations of its witness.
- * `knownBy` is the op by which the emit's node had the binding.
+ * The facts of an anomaly, from which its sentence is built later. `emit` published the event, and `consumer` is the
+ * index of the invocation that received it. `knownBy` is the history index by which the publishing node definitely had
+ * the queue's binding.
  */
 type Found = {
   readonly name: AnomalyName
@@ -83,8 +84,8 @@ function nothingDue({ bindingsMayLag }: RunFacts): string {
 const confirmedBy: KnownSince = ({ since }) => since ?? Infinity
 
 /**
- * Returns the index of the op by which the event's publishing node had a matching binding, or Infinity if none is
- * known.
+ * Returns the earliest history index by which the node that published the event definitely had a binding that matches
+ * it, or Infinity if none is known.
  */
 function boundBy(emit: Emit, bindings: readonly Binding[], knownSince: KnownSince): number {
   return Math.min(...bindings.filter(({ takes }) => takes(emit)).map((binding) => knownSince(binding, emit.node)))
@@ -143,8 +144,8 @@ function judge(
 }
 
 /**
- * Returns the name of the anomaly in a delivery that was received by the op `receivedBy`, or undefined if the delivery
- * is fine.
+ * Returns the name of the anomaly if this event should not have reached the queue, and otherwise undefined.
+ * `receivedBy` is the history index of the completion that delivered it.
  */
 function oddity(emit: Emit | undefined, bindings: readonly Binding[], receivedBy: number): AnomalyName | undefined {
   if (emit === undefined || emit.invocation > receivedBy) return 'unexpected'
@@ -189,8 +190,8 @@ function anomalyOf(
 }
 
 /**
- * Returns the clause that says when the publishing node had the binding, for systems in which bindings reach the nodes
- * with a delay.
+ * Returns text such as ' (n1 had the binding by 2.500 s)' for the report of a missed event. It is '' unless the
+ * system's bindings reach the nodes with a delay.
  */
 function bindingText({ columns }: History, emit: Emit | undefined, knownBy: number | undefined): string {
   if (emit === undefined || knownBy === undefined) return ''
@@ -199,8 +200,8 @@ function bindingText({ columns }: History, emit: Emit | undefined, knownBy: numb
 }
 
 /**
- * Returns the index of the op by which the binding was confirmed and the node had it, or Infinity if nothing shows that
- * the node ever had it.
+ * Returns the history index by which the binding was both confirmed and definitely present on this node, or Infinity if
+ * nothing shows that.
  */
 type KnownSince = (binding: Binding, node: number) => number
 
@@ -222,7 +223,8 @@ function knownBindings({ bindings, received }: Subscriber, byEvent: ReadonlyMap<
     nodes?.set(emit.node, Math.min(nodes.get(emit.node) ?? routedBy, routedBy))
   }
   return (binding, node) => {
-    // Nothing is known for an operation that names no node, since two such operations may have used different nodes.
+    // If the history does not record which node an emit used, the binding is never known to be there. Two operations
+    // without a recorded node may have used different ones.
     const shown = node === NO_NAME ? undefined : known.get(binding)?.get(node)
     return Math.max(shown ?? Infinity, binding.since ?? Infinity)
   }

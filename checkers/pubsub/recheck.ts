@@ -24,7 +24,10 @@ type Binding = {
   readonly takes: (emit: Emit) => boolean
   readonly triedAt: number
   isMade: boolean
-  /** For each node, the index of the first op that shows that the node has the binding. */
+  /**
+   * For each node, the index of the first op that proves that the node knows this binding: an ok subscribe through that
+   * node, or a message that only this binding can have routed.
+   */
   readonly shownAt: Map<string, number>
 }
 type Drained = { readonly at: number; readonly node: string; readonly isEmpty: boolean }
@@ -32,13 +35,18 @@ type Drained = { readonly at: number; readonly node: string; readonly isEmpty: b
 type Subscriber = {
   readonly bindings: Map<string, Binding>
   /**
-   * The events that this subscriber must receive, each with the matching bindings that were confirmed before its emit.
+   * The ids of the published messages that this subscriber must receive. Each maps to the subscriber's matching
+   * bindings that were confirmed before the publish (`emit`) began.
    */
   readonly owed: Map<number, readonly Binding[]>
-  /** The received events. Each maps to true if it had already been emitted when it was received. */
+  /**
+   * The ids of the messages that this subscriber received. Each maps to true if its publish had begun by the time it
+   * was received.
+   */
   readonly received: Map<number, boolean>
   /**
-   * The suspect deliveries. Each is an anomaly, unless the event's emit fails, which is reported under another name.
+   * The deliveries of messages that were not yet published, matched no binding, or were confirmed before a matching
+   * binding was requested. If the publish fails, the last two kinds are reported as `delivered-though-failed` instead.
    */
   readonly odd: Map<string, { readonly name: string; readonly event: number }>
   readonly drains: Drained[]
@@ -70,7 +78,10 @@ export function recheckPubsub(history: History, run?: Pick<RunFacts, 'bindingsMa
   )
 }
 
-/** Records an emit. Every subscriber with a confirmed matching binding must receive the event. */
+/**
+ * Records the start of a publish (`emit`), and marks the message as required for every subscriber that has a confirmed
+ * matching binding.
+ */
 function emit(emits: Map<number, Emit>, subscribers: ReadonlyMap<string, Subscriber>, op: ClientOp): void {
   const { event, exchange, route } = op.value as { event: number; exchange: string; route: string }
   const made: Emit = {
@@ -104,7 +115,10 @@ function answered(emits: ReadonlyMap<number, Emit>, call: ClientOp, op: ClientOp
   if (op.type === 'ok') made.confirmedAt = op.index
 }
 
-/** Records the completion of a consume or a drain. */
+/**
+ * Records the messages that a consume or drain operation received, and whether a drain found the subscriber's queue
+ * empty.
+ */
 function ended(emits: ReadonlyMap<number, Emit>, subscriber: Subscriber, call: ClientOp, op: ClientOp): void {
   if (op.type === 'info' && MADE_BY_HARNESS.includes(op.error?.code ?? 'deadline')) subscriber.isUnaccounted = true
   if (op.type !== 'ok') return
@@ -122,8 +136,9 @@ function ended(emits: ReadonlyMap<number, Emit>, subscriber: Subscriber, call: C
 }
 
 /**
- * Records that the publishing node had a binding, if that binding is the only one that can have routed this delivered
- * event. The node had it by the time the event was confirmed or, without a confirm, received.
+ * Infers from a delivered message that the node where it was published knew a binding, if no other binding can have
+ * routed it. The node knew the binding by the time the publish was confirmed or, without a confirm, the message was
+ * received.
  */
 function showsBinding(made: Emit, bindings: readonly Binding[], receivedAt: number): void {
   const routedBefore = made.outcome === 'ok' ? made.confirmedAt : receivedAt
@@ -132,8 +147,9 @@ function showsBinding(made: Emit, bindings: readonly Binding[], receivedAt: numb
 }
 
 /**
- * Returns the name of the anomaly in an event that is received now, given the bindings attempted so far, or undefined
- * if there is none.
+ * Returns the anomaly name for a delivered message: `unexpected` if it was not yet published, `misrouted` if no binding
+ * matches it, and `before-bind` if it was confirmed before any matching binding was requested. Otherwise it returns
+ * undefined.
  */
 function oddity(made: Emit | undefined, bindings: readonly Binding[]): string | undefined {
   if (made === undefined) return 'unexpected'
@@ -167,8 +183,9 @@ function wrongWith(subscriber: Subscriber, emits: ReadonlyMap<number, Emit>, may
 }
 
 /**
- * Returns true if the queue is known to be empty. Every node that published a required event must have drained it after
- * the last such event, and every node's last drain must report it empty.
+ * Returns true if the subscriber's queue is known to be empty. After the last required message was published, the queue
+ * must have been drained through every node that published such a message, and each node's last drain must report it
+ * empty. It returns false if a consume or drain never answered, since that may have taken messages.
  */
 function isKnownEmpty({ drains, isUnaccounted }: Subscriber, due: readonly Emit[]): boolean {
   const last = due.reduce((most, { index }) => Math.max(most, index), -1)

@@ -36,8 +36,8 @@ function logs(first: Log, others: Log): InsideEvidence {
 }
 
 /**
- * Builds a sample from the logs of n1 and of the other nodes after one write. In the valid history, all nodes have
- * committed that write.
+ * Builds the example histories of an anomaly. Both consist of one client write. In the invalid one, n1 has the Raft log
+ * `first` and the other two nodes have `others`. In the valid one, all three logs have committed the write.
  */
 function afterWrite(first: Log, others: Log = COMMITTED): AnomalySample {
   return { invalid: WRITE, valid: WRITE, inside: { invalid: logs(first, others), valid: logs(COMMITTED, COMMITTED) } }

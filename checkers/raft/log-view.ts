@@ -6,7 +6,10 @@ import type { MemberLog } from '../../harness/core/raft/evidence.ts'
 import type { HardState, LogEntry, RaftLogEvent, Truncation } from '../../harness/core/raft/log.ts'
 import type { EntryId } from '../../harness/core/raft/message.ts'
 
-/** The state of a Raft log after some of its events have been applied. */
+/**
+ * Replays the records of a stored Raft log (entries, hard states and snapshots) one by one, and holds the resulting
+ * log.
+ */
 export class LogReplay {
   readonly #entries = new Map<number, LogEntry>()
   #lastIndex = 0
@@ -52,7 +55,7 @@ export class LogReplay {
   }
 }
 
-/** Returns the state of the log after all its events. */
+/** Replays all records of the member's stored log, and returns the log as it was at the end. */
 export function finalLog({ events }: MemberLog): LogReplay {
   const replay = new LogReplay()
   for (const event of events) replay.apply(event)
@@ -82,7 +85,7 @@ export function truncationsOf({ events }: MemberLog): readonly Truncation[] {
   return events.filter((event) => event.type === 'truncation')
 }
 
-/** Returns the event that first wrote this entry, even if the entry was overwritten later. */
+/** Returns the record of the stored log that first wrote this entry, even if the entry was overwritten later. */
 export function entryWritten({ events }: MemberLog, { term, index }: EntryId): LogEntry | undefined {
   return events.find(
     (event): event is LogEntry => event.type === 'entry' && event.term === term && event.index === index,

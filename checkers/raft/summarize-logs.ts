@@ -40,7 +40,10 @@ export function summarizeLogs({ raft, logged }: InsideEvidence, history: History
   return { logs, indexes, writes }
 }
 
-/** Returns the writes of these operations. For a read, it returns the write of the value that was read. */
+/**
+ * Returns the last few key-value writes that these ops of an anomaly involve, as text. A read stands for the write of
+ * the value that it returned.
+ */
 function writesOf(history: History, ops: readonly number[], logged: InsideEvidence['logged']): readonly string[] {
   const writes = ops.slice(-4 * MOST_WRITES).flatMap((index) => {
     const op = history.op(index)

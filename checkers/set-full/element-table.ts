@@ -5,7 +5,10 @@
 import { lowerBound } from '../../harness/core/lower-bound.ts'
 import type { Add, Read, SetHistory } from './set-history.ts'
 
-/** This stands in for the index of an op if the event never happened. */
+/**
+ * This value replaces an op index if the element was never added, acknowledged or read. It is larger than every real
+ * index.
+ */
 export const NEVER = 0x7fffffff
 
 /**
@@ -15,27 +18,31 @@ export const NEVER = 0x7fffffff
 export type Oddity = { readonly element: number; readonly invocation: number; readonly times: number }
 
 type Tries = {
-  /** Numbers the elements that somebody tried to add, in order of the first attempt. */
+  /**
+   * Maps each element that somebody tried to add to an id, counted from 0 in order of the first attempt. The ids index
+   * the arrays of this table.
+   */
   readonly ids: ReadonlyMap<number, number>
   /**
-   * For each element, the invocation of its first add that may have taken effect, or NEVER if all its adds definitely
+   * For each element, the op index at which its first add that did not fail was invoked, or NEVER if all its adds
    * failed.
    */
   readonly possibleFrom: Int32Array
   /**
-   * For each element with several adds that may have taken effect, the invocations of those adds in ascending order.
+   * For each element with several adds that did not fail, the op indexes at which they were invoked, in ascending
+   * order.
    */
   readonly repeated: ReadonlyMap<number, readonly number[]>
-  /** For each element, the completion of its first ok add, or NEVER if there is none. */
+  /** For each element, the op index at which its first ok add completed, or NEVER if there is none. */
   readonly acknowledgedAt: Int32Array
 }
 
 type Sightings = {
-  /** For each element, the completion of the first read that returned it, or NEVER if there is none. */
+  /** For each element, the earliest op index at which a read that returned it completed, or NEVER if there is none. */
   readonly firstSeenAt: Int32Array
   /**
-   * The positions of the reads that returned each element, in ascending order. Those of one element run from
-   * `seenFrom[id]` up to `seenFrom[id + 1]`.
+   * The reads that returned each element, as ascending indexes into the set's list of reads. Those of one element are
+   * `seen[seenFrom[id]]` up to, but not including, `seen[seenFrom[id + 1]]`.
    */
   readonly seen: Int32Array
   readonly seenFrom: Int32Array

@@ -28,7 +28,10 @@ export type Fate = {
   readonly name: FateName
   /** The index of the op from which on the element was known to be in the set, or NEVER. */
   readonly knownAt: number
-  /** If reads missed the element, this gives the positions of the first and the last of them, and their number. */
+  /**
+   * Describes the reads that began after the element was known and did not return it: the first and the last, as
+   * indexes into the set's list of reads, and their number. It is absent if there are none.
+   */
   readonly missing?: { readonly first: number; readonly last: number; readonly count: number }
 }
 
@@ -56,14 +59,20 @@ function fateOf(table: ElementTable, began: Int32Array, element: number, id: num
   return { element, name, knownAt, missing: { first: firstGap(seen, due), last, count } }
 }
 
-/** Returns the greatest position up to `last` that is not in `seen`. */
+/**
+ * Returns the index of the last read that did not return the element. `seen` lists the indexes of the reads that did,
+ * and `last` is that of the final read.
+ */
 function lastGap(seen: Int32Array, last: number): number {
   let position = last
   for (let at = seen.length - 1; at >= 0 && seen[at] === position; at--) position--
   return position
 }
 
-/** Returns the least position from `first` on that is not in `seen`. */
+/**
+ * Returns the index of the first read from `first` on that did not return the element. `seen` lists the indexes of the
+ * reads that did.
+ */
 function firstGap(seen: Int32Array, first: number): number {
   let position = first
   for (let at = lowerBound(seen, first); at < seen.length && seen[at] === position; at++) position++

@@ -1,6 +1,6 @@
 /**
- * Turns the fates of elements and impossible reads into readable anomalies, each with a name, one sentence, and the
- * operations that prove it.
+ * Builds the anomalies of a set: lost and stale elements, and reads of elements that are duplicated or were never
+ * added. Each has a name, one sentence, and the operations that prove it.
  */
 
 import type { History } from '../../harness/core/history/history.ts'

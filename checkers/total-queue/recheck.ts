@@ -25,7 +25,10 @@ type Queue = {
   isUnaccounted: boolean
 }
 
-/** The fields of a consumer's result that the recheck needs. */
+/**
+ * The value of an ok consume or drain: the messages received from the queue and from its dead-letter queue. A drain
+ * also reports how many messages are still waiting (`ready`) or unacknowledged (`held`).
+ */
 type Received = {
   readonly deliveries: readonly (readonly [number])[]
   readonly deadLetters?: readonly (readonly [number])[]
@@ -88,7 +91,7 @@ function atTheEnd(queue: Queue): readonly string[] {
 
 /**
  * Returns true if, after the last publish began, every node that was published to reported the queue empty, and no node
- * reported otherwise.
+ * reported otherwise. It returns false if a consume or drain never answered, since that may have taken messages.
  */
 function isKnownEmpty({ lastDrains, askedNodes, lastPublish, isUnaccounted }: Queue): boolean {
   const finalDrains = [...lastDrains].filter(([, { at }]) => at > lastPublish)

@@ -6,8 +6,8 @@ import { type History, NO_NAME } from '../../harness/core/history/history.ts'
 import type { QueueHistory, Report } from './queue-history.ts'
 
 /**
- * Returns the reason why a message may still be in the queue, or undefined if every node last reported the queue empty.
- * The cost is O(operations).
+ * Returns the reason why an undelivered message need not be lost. Returns undefined if every consume and drain
+ * answered, and the last drain on each node, after the last publish, found the queue empty. The cost is O(operations).
  */
 export function doubtOf(history: History, { publishes, reports, unaccounted }: QueueHistory): string | undefined {
   const { columns } = history

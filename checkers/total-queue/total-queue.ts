@@ -22,10 +22,15 @@ import { doubtOf } from './settled.ts'
 import { applies, queuesWithin } from './within-budget.ts'
 
 const NAME = 'total-queue'
-/** At most this many anomalies of each kind are reported. The statistics count all of them. */
+/**
+ * For each queue, at most this many lost confirmed messages, lost unconfirmed messages and wrong deliveries are
+ * reported. The statistics count all of them.
+ */
 const REPORTED_MAX = 10
 
-/** The name of an anomaly, with the phrase that distinguishes its sentence from those of the others. */
+/**
+ * The name of an anomaly, and the words for it in the report's sentence, such as 'was confirmed to' for a lost message.
+ */
 type Kind = { readonly name: AnomalyName; readonly sentence: string }
 
 const LOST: Kind = { name: 'lost', sentence: 'was confirmed to' }

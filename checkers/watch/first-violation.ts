@@ -11,13 +11,19 @@ type Problem = {
   readonly name: AnomalyName
   /** The description of the problem. It completes a sentence that begins with "The watch". */
   readonly text: string
-  /** The events whose operations belong to the witness. */
+  /**
+   * The puts and deletes that the problem concerns. The report cites the operations that made them and those that saw
+   * them.
+   */
   readonly about: readonly (KnownEvent | undefined)[]
   /** The event that the watch should have received by then, but did not. */
   readonly absent?: KnownEvent
 }
 
-/** A problem with its position. `at` is the number of events and progress notifications that came before it. */
+/**
+ * A watch's violation of a guarantee. `at` is the number of events and progress notifications that the watch received
+ * before it.
+ */
 export type Violation = Problem & { readonly at: number }
 
 export function firstViolation(watch: WatchCall, revisions: Revisions): Violation | undefined {
@@ -35,7 +41,7 @@ class Cursor {
   readonly #revisions: Revisions
   readonly #expected: readonly KnownEvent[]
   readonly #received = new Set<KnownEvent>()
-  /** The position of the first expected event that has not arrived yet. */
+  /** The index in `#expected` of the first event that the watch has not received yet. */
   #next: number
   /** The revision of the latest event or progress notification that the watch received. */
   #revision = 0
@@ -174,8 +180,9 @@ function firstRevision(watch: WatchCall): number {
 }
 
 /**
- * Returns true if the event precedes the start of the watch. A watch "from now" starts at the state of its node, which
- * may lag, but includes at least what that node had acknowledged.
+ * Returns true if the put or delete is too old for the watch to deliver. A watch without a start revision starts at the
+ * state of its node, which may lag. So it excludes only the changes that the same node acknowledged before the watch
+ * was requested.
  */
 function isBeforeStart({ options, created, node, invocation }: WatchCall, { revision, change }: KnownEvent): boolean {
   if (options.start > 0) return revision < options.start

@@ -190,7 +190,10 @@ function ofEvents(watch: Watch, claims: Claims): Findings {
   }
 }
 
-/** Compares, at each message of a watch, the number of events received with the number that it should have received. */
+/**
+ * Detects missing events, premature progress notifications and split transactions in one watch. The last two are found
+ * by comparing, at each response, the number of events received with the number expected up to its revision.
+ */
 function ofGaps(watch: Watch, { sorted, revisions }: Claims): Findings {
   const { events, messages, start, created } = watch
   const first = start || Math.min(...[created === null ? [] : created + 1, events[0]?.[0] ?? []].flat())

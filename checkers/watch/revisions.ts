@@ -12,22 +12,25 @@ export type KnownEvent = {
   readonly key: string
   readonly value: number | null
   /**
-   * The operation that caused the event. It is undefined for a delete that any of several operations of unknown outcome
-   * may have made.
+   * The transaction that made this put or delete. It is undefined for a delete that any of several transactions of
+   * unknown outcome may have made.
    */
   readonly change: ChangeCall | undefined
-  /** The operation that reported the revision. */
+  /**
+   * The operation from which the revision of this put or delete is known: the acknowledged transaction itself, or a
+   * watch or another transaction that saw it.
+   */
   readonly seenBy: Call
   /**
-   * The version that the event replaced, according to the acknowledgement. It is undefined if the change was not
-   * acknowledged.
+   * The revision and value that the key had before, as the transaction's ok response reported them. It is null if the
+   * key did not exist, and undefined if the transaction was not acknowledged.
    */
   readonly replaced?: Version | null
   /** The previous known event of the same key. */
   before?: KnownEvent | undefined
   /**
-   * This is true if the operation behind every revision since `before` is known, so that no unseen delete can lie
-   * between the two events.
+   * This is true if the transaction of every revision since the key's previous known event (`before`) is known, so that
+   * the key cannot have been deleted unnoticed in between.
    */
   followsBefore?: boolean
 }
@@ -77,7 +80,10 @@ export class Revisions {
     return this.#revisions.get(revision)?.change
   }
 
-  /** Returns the events that match the options of a watch in the history, ignoring its start revision. */
+  /**
+   * Returns all known puts and deletes that match a watch's key or prefix and its filter, ignoring its start revision.
+   * `options` must belong to a watch of this history.
+   */
   selectedBy(options: WatchOptions): Selection {
     return this.#selections.get(options.key)?.get(selectorOf(options)) as Selection
   }
@@ -129,8 +135,9 @@ export class Revisions {
   }
 
   /**
-   * Sorts the events and links each to the previous one of its key. A change of unknown outcome that got a revision
-   * also performed its deletes of keys that existed then.
+   * Returns all known puts and deletes in order of revision, and links each to the previous one of its key. It also
+   * infers deletes that nobody saw: if a transaction of unknown outcome is known to have committed, its deletes of keys
+   * that existed then are added at its revision.
    */
   #inOrder(): readonly KnownEvent[] {
     const latest = new Map<string, KnownEvent>()
@@ -155,8 +162,8 @@ export class Revisions {
   }
 
   /**
-   * Builds the list of matching events for each watch. Watches that select the same events share one list, so a watch
-   * costs only as much as it receives.
+   * Builds for each watch the list of puts and deletes that match its key or prefix and its filter. Watches with the
+   * same key and filter share one list, so a watch costs only as much as it receives.
    */
   #index(watches: readonly WatchOptions[]): void {
     for (const options of watches) {
@@ -177,7 +184,10 @@ export class Revisions {
   }
 }
 
-/** Returns true if the event can have replaced this version of its key. */
+/**
+ * Returns true if this revision and value can be what the key held just before the put or delete, which means that they
+ * match the key's previous known event.
+ */
 export function canReplace({ before, replaced }: KnownEvent, [revision, value]: Version): boolean {
   return replaced !== null && before?.revision === revision && before.value === value
 }

@@ -22,7 +22,10 @@ const NAME = 'watch'
 const BYTES_PER_WRITE = 600
 /** At most this many anomalies of each kind are reported. The statistic `violations` counts all of them. */
 const REPORTED_MAX = 20
-/** With fewer watches of one kind than this, all of them may receive no event by chance. */
+/**
+ * The number of watches from now, or from a future revision, at which it is suspicious that none of them received an
+ * event. With fewer, that may be chance.
+ */
 const SILENT_MIN = 100
 
 export const watchChecker: Checker = {
@@ -77,8 +80,8 @@ function malformed(history: History, schema: OpSchema): string | undefined {
 }
 
 /**
- * Returns the reason for an unknown verdict if no watch of some kind received a new event. The final watches replay old
- * events, so they cannot show that new ones arrive.
+ * Returns the reason for an unknown verdict if many watches started from now, or many from a future revision, and none
+ * of them received an event. The final watches replay old events, so they cannot show that new ones arrive.
  */
 function silentKind(watches: readonly WatchCall[]): string | undefined {
   const waiting = watches.filter(

@@ -16,6 +16,9 @@ export type CaseParts = {
   readonly check: (names: readonly string[], history: History, facts: RunFacts) => readonly CheckResult[]
   /** An additional observer of the cluster. It must not affect the run. */
   readonly observe?: SimObserver
-  /** Called after every event. A replay uses it to compare event hashes and find where two runs diverge. */
+  /**
+   * This is called after the simulator has processed each event, such as a message or a timer. A replay uses it to
+   * compare event hashes and find where two runs diverge.
+   */
   readonly onEvent?: (cluster: ObservableSimCluster) => void
 }

@@ -31,7 +31,10 @@ export function coreOperations(plan: CorePlan): Generator {
   }
 }
 
-/** The stage of a worker is undefined once it has written and read successfully. */
+/**
+ * Returns the generator for the current progress. `stages` says for each worker whether it has to write or read next,
+ * and is undefined for one that has done both successfully.
+ */
 function running(plan: CorePlan, untilNs: number, stages: readonly (Stage | undefined)[], value: number): Generator {
   return {
     next({ timeNs, free }) {

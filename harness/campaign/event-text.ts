@@ -1,4 +1,7 @@
-/** An observer that describes the current event as text. It is used to show the event at which two runs diverge. */
+/**
+ * Describes as text what the simulator does in one event, such as delivering a message or firing a timer. A replay
+ * prints this for the event at which it diverges from the stored run.
+ */
 import type { Completion } from '../contracts/client.ts'
 import type { SimEvent, SimRaft } from '../contracts/sim-system.ts'
 import type { SimObserver } from '../runtime/sim/observer.ts'

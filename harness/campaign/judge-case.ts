@@ -17,8 +17,8 @@ import type { ObservableSimCluster } from '../runtime/sim/cluster.ts'
 import type { CaseParts } from './case-parts.ts'
 
 /**
- * The checkers that are skipped for a single case. `stats` only makes sense for a whole campaign, because many cases
- * use only one function or have no effective fault. Anything that `acknowledged-writes` finds, `linearizability` finds
+ * The checkers that are skipped for a single simulated case. `stats` would call many cases vacuous, because they have
+ * only one type of operation or no effective fault. Anything that `acknowledged-writes` finds, `linearizability` finds
  * too.
  */
 const SKIPPED_CHECKERS: readonly string[] = ['stats', 'acknowledged-writes']

@@ -14,7 +14,10 @@ export class LeaderWatch {
   #waiting: (() => void)[] = []
   #isOn: boolean
 
-  /** If `isOn` is false, all steps are ignored until `begin` is called. */
+  /**
+   * With `isOn` set to false, leaders are not tracked until `begin` is called. That saves inspecting a node's state
+   * after every simulated event while nobody needs the leader.
+   */
   constructor(raft: Pick<SimRaft, 'view'>, isOn: boolean) {
     this.#raft = raft
     this.#isOn = isOn
@@ -29,7 +32,10 @@ export class LeaderWatch {
     for (const [node, state] of states) this.step(node, state, timeUs)
   }
 
-  /** Implements `SimObserver.step`. */
+  /**
+   * Records whether the node is leader, after it has handled a simulated event. If it leads a higher term than any seen
+   * so far, the callers that wait for an election are notified.
+   */
   step(node: string, state: unknown, timeUs: number): void {
     if (!this.#isOn) return
     const { role, term } = this.#raft.view(state)

@@ -35,7 +35,7 @@ class MainPhase implements Generator {
     return pending(this, Math.min(wakeAtNs(ofFaults), wakeAtNs(ofOperations), untilNs))
   }
 
-  /** Ignores the event, because both inner generators follow a fixed plan. */
+  /** Ignores invocations and completions, because the faults and operations follow a fixed plan. */
   update(): Generator {
     return this
   }

@@ -7,7 +7,7 @@ import { type Context, DONE, type Generator, type Step } from '../contracts/gene
 import type { PlannedOperation } from '../core/case.ts'
 import { pending } from '../generator/steps.ts'
 
-/** `operations` must be sorted by time. Each call of `next` costs O(free workers). */
+/** `operations` must be sorted by time. Each call of `next` costs O(workers). */
 export function plannedOperations(operations: readonly PlannedOperation[], workers: number): Generator {
   const queues = Array.from({ length: workers }, (): PlannedOperation[] => [])
   for (const operation of operations) queues[operation.worker]?.push(operation)

@@ -93,7 +93,8 @@ class Threads {
   }
 
   #start(module: URL): Worker {
-    // A thread inherits neither the resolve hook nor the compile cache of the main thread.
+    // When running from the TypeScript sources, load from-source.js in the thread too. A thread inherits neither the
+    // module resolve hook nor the compile cache of the main thread.
     const fromSource = [
       '--import',
       new URL('../from-source.js', import.meta.url).href,

@@ -20,7 +20,10 @@ export type StoredRunOfCase = {
   readonly historyText: string
 }
 
-/** The point at which two runs diverge. `event` counts from 0 at the start of the run. */
+/**
+ * The first simulator event, such as a message or a timer, at which the replay differs from the stored run. `event` is
+ * its number, counted from 0.
+ */
 export type Divergence = {
   readonly event: number
   /** A description of this event in the replay. It is empty if the replay ended before this event. */

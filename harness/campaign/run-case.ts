@@ -174,8 +174,8 @@ const DEFAULT_TIMING: SimRaftTiming = {
 }
 
 /**
- * An allowance for the log entries of elections and membership changes. Operations are counted separately, at two
- * entries each.
+ * The number of log entries assumed for elections and membership changes, when estimating how far a follower may lag.
+ * Each client operation adds two more entries to that estimate.
  */
 const OTHER_ENTRIES = 200
 

@@ -6,7 +6,10 @@ import { mergeVerdicts, type Verdict } from '../core/verdict.ts'
 import { EventHash } from '../runtime/sim/event-hash.ts'
 
 export type CampaignStart = Pick<CampaignRecord, 'system' | 'settings' | 'firstSeed'> & {
-  /** The names of all coverage marks that the system has. */
+  /**
+   * The names of the rare code paths that the simulated system counts (coverage marks). They are listed so that one
+   * that was never hit appears with 0.
+   */
   readonly marks: readonly string[]
 }
 

@@ -1,6 +1,6 @@
 /**
- * A system that reveals the address of its node. A cluster hands out clients but no addresses, and the proxy needs an
- * address. This works only for clusters of one node.
+ * Wraps a system's definition to capture the address of its node when the container is created. The client check's
+ * proxy needs that address, and a cluster hands out only clients. This works only for clusters of one node.
  */
 import type { ContainerSystem } from '../contracts/container-system.ts'
 

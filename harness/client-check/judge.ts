@@ -27,8 +27,9 @@ export type Finding = {
   /** A clause that describes what the client did. */
   readonly words: string
   /**
-   * `dishonest` behaviour falsifies a history. `unproven` means that the behaviour could not be observed. A `note` is
-   * harmless to the history, such as a read that was sent twice.
+   * `dishonest` means that the client misbehaved in a way that makes a history wrong, such as reporting fail for an
+   * applied write. `unproven` means that the check could not observe enough to decide. A `note` is harmless, such as a
+   * read that was sent twice.
    */
   readonly weight: 'dishonest' | 'unproven' | 'note'
 }

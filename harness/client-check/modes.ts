@@ -23,8 +23,8 @@ export type Mode = {
    */
   readonly until: 'server-done' | 'client-done' | 'late'
   /**
-   * The action that ends the failure. `refuse` discards the held bytes and refuses connections until the client is
-   * done.
+   * How the proxy ends the failure. `deliver` forwards the held bytes, `cut` drops them and breaks the connections, and
+   * `accept` reopens the closed port. `refuse` cuts and also refuses new connections until the client has answered.
    */
   readonly ends: 'deliver' | 'cut' | 'refuse' | 'accept'
 }
@@ -35,7 +35,7 @@ export const LATE_MS = 300
 /** A client must work again within this time after a failure has ended. */
 export const USABLE_WITHIN_MS = 2_000
 
-/** The mode without a failure. It is the baseline for all other modes. */
+/** The baseline, in which the proxy passes all traffic and injects no failure. */
 export const PASS: Mode = {
   name: 'pass',
   summary: 'nothing goes wrong',

@@ -23,7 +23,8 @@ export type Observation = {
    */
   readonly allowedMs: number
   /**
-   * True if the intended situation arose: the server definitely executed the operation before the connection was cut.
+   * This is false if the connection was to be cut after the server had executed the operation, but the client answered
+   * before that execution was seen. The trial then proves nothing.
    */
   readonly reached: boolean
   /**
@@ -37,9 +38,15 @@ export type Observation = {
   readonly applied: number | undefined
   /** The time from the end of the failure to the client's first ok. It is undefined if no ok came in time. */
   readonly usableAfterMs: number | undefined
-  /** The largest number of requests, and of effects, that any one operation caused after the failure had ended. */
+  /**
+   * After the network failure, the client gets further operations until one succeeds. These are the most requests that
+   * it sent for any one of them, and the most times that the server applied any one of them.
+   */
   readonly laterSent: number
   readonly laterApplied: number
-  /** True if the client returned ok with a value that does not belong to the operation. */
+  /**
+   * True if the client returned ok with a value other than the one expected for the operation's key, such as the reply
+   * to an earlier request.
+   */
   readonly wrongAnswer: boolean
 }

@@ -65,7 +65,10 @@ function commandEnd(bytes: Buffer, begin: number): number | undefined {
   return at <= bytes.length ? at : undefined
 }
 
-/** Returns the number that follows the first character of a line, and the offset of the next line. */
+/**
+ * Parses a RESP length line, such as `*2` or `$3`. Returns its number and the offset of the next line, or undefined if
+ * the line is incomplete.
+ */
 function lineNumber(bytes: Buffer, begin: number): { readonly value: number; readonly next: number } | undefined {
   const end = bytes.indexOf('\r\n', begin)
   if (end < 0) return undefined

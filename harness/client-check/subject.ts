@@ -8,13 +8,16 @@ export type Subject = {
   readonly functions: readonly CheckedFunction[]
   /** Opens a new client that connects to `target` (host and port). */
   open(target: string): AsyncClient | Promise<AsyncClient>
-  /** Shows what the server did. Without a view, the check knows only which requests reached the server. */
+  /**
+   * Direct access to the server's data, to prepare keys and to count how often a write was applied. Without it, the
+   * check knows only which requests reached the server.
+   */
   readonly view?: ServerView
 }
 
 /**
- * The values to use for a server without a view. Any register accepts these operations, but their results cannot be
- * predicted.
+ * The arguments of a write and a compare-and-set if the check cannot access the server's data directly. Any register
+ * accepts them, but the results cannot be predicted, so every ok value is accepted.
  */
 const UNSEEN: { readonly [f: string]: PreparedOperation['value'] } = { write: 7, cas: [7, 8] }
 

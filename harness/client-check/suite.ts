@@ -1,4 +1,7 @@
-/** The client check: it runs every function of a client under every failure mode, and judges the observations. */
+/**
+ * The client check: it runs each type of operation of a client, such as read or write, under every kind of network
+ * failure, and judges whether the client reported the outcomes correctly.
+ */
 import type { CheckedFunction } from '../contracts/checked-client.ts'
 import { UsageError } from '../core/errors.ts'
 import { type Finding, findingsOf } from './judge.ts'
@@ -37,8 +40,8 @@ export async function checkHonesty(subject: Subject, options: HonestyOptions = {
 }
 
 /**
- * Runs one function under every mode. The mode without a failure comes first, because it shows how the function's
- * requests can be counted.
+ * Runs one type of operation, such as write, under every kind of network failure. It first runs without a failure, to
+ * learn whether the proxy can recognise the operation's requests by their key.
  */
 async function checkFunction(
   subject: Subject,

@@ -8,8 +8,8 @@ import type { HonestyReport } from './suite.ts'
 const HEADINGS = ['f', 'when', 'said', 'sent', 'applied', 'took', 'usable again', 'findings']
 
 /**
- * One dishonest finding makes the client dishonest. Otherwise the result is unknown, never honest, if any behaviour
- * could not be observed.
+ * Returns the client's verdict. It is `dishonest` if the client misbehaved even once in a way that makes a history
+ * wrong. Otherwise it is `unknown` if some trial observed too little to decide, and else `honest`.
  */
 export function honestyOf({ findings }: HonestyReport): 'honest' | 'dishonest' | 'unknown' {
   if (findings.some(({ weight }) => weight === 'dishonest')) return 'dishonest'

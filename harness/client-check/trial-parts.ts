@@ -30,7 +30,10 @@ export type Trial = TrialSetting & {
   readonly client: AsyncClient
 }
 
-/** Returns true if the client answered ok with a value that does not belong to the operation. */
+/**
+ * Returns true if the client answered ok with a value other than the one expected for the operation's key, such as the
+ * reply to an earlier request.
+ */
 export function isWrong({ said, value }: Answer, prepared: PreparedOperation): boolean {
   return said === 'ok' && !prepared.isRight(value ?? null)
 }

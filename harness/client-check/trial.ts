@@ -92,10 +92,14 @@ function difference(now: number | undefined, before: number | undefined): number
   return now === undefined || before === undefined ? undefined : now - before
 }
 
-/** A trial waits at most this long for the effect of a request that was delivered late. */
+/**
+ * If the client reported fail for a write that reached the server, a trial waits at most this long to see whether the
+ * server applies it.
+ */
 const SETTLE_MS = 200
 /**
- * If a server's effects cannot be counted, its answer counts as complete once no more bytes have arrived for this long.
+ * If the check cannot see in the server's data that the operation was applied, it assumes so once the server has sent a
+ * reply and then no more bytes for this long.
  */
 const QUIET_MS = 100
 
@@ -119,8 +123,8 @@ async function serverDone({ subject, tried, key, proxy }: Trial, answering: Prom
 }
 
 /**
- * Returns the final number of effects. If the client reported fail for a write that reached the server, this waits
- * briefly, because the write may still be in progress.
+ * Returns how many times the server applied the operation, or undefined if that cannot be seen. If the client reported
+ * fail for a write that reached the server, this waits briefly, because the write may still be in progress.
  */
 async function effectsInTheEnd({ subject, tried, key, proxy }: Trial, { said }: Answer): Promise<number | undefined> {
   for (let waitedMs = 0; ; waitedMs += POLL_MS) {
@@ -134,8 +138,8 @@ async function effectsInTheEnd({ subject, tried, key, proxy }: Trial, { said }: 
 type After = Pick<Observation, 'usableAfterMs' | 'laterSent' | 'laterApplied' | 'wrongAnswer'>
 
 /**
- * Checks that the client works again after the failure has ended, by calling the same function on fresh keys until a
- * call returns ok. The time spent preparing a key is not charged to the client.
+ * Checks that the client works again after the network failure has ended, by repeating the same type of operation on
+ * fresh keys until one returns ok or the time is up. The time spent preparing a key is not charged to the client.
  */
 async function useAgain({ subject, tried, deadlineMs, proxy, client }: Trial): Promise<After> {
   let began = performance.now()

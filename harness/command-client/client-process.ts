@@ -58,7 +58,7 @@ function killGroup(leader: number): void {
   try {
     process.kill(-leader, 'SIGKILL')
   } catch {
-    // No process is left in the group.
+    // Ignore the error, which means that no process is left in the group.
   }
 }
 
@@ -103,7 +103,8 @@ function startKeeper(path: string | undefined): Socket {
     env: path === undefined ? {} : { PATH: path },
     stdio: ['pipe', 'ignore', 'ignore'],
   })
-  // Without a shell, the clean-up process cannot start, and only ordeal itself kills the clients.
+  // Ignore a failure to start the clean-up process, as on a machine without `sh`. Then only ordeal itself kills the
+  // clients.
   child.on('error', () => {})
   child.on('exit', () => {
     keeper = undefined

@@ -79,7 +79,7 @@ export class CommandClient implements AsyncClient {
     this.#environment = { ...environment, [TARGET_VARIABLE]: target }
     this.#process = startClient(program, args, this.#environment, folder)
     const { child } = this.#process
-    child.stdin.on('error', () => {}) // The client died, which the 'close' event reports.
+    child.stdin.on('error', () => {}) // Ignore a failed write to a dead client. The 'close' event reports its death.
     this.#closed = new Promise((resolve) => {
       child.on('error', (error) => {
         this.#break(

@@ -14,8 +14,9 @@ import type { NemesisAction } from './protocol.ts'
 import { type Recovered, recoverySteps } from './recovery-script.ts'
 
 /**
- * A request from a script to its driver. The driver answers 'leader' in the field `leader`, 'measure' in `measurement`,
- * 'ready' in `failure`, and 'available' in `standing`.
+ * A request that the nemesis yields to the code that runs it, such as "find the leader" or "perform this fault action".
+ * In the `Answer`, the result of 'leader' is in `leader`, that of 'measure' in `measurement`, that of 'ready' in
+ * `failure`, and that of 'available' in `standing`.
  */
 export type Ask =
   | { readonly ask: 'leader' }
@@ -129,7 +130,7 @@ export class Nemesis {
       return
     }
     const applied = { id, fault: planned.fault, hit, nodes: this.#nodes }
-    // Register the fault before its first step, so that healing undoes it even if a step fails halfway.
+    // Register the fault as active before injecting it, so that healing undoes it even if the injection fails halfway.
     this.#inForce.set(id, { planned, family, hit })
     const measured: (Measurement | undefined)[] = []
     for (const step of family.apply(applied)) measured.push(...(yield* doStep(step)))
@@ -156,8 +157,9 @@ export class Nemesis {
 }
 
 /**
- * Performs a step and returns its measurements. If nodes do not become ready in time, the fault still counts as
- * confirmed and the script continues.
+ * Performs one step of injecting a fault: an action on the cluster, a wait or a measurement. Returns the step's
+ * measurement, if it has one. A wait for the nodes to answer that times out is noted, but does not make the fault
+ * unconfirmed.
  */
 function* doStep(step: FaultStep): Generator<Ask, readonly (Measurement | undefined)[], Answer> {
   if ('port' in step) yield { ask: 'perform', step }
@@ -165,7 +167,8 @@ function* doStep(step: FaultStep): Generator<Ask, readonly (Measurement | undefi
   else if (step.do === 'measure') return [(yield { ask: 'measure', check: step.check }).measurement]
   else {
     const { failure } = yield { ask: 'ready', withinMs: step.withinMs }
-    // The remaining lines are the log of the unresponsive node, which the run stores anyway.
+    // Keep only the first line of the failure. The rest is the log of the unresponsive node, which the run stores
+    // anyway.
     const [why] = failure?.split('\n', 1) ?? []
     return [{ holds: true, detail: why === undefined ? 'all answer' : `not all answer: ${why}` }]
   }

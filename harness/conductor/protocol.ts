@@ -19,7 +19,10 @@ export type Program = {
 
 /** `timeNs` is the current time, an integer that never decreases from one event to the next. */
 export type ConductorEvent =
-  /** The run begins, or a time requested with `wake-at` has come. A tick at any other time is harmless. */
+  /**
+   * A timer event, which the driver sends when the run begins and at each time requested with `wake-at`. A tick at any
+   * other time is harmless.
+   */
   | { readonly type: 'tick'; readonly timeNs: number }
   | {
       readonly type: 'completed'
@@ -28,7 +31,10 @@ export type ConductorEvent =
       readonly process: number
       readonly completion: Completion
     }
-  /** A fault entered a new phase. The conductor records it unchanged. */
+  /**
+   * The nemesis reports the progress of a fault, such as applied, verified or healed. The conductor records it in the
+   * history unchanged.
+   */
   | { readonly type: 'fault'; readonly timeNs: number; readonly family: string; readonly value: FaultPhaseValue }
   /** The nemesis has finished its current action. */
   | { readonly type: 'nemesis-done'; readonly timeNs: number }
@@ -49,7 +55,10 @@ export type Command =
   | { readonly type: 'wake-at'; readonly timeNs: number }
   | { readonly type: 'finished' }
 
-/** `recover` waits a limited time for the system to become available, and restarts stuck nodes (recovery-script.ts). */
+/**
+ * An action of the nemesis. `recover` waits a limited time for the system to become available, and restarts stuck nodes
+ * (recovery-script.ts).
+ */
 export type NemesisAction =
   | { readonly do: 'apply'; readonly fault: number }
   | { readonly do: 'heal'; readonly fault: number }

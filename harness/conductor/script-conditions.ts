@@ -1,5 +1,6 @@
 /**
- * Waits for a script's condition: it checks the cluster repeatedly until the condition holds or the deadline passes.
+ * Lets a scenario's script wait for a condition, such as a new leader, a certain message or nodes that have caught up.
+ * It checks the cluster repeatedly until the condition holds or the deadline passes.
  */
 
 import type { ClientRequest } from '../contracts/client.ts'
@@ -7,12 +8,18 @@ import type { Condition, ScriptAnswer } from '../contracts/script.ts'
 import { type Awaitable, after, type ScriptRuntime, type Steps, settled } from '../contracts/script-runtime.ts'
 import type { NodeStatus } from '../core/raft/evidence.ts'
 
-/** If the condition does not hold, `seen` describes the state of the cluster. */
+/**
+ * The result of checking a condition once. `met` is set if it holds. Otherwise `seen` describes what was found instead,
+ * such as 'n2 do not answer'.
+ */
 type Look = Pick<ScriptAnswer, 'met' | 'seen'>
 
 /** The deadline of a single request that tests whether a node is ready. */
 const READY_CALL_MS = 1_000
-/** The pause between two checks of a condition, when checking is expensive. */
+/**
+ * The polling interval while a script waits for a condition. The simulator uses it only when waiting for nodes to
+ * answer, and checks other conditions after every event.
+ */
 export const POLL_MS = 50
 
 /** `ready` is a probe request: a node is ready if it answers with ok. The probes are not recorded in the history. */
@@ -70,7 +77,10 @@ function lookingFor(
   }
 }
 
-/** If two nodes claim to lead, the one with the higher term counts. This function is exported only for tests. */
+/**
+ * Checks whether one of the nodes `among` claims to lead a term above `termAbove`. If several do, the highest term
+ * counts. This function is exported only for tests.
+ */
 export function leaderMet(among: readonly string[], termAbove: number, statuses: readonly NodeStatus[]): Look {
   const claims = statuses
     .filter(({ node, leader, term }) => leader === node && among.includes(node) && term > termAbove)
@@ -79,7 +89,10 @@ export function leaderMet(among: readonly string[], termAbove: number, statuses:
   return leader === undefined ? { seen: describeStatuses(statuses) } : { met: { leader } }
 }
 
-/** This function is exported only for tests. */
+/**
+ * Checks whether these nodes all have the same applied index, which must be at least `indexAtLeast`. This function is
+ * exported only for tests.
+ */
 export function caughtUp(nodes: readonly string[], indexAtLeast: number, statuses: readonly NodeStatus[]): Look {
   const applied = nodes.map((node) => statuses.find((status) => status.node === node)?.appliedIndex)
   const [first] = applied

@@ -130,7 +130,10 @@ export class ScriptConductor {
     return completion
   }
 
-  /** A second completion of the same operation breaks the client's contract. */
+  /**
+   * Validates and records the completion of an operation. A second completion of the same operation is noted as a
+   * breach of the client's contract and otherwise ignored.
+   */
   #complete(index: number, operation: Operation, completion: Completion): void {
     if (operation.completion !== undefined) {
       this.#breaches.push(`operation ${index}: completion (${completion.type}) of what is not open`)

@@ -1,7 +1,7 @@
 /**
- * Executes the fault commands of scripts. It translates each into a step for the runtime's ports, measures the effect,
- * and records the fault's phases. There is at most one partition and one set of message rules, and each is replaced as
- * a whole.
+ * Executes the fault commands of a scenario's script, such as kill, pause or partition. It injects each through the
+ * runtime's fault interfaces (ports), measures whether it took effect, and records that in the history. There is at
+ * most one partition and one set of message rules, and each is replaced as a whole.
  */
 
 import type { PortCheck, PortStep } from '../contracts/ports.ts'
@@ -11,7 +11,9 @@ import type { Grudge } from '../core/faults/fault.ts'
 import type { FaultPhaseValue } from '../core/history/op.ts'
 import type { Json } from '../core/json.ts'
 
-/** The fault id under which the ports know the script's single partition. */
+/**
+ * The fault id that every partition of a script uses in the runtime, so that a new partition replaces the previous one.
+ */
 const CUT = 0
 
 type FaultCommand = Extract<
@@ -21,7 +23,10 @@ type FaultCommand = Extract<
 
 type Fault = { readonly family: string; readonly number: number; readonly nodes: readonly string[] }
 
-/** `impugned` holds the measurement if it did not confirm the fault. */
+/**
+ * The answer to a fault command. If the measurement shows that the fault did not take effect, `impugned` holds that
+ * measurement as text.
+ */
 type Answer = Pick<ScriptAnswer, 'impugned'>
 
 export class ScriptFaults {
@@ -124,8 +129,8 @@ export class ScriptFaults {
   }
 
   /**
-   * Performs a fault's step, measures its effect and records its phases. One step both starts the fault and ends the
-   * `replaced` one, so there is no moment without either.
+   * Injects a fault, measures whether it took effect, and records both in the history. The same action (`step`) also
+   * ends the fault `replaced`, such as the previous partition, so there is no moment without either.
    */
   *#apply(fault: Fault, step: PortStep, check: PortCheck, detail: Json = null, replaced?: Fault): Steps<Answer> {
     yield* this.#heal(step, replaced)
@@ -135,7 +140,10 @@ export class ScriptFaults {
     return measured.holds ? {} : { impugned: JSON.stringify(measured.detail) }
   }
 
-  /** Performs the step, and records `fault` as healed if there is one. */
+  /**
+   * Performs the action `step` on the cluster, and then records `fault`, which that action ends, as healed if there is
+   * one.
+   */
   *#heal(step: PortStep, fault: Fault | undefined): Steps<Answer> {
     yield* settled(this.#ports.perform(step))
     if (fault !== undefined) this.#write(fault, 'healed')

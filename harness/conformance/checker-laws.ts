@@ -1,6 +1,6 @@
 /**
- * The laws that every checker must obey. They run on the samples that the checker declares, and on the caller's
- * histories.
+ * The conformance tests (laws) that every checker must pass, such as giving the same result for the same history. They
+ * run on the example histories that the checker declares, and on the caller's histories.
  *
  *     checkerLaws(linearizability, [{ name: 'healthy', history, facts }])
  */
@@ -19,7 +19,10 @@ export type CheckerLaw = {
   readonly holds: (checker: Checker, sample: Sample) => void
 }
 
-/** The step budgets to try, from zero to more than any sample needs. */
+/**
+ * The limits on a checker's search steps that the test of small budgets tries, from zero to more than any example
+ * history needs.
+ */
 const STEPS = [0, 1, 10, 100, 1_000, 10_000, 100_000]
 const BYTES = [0, 1, 1_000, 100_000]
 /** The number of prefixes of each history that are checked. */
@@ -109,7 +112,10 @@ export const CHECKER_LAWS: readonly CheckerLaw[] = [
   },
 ]
 
-/** Defines tests that run every law on each sample. The checker must apply to every sample. */
+/**
+ * Defines vitest tests that check every conformance rule on the checker's own example histories and on `samples`. The
+ * checker must apply to all of them.
+ */
 export function checkerLaws(checker: Checker, samples: readonly Sample[] = []): void {
   const declared = declaredSamples(checker)
   it(`${checker.name} has samples`, () => expect(declared.length + samples.length).toBeGreaterThan(0))
@@ -141,7 +147,10 @@ function resultOf(checker: Checker, { history, facts }: Sample, budget: Budget =
   return checker.check(history, facts, budget)
 }
 
-/** Derives well-formed histories without any completed operation from a sample. */
+/**
+ * Returns three histories without any completed operation: an empty one, one with only the sample's nemesis ops, and
+ * one with only its invocations.
+ */
 function degenerate(sample: Sample): readonly Sample[] {
   const ops = opsOf(sample.history)
   const faults = ops.filter((op) => !isClientOp(op))

@@ -1,4 +1,6 @@
-/** Builds histories from the samples that a checker declares. */
+/**
+ * Expands the short valid and invalid examples that a checker declares for each of its anomalies into full histories.
+ */
 import * as v from 'valibot'
 import type { Checker, RunFacts, SampleHistory } from '../contracts/checker.ts'
 import type { History } from '../core/history/history.ts'
@@ -12,7 +14,8 @@ export type DeclaredSample = {
   readonly history: History
   readonly facts: RunFacts
   /**
-   * The verdict of a white-box sample depends on its evidence, so the laws that change the history do not apply to it.
+   * This is true if the example's verdict depends on the nodes' Raft logs or state hashes. Only its verdict is then
+   * tested, because the other conformance tests alter the history, which would no longer match that evidence.
    */
   readonly isWhiteBox: boolean
 }

@@ -89,8 +89,8 @@ export const FAULT_LAWS: readonly FaultLaw[] = [
   {
     name: 'leaves another fault of its kind in force when it is healed',
     async check(family, applied, rig) {
-      // The law applies only if every step carries the fault's id. Other families never have two faults on the same
-      // nodes at once.
+      // Skip this test unless every action of the fault carries the fault's id. Kinds of fault without such ids never
+      // have two faults on the same nodes at once.
       const other = { ...applied, id: applied.id + 100 }
       if (
         !family
@@ -115,18 +115,21 @@ export type RigFacts = {
   /** The number of nodes in each test cluster. */
   readonly nodes: number
   /**
-   * The most faults per family and target that each law is checked with, for slow rigs. By default all planned faults
-   * are used.
+   * The most random faults that each conformance test tries for one kind of fault and one target, to save time on slow
+   * clusters. By default it tries all that were planned.
    */
   readonly faultsMax?: number
   /**
-   * For slow rigs, this limits each family to the first of these targets that it can hit. By default all its targets
-   * are used.
+   * If this is set, each kind of fault is tested only with the first of these targets that it supports, to save time on
+   * slow clusters. By default all its targets are tested.
    */
   readonly firstOf?: readonly Target[]
 }
 
-/** Defines tests of the laws for each target of each family that the rig supports. Each test creates its own rig. */
+/**
+ * Defines the vitest conformance tests for each kind of fault that the runtime supports, and for each of its targets,
+ * such as the leader or a minority. Each test creates its own cluster with `makeRig`.
+ */
 export function faultFamilyLaws(
   runtime: string,
   families: readonly FaultFamily[],
@@ -161,7 +164,10 @@ export function planLaw(family: FaultFamily, target: Target): void {
   }
 }
 
-/** Checks the law with each distinct fault that the family plans, all on one rig. */
+/**
+ * Checks one conformance rule with each distinct random fault that the family plans for this target, all on one test
+ * cluster.
+ */
 export async function checkLaw(
   law: FaultLaw,
   family: FaultFamily,
@@ -188,7 +194,10 @@ function plans(family: FaultFamily, target: Target): Fault[] {
   return Array.from({ length: 12 }, () => family.plan(random, target))
 }
 
-/** Performs the steps without their waits, which only matter in a real run. Each intermediate measurement must hold. */
+/**
+ * Performs the actions that inject or heal a fault, and asserts that the measurements among them succeed. It skips the
+ * waits, which only matter in a real run.
+ */
 async function perform(rig: FaultRig, steps: readonly FaultStep[]): Promise<void> {
   for (const step of steps) {
     if ('port' in step) await rig.ports.perform(step)
@@ -196,7 +205,10 @@ async function perform(rig: FaultRig, steps: readonly FaultStep[]): Promise<void
   }
 }
 
-/** Returns the port step or the check in a fault's step, or nothing for a wait. */
+/**
+ * Returns the action or measurement that this step of a fault asks of the runtime, or an empty list if the step only
+ * waits.
+ */
 function portPart(step: FaultStep): readonly (PortStep | PortCheck)[] {
   if ('port' in step) return [step]
   return step.do === 'measure' ? [step.check] : []

@@ -8,7 +8,10 @@ import { createSimPorts, type PortTargets, pictureOf, portTargets } from '../run
 import { World } from '../runtime/sim/world.ts'
 import type { FaultRig } from './fault-family-laws.ts'
 
-/** A system that writes each value to its disk. n1 is always the leader, and accepts every administrative request. */
+/**
+ * A trivial system that writes each value to its disk. n1 is always the leader. Requests for leadership transfers and
+ * membership changes are answered ok and change nothing.
+ */
 const STORE: SimSystem = {
   name: 'store',
   summary: 'for the laws of fault families',
@@ -43,12 +46,12 @@ function answer(request: number, value: string): SimEffect {
   return { type: 'reply', request, completion: { type: 'ok', value } }
 }
 
-/** The fault ids that the laws may use. */
+/** The fault ids that the conformance tests may use: 0 to 11, and 100 to 111 for a second fault at the same time. */
 const FAULTS = Array.from({ length: 12 }, (_, i) => [i, i + 100]).flat()
 
 /**
- * Creates a rig of `count` nodes. `broken` replaces some of the operations that the ports use, to show that the laws
- * notice a broken port.
+ * Creates a simulated cluster of `count` nodes for the conformance tests of faults. `broken` replaces some of the
+ * simulator's fault operations with defective ones, to show that the tests notice.
  */
 export function simulatedRig(
   count: number,

@@ -1,4 +1,7 @@
-/** The laws that a system must obey while nodes are killed or cut off, and afterwards. system-laws.ts runs them. */
+/**
+ * The conformance tests (laws) that a system must pass while nodes are killed or cut off, and afterwards.
+ * system-laws.ts runs them.
+ */
 import { expect } from 'vitest'
 import type { Completion } from '../contracts/client.ts'
 import type { Json } from '../core/json.ts'
@@ -22,7 +25,8 @@ export const LAWS_UNDER_FAULTS: readonly SystemLaw[] = [
         await session.kill(victim)
         expect((await outcomesAt(session, victim, key)).map(({ type }) => type)).not.toContain('ok')
         await session.heal()
-        // No request that was sent to the dead node can have taken effect.
+        // The key must be unchanged, because the requests that were sent while the node was dead cannot have taken
+        // effect.
         expect(await session.open(victim).read(key)).toEqual(written)
         const again = await client.write(session.freshKey(), 1)
         expect(again[0]).toBeGreaterThan(0)
@@ -35,7 +39,7 @@ export const LAWS_UNDER_FAULTS: readonly SystemLaw[] = [
       const victim = at(await leaderAndFollower(session), 0)
       const keys = Array.from({ length: 8 }, () => session.freshKey())
       const underWay = keys.map((key) => session.open(victim).invoke('write', key, 1, session.rig.deadlineMs))
-      // Waiting for the first answer ensures that the node has received some of the writes.
+      // Wait for the first answer before the kill, so that the node has received some of the writes.
       await Promise.race(underWay)
       await session.kill(victim)
       const ended = await Promise.all(underWay)
@@ -149,8 +153,8 @@ function outcomesAt(session: Session, node: string, key: string): Promise<readon
 }
 
 /**
- * Expects that each of these writes with an unknown outcome created at most one revision, that all nodes agree on it,
- * and that no other value appears.
+ * Reads the key three times at every node. Expects each read to return null or one of `values`, whose writes had an
+ * unknown outcome. Each value must always have the same revision, which shows that its write happened at most once.
  */
 async function expectAtMostOnce(session: Session, key: string, values: readonly number[]): Promise<void> {
   const revisions = new Map<number | null, number>()

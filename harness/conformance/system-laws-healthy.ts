@@ -1,4 +1,4 @@
-/** The laws that a system must obey while no fault is in force. system-laws.ts runs them. */
+/** The conformance tests (laws) that a system must pass while no fault is in force. system-laws.ts runs them. */
 import { expect } from 'vitest'
 import type { Json } from '../core/json.ts'
 import { at, everyClient, type SystemLaw, type Versioned } from './system-session.ts'

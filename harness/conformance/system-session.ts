@@ -1,6 +1,6 @@
 /**
- * The cluster and the client session that the laws of systems use. The session checks the contract of clients for every
- * operation: it must resolve within its deadline, with a completion that has the workload's shape.
+ * The cluster and the client session that the conformance tests of systems use. The session checks that every operation
+ * resolves within its deadline, with a completion of the shape that the register workload defines.
  */
 import { expect } from 'vitest'
 import { isolate } from '../../nemesis/grudge.ts'
@@ -11,7 +11,7 @@ import { schemaProblem } from '../core/history/op-schema.ts'
 import type { Json } from '../core/json.ts'
 import { REGISTER_SCHEMA } from '../workloads/register-schema.ts'
 
-/** A running cluster of at least three nodes, which only one law uses at a time. */
+/** A running cluster of at least three nodes, which only one conformance test uses at a time. */
 export type SystemRig = Pick<AsyncCluster, 'nodes' | 'ports' | 'open' | 'ready' | 'leader'> & {
   /** Waits for this duration in the cluster's time, which may be simulated. */
   wait(durationMs: number): Promise<void>
@@ -40,7 +40,7 @@ export class Session {
     this.rig = rig
   }
 
-  /** Returns a key that no other law in this process uses, since laws may share a cluster. */
+  /** Returns a key that no other conformance test in this process uses, since the tests may share a cluster. */
   freshKey(): string {
     return `laws-${++keys}`
   }
@@ -95,7 +95,7 @@ export class SessionClient {
     this.#client = client
   }
 
-  /** Runs one operation, and fails the test if the client breaks its contract. */
+  /** Runs one operation, and fails the test if the client misses the deadline or returns a malformed completion. */
   async invoke(f: string, key: string, value: Json, deadlineMs: number): Promise<Completion> {
     const late = this.#rig.wait(deadlineMs + this.#rig.graceMs).then(() => undefined)
     const completion = await Promise.race([this.#client.invoke({ f, key, value }, deadlineMs), late])

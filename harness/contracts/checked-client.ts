@@ -16,13 +16,13 @@ export type CheckedFunction = {
    */
   readonly effect: 'counted' | 'uncounted' | 'none'
   /**
-   * The number of requests that one operation sends when nothing goes wrong. The default is 1. The check injects its
-   * faults from the last of these requests on.
+   * The number of requests that one operation sends when nothing goes wrong. The default is 1. The client check lets
+   * the earlier requests through, and starts injecting its fault at the last one.
    */
   readonly requests?: number
 }
 
-/** An operation that a correct server is known to carry out. */
+/** The argument of an operation that must succeed on its prepared key, and a test for the correct result. */
 export type PreparedOperation = {
   readonly value: Json
   /** Returns whether this value of an ok completion is the correct result. */
@@ -30,8 +30,8 @@ export type PreparedOperation = {
 }
 
 /**
- * A connection to the server that bypasses the faults of the check. Its methods reject with EnvironmentError
- * SERVER_LOST.
+ * A direct connection to the server, which bypasses the faults that the client check injects. The check uses it to
+ * prepare keys and to see what the server really did. Its methods reject with EnvironmentError SERVER_LOST.
  */
 export interface ServerView {
   /** Puts an unused key into a state in which the function `f` must succeed. */
@@ -46,8 +46,11 @@ export type CheckedClient = {
   /** Every function of the client, in the order in which the check tries them. */
   readonly functions: readonly CheckedFunction[]
   open(target: string): AsyncClient
-  /** Opens a view that stores keys and values in the format of this system's own client. */
+  /** Opens a direct connection to the server that encodes keys and values as this system's own client does. */
   view(target: string): ServerView
-  /** Opens a view for checking a user's client: it uses each key unchanged, and stores integers as decimal text. */
+  /**
+   * Opens a direct connection to the server for checking a user's client. It uses each key unchanged, and stores
+   * integers as decimal text.
+   */
   plainView(target: string): ServerView
 }

@@ -43,7 +43,10 @@ export type RunFacts = {
   readonly isolation?: string
   /** The guarantees of the system's leader election. The default is USUAL_ELECTION of core/election.ts. */
   readonly election?: ElectionFacts
-  /** Fencing is off: the external resource of the workload `leadership` accepts writes whatever their token. */
+  /**
+   * If set, fencing is off: the external resource that leaders write to in the `leadership` workload accepts writes
+   * with stale tokens too.
+   */
   readonly isUnfenced?: true
   /** White-box evidence from the nodes, such as their Raft logs. It is absent if none was collected. */
   readonly inside?: InsideEvidence
@@ -70,7 +73,8 @@ export type Budget = { readonly steps: number; readonly bytes: number; readonly 
 export const DEFAULT_BUDGET: Budget = { steps: 50_000_000, bytes: 1 << 30 }
 
 /**
- * The budget for checking during a run. That work delays the clients, so it gives up much sooner than the final check.
+ * The search limits for checking the history while the run is still going. That work delays the clients, so it gives up
+ * much sooner than the final check.
  */
 export const WATCH_BUDGET: Budget = { steps: 5_000_000, bytes: 1 << 26 }
 
@@ -104,8 +108,8 @@ export type Checker = {
 }
 
 /**
- * An anomaly that a recheck found: the name that `check` uses for it, and its key. A recheck lists each one once, in
- * any order.
+ * The name and key of an anomaly that a checker's independent second implementation (`twin`) found. The name is the one
+ * that `check` uses. Each finding is listed once, in any order.
  */
 export type RecheckFinding = Pick<Anomaly, 'name' | 'key'>
 
@@ -125,15 +129,20 @@ export type AnomalySample = {
   readonly invalid: SampleHistory
   readonly valid: SampleHistory
   /**
-   * The run facts for both histories. The default has no faults, and a schema with the functions that the samples call.
+   * The facts about the run that the checker gets with the valid and the invalid example history. By default there are
+   * no faults, and the schema has the functions that the examples call.
    */
   readonly facts?: Partial<RunFacts>
-  /** The evidence from inside the nodes for each of the two histories. Only a white-box checker needs it. */
+  /**
+   * The nodes' Raft logs and other white-box evidence for the invalid and the valid example history. Only a white-box
+   * checker needs it.
+   */
   readonly inside?: { readonly invalid: InsideEvidence; readonly valid: InsideEvidence }
 }
 
 /**
- * A sequential history, in which each operation ends before the next begins. 'final' marks where the final reads begin.
+ * A sequential example history, in which each operation ends before the next begins. The string 'final' in the list
+ * marks where the final reads begin.
  */
 export type SampleHistory = readonly (SampleOperation | 'final')[]
 
@@ -141,7 +150,7 @@ export type SampleOperation = {
   readonly f: string
   /** The value of the invocation. The default is null. */
   readonly value?: Json
-  /** The value of the completion. The default is `value`. */
+  /** The value of the operation's completion. By default it equals the value of its invocation. */
   readonly returns?: Json
   /** The type of the completion. The default is 'ok'. */
   readonly type?: CompletionType

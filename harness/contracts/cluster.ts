@@ -80,8 +80,8 @@ export interface Recovery {
 
 export interface MessageWindow {
   /**
-   * Waits until each pattern matches a trace record numbered `sinceN` or later, and returns the first match of each.
-   * Returns undefined after the deadline.
+   * Waits until each pattern matches a recorded message between nodes, from position `sinceN` of the trace on, and
+   * returns the first match of each. Returns undefined after the deadline.
    */
   awaitMessages(
     patterns: readonly MessagePattern[],
@@ -99,18 +99,22 @@ export interface SimCluster {
   readonly versions: { readonly [name: string]: string }
   /** Returns the simulated time since the run's start in ns. It is always a whole number of microseconds. */
   nowNs: () => number
-  /** Sends a request to the node. A later `advance` calls `done` exactly once, within the deadline. */
+  /**
+   * Sends a request to the node. `done` is called exactly once, within the deadline, when a later `advance` of the
+   * simulation completes the request.
+   */
   invoke(node: string, request: ClientRequest, deadlineMs: number, done: (completion: Completion) => void): void
   /**
-   * Has `wake` called by the `advance` that reaches this time, or by the next `advance` if the time has already passed.
+   * Schedules `wake` for this simulated time. It is called from `advance`, and from the very next one if the time has
+   * already passed.
    */
   wakeAt(timeNs: number, wake: () => void): void
   /** Returns whether all nodes are running and there is a leader that could commit now. */
   ready(): boolean
   leader?(): string | undefined
   /**
-   * Has `elected` called once, by the `advance` in which a node next becomes leader. It is absent if elections are not
-   * observed.
+   * Registers a callback that is called once, from `advance`, when a node next becomes leader. The method is absent if
+   * elections are not observed.
    */
   onElection?(elected: () => void): void
   /** Returns the leader, term and indexes that each running node reports. Not every system has it. */
@@ -138,11 +142,11 @@ export interface SimCluster {
 
 /** The message trace of a simulated cluster. Its times are in ns since the run's start. */
 export interface SimMessages {
-  /** Returns the number of trace records so far. */
+  /** Returns the number of messages that the trace has recorded so far. */
   count(): number
   /**
-   * Returns the first match of each pattern among the records from number `sinceN` on, or undefined if a pattern has no
-   * match yet.
+   * Returns the first recorded message that matches each pattern, searching from position `sinceN` of the trace.
+   * Returns undefined if a pattern has no match yet.
    */
   find(patterns: readonly MessagePattern[], sinceN: number): readonly TraceRecord[] | undefined
   trace(): Trace

@@ -37,8 +37,8 @@ export type ClusterPlan<Node = NodeAddress> = {
    */
   readonly peerAddresses?: { readonly [node: string]: string }
   /**
-   * The members of the running cluster that a node is about to join, including that node. It is absent for a new
-   * cluster.
+   * When a node is started to join a running cluster, this lists that cluster's members, including the node. It is
+   * absent for a new cluster.
    */
   readonly joins?: readonly string[]
 }
@@ -141,7 +141,10 @@ export type ContainerSystem = SystemFacts & {
   image(version: string): ImageRecipe
   /** The image of a system that has no `versions`. */
   readonly ownImage?: ImageSource
-  /** The images of the roles that do not use `ownImage`, by role name. */
+  /**
+   * The container image for each node role, such as 'worker', that does not use the system's default image
+   * (`ownImage`).
+   */
   readonly roleImages?: { readonly [role: string]: ImageSource }
   container(plan: ClusterPlan, node: NodeAddress): ContainerSpec
   /**
@@ -158,8 +161,8 @@ export type ContainerSystem = SystemFacts & {
   /** The time that a new cluster in containers may take until all nodes are ready. The default is 60 s. */
   readonly startsWithinMs?: number
   /**
-   * Rejects with UsageError if the cluster's existing data does not match the plan. It is called once, when all nodes
-   * are first ready.
+   * Checks that the data which a cluster already holds fits the planned run, and rejects with UsageError otherwise. It
+   * is called once, when all nodes are first ready.
    */
   examine?(plan: ClusterPlan, deadlineMs: number): Promise<void>
   /**
@@ -181,9 +184,15 @@ export type ContainerSystem = SystemFacts & {
    * cluster is idle.
    */
   stateHashes?(nodes: readonly NodeAddress[], deadlineMs: number): Promise<readonly StateHash[]>
-  /** Enables the faults `members` and `transfer`. `container` must then take `ClusterPlan.joins` into account. */
+  /**
+   * Returns the interface for changing the cluster's members and its leader, which enables the faults `members` and
+   * `transfer`. `container` must then be able to start a node that joins a running cluster (`ClusterPlan.joins`).
+   */
   membership?(plan: ClusterPlan): Promise<Membership>
-  /** Enables the fault `upgrade`. */
+  /**
+   * Returns the interface for reading the nodes' versions and preparing a version change, which enables the fault
+   * `upgrade`.
+   */
   versioning?(plan: ClusterPlan): Promise<Versioning>
   /**
    * Starts a proxy between the nodes. `container` must configure the nodes to use it (see `ClusterPlan.peerAddresses`).
@@ -196,7 +205,7 @@ export type ContainerSystem = SystemFacts & {
    * the faults `clock` and `clock-jump`. Do not set it for the JVM or the Erlang VM.
    */
   readonly toleratesMonotonicSkew?: true
-  /** Another name for `toleratesMonotonicSkew`. */
+  /** An alias of `toleratesMonotonicSkew`: the server tolerates a monotonic clock that drifts or jumps forward. */
   readonly bearsMonotonicSkew?: true
   /**
    * Describes how to recover after the last fault is healed. Without it, the run waits until every node is ready and
@@ -209,9 +218,15 @@ export type ContainerSystem = SystemFacts & {
    * The optional npm packages that the client needs. If one is not installed, a run fails before it starts anything.
    */
   readonly libraries?: readonly string[]
-  /** The fault ports that work on these nodes. The default is the ports of containers. */
+  /**
+   * The fault-injection mechanisms, such as `process` or `links`, that work on these nodes. The default is those that
+   * containers support.
+   */
   readonly ports?: readonly PortName[]
-  /** Loads what the client check needs to test this system's client, and a user's client against this system's server. */
+  /**
+   * Loads the system's support for the client check, which tests whether a client reports ok, fail and info correctly.
+   * The check can then test this system's client, or a user's client against this system's server.
+   */
   checkedClient?(): Promise<CheckedClient>
   /**
    * Opens a client of this node. It must not wait for a connection: the first operation reveals an unreachable node.

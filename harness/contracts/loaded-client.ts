@@ -8,7 +8,8 @@ import type { AsyncClient } from './client.ts'
  */
 export function loadedClient(load: () => Promise<AsyncClient>): AsyncClient {
   const client = load()
-  // A load error rejects the first operation. If no operation comes, it must not become an unhandled rejection.
+  // Ignore a load error here, so that it is no unhandled rejection if the client is never used. Each operation still
+  // rejects with it.
   client.catch(() => {})
   return {
     invoke: async (request, deadlineMs) => (await client).invoke(request, deadlineMs),

@@ -20,8 +20,8 @@ export type LockAnswer = {
    */
   readonly ttlMs?: number
   /**
-   * Data that `commit` needs besides the token, such as a key. The holder adds it to the Proposal, even on a later
-   * client.
+   * Data that `commit` needs besides the token, such as the lock's key. The lock holder passes it with each `commit`
+   * under this token, even after it has opened a new client.
    */
   readonly handle?: Json
   /**

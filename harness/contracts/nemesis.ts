@@ -1,14 +1,17 @@
 /**
- * The contract of fault families. A family consists of data and pure functions: it plans a fault, and translates it
- * into steps and checks for the ports of a runtime. It knows neither the container engine nor the simulator, so it runs
- * unchanged on both.
+ * The contract of fault families, such as kill or partition. A family consists of data and pure functions: it plans a
+ * fault, and translates it into steps that inject it and measurements that confirm it (see ports.ts). It knows neither
+ * the container engine nor the simulator, so it runs unchanged on both.
  */
 import type { Fault, Target } from '../core/faults/fault.ts'
 import type { Random } from '../core/random.ts'
 import type { PortCheck, PortName, PortStep } from './ports.ts'
 
 export type AppliedFault = {
-  /** The number of the fault within its run. A port tracks its changes under this number. */
+  /**
+   * The number of the fault within its run. The runtime files the fault's changes under this number, so that healing
+   * undoes only those.
+   */
   readonly id: number
   readonly fault: Fault
   /** The nodes that the target resolved to when the fault was applied. There is at least one. */
@@ -18,8 +21,9 @@ export type AppliedFault = {
 }
 
 /**
- * One step in applying a fault. Most steps go to a port. A fault that takes time can also wait, wait until all nodes
- * answer or a time limit passes, and measure an intermediate state that will no longer hold after the last step.
+ * One step in applying a fault. Most steps act on the cluster, for example by killing a process. A fault that takes
+ * time can also sleep, wait until all nodes answer or a time limit passes, and measure an intermediate state that will
+ * no longer hold after the last step.
  */
 export type FaultStep =
   | PortStep
@@ -42,7 +46,8 @@ export type FaultFamily = {
   /** A one-line description of the family, for `ordeal list nemeses`. */
   readonly summary: string
   /**
-   * The ports that its steps and checks use. If the runtime lacks one, the run leaves the family out and reports that.
+   * The fault-injection mechanisms, such as `process` or `disk`, that the family uses. If the runtime lacks one, the
+   * run leaves the family out and reports that.
    */
   readonly needs: readonly PortName[]
   /** The targets that the family can hit. A fault without a requested target draws one of them. */
@@ -59,7 +64,10 @@ export type FaultFamily = {
    * default.
    */
   readonly beyondPromises?: true
-  /** The effects of its faults on a node. The default is none of the listed effects, as for a partition. */
+  /**
+   * Says whether the family's faults stop, pause or slow a node, or skew its clock. By default they do none of these,
+   * as with a partition.
+   */
   readonly effects?: readonly FaultEffect[]
   /**
    * The start of the sentence in which a report describes one fault; the report adds the time. `{nodes}` stands for the nodes that
@@ -67,13 +75,16 @@ export type FaultFamily = {
    * @example '{nodes} {was} paused' // n1 and n2 were paused from 3.000 s to 5.000 s.
    */
   readonly sentence?: string
-  /** Only the start of a fault matters, as with a kill. Its sentence then ends with "at TIME" instead of "from TIME to TIME". */
+  /**
+   * If set, only the start of a fault matters, as with a kill. A report then describes the fault with "at TIME" instead
+   * of "from TIME to TIME".
+   */
   readonly isInstant?: true
   /** Draws the parameters of one fault. It must use no source of randomness other than `random`. */
   plan(random: Random, target: Target): Fault
   /**
-   * Draws a fault under which a cluster can keep working, however long the fault lasts. Omit it if `plan` draws only
-   * such faults.
+   * Draws the parameters of a fault under which a cluster can keep working, however long the fault lasts. Omit this
+   * method if the ordinary `plan` draws only such faults.
    */
   planLasting?(random: Random, target: Target): Fault
   /**
@@ -81,8 +92,8 @@ export type FaultFamily = {
    */
   apply(applied: AppliedFault): readonly FaultStep[]
   /**
-   * Returns the checks that must hold while the fault is in force. At least one is required: an unmeasured fault does
-   * not count.
+   * Returns the measurements that confirm that the fault is in force, such as that a process is dead. At least one is
+   * required, because an unmeasured fault does not count.
    */
   verify(applied: AppliedFault): readonly PortCheck[]
   /** Returns the steps that undo the fault. They must be harmless if the fault is not in force. */

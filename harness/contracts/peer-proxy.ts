@@ -15,7 +15,10 @@ export type PeerProxyPlan = {
   readonly listenAddress: string
 }
 
-/** Counts the messages from one node to another that the proxy has delivered or cut. Probes are counted separately. */
+/**
+ * Counts the messages from one node to another that the proxy has delivered, or dropped because of a partition. The
+ * probes with which ordeal tests a link are counted separately.
+ */
 export type LinkCount = {
   readonly from: string
   readonly to: string
@@ -36,13 +39,13 @@ export interface PeerProxy {
   state(): Promise<{ readonly rules: readonly MessageRule[]; readonly grudge: Grudge }>
   linkCounts(): Promise<readonly LinkCount[]>
   /**
-   * Returns the shell command with which a node sends one probe to each of its peers, along the path that its messages
-   * take.
+   * Returns the command that a node runs to send one test message to each of its peers, along the path that its real
+   * messages take.
    */
   probeCommand(from: string): readonly string[]
   /**
-   * Waits until each pattern matches a trace record numbered `sinceN` or later, and returns the first match of each.
-   * Returns undefined after the deadline.
+   * Waits until each pattern matches a recorded message between nodes, from position `sinceN` of the trace on, and
+   * returns the first match of each. Returns undefined after the deadline.
    */
   awaitMessages(
     patterns: readonly MessagePattern[],

@@ -13,7 +13,10 @@ import type { MessageRule } from '../core/faults/message-rule.ts'
 import type { WallClockCheck, WallClockStep } from '../core/faults/wall-skew.ts'
 import type { Json } from '../core/json.ts'
 
-/** The name of a port, which is one way to act on a cluster. `PORTS` says which runtimes have each port. */
+/**
+ * The name of a port, which is one mechanism for injecting faults, such as `process` or `disk`. `PORTS` says which
+ * runtimes have each port.
+ */
 export type PortName = PortStep['port']
 
 /**
@@ -30,19 +33,37 @@ export type PortFacts = {
    * - `never`: no cluster.
    */
   readonly containers: 'always' | 'direct' | 'proxied' | 'optional' | 'never'
-  /** Says whether the simulator has the port. `optional` means that it depends on the simulated system. */
+  /**
+   * Says whether the simulator has this fault-injection mechanism. `optional` means that it depends on the simulated
+   * system.
+   */
   readonly simulator: 'always' | 'optional' | 'never'
-  /** The port may act on a user's own containers (`--attach`). Set this only if attached/restore.ts can undo its steps. */
+  /**
+   * If set, this fault-injection mechanism may act on a user's own containers (`--attach`). Set it only if
+   * attached/restore.ts can undo the mechanism's changes.
+   */
   readonly attached?: true
-  /** The port can make a node useless to its peers, so a rotation of faults limits it to a minority of the nodes. */
+  /**
+   * If set, this fault-injection mechanism can disable a node or cut it off from its peers. A rotation then limits such
+   * faults so that a majority of the nodes stays up and connected.
+   */
   readonly takesNodesOut?: true
-  /** The port uses the container of a server, so it must wait while an upgrade or a membership change replaces that container. */
+  /**
+   * If set, this fault-injection mechanism acts on a server's container, so it must wait while an upgrade or a
+   * membership change replaces that container.
+   */
   readonly usesServer?: true
-  /** The port acts between clients and nodes, so its faults hit only nodes that have clients. */
+  /**
+   * If set, this fault-injection mechanism disturbs the traffic between clients and nodes, so its faults hit only nodes
+   * that have clients.
+   */
   readonly affectsClients?: true
 }
 
-/** The table of all ports. The compiler requires a row for each port of `PortStep`, and a handler in each runtime that the row names. */
+/**
+ * The table of all fault-injection mechanisms (ports) and the runtimes that have them. The compiler requires a row for
+ * each port of `PortStep`, and an implementation in each runtime that the row names.
+ */
 export const PORTS = {
   process: { containers: 'always', simulator: 'always', attached: true, takesNodesOut: true, usesServer: true },
   links: { containers: 'always', simulator: 'always', attached: true, takesNodesOut: true },
@@ -74,7 +95,8 @@ export type CheckOf<Port extends PortName> = OfPort<PortCheck, Port>
 type OfPort<Part, Port> = Part extends { readonly port: infer Named } ? (Port extends Named ? Part : never) : never
 
 /**
- * Returns the row of a port. Throws InternalError INVARIANT if the table has none.
+ * Returns the row of `PORTS` that describes a fault-injection mechanism. Throws InternalError INVARIANT if there is
+ * none.
  * @example
  * portFacts('cpu').simulator // 'never'
  */
@@ -84,7 +106,7 @@ export function portFacts(port: PortName): PortFacts {
 }
 
 /**
- * Returns the names of the ports whose rows pass the test, in the order of the table.
+ * Returns the names of the fault-injection mechanisms whose rows in `PORTS` pass the test, in the order of that table.
  * @example
  * portsWhere(({ containers }) => containers === 'direct') // ['quality', 'rate']
  */
@@ -208,17 +230,22 @@ export type PortCheck =
   | { readonly port: 'admin'; readonly fault: number }
   | { readonly port: 'version'; readonly fault: number }
 
-/** The result of a check. If `holds` is false, `detail` shows what was measured instead. */
+/**
+ * The result of measuring whether a fault is in force. If `holds` is false, `detail` shows what was measured instead.
+ */
 export type Measurement = { readonly holds: boolean; readonly detail: Json }
 
-/** The ports of a simulated cluster, which perform steps and measure checks synchronously. */
+/** Injects faults into a simulated cluster and measures whether they are in force, both synchronously. */
 export interface SimPorts {
   readonly names: readonly PortName[]
   perform(step: PortStep): void
   measure(check: PortCheck): Measurement
 }
 
-/** The ports of a real cluster. The methods reject with EnvironmentError if the engine cannot do what they ask. */
+/**
+ * Injects faults into a real cluster and measures whether they are in force. The methods reject with EnvironmentError
+ * if the container engine cannot do what they ask.
+ */
 export interface AsyncPorts {
   readonly names: readonly PortName[]
   perform(step: PortStep): Promise<void>
@@ -226,7 +253,7 @@ export interface AsyncPorts {
 }
 
 /**
- * Returns the error for a step or check whose port the runtime lacks.
+ * Returns the error for using a fault-injection mechanism that the runtime lacks.
  * @example
  * noSuchPort('disk').message // "this runtime has no port 'disk'"
  */

@@ -6,10 +6,10 @@ import type { ClientRequest } from './client.ts'
 import { NotReached, type ScriptContext } from './script.ts'
 import { caughtUp, leaderAmong, ready, SCRIPT_KEY, type Step, sleep, statusOf, succeed } from './script-steps.ts'
 
-/** The script's register first holds OLD. NEW is the write whose fate the script examines. */
+/** A script first writes the value OLD to its register. It then writes NEW, and examines what becomes of that write. */
 const OLD = 1
 export const NEW = 2
-/** The value that a rival leader writes. */
+/** The value that a script writes through a second, competing leader. */
 export const RIVAL = 3
 
 export const READ: ClientRequest = { f: 'read', key: SCRIPT_KEY, value: null }
@@ -41,8 +41,8 @@ const QUIET_MS = 300
 const QUIET_TRIES = 20
 
 /**
- * Waits for a leader, writes OLD, and waits until all nodes have applied it. It notes the leader under `leaderRole`,
- * the term as T and the next index as i.
+ * Waits for a leader, writes the initial value OLD, and waits until all nodes have applied it. For the scenario's later
+ * checks, it records the leader under the name `leaderRole`, the term as 'T' and the next log index as 'i'.
  * @example
  * const { leader, others, index } = yield* opening(context)
  */
@@ -73,9 +73,10 @@ function* quiet(nodes: readonly string[], leader: string) {
 }
 
 /**
- * Reads each node's local state in turn, and notes each operation under the name LABEL-ROLE.
+ * Reads the register from each node's local state in turn. It records each read for the scenario's later checks, under
+ * a name made of `label` and the node's key in `roles`.
  * @example
- * yield* localReads(context, { L: 'n1', F: 'n2' }) // This notes local-L and local-F.
+ * yield* localReads(context, { L: 'n1', F: 'n2' }) // This records local-L and local-F.
  */
 export function* localReads(
   { tell }: ScriptContext,

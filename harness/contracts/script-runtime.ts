@@ -1,7 +1,8 @@
 /**
- * The runtime as scripts need it, with one interface for containers and the simulator. A call returns a promise on
- * containers, and its result in the simulator. The code on top is written once, as generators that yield only promises.
- * On containers an async function resumes them, and in the simulator they run to the end without yielding.
+ * The interface through which scenario scripts drive a cluster, in containers or in the simulator. A call returns a
+ * promise on containers, and its result directly in the simulator. Callers are written once for both, as generators
+ * that yield only promises. On containers an async function resumes them, and in the simulator they run to the end
+ * without yielding.
  */
 
 import type { MessagePattern, TraceRecord } from '../core/raft/message.ts'
@@ -47,8 +48,8 @@ export interface ScriptRuntime {
   /** Sends the request to all these nodes at once, and returns for each node whether it answered with ok. */
   answers(nodes: readonly string[], request: ClientRequest, deadlineMs: number): Awaitable<readonly boolean[]>
   /**
-   * Returns a function that looks for the first trace record of each pattern for at most `leftMs`. Returns undefined if
-   * the messages between the nodes cannot be observed.
+   * Returns a function that waits at most `leftMs` for a message between nodes that matches each pattern, and returns
+   * the first matches. Returns undefined if the messages cannot be observed.
    */
   search(patterns: readonly MessagePattern[]): MessageLook | undefined
 }

@@ -18,13 +18,13 @@ import type { ClientRequest, Completion } from './client.ts'
 /** A condition that a script waits for. It is polled until it holds or the deadline passes. */
 export type Condition =
   /**
-   * One of these nodes reports that it is the leader in a term above `termAbove`. The answer has its status as
-   * `leader`.
+   * Holds when one of these nodes reports that it is the leader in a term above `termAbove`. The script gets that
+   * node's status as `met.leader`.
    */
   | { readonly is: 'leader'; readonly among: readonly string[]; readonly termAbove: number }
   /**
-   * Each pattern matches a trace record. The answer's `records` has the first match of each. This needs the port
-   * `messages`.
+   * Holds when each pattern matches a recorded message between nodes. The script gets the first match of each as
+   * `met.records`. This needs a runtime that can decode the messages.
    */
   | { readonly is: 'messages'; readonly all: readonly MessagePattern[] }
   /** Each of these nodes answers a client call that needs the cluster. */
@@ -33,7 +33,10 @@ export type Condition =
   | { readonly is: 'caught-up'; readonly nodes: readonly string[]; readonly indexAtLeast: number }
 
 export type ScriptCommand =
-  /** Sends an operation as a new process, without waiting for it. The answer's `operation` identifies it. */
+  /**
+   * Sends a client operation under a new process id, without waiting for it. The script gets back the index of the
+   * invocation as `operation`.
+   */
   | {
       readonly do: 'begin'
       readonly node: string
@@ -42,13 +45,19 @@ export type ScriptCommand =
     }
   /** Waits for the completion of an operation that `begin` sent. */
   | { readonly do: 'await'; readonly operation: number }
-  /** Kills the servers as SIGKILL does, and verifies that they are dead. The answer has the time. */
+  /**
+   * Kills the servers as SIGKILL does, and verifies that they are dead. The script gets back the time of that
+   * confirmation.
+   */
   | { readonly do: 'kill'; readonly nodes: readonly string[] }
   /** Cuts the nodes' power, which loses an arbitrary part of their unsynced data. Only the simulator can do this. */
   | { readonly do: 'power'; readonly nodes: readonly string[] }
   /** Freezes the servers as SIGSTOP does, or resumes them. */
   | { readonly do: 'pause' | 'resume'; readonly nodes: readonly string[] }
-  /** Makes the nodes' clocks run faster by `ratePpm` parts per million from now on. This needs the port `clock`. */
+  /**
+   * Makes the nodes' monotonic clocks run faster by `ratePpm` parts per million from now on, or slower if it is
+   * negative. This needs a runtime that can change clock rates.
+   */
   | { readonly do: 'clock'; readonly nodes: readonly string[]; readonly ratePpm: number }
   /** Removes members from the cluster permanently. Their servers run until they stop by themselves. */
   | { readonly do: 'remove'; readonly nodes: readonly string[] }
@@ -69,11 +78,14 @@ export type ScriptCommand =
 export type ScriptAnswer = {
   /** The current time, in ns since the run's start. */
   readonly timeNs: number
-  /** After `begin`, this is the index of the operation's invocation in the history. */
+  /** The index in the history of the invocation that a `begin` command sent. */
   readonly operation?: number
   /** After `await`, this is the outcome of the operation. */
   readonly completion?: Completion
-  /** After `wait-for`, this is what met the condition. It is absent if the deadline passed first. */
+  /**
+   * The result of a `wait-for` command whose condition held, with the leader or the messages that it waited for. It is
+   * absent if the deadline passed first.
+   */
   readonly met?: { readonly leader?: NodeStatus; readonly records?: readonly TraceRecord[] }
   /** After a `wait-for` that timed out, this describes the last state that was seen. */
   readonly seen?: string
@@ -94,8 +106,8 @@ export type ScriptContext = {
   /** The name of the variant to run, which is one of the scenario's `forms`. */
   readonly form: string
   /**
-   * Records the notes that the facts are later checked with. A script records them as it goes, so they survive if it
-   * stops early.
+   * Records nodes, terms, indexes, operations and times by name, for checking the scenario's facts afterwards. A script
+   * records them as it goes, so they survive if it stops early.
    */
   readonly tell: NoteRecorder
 }
@@ -104,7 +116,10 @@ export interface NoteRecorder {
   role(name: string, node: string): void
   number(name: string, value: number): void
   operation(name: string, index: number): void
-  /** Records a named point in time. Moments with a sentence form the numbered sequence at the top of the report. */
+  /**
+   * Records a named point in time. If `sentence` is given, it appears in the numbered list of events at the top of the
+   * report.
+   */
   moment(name: string, timeNs: number, sentence?: string): void
 }
 
@@ -117,7 +132,8 @@ export type ScriptEvidence = {
 }
 
 /**
- * The parts of an attempt that differ if a scenario's clients work on something other than a register, such as a queue.
+ * The checkers, the readiness probe and the final reads of a scenario whose clients work on something other than a
+ * register, such as a queue.
  */
 export type ScriptObject = {
   /** The names of the checkers that check the clients' history. */
@@ -148,29 +164,34 @@ export type DirectedScenario = {
   readonly summary: string
   readonly forms: readonly ScenarioForm[]
   /**
-   * The systems that the scenario is specific to. By default it runs on every system that supports what the form needs.
+   * The systems that the scenario is specific to. By default it runs on every system that supports what the chosen
+   * variant needs.
    */
   readonly systems?: readonly string[]
   /** The issue in the system's own bug tracker that the scenario reproduces. */
   readonly upstream?: string
   /**
-   * The workload whose object the clients work on, such as 'plain-register' for a client that returns plain values. The
-   * facts then use only the clients' history, so the scenario runs on systems whose logs cannot be read.
+   * The workload that defines the clients' operations, such as 'plain-register' for a client that returns plain values.
+   * If it is set, the scenario is judged from the clients' history alone, so it runs on systems whose logs cannot be
+   * read.
    */
   readonly workload?: string
   /**
-   * The object that the clients work on, if it is not a register. The facts then use only the clients' history, and
-   * need no log.
+   * Set this if the clients work on something other than a register, such as a queue. The scenario is then judged from
+   * the clients' history alone, and needs no Raft log.
    */
   readonly object?: ScriptObject
   /** The client functions that the script uses. */
   readonly functions: readonly string[]
-  /** The shapes of the script's functions that the register workload does not define. */
+  /**
+   * The argument and result schemas of the client functions that the script calls beyond those of the register
+   * workload.
+   */
   readonly schema?: OpSchema
   script(context: ScriptContext): Script
   /**
-   * Checks the facts of an attempt. It is called only if the script ran to its end, with the script's notes and the
-   * form that ran.
+   * Decides from the script's notes and the evidence whether the intended situation was reached and whether the
+   * guarantee held. It is called only if the script ran to its end. `form` names the variant of the scenario that ran.
    */
   facts(notes: ScriptNotes, evidence: ScriptEvidence, form: string): readonly Fact[]
 }

@@ -35,8 +35,8 @@ export type SimEvent =
   | { readonly type: 'timer'; readonly timer: string }
   | { readonly type: 'request'; readonly request: number; readonly body: ClientRequest }
   /**
-   * The data that the sync with this ticket covers is now durable. A node's syncs end in the order in which it
-   * requested them.
+   * The `sync` that the node requested under this `ticket` number has finished, so its data is durable. A node's syncs
+   * end in the order in which it requested them.
    */
   | { readonly type: 'synced'; readonly ticket: number }
   /**
@@ -45,8 +45,8 @@ export type SimEvent =
   | { readonly type: 'sync-failed'; readonly ticket: number; readonly code: 'EIO' }
 
 /**
- * An action that a node requests. Effects run in order, and none waits for the disk: a node must itself delay whatever
- * depends on a sync.
+ * An action that a simulated node asks the simulator to perform, such as sending a message or appending to a file.
+ * Effects run in order, and none waits for the disk: a node must itself delay whatever depends on a sync.
  */
 export type SimEffect =
   /**
@@ -56,8 +56,8 @@ export type SimEffect =
   | { readonly type: 'append'; readonly file: string; readonly records: readonly DiskRecord[] }
   | { readonly type: 'remove'; readonly file: string }
   /**
-   * Makes the appended records of the files durable, and with `names` also the directory entries. A 'synced' event
-   * follows.
+   * Makes the records that were appended to the files durable, like fsync. If `names` is true, the directory entries
+   * become durable too. The node later gets a 'synced' or 'sync-failed' event with the same ticket.
    */
   | { readonly type: 'sync'; readonly files: readonly string[]; readonly names: boolean; readonly ticket: number }
   | { readonly type: 'send'; readonly to: string; readonly message: unknown }
@@ -68,7 +68,8 @@ export type SimEffect =
   /** Counts a coverage mark: a rare code path that a campaign should hit, such as 'conflicting suffix truncated'. */
   | { readonly type: 'mark'; readonly name: string }
   /**
-   * Exits the process, for example after an I/O error. This acts like a kill, and must be the last effect of its step.
+   * Exits the process, for example after an I/O error. This acts like a kill, and must be the last of the effects that
+   * the node returns for an event.
    */
   | { readonly type: 'exit'; readonly reason: string }
 
@@ -78,8 +79,8 @@ export type SimNodeContext = {
   readonly nodes: readonly string[]
   readonly settings: Settings
   /**
-   * The node's monotonic clock, in whole microseconds. It may run fast or slow or jump, but never decreases between two
-   * restarts.
+   * The node's monotonic clock, in whole microseconds. It may run fast or slow or jump, but never decreases while the
+   * process keeps running.
    */
   readonly nowUs: number
   /** Returns the node's wall clock in microseconds since 1970. It may be wrong, run fast or slow, and go backwards. */
@@ -97,13 +98,14 @@ export type SimRaft = {
   typeOf(message: unknown): MessageType
   /**
    * Returns the message without the entries after `afterIndex`, and with its commit index capped there. Returns
-   * undefined if nothing is left.
+   * undefined if the message cannot be shortened and must be dropped, such as a snapshot beyond that index.
    */
   cut(message: unknown, afterIndex: number): unknown
   status(node: string, state: unknown): NodeStatus
   stateHash(node: string, state: unknown): StateHash
   /**
-   * Returns the view of the state that monitors inspect after each step. It must be cheap, and must not copy the state.
+   * Returns the node's role, term, indexes and log, which the Raft invariant monitors inspect after each event. It must
+   * be cheap, and must not copy the state.
    */
   view(state: unknown): RaftView
   /** Reads the node's log from its disk. The last event is 'end' or 'corruption', as raft-log-reader.ts requires. */
@@ -150,8 +152,8 @@ export type SimSystem = SystemFacts & {
   /** Returns the running node that leads the highest term, if there is one. */
   leader?(states: ReadonlyMap<string, unknown>): string | undefined
   /**
-   * Returns whether each of these nodes would answer a client now, provided that their messages arrive. By default it
-   * is enough that there is a leader or, in a system without leaders, that the nodes run.
+   * Returns whether each of these nodes would answer a client now, assuming that the network delivers their messages.
+   * Without this method, a cluster is ready once it has a leader or, in a system without leaders, once its nodes run.
    */
   ready?(states: ReadonlyMap<string, unknown>): boolean
   readonly raft?: SimRaft

@@ -13,12 +13,18 @@ import type { OptionTable, Settings } from './options.ts'
  */
 export type PromiseRow = {
   readonly guarantee: string
-  /** The settings that the row applies to, such as 'reads=linearizable'. An empty list means all settings. */
+  /**
+   * The settings under which this statement about the guarantee applies, such as 'reads=linearizable'. An empty list
+   * means all settings.
+   */
   readonly settings: readonly string[]
-  /** The fault families that the row applies to. The list is empty if the source does not mention faults. */
+  /**
+   * The fault families under which this statement about the guarantee applies. The list is empty if the cited document
+   * does not mention faults.
+   */
   readonly faults: readonly string[]
   readonly promised: 'promised' | 'not promised' | 'unspecified'
-  /** The document, and the place in it, that supports this row. */
+  /** The document, and the place in it, that says whether the system promises the guarantee. */
   readonly citation: string
 }
 
@@ -36,7 +42,7 @@ export type OutcomeRow = {
 export type Combination = {
   /** The version of the system. It is absent for a user's image and for a simulated system. */
   readonly version?: string | undefined
-  /** The second version of a run with rolling upgrades. */
+  /** The version to which a run with rolling upgrades upgrades the nodes. */
   readonly upgradeTo?: string | undefined
   /** The number of nodes. It is absent if it is not known yet. */
   readonly nodes?: number
@@ -54,11 +60,12 @@ export type SystemFacts = {
   /** The names of the functions that the client implements. A workload runs on this system if it needs no others. */
   readonly functions: readonly string[]
   /**
-   * The client's functions were not declared, so it is asked for every function that a workload requires, even beyond
-   * `functions`.
+   * If set, the system counts as supporting every operation that a workload requires, such as read or cas, even if
+   * `functions` does not list it. This is for a user's system whose definition does not say which operations its client
+   * implements.
    */
   readonly acceptsAnyFunction?: true
-  /** Another name for `acceptsAnyFunction`. */
+  /** An alias of `acceptsAnyFunction`: the client is assumed to implement every operation that a workload requires. */
   readonly doesWhatIsAsked?: true
   /**
    * The client returns plain values, without revisions, as an ordinary client does. See

@@ -18,8 +18,8 @@ export function isLocal(system: System): boolean {
 }
 
 /**
- * This version of a local system selects the programs on the PATH. For any other version, the image's prepare script
- * fetches them.
+ * The version name that makes a system of local processes run the server programs on the PATH. For any other version,
+ * the image's prepare script fetches them.
  */
 export const INSTALLED = 'installed'
 

@@ -64,7 +64,7 @@ export type Workload = {
    * since the run's start, so it can know which keys were used. It must end by itself.
    */
   finalGenerator(context: WorkloadContext): Generator
-  /** The workload's objects cannot be read, so its runs are complete without final reads. */
+  /** If set, the workload has no read operation, so a run needs no final reads to count as complete. */
   readonly hasNoReads?: true
   /** The names of the checkers that check the history, in the order in which they are reported. */
   readonly checkers: readonly string[]
@@ -122,7 +122,8 @@ export function workloadFor(workload: Workload, client: ClientFacts): Workload {
 }
 
 /**
- * Returns whether the client may be asked for functions that its system does not list. It reads both names of that field.
+ * Returns whether the client may be asked for functions that its system does not list. It reads the field
+ * `acceptsAnyFunction` or its alias `doesWhatIsAsked`.
  * @example
  * acceptsAnyFunction({ functions: [], doesWhatIsAsked: true }) // true
  */

@@ -28,7 +28,10 @@ export type Proposal = { readonly token: number; readonly value: number }
 export type Commit = {
   readonly token: number
   readonly position?: number
-  /** Any number of committed values directly before `position`, oldest first. Null stands for a no-op entry. */
+  /**
+   * The values that were committed at the log positions just before `position`, oldest first. The system may return as
+   * many as it likes. Null stands for a no-op entry.
+   */
   readonly preceding?: readonly (number | null)[]
 }
 
@@ -36,8 +39,8 @@ export type ElectionFacts = {
   /** The system's own name for its fencing token, such as 'term'. */
   readonly token: string
   /**
-   * True if each election gives a higher token, and a replaced leader that has stepped down needs a new token. False if
-   * two nodes may lead with the same token, so that fencing cannot distinguish them.
+   * True if each election gives a higher fencing token, so that a replaced leader that has stepped down never leads
+   * with its old token again. False if two nodes may lead with the same token, so that fencing cannot distinguish them.
    */
   readonly hasUniqueTokens: boolean
   /** False if a leader may still commit after its successor has committed, as with asynchronous replication. */
@@ -47,13 +50,16 @@ export type ElectionFacts = {
    * does not guarantee that.
    */
   readonly exclusiveUnder?: readonly string[]
-  /** The fault families after which a lease may end early. `clock` and `clock-jump` are always included. */
+  /**
+   * The fault families that excuse a leader's lease ending before its time, once such a fault has begun. `clock` and
+   * `clock-jump` always do.
+   */
   readonly leaseMayEndUnder?: readonly string[]
   /** The time for which the final phase waits until there is exactly one leader. */
   readonly electsWithinMs: number
   /**
-   * If set, missing `electsWithinMs` is a violation. Otherwise it makes the verdict unknown, since the machine may have
-   * been slow.
+   * If set, it is a violation if the cluster does not have exactly one leader within `electsWithinMs`. Otherwise that
+   * only makes the verdict unknown, since the machine may have been slow.
    */
   readonly isBoundExact?: true
   /**
@@ -89,7 +95,7 @@ export const USUAL_ELECTION: ElectionFacts = {
  * The measurements of the `leadership` checker. Times are only as exact as the interval between two answers of a node.
  */
 export type LeadershipFigures = {
-  /** The time from the first observed leader to the last answer of any node. */
+  /** The length of the measured period, from when a node first claimed to lead until the last answer of any node. */
   readonly observedMs: number
   /** The number of leaders after the first. A node with a new token counts as a new leader. */
   readonly elections: number
@@ -107,8 +113,8 @@ export type LeadershipFigures = {
   /** The number of writes that arrived at the external resource which the leadership protects. */
   readonly effects: number
   /**
-   * The number of writes by a deposed leader that the resource, without fencing, accepts after a write by the
-   * successor.
+   * The number of writes by a deposed leader that the external resource would accept after a write by the successor, if
+   * it ignored fencing tokens.
    */
   readonly staleEffectsUnfenced: number
   readonly staleEffectsFenced: number

@@ -41,7 +41,7 @@ export function concludeFacts(facts: readonly Fact[]): ScenarioOutcome {
   const of = (kind: FactKind) => facts.filter((fact) => fact.kind === kind)
   const reached = of('reached')
   const guarantee = of('held')
-  // A scenario that lacks either kind of fact proves nothing.
+  // A scenario proves nothing unless it has both a fact about reaching the situation and a fact about the guarantee.
   if (reached.length === 0 || guarantee.length === 0) return 'not reached'
   if (reached.some(({ status }) => status !== 'proved')) return 'not reached'
   if (guarantee.some(({ status }) => status === 'refuted')) return 'violated'

@@ -41,7 +41,9 @@ function fieldsAround(schema: AnySchema, { path = [] as never }: Issue): readonl
   return Object.keys(bare(at).entries ?? {})
 }
 
-/** The properties through which valibot schemas contain other schemas. */
+/**
+ * The fields in which a valibot schema keeps its nested schemas, such as an object's `entries` or an array's `item`.
+ */
 type Inner = {
   readonly wrapped: Partial<Inner>
   readonly entries: { readonly [name: string]: Partial<Inner> }

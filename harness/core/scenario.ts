@@ -47,8 +47,8 @@ const attachedCluster = v.strictObject({
   /** The addresses (host:port) of servers that run outside containers. */
   servers: v.optional(v.pipe(v.array(v.string()), v.minLength(1))),
   /**
-   * `port` is where each container listens, and `client` is the client command as typed. Both are absent for a built-in
-   * or plugin system.
+   * `port` is the port on which each container listens, and `client` is the user's command that starts a client, as
+   * typed. Both are absent for a built-in or plugin system, which defines its own.
    */
   port: v.optional(positiveInteger),
   client: v.optional(v.string()),
@@ -86,8 +86,8 @@ const scenarioSchema = v.strictObject({
   workload: v.string(),
   nemeses: v.array(nemesisRequest),
   /**
-   * If set, random subsets of the fault families take turns at this intensity. Otherwise each family follows its own
-   * independent schedule.
+   * If set, the run is a series of time windows, in each of which a random subset of the fault families is in force, at
+   * this intensity. Otherwise each family follows its own independent schedule.
    */
   intensity: v.optional(v.picklist(INTENSITIES)),
   /** If set, a fault rotation also injects faults that the system does not claim to tolerate. */
@@ -102,7 +102,10 @@ const scenarioSchema = v.strictObject({
    * system.
    */
   election: v.optional(electionSchema),
-  /** The number of client workers. Each runs one operation at a time, and worker w calls node w modulo `nodes`. */
+  /**
+   * The number of client workers. Each runs one operation at a time and always calls the same node. The workers are
+   * spread round robin over the nodes that have clients.
+   */
   concurrency: positiveInteger,
   /** The average number of operations that all workers together start per second. */
   rate: v.pipe(v.number(), v.minValue(0.001)),

@@ -3,7 +3,10 @@
  * alone.
  */
 export type ScriptNotes = {
-  /** The node that had each role in the script, such as L for the leader and F for the follower that got the entry. */
+  /**
+   * The nodes that a scenario's script singled out, by label, such as L for the leader and F for the follower that got
+   * the entry.
+   */
   readonly roles: { readonly [role: string]: string }
   /** The terms and log indexes that the script noted, under names such as T and i. */
   readonly numbers: { readonly [name: string]: number }

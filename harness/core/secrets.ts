@@ -13,11 +13,11 @@ const SECRET_VARIABLE = new RegExp(`${WORD}(_\\d+)?$`, 'i')
 const LENGTH_MIN = 4
 const PLACEHOLDER = /\{secret:(\w+)\}/g
 
-/** Matches the name in front of a secret, as in PASSWORD=x, ?token=x and --password x. */
+/** Matches the text that announces a secret x, as in PASSWORD=x, ?token=x and --password x. */
 const NAMED = `(?:${WORD}=|(?:^|\\s)--?[\\w-]*${WORD}\\s+(?!-))`
 /**
- * Matches secrets that are spelled out in a command. Text that the shell will expand, such as "$PASSWORD", is not a
- * secret yet.
+ * Matches secrets that a shell command contains literally, as in `--password hunter2`. It skips text that the shell
+ * will expand, such as "$PASSWORD", which reveals nothing.
  */
 const LITERAL = new RegExp(
   [
@@ -30,7 +30,10 @@ const LITERAL = new RegExp(
   'gi',
 )
 
-/** Replaces the values of environment variables with names such as PGPASSWORD or API_TOKEN by placeholders. */
+/**
+ * Replaces in the text the values of environment variables with names such as PGPASSWORD or API_TOKEN by
+ * `{secret:NAME}`. Values shorter than four characters are left as they are.
+ */
 export function hideSecrets(text: string, environment: Readonly<Environment>): string {
   const found = secretsOf(environment).filter(({ value }) => value.length >= LENGTH_MIN && text.includes(value))
   if (found.length === 0) return text

@@ -17,8 +17,8 @@ export type Answer<Value> = {
 }
 
 /**
- * A tenure is a series of consecutive answers in which one node claims to lead with the same token. The node led at
- * least from the end of the first answer to the start of the last.
+ * A tenure is a series of consecutive `leads` operations in which one node claims to be the leader with the same
+ * fencing token. The node led at least from the completion of the first to the invocation of the last.
  */
 export type Tenure = {
   readonly node: string
@@ -55,7 +55,10 @@ export function answersOf<Value>({ columns, length }: History, name: string): An
   return answers
 }
 
-/** Yields each leadership claim with the kill or pause, if any, that hit its node since that node's previous answer. */
+/**
+ * Yields each answer to `leads` ("are you the leader?") together with the kill or pause, if any, that hit its node
+ * since that node's previous answer.
+ */
 export function* claimsAfterStops(history: History, claims: readonly Answer<Claim>[]) {
   const stops = new Map<string, 'kill' | 'pause'>()
   let index = 0
@@ -63,8 +66,8 @@ export function* claimsAfterStops(history: History, claims: readonly Answer<Clai
     for (; index < claim.completed; index++) {
       const op = history.columns.process[index] === NEMESIS ? history.op(index) : undefined
       if (op === undefined || !isFaultOp(op) || (op.f !== 'kill' && op.f !== 'pause')) continue
-      // Count a pause both when it is applied and when it is healed. A real node can answer before the heal is
-      // recorded, and a simulated one after the pause is recorded.
+      // Mark a node as stopped when a kill or pause is applied, and again when a pause is healed. Neither record alone
+      // is enough: a real node can answer before the heal is recorded, and a simulated one after the pause is recorded.
       if (op.value.phase === 'applied' || (op.value.phase === 'healed' && op.f === 'pause'))
         for (const node of op.value.nodes) stops.set(node, op.f)
     }

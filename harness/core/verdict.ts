@@ -23,7 +23,8 @@ export type Anomaly = {
   /** The details of a watch anomaly. */
   readonly watch?: WatchWitness
   /**
-   * Ordeal copies `meaning` and `headline` from the declaration of a user's checker, so that a report needs no plugin.
+   * The description (`meaning`) and report `headline` that a user's checker declares for this anomaly. They are copied
+   * here, so that a report can be made without loading the plugin.
    */
   readonly meaning?: string
   readonly headline?: string
@@ -36,11 +37,17 @@ export type IsolationWitness = {
   readonly phenomenon: string
   /** A sentence on why no valid order of the transactions exists. */
   readonly conclusion: string
-  /** False if the search for a minimal set of transactions reached a limit. */
+  /**
+   * False if shrinking the anomaly to a minimal set of transactions stopped at a limit, so that some of them may be
+   * unnecessary.
+   */
   readonly isMinimal: boolean
   /** The keys that are involved in the dependency cycle or in the wrong read. */
   readonly keys: readonly (string | number)[]
-  /** The edges of the dependency cycle. The list is empty for a read that is wrong in every order. */
+  /**
+   * The edges of the dependency cycle. The list is empty if the anomaly is a read that no order of the transactions can
+   * explain.
+   */
   readonly cycle: readonly CycleEdge[]
 }
 
@@ -52,7 +59,10 @@ export type CycleEdge = {
   readonly key?: string | number
   /** For wr and rw edges, the position of the read within its transaction. */
   readonly read?: number
-  /** True if the history does not show this order, but every other choice gives a cycle too. */
+  /**
+   * True if this edge is assumed: the history does not show the order of the two transactions, but every alternative
+   * leads to a cycle too.
+   */
   readonly isAssumed?: boolean
   readonly sentence: string
 }

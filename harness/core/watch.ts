@@ -4,8 +4,8 @@ export const CHANGE = 'change'
 export const WATCH_STREAM = 'watch-stream'
 
 /**
- * One write within a transaction (`Change`). A null value deletes the key, and a run writes each other value at most
- * once.
+ * One write of a transaction in the watch workload. A null value deletes the key. Each number is written at most once
+ * in a run.
  */
 export type Write = readonly [key: string, value: number | null]
 
@@ -15,12 +15,14 @@ export type Write = readonly [key: string, value: number | null]
  */
 export type Change = { readonly writes: readonly Write[]; readonly valueBytes?: number }
 
-/** A key's value at a revision. A string stands for a value that no client can have written. */
+/**
+ * A key's value at a revision. Clients write only numbers, so a string is stored data that no client can have written.
+ */
 export type Version = readonly [revision: number, value: number | string]
 
 /**
- * The result of a write transaction. `previous` has the version that each write replaced. Deleting an absent key makes
- * no watch event, and a transaction without events makes no revision.
+ * The result of a write transaction. For each write, `previous` has the revision and value that it replaced, or null.
+ * Deleting an absent key causes no watch event, and a transaction without events creates no new revision.
  */
 export type Changed = { readonly revision: number; readonly previous: readonly (Version | null)[] }
 
@@ -37,7 +39,7 @@ export type WatchOptions = {
   readonly fragments?: boolean
   /** If true, the watch asks for periodic progress notifications. */
   readonly progress?: boolean
-  /** True if this watch continues a watch of an earlier stream, which had received everything before `start`. */
+  /** True if this watch resumes one whose stream ended after it had received all events before revision `start`. */
   readonly resumed?: boolean
   /** The delay from the start of the stream until the client creates the watch. */
   readonly createAfterMs?: number
@@ -49,7 +51,10 @@ export type StreamRequest = {
   readonly watches: readonly WatchOptions[]
   /** The client cancels the stream after this time, or shortly before the operation's deadline. */
   readonly ms: number
-  /** The client cancels the stream early once every watch has ended or reached this revision. */
+  /**
+   * The client cancels the watch stream early once every watch on it has ended or received all events up to this
+   * revision.
+   */
   readonly until?: number
   /** The client requests progress as soon as all watches exist, and then at this interval. */
   readonly progressEveryMs?: number
@@ -68,7 +73,10 @@ export type WatchMessage =
   | { readonly canceled: string }
   | { readonly sent: 'progress' | 'cancel' }
 
-/** The messages of one watch. `created` is the node's revision when it confirmed the watch, or null if it never did. */
+/**
+ * The responses and requests of one watch. `created` is the node's revision when it confirmed the creation of the
+ * watch, or null if it never did.
+ */
 export type Watched = { readonly created: number | null; readonly messages: readonly WatchMessage[] }
 
 /**
@@ -97,7 +105,8 @@ export function selects(watch: WatchOptions, key: string, value: WatchEvent[2]):
 }
 
 /**
- * Returns the revision up to which the message claims that everything was delivered, or 0 if it makes no such claim.
+ * Returns the revision up to which a watch response implies that all events were delivered: that of a progress
+ * notification, or of the last event unless more fragments follow. Returns 0 for any other message.
  */
 export function deliveredThrough(message: WatchMessage): number {
   if ('progress' in message) return message.progress

@@ -59,7 +59,8 @@ function* script({ nodes, tell }: ScriptContext): Script {
   tell.role('F1', F1)
   tell.role('F2', F2)
   tell.operation('leads-before', before.operation)
-  // Send one record first: followers start fetching a new log only after their current fetch returns, which takes long.
+  // Send one record before the faults, to make sure that the followers are fetching this log. They start on a new log
+  // only after their current fetch returns, which can be slow.
   tell.operation('before', (yield* succeed(L, send(OLD), 10_000)).operation)
   yield* pause(F1, F2)
   const operation = yield* begin(L, send(NEW), 8_000)

@@ -32,8 +32,8 @@ import { facts } from './facts/deposed-leader-rejoins.ts'
 import { closing, messagesIn, publish } from './queue-steps.ts'
 
 /**
- * The readiness probe uses the script's own queue, because an election in a second queue would flush ra's table at
- * once.
+ * The request that tests whether a node is ready. It declares the script's own queue, because an election in a second
+ * queue would make ra write its applied index to disk at once, and the script needs the leader to lose that index.
  */
 const DECLARE: ClientRequest = { f: 'declare', key: SCRIPT_KEY, value: null }
 
@@ -59,19 +59,19 @@ export const deposedLeaderRejoins: DirectedScenario = {
 }
 
 /**
- * The number of messages consumed before the crash. Each acknowledgement is a log entry, and RabbitMQ sends 16 entries
- * at a time.
+ * The number of messages consumed before the crash. Each acknowledgement is a log entry, so together they exceed the 16
+ * entries that RabbitMQ replicates in one message.
  */
 const APPLIED = 40
 const AT_ONCE = 20
-/** The time to wait until ra has flushed all pending changes of its table. */
+/** The time to wait until ra, RabbitMQ's Raft library, has written its applied index to disk. */
 const STORED_MS = 7_000
 /** The number of publishes that the leader cannot confirm. Each leaves an entry in its log. */
 const ALONE = 6
 const ALONE_MS = 400
 /**
- * `MEANWHILE` messages are confirmed before the old leader restarts. While it starts, `PUBLISHERS` publishers run
- * concurrently and send `BETWEEN` messages between two readiness probes.
+ * `MEANWHILE` messages are confirmed before the old leader restarts. While it starts, about `PUBLISHERS` publishes are
+ * kept in flight, and its readiness is probed after every `BETWEEN` messages.
  */
 const MEANWHILE = 6
 const PUBLISHERS = 10
@@ -101,7 +101,8 @@ function* script({ nodes, tell }: ScriptContext): Script {
   yield* ready(others, 60_000)
   let next = yield* confirmed(F1, APPLIED + ALONE + 1, MEANWHILE)
   yield* start(L)
-  // Keep publishing, because the new leader sends entries to the old one without a pause only while it has other work.
+  // Keep publishing until the old leader answers again. The new leader sends it the missing entries back to back only
+  // while there is other traffic.
   const waiting: number[] = []
   for (let isBack = false; !isBack; ) {
     next = yield* stream(F1, next, waiting)
@@ -116,7 +117,7 @@ function* script({ nodes, tell }: ScriptContext): Script {
   tell.operation('read', yield* consumeAll(L, 0))
 }
 
-/** Returns true if all nodes apply the log up to `index` in time. */
+/** Returns true if all nodes apply the log up to `index` within `CATCH_UP_MS`. */
 function* catchesUp(nodes: readonly string[], index: number): Step<boolean> {
   try {
     yield* caughtUp(nodes, index, CATCH_UP_MS)
@@ -152,8 +153,8 @@ function* confirmed(node: string, from: number, count: number): Step<number> {
 }
 
 /**
- * Publishes a stream of messages, and keeps the operations in progress in `waiting`. Returns the number of the next
- * message.
+ * Starts `BETWEEN` publishes, numbered from `from`, and returns the next unused number. `waiting` holds the unfinished
+ * publishes. Whenever it has more than `PUBLISHERS`, the oldest is awaited.
  */
 function* stream(node: string, from: number, waiting: number[]): Step<number> {
   for (let message = from; message < from + BETWEEN; message++) {

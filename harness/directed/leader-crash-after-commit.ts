@@ -88,11 +88,14 @@ function* full(context: ScriptContext): Script {
     ),
   )
   if (refusals !== undefined) yield* rules(...fromLeader, ...onlyMayCampaign([A, B], nodes))
-  // If the voters did not reject the lagging candidate C, it may have become leader, so the read goes to C.
+  // Read at the next leader. That is A or B if they rejected the lagging candidate C, and otherwise C may have won.
   yield* firstRead(context, refusals === undefined ? [C] : [A, B], term)
 }
 
-/** Returns the result of the step, or undefined if the step throws NotReached. */
+/**
+ * Runs a part of a script and returns its result, or undefined if it throws NotReached, for example because a wait
+ * timed out.
+ */
 function* orUndefined<Result>(step: Step<Result>): Step<Result | undefined> {
   try {
     return yield* step
@@ -103,8 +106,9 @@ function* orUndefined<Result>(step: Step<Result>): Step<Result | undefined> {
 }
 
 /**
- * Forces the situation without message rules. The entry waits at paused followers, which are then cut off from the
- * leader's packets and resumed. They acknowledge the entry, but never learn that it is committed.
+ * Crashes the leader before its followers learn of the commit, using only pauses and a partition. The entry waits at
+ * paused followers, which are then cut off from the leader's packets and resumed. They acknowledge the entry, but never
+ * learn that it is committed.
  */
 function* byPackets(context: ScriptContext): Script {
   const { tell } = context

@@ -65,7 +65,8 @@ function* byMessages(context: ScriptContext): Script {
   yield* localReads(context, { F, A, B })
   yield* rules(...campaign)
   tell.moment('own entry let through', yield* now())
-  // Read at the follower, because a restarted leader serves no client until it has published itself through the log.
+  // Read at the follower, because a restarted etcd leader serves no client until it has announced its client address
+  // through the Raft log.
   const { operation } = yield* succeed(F, READ, 10_000)
   tell.operation('read', operation)
 }

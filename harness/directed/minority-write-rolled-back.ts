@@ -52,8 +52,8 @@ function* byPackets(context: ScriptContext): Script {
 }
 
 /**
- * Reads at the new leader. Restarting the old leader and healing any partition are left to the ending that all scripts
- * share.
+ * Records the new leader and reads from it. The old leader is restarted and any partition is healed later, in the
+ * recovery phase that follows every script.
  */
 function* newLeader(context: ScriptContext, W: string, F: string): Step<void> {
   const { tell } = context

@@ -50,7 +50,8 @@ function* script(context: ScriptContext): Script {
     [S2, S3].map((to) => ({ ...standing, to: [to] })),
     20_000,
   )
-  yield* sleep(200) // Wait for the replies. If they were votes, S5 would lead by then.
+  // Give the voters time to answer S5's campaign. If they wrongly voted for it, S5 would lead by then.
+  yield* sleep(200)
   yield* rules(...onlyMayCampaign([S2, S3], nodes))
   const [record] = yield* messages([{ type: 'append', from: [S2, S3, S5], termAtLeast: secondTerm + 1 }], 20_000)
   if (record === undefined) throw new NotReached('no new leader')

@@ -28,8 +28,8 @@ function* script(context: ScriptContext): Script {
   tell.moment('started S5', yield* start(S5))
   tell.number('T3', yield* electedTerm(S5, secondTerm))
   tell.moment('S5 leads', yield* now())
-  // Read at S2, because the restarted S5 serves no client until it has published itself through the log. S2 may not
-  // know the new leader yet, so wait for it.
+  // Read at S2, because the restarted S5 serves no client until it has announced its client address through the Raft
+  // log. S2 may not know the new leader yet, so wait for it.
   yield* ready([S2], 10_000)
   const { operation } = yield* succeed(S2, READ, 10_000)
   tell.operation('read', operation)

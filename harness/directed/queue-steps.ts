@@ -19,8 +19,8 @@ export function publish(message: number): ClientRequest {
 }
 
 /**
- * Consumes `messages` messages and crashes at the last, which stays unacknowledged and is requeued. Retries until the
- * time is up, and returns the last consume that was answered.
+ * Consumes `messages` messages, and crashes the consumer at the last one, which stays unacknowledged and is requeued.
+ * Retries until a consume gets them all or the time is up, and returns the last consume that was answered.
  */
 export function* look(node: string, messages: number, deadlineMs: number): Step<number> {
   const endNs = (yield* now()) + deadlineMs * 1e6

@@ -1,6 +1,7 @@
 /**
- * etcd-io/etcd#20418: a member repeats a ReadIndex request under the same id. If the copy reaches a deposed leader, a heartbeat
- * reply to the original confirms it, and with it every read that is queued before it. See docs/findings/etcd-20418.md.
+ * etcd-io/etcd#20418: a follower repeats a ReadIndex request under the same id. If the copy reaches a deposed leader, a
+ * delayed heartbeat reply to the original counts as a quorum for it. The leader then also answers every read that is
+ * queued before the copy, with stale data. See docs/findings/etcd-20418.md.
  */
 import { type DirectedScenario, NotReached, type Script, type ScriptContext } from '../contracts/script.ts'
 import { NEW, opening, READ, write } from '../contracts/script-opening.ts'

@@ -28,8 +28,8 @@ export const staleReadAtRemovedLeader: DirectedScenario = {
 }
 
 /**
- * The follower is elected within 600 ms. Its delayed heartbeat replies keep arriving for longer, so the old leader does
- * not step down (CheckQuorum).
+ * The delay of the follower's messages to the leader. It exceeds the 600 ms within which the follower is elected, so
+ * its old heartbeat replies keep arriving and the old leader does not step down (CheckQuorum).
  */
 const DELAY_MS = 700
 /**

@@ -16,8 +16,8 @@ import { HOLDING_FUNCTIONS } from '../workloads/transactions/holding-functions.t
 import { facts } from './facts/write-skew-after-many-commits.ts'
 
 /**
- * A default PostgreSQL server has 136 backends and remembers ten transactions for each. `many` exceeds that, and `few`
- * does not.
+ * The number of unrelated commits in each variant of the scenario. A default PostgreSQL server tracks 1360 serializable
+ * transactions, ten for each of its 136 backends. `many` exceeds that, and `few` does not.
  */
 const COMMITS = { many: 2_000, few: 1_000 }
 const [X, Y] = [0, 1]

@@ -2,7 +2,7 @@
  * Checks a user's client before a run, because every verdict relies on the client's answers:
  *
  * - Before the cluster starts, no operation may be ok at an address where no server listens.
- * - Once the cluster answers, a read must return the value that was written, because no fault is active yet.
+ * - Once the cluster answers, a read should return the value that was written. Otherwise a warning is printed.
  *
  * The check uses a key that belongs to this run alone. It finds the worst mistakes, mostly within a second, and `ordeal
  * client-check` finds the others.
@@ -28,11 +28,14 @@ const PAIRS: readonly (readonly [string, string])[] = [
   ['enqueue', 'dequeue'],
   ['push', 'pop'],
 ]
-/** The check writes this value because every workload allows it. Counters add only 1. */
+/** The value that the client check writes. Every workload allows it, even counters, which add only 1. */
 const VALUE = 1
 /** Transactions use this key because no workload reaches it, and it fits a 32-bit column. */
 const STATEMENT_KEY = 2 ** 31 - 1
-/** A client that is a command must also start up within this deadline. */
+/**
+ * The deadline of one request of the client check. For a client that is a command, it includes the start of the
+ * process.
+ */
 const DEADLINE_MS = 2_000
 const HINT = 'See docs/guide/checking-a-client.md. `ordeal client-check` tests the client alone.'
 
@@ -102,8 +105,9 @@ async function closedAddress(): Promise<string> {
 }
 
 /**
- * Resolves with the number of fail and info answers. The read goes first, so that a client that wrongly calls another
- * server is caught before it writes there.
+ * Sends a read and a write to an address without a server, and throws if either is ok. Resolves with the number of fail
+ * and info answers. The read goes first, so that a client that wrongly calls another server is caught before it writes
+ * there.
  */
 async function askWithoutServer(client: AsyncClient, { read, write }: Trial, address: string): Promise<number> {
   let answers = 0
@@ -125,7 +129,8 @@ async function askWithoutServer(client: AsyncClient, { read, write }: Trial, add
 }
 
 /**
- * Returns a description of a doubtful answer, if there is one. The run continues, because the system may be at fault.
+ * Writes a value and reads it back. Returns a description of the problem if a request is not ok or the read misses the
+ * value. That does not end the run, because the system may be at fault.
  */
 async function askCluster(client: AsyncClient, { write, read }: Trial, schema: OpSchema): Promise<string | undefined> {
   try {

@@ -105,7 +105,10 @@ function runtimeOf(system: System, scenario: Scenario, options: RuntimeOptions):
   return { kind: 'sim', hasLeader, create: () => tryToStart(system, { nodes, settings, seed, keepTrace: false }) }
 }
 
-/** Counts whole nanoseconds from now. Nanoseconds since boot would lose precision as a double after 104 days. */
+/**
+ * Returns a monotonic clock that counts whole nanoseconds from this call. Nanoseconds since boot would lose precision
+ * as a double after 104 days.
+ */
 function monotonicClock(): Pick<RunParts, 'monotonicNs' | 'machineNs'> {
   const start = process.hrtime.bigint()
   return {

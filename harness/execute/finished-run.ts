@@ -6,14 +6,17 @@ import { workloadNamed } from '../workloads/index.ts'
 
 /** A run that has reached its verdict. */
 export type FinishedRun = {
-  /** The record holds the verdict and all figures. If the verdict is invalid, `confirmation` holds the recheck. */
+  /** The verdict and all figures. If the verdict is invalid, `confirmation` says whether independent checkers agree. */
   readonly record: RunRecord
   readonly history: History
   /** The folder that holds the files of the run. */
   readonly directory: string
 }
 
-/** Has independent checkers recheck an invalid record, and adds their answers to it. Other records stay as they are. */
+/**
+ * If the verdict is invalid, runs independent second checkers on the history, and adds to the record whether they
+ * confirm the anomalies. Other records stay as they are.
+ */
 export function withRecheck(record: RunRecord, history: History): RunRecord {
   if (record.verdict !== 'invalid') return record
   const { scenario, results } = record

@@ -13,8 +13,8 @@ export type Observer = {
   /** This callback receives each step that begins, such as the start of a node. */
   readonly onStep?: (text: string) => void
   /**
-   * This callback receives a function that builds the progress text, because it may be called thousands of times a
-   * second.
+   * This callback receives progress updates, up to thousands a second. Each is a function that builds the text, so that
+   * updates that are not shown cost little.
    */
   readonly onProgress?: (text: () => string) => void
   /** This callback receives the lines that must stay on the screen, such as warnings. */

@@ -43,7 +43,10 @@ function mayUseEvidence(checker: string): boolean {
   return WHITE_BOX_CHECKERS.includes(checker) || !BUILT_IN_CHECKERS.some(({ name }) => name === checker)
 }
 
-/** Returns the stored record. If there is none, or the history is no longer whole, it judges the run again. */
+/**
+ * Returns the stored record. If there is none, or the history was cut off, it judges the run again, unless the run's
+ * workload comes from a plugin that is not loaded.
+ */
 export function recordOfRun(run: StoredRun, history: History): RunRecord {
   const { record } = run
   if (record !== undefined && whyCutOff(history, record) === undefined) return record

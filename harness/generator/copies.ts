@@ -7,7 +7,10 @@ import { earliest } from './steps.ts'
 
 export type Copies = ReadonlyMap<Worker, Generator>
 
-/** `begun` is the operation of the first copy that has one. If none has, `wakeAtNs` is their earliest wake-up time. */
+/**
+ * The result of asking each worker's copy of a generator for an operation. `begun` is the first operation found. If
+ * there is none, `wakeAtNs` is the earliest time at which a copy wants to be asked again.
+ */
 export type Asked = { readonly copies: Copies } & (
   | { readonly begun: { readonly worker: Worker; readonly op: OpRequest } }
   | { readonly begun: undefined; readonly wakeAtNs: number | undefined }

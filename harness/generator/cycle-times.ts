@@ -5,7 +5,7 @@
 import { DONE, type Generator } from '../contracts/generator.ts'
 import { earliest, pending } from './steps.ts'
 
-/** `forNs` is the length of the slot, a positive integer. */
+/** A generator, and how long it runs each time its turn comes. `forNs` must be a positive integer. */
 export type Slot = { readonly forNs: number; readonly generator: Generator }
 
 /**

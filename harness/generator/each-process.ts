@@ -22,9 +22,9 @@ export function eachProcess(template: Generator): Generator {
 
 type Processes = {
   readonly template: Generator
-  /** A worker that has no copy here has finished its copy. */
+  /** Each worker's own copy of the generator. A worker's entry is removed when its copy is done. */
   readonly copies: Copies
-  /** The workers that are currently executing an operation of their copy. */
+  /** The workers that are executing an operation from their own copy of the generator. */
   readonly acting: ReadonlySet<Worker>
 }
 

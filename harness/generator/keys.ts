@@ -26,7 +26,10 @@ export type ActiveKey = { readonly key: string; readonly generator: Generator }
  */
 const IDLE_KEYS_MAX = 10_000
 
-/** The next step of a key's generator, with the key that is active afterwards and the number of the next unused key. */
+/**
+ * What a key's generator returned, which is an operation or pending. It comes with the key that is in use afterwards,
+ * and the number of the next unused key.
+ */
 export type KeyStep = {
   readonly step: Exclude<Step, { readonly type: 'done' }>
   readonly active: ActiveKey
@@ -34,9 +37,9 @@ export type KeyStep = {
 }
 
 /**
- * Asks the generator of the active key for its next step. If that generator is done or there is no active key, it tries
- * the keys from `nextKey` on. Returns undefined when the keys are used up. Throws PluginError KEYS_WITHOUT_OPERATIONS
- * after 10 000 keys in a row whose generators were done at once.
+ * Asks the generator of the key in use for an operation. If that generator is done or no key is in use, it tries the
+ * keys from `nextKey` on. Returns undefined when the keys are used up. Throws PluginError KEYS_WITHOUT_OPERATIONS after
+ * 10 000 keys in a row whose generators were done at once.
  */
 export function askKeys(
   keys: Keys,

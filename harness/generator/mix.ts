@@ -48,7 +48,10 @@ export function mix(random: Random, members: readonly WeightedGenerator[]): Gene
   }
 }
 
-/** Picks one of the positions in `untried`, which must not be empty. */
+/**
+ * Picks a generator at random by weight, and returns its index. It picks only from the indexes in `untried`, which must
+ * not be empty.
+ */
 function pickByWeight(random: Random, members: readonly WeightedGenerator[], untried: ReadonlySet<number>): number {
   const candidates = [...untried]
   const weightOf = (i: number): number => members[i]?.weight ?? 0

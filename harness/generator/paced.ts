@@ -22,7 +22,10 @@ export type Pace = {
   readonly dueNs?: number
 }
 
-/** `inner` is consulted only when an operation is due, so its end is not noticed before the next due time. */
+/**
+ * Holds back each operation of `inner` until it is due. `inner` is not asked before that, so its end is noticed only at
+ * the next due time.
+ */
 export function paced(pace: Pace, inner: Generator): Generator {
   return {
     next(context) {

@@ -14,8 +14,8 @@ export function phases(...parts: readonly Generator[]): Generator {
 }
 
 /**
- * `previous` is 'ended' if the previous part is done and its operations must complete before the first of `parts`
- * begins.
+ * Runs the remaining `parts` in order. With 'begun', the first of them is already running. With 'ended', it starts only
+ * when all workers have completed the operations of the previous part.
  */
 function running(previous: 'begun' | 'ended', parts: readonly Generator[]): Generator {
   return {

@@ -2,9 +2,9 @@
 import { DONE, type Generator } from '../contracts/generator.ts'
 
 /**
- * Takes the next operation of `inner` without advancing `inner`. Its random streams do not move, so a source draws the
- * same request each time, although events still update its state. The generator is done after `count` operations (by
- * default, never), or when `inner` is done.
+ * Takes the next operation of `inner` again and again, without advancing `inner`. Random choices therefore come out the
+ * same each time, although events still update its state. The generator is done after `count` operations (by default,
+ * never), or when `inner` is done.
  */
 export function repeat(inner: Generator, count = Number.POSITIVE_INFINITY): Generator {
   return {

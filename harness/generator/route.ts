@@ -5,17 +5,20 @@
 import type { Generator, Worker } from '../contracts/generator.ts'
 import { isClient, restrict } from './steps.ts'
 
-/** `inner` sees only the client workers. It receives all events, because what a client reads may depend on a fault. */
+/**
+ * Runs `inner` on the client workers only. It still receives all events, because what a client reads may depend on a
+ * fault.
+ */
 export function clients(inner: Generator): Generator {
   return onWorkers(isClient, inner)
 }
 
-/** `inner` sees only the nemesis worker, but receives all events. */
+/** Runs `inner` on the nemesis worker only. It still receives all events. */
 export function nemesis(inner: Generator): Generator {
   return onWorkers((worker) => !isClient(worker), inner)
 }
 
-/** `inner` sees only the workers that `belongs` accepts, but receives all events. */
+/** Runs `inner` only on the workers that `belongs` accepts. It still receives all events. */
 export function onWorkers(belongs: (worker: Worker) => boolean, inner: Generator): Generator {
   return {
     next(context) {

@@ -15,7 +15,10 @@ export type Request = Omit<OpRequest, 'worker'>
 
 export type SourceDefinition<State> = {
   readonly random: Random
-  /** The state of the source. It must never be mutated. */
+  /**
+   * The data that `draw` and `observe` receive, such as the last value seen. They must return a new state and never
+   * mutate it.
+   */
   readonly state: State
   /** Returns the next request and the state after it. It must take all its randomness from the `random` argument. */
   draw(state: State, random: Random, worker: number): { readonly request: Request; readonly state: State }
@@ -24,8 +27,8 @@ export type SourceDefinition<State> = {
 }
 
 /**
- * A source is never done. Its random stream does not advance while no worker is free, so the n-th request for a seed
- * uses the same numbers, however many calls of `next` returned pending.
+ * Returns an endless generator that gets each request from `draw`. No random numbers are used while no worker is free,
+ * so the n-th request for a seed uses the same numbers, however many calls of `next` returned pending.
  */
 export function source<State>(definition: SourceDefinition<State>): Generator {
   refuseUnknown('source()', definition, { random: 1, state: 1, draw: 1, observe: 1 })

@@ -5,8 +5,8 @@ import type { Random } from '../core/random.ts'
 import { type Intervals, paced } from './paced.ts'
 
 /**
- * Timers fire up to 2 ms late. With a smaller allowance for catching up, runs on containers could not sustain a high
- * rate.
+ * A generator that has fallen behind its schedule may always catch up by at least this much. Timers fire up to 2 ms
+ * late, so with less, runs on containers could not sustain a high rate.
  */
 const CATCH_UP_NS_MIN = 5_000_000
 

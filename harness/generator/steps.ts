@@ -1,7 +1,13 @@
-/** Helpers that the combinators share: pending steps, wake-up times, and contexts restricted to some workers. */
+/**
+ * Helpers that the generator combinators share, to answer that no operation is ready, to merge wake-up times, and to
+ * restrict a context to some workers.
+ */
 import type { Context, Generator, Step, Worker } from '../contracts/generator.ts'
 
-/** Returns a pending step. Without `wakeAtNs`, the generator waits for the next event rather than for a time. */
+/**
+ * Returns a generator's answer that it has no operation yet. It is asked again after the next event, or at `wakeAtNs`
+ * if that is given.
+ */
 export function pending(next: Generator, wakeAtNs: number | undefined): Step {
   return wakeAtNs === undefined ? { type: 'pending', next } : { type: 'pending', wakeAtNs, next }
 }

@@ -40,8 +40,8 @@ export function registerAttached({ servers, port, client, kill }: AttachedCluste
 }
 
 /**
- * Returns the cluster's description in a form that is safe to store, by moving the secrets in its commands into this
- * process's environment. Throws UsageError SECRET_MISSING.
+ * Returns the options of an attached cluster in a form that is safe to store. Secrets in its shell commands are moved
+ * into this process's environment. Throws UsageError SECRET_MISSING.
  */
 export function withoutSecrets(cluster: AttachedCluster): AttachedCluster {
   const options = (['client', 'before', 'kill', 'start'] as const).filter((option) => cluster[option] !== undefined)

@@ -27,8 +27,8 @@ export function commandClient(command: readonly string[]): ClientOpener {
       close: async () => {
         node.open -= 1
         await client.close()
-        // End the spare processes if no client is open, but only after the close has finished. By then a run that
-        // replaces its only client has opened the successor.
+        // End the spare processes if no client is open. This is tested only after the close has finished, because by
+        // then a run that replaces its only client has opened the new one.
         if (node.open === 0) await Promise.all(node.spares.splice(0).map((spare) => spare.close()))
       },
     }

@@ -1,4 +1,4 @@
-/** Expands the short definition of a user's system into the full contract. The defaults suit most servers. */
+/** Expands the short definition of a user's system into a complete ContainerSystem. The defaults suit most servers. */
 
 import { resolve } from 'node:path'
 import { setTimeout as later } from 'node:timers/promises'
@@ -209,7 +209,7 @@ export function defineSystem(definition: SystemDefinition | LocalSystemDefinitio
   }
 }
 
-/** The members of a system that differ between containers and local processes. */
+/** The fields of a system that depend on whether its nodes run in containers or as local processes. */
 type Place = Pick<ContainerSystem, 'clientPort' | 'ownImage' | 'roleImages' | 'container' | 'localProcess' | 'ports'>
 
 function inContainers(definition: SystemDefinition, home: string): Place {
@@ -238,7 +238,7 @@ function inContainers(definition: SystemDefinition, home: string): Place {
 function asProcesses(definition: LocalSystemDefinition, home: string): Place {
   const { name, roles = {} } = definition
   return {
-    clientPort: 0, // This port is unused, because each local node has its own.
+    clientPort: 0, // This value is a placeholder, because each local node listens on its own TCP port.
     ports: ['process'],
     container: () => {
       throw new PluginError('NO_RECIPE', `${name} runs as local processes, not in containers`)

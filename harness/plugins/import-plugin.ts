@@ -125,7 +125,7 @@ function fileOf(path: string): string {
     try {
       return nodeModule.createRequire(join(process.cwd(), 'any.js')).resolve(path)
     } catch {
-      // The error below reports that no such package exists.
+      // No such package is installed, so fall through to the error PLUGIN_MISSING.
     }
   }
   throw new UsageError(

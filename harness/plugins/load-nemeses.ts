@@ -15,7 +15,7 @@ import { nearestName } from '../core/nearest.ts'
 import { importPlugin, isScript } from './import-plugin.ts'
 import { requireShape } from './shape.ts'
 
-/** The families of each user file, by the path as it was typed. */
+/** The fault families that each of the user's files exports, keyed by the path as the user typed it. */
 export type OwnNemeses = ReadonlyMap<string, readonly FaultFamily[]>
 
 const ERRORS = {
@@ -128,7 +128,10 @@ const plannedSchema = v.object({
   parameters: v.record(v.string(), v.any()),
 })
 const checksSchema = v.pipe(v.array(v.looseObject({ port })), v.minLength(1, 'nothing is measured'))
-/** A step either names a port, or is a wait or a measurement. */
+/**
+ * Validates the steps that a user's fault returns from `apply` and `heal`. A step either names the mechanism that
+ * executes it (a port, such as `process`), or is a wait or a measurement.
+ */
 const stepsSchema = v.array(
   v.lazy((step) => (isForPort(step) ? v.looseObject({ port }) : v.looseObject({ do: nonEmpty }))),
 )
@@ -138,8 +141,8 @@ function isForPort(step: unknown): boolean {
 }
 
 /**
- * Wraps the family's functions, so that a bad result throws PluginError NEMESIS_SHAPE and an exception becomes
- * PluginError NEMESIS_THREW.
+ * Wraps the functions of a user's fault family, such as `plan` and `apply`. A result of the wrong shape then throws
+ * PluginError NEMESIS_SHAPE, and an exception becomes PluginError NEMESIS_THREW.
  */
 function guarded(family: FaultFamily, path: string): FaultFamily {
   const guard = <Given extends unknown[], Answer>(

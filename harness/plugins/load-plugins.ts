@@ -27,7 +27,10 @@ type Kind = {
   readonly what: string
   readonly isOne: (part: object) => boolean
   readonly registry: readonly Named[]
-  /** The built-in parts of this kind, if they have a separate registry. A plugin may not reuse their names. */
+  /**
+   * The built-in entries whose names a plugin may not reuse, if they are not in `registry`. Only models are kept apart
+   * like this.
+   */
   readonly taken?: readonly Named[]
   readonly schema: v.GenericSchema
 }
@@ -161,8 +164,8 @@ export async function loadPlugins(
 }
 
 /**
- * Two stored runs may hold different code under the same path. That is refused, because a process can register each
- * name only once.
+ * Throws if the stored copy at `at` differs from the plugin file that is already loaded under the same path. Two stored
+ * runs may hold different versions of a plugin, but a process can register each name only once.
  */
 function refuseOtherCode({ from, files: [main] }: LoadedPlugin, at: string | undefined): void {
   if (at === undefined || main === undefined || readFileSync(at, 'utf8') === main.text) return
@@ -177,8 +180,8 @@ async function load(from: string, at: string | undefined): Promise<LoadedPlugin>
 }
 
 /**
- * Validates each part and adds it to the registry of its kind. It throws the same errors as `loadPlugins`, and names
- * `from` in them.
+ * Validates each object that a plugin exports, such as a system or a checker, and adds it to the registry of its kind.
+ * Throws PluginError if one is invalid or its name is taken.
  */
 export function addParts(given: readonly unknown[], from: string): Omit<LoadedPlugin, keyof UserCode> {
   const parts = given.flatMap((part, i) => {

@@ -10,7 +10,10 @@ type Blame = {
   readonly hint: string
 }
 
-/** Throws a PluginError with the given code, which names the first invalid field. */
+/**
+ * Validates the value against the schema. If it does not match, throws a PluginError with the given code, which names
+ * the first invalid field.
+ */
 export function requireShape(schema: v.GenericSchema, value: unknown, { code, what, hint }: Blame): void {
   const result = v.safeParse(schema, value)
   if (result.success) return

@@ -38,7 +38,10 @@ export type SystemDefinition = {
   /** Returns how to start this node's server. By default the image's own command runs. */
   readonly start?: (cluster: ClusterPlan, node: NodeAddress) => NodeStart
   readonly client: ClientOpener
-  /** The functions that the client implements. By default it is asked for every function that the workload requires. */
+  /**
+   * The operations that the client implements, such as 'read' and 'write'. By default it is assumed to implement all
+   * that the workload requires.
+   */
   readonly functions?: readonly string[]
   /**
    * Resolves when the node serves clients. By default the node's port must accept connections, and a read must succeed

@@ -69,9 +69,9 @@ export function isTrusted(directory: string): boolean {
 }
 
 /**
- * Decides on runs of ordeal 0.1.0 (commit e811753), which have no signature and whose only code is fault families. That
- * code is trusted if each file still exists unchanged in the working folder, where the user could run it by name
- * anyway.
+ * Returns whether the code of an unsigned run can be trusted. Runs of ordeal 0.1.0 (commit e811753) have no signature,
+ * and their only code is fault families. That code is trusted if each file still exists unchanged in the working
+ * folder, where the user could run it by name anyway.
  */
 function isCodeFromHere(directory: string): boolean {
   try {

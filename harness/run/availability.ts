@@ -12,7 +12,11 @@ const INVOKE = OP_TYPES.indexOf('invoke')
 /** A record keeps at most this many error classes, the most frequent ones. */
 const CLASSES_MAX = 20
 
-/** `clients` is the number of workers. All process numbers of one worker are equal modulo that number. */
+/**
+ * Computes for each verified fault how many operations succeeded during it, and how long each worker took to succeed
+ * again after the heal. `clients` is the number of workers. All process numbers of one worker are equal modulo that
+ * number.
+ */
 export function availabilityOf(
   history: History,
   faults: readonly FaultSummary[],

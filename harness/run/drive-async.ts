@@ -1,6 +1,7 @@
 /**
- * Drives the conductor for a cluster in containers, with promises and one monotonic clock. The harness enforces
- * deadlines itself, so a client library that never answers cannot block a run.
+ * Executes a run on a cluster in containers. The conductor decides which operation or fault comes next, and this driver
+ * carries it out, with promises and one monotonic clock. The driver enforces deadlines itself, so a client library that
+ * never answers cannot block a run.
  */
 
 import type { Conductor } from '../conductor/conductor.ts'
@@ -38,15 +39,15 @@ export type AsyncDrive = {
 }
 
 /**
- * An event that gets its timestamp only when it is handled. That is later than it happened, which only widens
- * intervals.
+ * An event, such as an operation's completion, that gets its timestamp only when it is handled. The late timestamp can
+ * only make an operation look longer, so it causes no false violation.
  */
 type Untimed<Event> = Event extends ConductorEvent ? Omit<Event, 'timeNs'> : never
 type UntimedEvent = Untimed<ConductorEvent>
 
 /**
- * Drives the whole run, and resolves with the observed leaders. Rejects with the first error of the conductor, a port
- * or the store.
+ * Executes all operations and faults of a run, and resolves with the observed leaders. Rejects with the first error
+ * from a generator, a client, the injection of a fault or the writing of the history.
  */
 export async function driveAsync(drive: AsyncDrive): Promise<LeaderLog> {
   const driver = new AsyncDriver(drive)

@@ -1,6 +1,7 @@
 /**
- * Drives the conductor from a simulated cluster's event heap, synchronously and deterministically. It yields from time
- * to time only so that the caller can show progress and be interrupted.
+ * Executes a run in the simulator, synchronously and deterministically. The conductor decides which operation or fault
+ * comes next, and this driver carries it out and advances the simulation. It yields from time to time only so that the
+ * caller can show progress and be interrupted.
  */
 import type { Conductor } from '../conductor/conductor.ts'
 import type { Answer, Ask, Nemesis } from '../conductor/nemesis-script.ts'
@@ -77,7 +78,7 @@ class SimDriver {
     }
   }
 
-  /** Runs a script to its end, or until it has to wait for time to pass. */
+  /** Continues an action of the nemesis until it ends, or until it has to wait for simulated time to pass. */
   #resume(script: Generator<Ask, void, Answer>, first: Answer): void {
     const { cluster } = this.#drive
     let answer = first
@@ -99,7 +100,8 @@ class SimDriver {
       }
       answer = this.#answer(ask)
     }
-    // This event is deferred, because the conductor may still be in the middle of the reaction that started the script.
+    // Report the end of the nemesis's action as a separate simulator event, because the conductor's commands that
+    // started it may still be executing.
     cluster.wakeAt(cluster.nowNs(), () => this.dispatch({ type: 'nemesis-done', timeNs: cluster.nowNs() }))
   }
 

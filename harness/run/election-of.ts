@@ -4,15 +4,18 @@ import type { Workload } from '../contracts/workload.ts'
 import { type ElectionFacts, USUAL_ELECTION } from '../core/election.ts'
 import type { Scenario } from '../core/scenario.ts'
 
-/** Returns undefined unless the workload asks the nodes who the leader is. */
+/**
+ * Returns what the system promises about its leader election, or undefined if the workload does not ask the nodes who
+ * leads.
+ */
 export function electionOf({ system, settings, election }: Scenario, { schema }: Workload): ElectionFacts | undefined {
   if (!('leads' in schema)) return undefined
   return SYSTEMS.find(({ name }) => name === system)?.election?.(settings) ?? election ?? USUAL_ELECTION
 }
 
 /**
- * Returns the election's facts that fault planning needs. A lock holder counts as the leader, even if the system
- * reports none.
+ * Returns what fault planning needs to know about the election, such as whether there is a leader to target. A lock
+ * holder counts as the leader, even if the system reports none.
  */
 export function leaderFactsOf(scenario: Scenario, workload: Workload, reportsLeader: boolean) {
   const { hasHolders = false, faultMs } = electionOf(scenario, workload) ?? {}

@@ -79,7 +79,7 @@ const REST_LOOKS = 20
 
 /**
  * Returns the nodes' state hashes once all nodes answer and have applied the same index, or undefined if that never
- * happens. If their revisions still differ, it asks again, in case a write arrived in between.
+ * happens. If their revisions differ, it asks again a few times, in case a write arrived in between.
  */
 async function hashesAtRest(cluster: AsyncCluster): Promise<readonly StateHash[] | undefined> {
   if (cluster.stateHashes === undefined) return undefined
@@ -116,7 +116,7 @@ export function storeEvidence({ members, trace, stateHashes, atRest }: RaftEvide
   store.writeJson(ABOUT, about as unknown as Json)
 }
 
-/** A reader decodes the Raft logs that the evidence holds. */
+/** The system-specific functions that decode a node's stored Raft log, and say how a client's write appears in it. */
 export type EvidenceReader = Pick<RaftLogReader, 'read' | 'logged'>
 
 /** Reads a run's evidence, or returns undefined if it has none. A corrupt log is reported as a problem, not thrown. */

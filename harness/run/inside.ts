@@ -1,11 +1,14 @@
-/** Reads the evidence from inside the nodes out of a run's folder, as facts for the checkers. */
+/** Reads the nodes' stored Raft logs and related evidence from a run's folder, as input for the checkers. */
 
 import type { RunFacts } from '../contracts/checker.ts'
 import { nodeNames } from '../core/node-names.ts'
 import type { Scenario } from '../core/scenario.ts'
 import { type EvidenceReader, readEvidence } from './evidence.ts'
 
-/** Returns no facts if ordeal cannot read the system's logs, or if the run left no evidence. */
+/**
+ * Returns the nodes' Raft logs for the checkers, or an empty object if ordeal cannot decode this system's logs or the
+ * run stored none.
+ */
 export function insideFacts(
   directory: string,
   { nodes }: Pick<Scenario, 'nodes'>,

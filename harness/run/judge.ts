@@ -78,8 +78,9 @@ export function circumstancesOf(record: RunRecord): RunCircumstances {
 }
 
 /**
- * Returns the results to add when a stored run is checked again. One reports a history that was cut off. The others are
- * findings that only the live run could make, such as a crashed node, and are omitted if only `some` checkers ran.
+ * Returns the extra check results for a stored run that is judged again. A history that was cut off adds one with the
+ * verdict unknown. Results that only the live run could produce, such as a crashed node, are copied from the old
+ * record, unless the user chose only `some` checkers.
  */
 export function seenByTheRun(
   checked: readonly CheckResult[],

@@ -5,7 +5,10 @@ import { TRANSACTION } from '../core/isolation.ts'
 import type { Scenario } from '../core/scenario.ts'
 import { electionOf } from './election-of.ts'
 
-/** Returns the facts that checkers may know about a run of this scenario. */
+/**
+ * Returns what the checkers need to know about a run besides its history, such as the requested faults and the promised
+ * isolation level.
+ */
 export function runFacts(scenario: Scenario, workload: Workload): RunFacts {
   // The system is undefined if its plugin is not loaded.
   const system = SYSTEMS.find(({ name }) => name === scenario.system)

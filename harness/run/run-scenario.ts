@@ -44,8 +44,8 @@ import { readHistoryFile } from './store-reader.ts'
 const FLUSH_INTERVAL_MS = 100
 
 /**
- * The simulator or the containers in which the nodes run. `start` returns a ready cluster with the ports that the
- * faults need.
+ * The simulator or the containers in which the nodes run. `start` returns a ready cluster with the injection mechanisms
+ * (ports) that the faults need.
  */
 export type RunRuntime =
   | { readonly kind: 'sim'; readonly hasLeader: boolean; create(): SimCluster }
@@ -64,7 +64,8 @@ export type RunParts = {
   readonly store: RunStore
   readonly check: (history: History, facts: RunFacts) => readonly CheckResult[] | Promise<readonly CheckResult[]>
   /**
-   * The watch ends the main phase at the first violation that it sees. Without one, the phase runs for its full time.
+   * A checker that sees each op during the run, and ends the main phase at the first violation. Without it, the phase
+   * runs for its full time.
    */
   readonly watch?: Watch
   /** The reader of the nodes' Raft logs. It is absent for systems that have no such log. */
@@ -234,7 +235,10 @@ export function repeatInSimulator(parts: PlanParts, cluster: SimCluster, append:
   return driveSim({ conductor, cluster, nemesis, deadlineMs: parts.scenario.deadlineMs, record })
 }
 
-/** Removes the cluster in every case. A failure to save the nodes' logs does not prevent a verdict. */
+/**
+ * Runs the clients and faults on the cluster, collects its logs, and removes it in every case. A failure to save the
+ * nodes' logs does not prevent a verdict.
+ */
 async function runInContainers(parts: RunParts, cluster: AsyncCluster, schedule: Schedule): Promise<DrivenRun> {
   const startNs = parts.monotonicNs()
   const leftOut: string[] = []
@@ -289,8 +293,8 @@ async function driveContainers(
 }
 
 /**
- * Ends the main phase at the first violation that a watch sees. Healing, the final reads and the check follow as usual,
- * and only the checkers give the verdict.
+ * Passes the ops of the main phase to a live checker (the watch), and ends that phase at the first violation. Healing,
+ * the final reads and the full check follow as usual, and only the full check gives the verdict.
  */
 class EarlyEnd {
   readonly #watch: Watch | undefined
@@ -299,7 +303,6 @@ class EarlyEnd {
   /** The violation that ended the main phase, or undefined if there was none so far. */
   sighting: Sighting | undefined
 
-  /** Without a watch, the main phase is never ended early. */
   constructor(watch: Watch | undefined, endPhase: () => void) {
     this.#watch = watch
     this.#endPhase = endPhase

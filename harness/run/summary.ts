@@ -1,4 +1,7 @@
-/** Summarizes a history: the outcomes of each function, and the phases that each fault went through. */
+/**
+ * Summarizes a history: the counts of ok, fail and info for each type of operation, and when each fault was applied,
+ * verified and healed.
+ */
 import type { FaultPhase } from '../core/faults/fault.ts'
 import { type History, NEMESIS } from '../core/history/history.ts'
 import { isFaultOp } from '../core/history/op.ts'
@@ -41,7 +44,8 @@ function faultSummaries(history: History): readonly FaultSummary[] {
     if (!isFaultOp(op)) continue
     const { fault, phase, target, nodes, detail } = op.value
     const known = faults.get(fault)
-    // The summary keeps the detail that matters to a reader: the fault's measurement, or the reason why it was skipped.
+    // Keep the measurement that verified or contradicted the fault, or the reason why it was skipped. The details of
+    // its other ops are dropped.
     const shownDetail: Json =
       phase === 'verified' || phase === 'impugned' || phase === 'skipped' ? detail : (known?.detail ?? null)
     const phases = { ...known?.phases, [phase]: op.time }

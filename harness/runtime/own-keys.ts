@@ -7,9 +7,15 @@ import type { AsyncClient } from '../contracts/client.ts'
 import { TRANSACTION } from '../core/isolation.ts'
 import type { Json } from '../core/json.ts'
 
-/** A transaction key is stored as a block offset plus the key in the history, which makes up its last six digits. */
+/**
+ * Each run gets its own range of this many integer keys for transactions. The key 7 of the history is stored as the
+ * start of that range plus 7.
+ */
 const KEYS_PER_BLOCK = 1_000_000
-/** The key blocks lie above all 32-bit keys and below 2^53. */
+/**
+ * The index of the first range of transaction keys that a run can get. All ranges then lie above the 32-bit keys that a
+ * user may have, and below 2^53.
+ */
 const FIRST_BLOCK = 1_000_000_000
 
 /**
@@ -31,7 +37,8 @@ export function withOwnKeys(client: AsyncClient, run: string): AsyncClient {
 }
 
 /**
- * Adds the offset to each statement's key. A malformed statement is left as it is, so that the conductor reports it.
+ * Adds `offset` to the integer key of each statement of a transaction. A malformed statement is left unchanged, so that
+ * the later validation of the operation reports it.
  */
 function shifted(statements: Json, offset: number): Json {
   if (!Array.isArray(statements)) return statements

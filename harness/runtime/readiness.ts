@@ -30,8 +30,8 @@ const QUESTION_MS = 2_000
 const REPORT_EVERY_MS = 5_000
 
 /**
- * Resolves when all nodes are ready. Rejects with EnvironmentError NOT_READY after the deadline, or earlier if
- * `checkAlive` rejects or the signal is aborted.
+ * Resolves when all nodes are ready. Rejects with EnvironmentError NOT_READY after the deadline. It rejects earlier
+ * with the error of `checkAlive`, a PluginError from a probe, or the signal's reason.
  */
 export async function awaitReady(
   nodes: readonly NodeAddress[],

@@ -1,6 +1,7 @@
 /**
- * Selects the fault families for `--nemesis all`. A family is selected if the runtime has its ports, if it can hit
- * something in a cluster of this size, and if the system promises to tolerate it or declares no promises at all.
+ * Selects the fault families for `--nemesis all`. A family is selected if the runtime can inject it, if it has a
+ * possible target in a cluster of this size, and if the system claims to tolerate it or makes no claims at all.
+ * `--beyond-promises` drops the last condition.
  */
 import { FAULT_FAMILIES } from '../../nemesis/index.ts'
 import { isPossibleTarget } from '../../nemesis/targets.ts'
@@ -42,8 +43,9 @@ export function allFamilies(
 }
 
 /**
- * Returns the faults under which all promises for these settings hold, ignoring promises that name no faults. If no
- * promise matches the settings, as with a deliberate defect, the promises with the closest settings are used.
+ * Returns the fault families under which the system claims to keep all its guarantees with these settings. Guarantees
+ * that name no faults are ignored. If none is stated for exactly these settings, as with a deliberate bug, those with
+ * the fewest differing settings are used.
  */
 function promisedFaults({ promises }: System, settings: Scenario['settings']): readonly string[] {
   const made = promises

@@ -22,7 +22,7 @@ export type AttachOptions = {
   readonly before?: string
 }
 
-/** Each error shows this example as its hint, so that the user can copy a complete set of options. */
+/** The default hint of this file's usage errors. It is a complete set of options that the user can copy. */
 const EXAMPLE = "Example: --attach kv-1,kv-2,kv-3 --port 7100 --client 'python3 client.py'"
 
 const SERVERS_EXAMPLE = "Example: --servers localhost:7101,localhost:7102 --client 'python3 client.py'"
@@ -30,8 +30,8 @@ const SERVERS_EXAMPLE = "Example: --servers localhost:7101,localhost:7102 --clie
 type ClusterChoices = AttachOptions & { readonly system?: string; readonly nodes?: string; readonly workload?: string }
 
 /**
- * Returns undefined if the options name no running cluster. It asks the engine for a compose service's containers.
- * Throws UsageError.
+ * Returns the already running cluster that `--attach`, `--compose` or `--servers` names, or undefined if none of them
+ * is given. It asks the engine for a compose service's containers. Throws UsageError.
  */
 export async function attachedBy(options: ClusterChoices): Promise<RunningCluster | undefined> {
   const { attach, compose, others, servers, port, client, kill, start, before, system } = options
@@ -120,7 +120,10 @@ async function containersOf(attach = '', compose?: string, others?: string): Pro
   }
 }
 
-/** Prefixes the other service with the compose project of the first, unless it already names a project. */
+/**
+ * Qualifies a service from `--others` with the project from `--compose`, unless it names its own. For example,
+ * 'shop:kv' and 'worker' give 'shop:worker'.
+ */
 function besides(service: string, other: string): string {
   const [, project = ''] = /^(.*:)/.exec(service) ?? []
   return other.includes(':') ? other : `${project}${other}`

@@ -146,8 +146,8 @@ function checkFaults(scenario: Scenario, system: System, own: readonly FaultFami
 }
 
 /**
- * Calls each of the user's fault families once per target, so that a bug in one throws PluginError before the run
- * starts.
+ * Dry-runs `apply`, `verify` and `heal` of each user-defined fault family, once for each kind of target in the
+ * schedule, such as the leader. A bug in them then throws PluginError before the run starts.
  */
 function tryOwnFamilies(schedule: Schedule, own: readonly FaultFamily[], nodes: readonly string[]): void {
   const tried = new Set<string>()

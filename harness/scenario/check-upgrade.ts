@@ -1,4 +1,7 @@
-/** Checks that `--upgrade-to` is consistent with the rest of a scenario. */
+/**
+ * Checks that `--upgrade-to` and the nemesis `upgrade` are given together, and that ordeal can upgrade this cluster to
+ * that version.
+ */
 import type { FaultFamily } from '../contracts/nemesis.ts'
 import type { System } from '../contracts/system.ts'
 import { UsageError } from '../core/errors.ts'

@@ -9,7 +9,10 @@ export const SEED_MAX = 2 ** 32 - 1
 
 const VERDICTS = ['valid', 'invalid', 'unknown'] as const
 
-/** Parses an integer from `min` to `max`. The error quotes `typed`, which may differ from the parsed `text`. */
+/**
+ * Parses an integer from `min` to `max`. If `text` was computed from the user's input, as '6' from '2n', pass that
+ * input as `typed` so that the error quotes it.
+ */
 export function integer(option: string, text: string, min: number, max: number, typed = text): number {
   const number = /^\d+$/.test(text) ? Number(text) : Number.NaN
   if (number >= min && number <= max) return number

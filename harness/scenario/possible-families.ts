@@ -32,8 +32,8 @@ function isBadLinks(port: PortName): port is 'quality' | 'rate' {
 }
 
 /**
- * Splits the requested families into the possible ones and the reasons against the others. `own` has the families from
- * the user's files.
+ * Returns the requested fault families that can be injected into this cluster, and the reasons why the others cannot.
+ * `own` has the families from the user's files.
  */
 export function possibleFamilies(
   { nemeses, settings, attached }: Pick<Scenario, 'nemeses' | 'settings' | 'attached'>,
@@ -73,7 +73,8 @@ function where(system: System, settings: Scenario['settings']): string {
 
 /** Returns one sentence for each thing that the family needs and the system's runtime lacks. */
 export function lacking(family: FaultFamily, system: System, settings: Scenario['settings']): readonly string[] {
-  // Throw for a fault port that the table `PORTS` lacks. That is a bug, and must not pass for a missing feature.
+  // `portFacts` throws if the family needs an injection mechanism that ordeal does not know. That is a bug, which must
+  // not be reported as a feature that this runtime lacks.
   for (const port of family.needs) portFacts(port)
   if (isLocal(system))
     return family.needs.filter((port) => port !== 'process').map((port) => `local processes have no port '${port}'`)
@@ -87,7 +88,8 @@ export function lacking(family: FaultFamily, system: System, settings: Scenario[
       : [`servers outside containers have no port '${missing}'${PROCESS_HINT[missing] ?? ''}`]
   }
   return family.needs.flatMap((port) => {
-    // Not every machine lets ordeal change a container's clocks, so this is probed only when a family needs it.
+    // Test whether this machine lets ordeal change containers' clocks. The test runs only here, when a fault family
+    // needs a clock.
     if (isClockOf(system, port)) return wallClockRefusal() ?? []
     if (!ports.includes(port)) return `${where(system, settings)} have no port '${port}'`
     return (system.runtime === 'containers' && isBadLinks(port) && linkRefusals()[port]) || []
@@ -95,8 +97,8 @@ export function lacking(family: FaultFamily, system: System, settings: Scenario[
 }
 
 /**
- * Returns whether the port is a clock of the system's containers: the wall clock, or the monotonic clock if the system
- * tolerates its skew.
+ * Returns true if `port` injects clock faults that this system can get in containers. That holds for `wall-clock`, and
+ * for the monotonic `clock` if the system tolerates its skew.
  */
 function isClockOf(system: System, port: PortName): boolean {
   if (system.runtime !== 'containers') return false

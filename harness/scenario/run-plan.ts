@@ -29,7 +29,10 @@ export type RunPlan = {
 }
 
 export type RunPlanner = Pick<RunPlan, 'nemeses' | 'plugins'> & {
-  /** Checks every option without asking the engine. The result may list faults that the engine's kernel lacks. */
+  /**
+   * Validates every option and returns a provisional scenario, without contacting the container engine. With `--nemesis
+   * all`, it may therefore include faults that the engine's kernel cannot inject.
+   */
   draft(): Scenario
   /** Plans a run with this seed, unless the options name another. For `--nemesis all`, it probes the engine's kernel. */
   plan(seed: number): Promise<RunPlan>

@@ -161,7 +161,7 @@ export function versionOf(
 
 /** The container engine refuses a lower memory limit than this. */
 const MEMORY_MIN = 6 * 2 ** 20
-const PROCESSES_MAX = 4_194_304 // Linux has no more process ids than this.
+const PROCESSES_MAX = 4_194_304 // This is Linux's upper limit on process ids.
 const LOG_MIN = 1024
 
 /** Parses the nodes' resource limits, and returns an empty object if none is given. */

@@ -37,7 +37,8 @@ export function parseBaseline(json: unknown): Baseline {
 export function changesSince(baseline: Baseline, { cells, shard }: SuiteResult): readonly Change[] {
   const before = new Map(baseline.cells.map((cell) => [cell.name, cell]))
   const changes = cells.flatMap((cell) => changesOfCell(before.get(cell.name), cell))
-  // For a single shard, do not report that a failure is gone, because another shard may still find it.
+  // If the result covers only one shard, do not report that a failure of the baseline is gone, because another shard
+  // may still find it.
   if (shard !== undefined) return changes.filter(({ change }) => change !== 'no longer fails')
   for (const { name } of cells) before.delete(name)
   return [...changes, ...[...before.keys()].map((cell): Change => ({ cell, change: 'removed cell' }))]

@@ -18,7 +18,7 @@ import { SEED_COUNT } from './seeds.ts'
 /** Every version gets the same seeds, which count up from `firstSeed`. */
 export type Runner = Pick<CellRunner, 'run'> & { readonly firstSeed: number }
 
-/** A subject is one scenario, with a runner for each version. */
+/** The test that is being bisected, with an object that runs it for each version of the system. */
 export type Subject = { readonly name: string; readonly runners: ReadonlyMap<string, Runner> }
 
 export type SearchOptions = {
@@ -29,8 +29,8 @@ export type SearchOptions = {
 }
 
 /**
- * Returns the runner for one version. `subjectName` names a stored run or a directed scenario. Without it, `given`
- * describes a run.
+ * Returns an object that runs the bisected test on the version or image `tested`. `subjectName` names a stored run or a
+ * directed scenario. Without it, the options in `given` describe the run.
  */
 export async function runnerOf(
   subjectName: string | undefined,

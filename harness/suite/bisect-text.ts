@@ -9,9 +9,12 @@ import type { Bisection, Boundary, Certainty, Tested } from './bisection.ts'
 export type Search = Bisection & {
   readonly subject: string
   readonly branch: string
-  /** The most recent failure of each version. */
+  /** For each failing version, the cause and the folder of its most recent invalid run. */
   readonly failures: { readonly [version: string]: Failure & { readonly folder: string } }
-  /** For each version, the reason why an attempt did not count. */
+  /**
+   * For each version, why its last inconclusive run counted as neither valid nor invalid, such as an environment error
+   * or a different anomaly.
+   */
   readonly obstacles: { readonly [version: string]: string }
 }
 

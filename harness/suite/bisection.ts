@@ -5,7 +5,9 @@
 import type { Verdict } from '../core/verdict.ts'
 
 export type Certainty = {
-  /** The probability that the search does not mistake any failing version for a passing one. */
+  /**
+   * The required probability, such as 0.95, that the bisection does not mistake any failing version for a passing one.
+   */
   readonly confidence: number
   /** The share of attempts that show the failure. If it is absent, it is measured on the versions that fail. */
   readonly rate?: number
@@ -24,7 +26,10 @@ export type Boundary = {
   readonly change: 'fixed' | 'introduced'
   readonly after: string
   readonly in: string
-  /** The undecided versions between `after` and `in`. The change may have happened in any of them. */
+  /**
+   * The versions between `after` and `in` that could not be shown to pass or fail. The bug may have been introduced or
+   * fixed in any of them.
+   */
   readonly orIn: readonly string[]
 }
 
@@ -38,16 +43,17 @@ export type Bisection = {
 type Tally = Counts & { readonly version: string; unknownInRow: number }
 
 /**
- * The search collects this many failures first, because a less certain rate would cost many attempts for each passing
- * version.
+ * If no reproduction rate is given, failing versions are rerun until this many runs were invalid, in order to estimate
+ * it. A rougher estimate would require many more runs of each passing version.
  */
 const FAILURES_TO_MEASURE = 3
 const UNKNOWN_IN_ROW_MAX = 3
 
 /**
- * Returns the smallest n for which a failing version has n valid attempts in a row with a probability of at most 1 -
- * confidence. A measured rate is itself uncertain, so each factor follows Laplace's rule of succession. A result above
- * maxAttempts means that the confidence cannot be reached.
+ * Returns how many valid runs in a row a version needs in order to pass. That is the smallest number that a buggy
+ * version reaches with a probability of at most 1 - confidence. If no reproduction rate is given, the chance of each
+ * further valid run is estimated from the counts by Laplace's rule of succession. A result above maxAttempts means that
+ * the confidence cannot be reached.
  */
 export function attemptsNeeded(
   { valid, invalid }: Pick<Counts, 'valid' | 'invalid'>,
@@ -127,7 +133,7 @@ function nextToTest(tested: readonly Tested[]): Tested | undefined {
   return between?.[(between.length - 1) >> 1]
 }
 
-/** A passing and a failing version, in either order, with only undecided versions between them. */
+/** A passing and a failing version, in either order, such that no version between them is known to pass or fail. */
 type Gap = { readonly older: Tested; readonly newer: Tested; readonly between: readonly Tested[] }
 
 function gapsIn(tested: readonly Tested[]): readonly Gap[] {

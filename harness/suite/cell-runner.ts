@@ -34,7 +34,10 @@ import { type CellRun, failureOfRun, failureOfScript, judgedRun, kindsOf, status
 
 export type CellContext = Observer & {
   readonly out: string
-  /** This function is called once, and decides whether the files of the run are kept. By default they are. */
+  /**
+   * Decides from a finished run's status whether its folder is kept. It is called at most once per run. By default the
+   * folder is kept.
+   */
   readonly keeps?: (status: JudgedRun['status']) => boolean
 }
 
@@ -42,11 +45,14 @@ export type CellRunner = {
   readonly system: System
   /** The user's source code that the cell needs. */
   readonly code: readonly UserCode[]
-  /** The minimum time that a run of this cell takes. */
+  /**
+   * A lower bound on the real time that one run of this cell takes. It is the value of `--time` for an ordinary run on
+   * real servers, and otherwise 0.
+   */
   readonly leastMs: number
   /**
-   * This is true for a campaign on a plugin's system. Only a suite can repeat it, because `ordeal explore` loads no
-   * plugins.
+   * True if the cell runs random simulator cases on a system that a plugin defines. A failure must then be repeated
+   * with `ordeal suite`, because `ordeal explore` loads no plugins.
    */
   readonly needsSuiteToRepeat?: boolean
   /** Runs the cell with one seed. Rejects with the errors of `executeRun`, or with the signal's reason. */
@@ -127,7 +133,8 @@ async function formsUntilInvalid(
     for await (const { attempts } of runForms(plans, { repeat: 1, out }, { ...observer, onBegun })) {
       unjudged = undefined
       forms.push(attempts)
-      // Stop at the first invalid form, because an error in a later form would cause a retry and lose this verdict.
+      // Stop at the first variant of the scenario that is invalid, because an error in a later variant would cause a
+      // retry and lose this verdict.
       if (attempts.shown?.record.verdict === 'invalid') break
     }
   } catch (error) {

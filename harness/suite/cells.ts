@@ -89,7 +89,10 @@ function entryAt(place: Place, given: unknown): Entry {
   return { place, options: at(place, () => cellOptions(given)) }
 }
 
-/** Returns every combination of the matrix. Messages locate a combination at its value on the first axis. */
+/**
+ * Returns every combination of the matrix's values. An error about a combination points to the line of its value in the
+ * matrix's first list.
+ */
 function productOf(matrix: unknown): readonly Entry[] {
   let product: readonly Entry[] = [{ place: [], options: {} }]
   for (const [axis, list] of Object.entries(at(['matrix'], () => fieldsOf(matrix, 'matrix')))) {
@@ -129,8 +132,9 @@ function assignmentsOf({ settings, ...others }: CellOptions): readonly string[] 
 }
 
 /**
- * A suite-wide option, such as `time`, is ignored for cells that cannot take it. An option of the cell itself must
- * apply to it.
+ * Builds a cell from its own options, the suite's top-level options and the overrides. The last two are dropped where
+ * they do not apply, such as `time` for a directed scenario. If one of the cell's own options does not apply, it throws
+ * UsageError.
  */
 function cellOf(
   { place, options: own }: Entry,

@@ -9,7 +9,10 @@ export const COMMIT_VARIABLES: readonly string[] = [
   'BUILDKITE_COMMIT',
   'GIT_COMMIT',
 ]
-/** This variable has the same value for all shards of one job, and for their reruns. */
+/**
+ * The environment variable that identifies a CI job. It has the same value for all shards of the job, and for their
+ * reruns.
+ */
 export const JOB_VARIABLE = 'ORDEAL_JOB_ID'
 export const WORKSPACE_VARIABLES: readonly string[] = [
   'GITHUB_WORKSPACE',

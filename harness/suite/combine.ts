@@ -16,10 +16,16 @@ import type { Attempt, CutOff, Journal, Plan } from './journal.ts'
 import { type RequiredRun, requiredRuns } from './shard.ts'
 
 const OUT_OF_TIME = 'the budget was too short'
-/** A run counts as hung if it takes `times` as long as the longest finished run of its cell, plus `seconds`. */
+/**
+ * A run that the time budget stopped counts as hung if it had lasted more than `times` as long as the longest finished
+ * run of its cell, plus `seconds`.
+ */
 const HANG = { times: 3, seconds: 10 }
 
-/** An attempt with its journal. `isReplaced` is true if the same shard later ran again to its end. */
+/**
+ * One attempt to run a cell with a seed, and the shard journal that recorded it. `isReplaced` is true if that shard was
+ * later run again and finished.
+ */
 type Made = Attempt & { readonly journal: Journal; readonly isReplaced: boolean }
 
 /** This maps each missing or unfinished shard to a sentence that says so. A shard that finished has no entry. */
@@ -106,8 +112,9 @@ function shardName(shard: Shard): string {
 }
 
 /**
- * Turns a run that the time budget stopped into an error if it took far longer than the finished runs. Other stopped
- * runs stay as they are, and with a random seed they do not make the suite incomplete.
+ * Turns a run that the time budget stopped into an error if it had lasted far longer than the cell's finished runs.
+ * This is for cells with random seeds, where a stopped run does not otherwise make the suite incomplete, so that a hang
+ * would go unnoticed.
  */
 function hangsAsErrors(made: readonly Made[]): readonly Made[] {
   const judged = made.filter((attempt) => 'verdict' in attempt)
@@ -125,14 +132,17 @@ function hangsAsErrors(made: readonly Made[]): readonly Made[] {
 }
 
 /**
- * Returns true for a passing run whose shard finished and was later run again. Such a pass no longer counts: the seed
- * must pass in the new execution too.
+ * Returns true if the run passed in a shard that finished, and that shard was later run to its end again, as when a CI
+ * job is rerun. Such a pass no longer counts: the seed must pass in the rerun too.
  */
 function isOldPass({ status, isReplaced, journal }: Made & TimedRun): boolean {
   return status === 'passed' && isReplaced && journal.isFinished
 }
 
-/** The combined result of one seed. If `whyNotRun` or `conflict` is set, the cell cannot pass. */
+/**
+ * The result of all attempts to run one cell with one seed. `whyNotRun` is set if an error prevented a verdict, and
+ * `conflict` if the attempts disagree. Either keeps the cell from passing.
+ */
 type SeedResult = {
   readonly run?: TimedRun
   readonly whyNotRun?: string
@@ -158,8 +168,8 @@ function combineSeed(attempts: readonly Made[], isDrawn: boolean): SeedResult {
     if (!judged.every(isOldPass)) return { run, ...(last && { note: `retried after an error: ${last.error}` }) }
   }
   if (final !== undefined) return { whyNotRun: final.error }
-  // If a randomly drawn seed ended in an error and its shard ran again, only note the error, because the new seeds
-  // replace this one.
+  // The error makes the suite incomplete, unless the seed was random and its shard was run again. The rerun drew new
+  // seeds in its place, so the error is then only a note.
   if (last !== undefined) return isDrawn && last.isReplaced ? { note: last.error } : { whyNotRun: last.error }
   return {}
 }

@@ -5,7 +5,8 @@ import { storeError } from '../run/store-error.ts'
 import type { Journal } from './journal.ts'
 
 /**
- * Copies the folder of a shard into `out`. The merged page links to the runs, and its folder must work as one artifact.
+ * Copies a shard's folder into `out`, where the merged report is written. That report links to the shard's runs, and
+ * the links must still work when `out` alone is uploaded as a CI artifact.
  */
 export function copyShard(out: string, { id, directory }: Journal, observer: Observer): void {
   const target = join(out, id)

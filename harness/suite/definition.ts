@@ -38,9 +38,15 @@ export type RunDefinition = {
 export type CellDefinition = RunDefinition & {
   /** The name of the cell in reports. By default it is built from the other options. */
   readonly name?: string
-  /** The directed scenario that the cell runs, as in `ordeal guarantees`: NAME, NAME:FORM or a file. */
+  /**
+   * The directed scenario that the cell runs, as in `ordeal guarantees`: its name, NAME:FORM for one of its variants,
+   * or a file.
+   */
   readonly scenario?: string
-  /** If this is true, the cell runs one random case for each seed, as `ordeal explore` does. */
+  /**
+   * If true, each seed generates a random schedule of operations and faults, which runs in the simulator as with
+   * `ordeal explore`.
+   */
   readonly campaign?: boolean
   /** The seeds to run, such as `[1, 2]` or '1..200'. Without them, the suite draws seeds. */
   readonly seeds?: string | readonly (number | string)[]

@@ -19,7 +19,10 @@ const SEARCH_DEPTH = 5
 export type Plan = {
   readonly name: string
   readonly file: string
-  /** The values that all shards must have in common. The keys are the names that an error message uses for them. */
+  /**
+   * The facts about the suite that must be equal in all shards for their results to be merged. Each key is the label
+   * that the error message shows if they differ.
+   */
   readonly identity: { readonly [what: string]: string }
   readonly cells: readonly { readonly name: string; readonly line: number; readonly seeds?: readonly number[] }[]
 }
@@ -39,7 +42,8 @@ export type CutOff = {
 
 export type Attempt = { readonly cell: number; readonly seed: number } & (
   | TimedRun
-  // `mayRetry` marks an environment error, whose place a later attempt may take.
+  // `mayRetry` marks an environment error. If a later attempt at the same seed reaches a verdict, that verdict counts
+  // instead.
   | { readonly error: string; readonly mayRetry?: boolean }
   | CutOff
 )

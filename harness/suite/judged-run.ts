@@ -1,5 +1,6 @@
 /**
- * Reduces a run or a directed scenario to what a suite keeps: whether it passed and, if not, the cause and the witness.
+ * Summarises a run or a directed scenario for a suite's result: whether it passed and, if not, its cause and the
+ * operations that show the failure.
  */
 import { diagnosisOf } from '../../reports/diagnosis/diagnosis.ts'
 import { reasonsOf } from '../../reports/run-sentences.ts'
@@ -18,7 +19,10 @@ import type { Verdict } from '../core/verdict.ts'
 const CAUSE_LENGTH = 800
 const WITNESS_LENGTH = 4_000
 
-/** The raw result of one seed. `kinds` holds the names of all anomalies and violated facts. */
+/**
+ * The verdict of one seed, before it is compared with the expected one. `kinds` holds the names of the anomalies found
+ * and of a directed scenario's violated assertions.
+ */
 export type Found = { readonly seed: number; readonly verdict: Verdict; readonly kinds: readonly string[] }
 
 export type CellRun = JudgedRun & Pick<Found, 'kinds'>
@@ -32,7 +36,10 @@ export function statusOfRun(
   return verdict === 'unknown' ? 'unknown' : 'failed'
 }
 
-/** Calls `explain` only for a run that did not pass. */
+/**
+ * Marks a run as passed, failed or unknown by comparing its verdict with the expected one. Only if it did not pass,
+ * `explain` is called to describe the failure.
+ */
 export function judgedRun(found: Found, expected: Expectation | undefined, explain: () => Failure): CellRun {
   const status = statusOfRun(found, expected)
   if (status === 'passed') return { ...found, status }
@@ -54,7 +61,10 @@ export function kindsOf(
   return brokenIn(record).map(({ name }) => name)
 }
 
-/** Returns the refuted facts and the anomalies. Refuted facts count only if the scenario reached its situation. */
+/**
+ * Returns a directed scenario's violated assertions (`facts`), followed by the checkers' anomalies. The assertions
+ * count only if the scenario reached the situation that it is meant to test.
+ */
 function brokenIn({ results, facts = [] }: Parameters<typeof kindsOf>[0]) {
   const violated = concludeFacts(facts) === 'violated' ? facts.filter(({ status }) => status === 'refuted') : []
   return [...violated, ...anomaliesOf({ results })]

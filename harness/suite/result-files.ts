@@ -23,8 +23,8 @@ const REPORTS = {
 }
 
 /**
- * These patterns recognise the files that a suite wrote. Each file has its own, since a cache may restore one without
- * the others.
+ * For each report file, a pattern that its content matches if a suite wrote it. Each file is recognised by itself,
+ * since a CI cache may restore one without the others.
  */
 const SIGNATURES: Readonly<Record<keyof typeof REPORTS, RegExp>> = {
   [RESULT_FILE]: /^\s*\{\s*"format":\s*\d+,\s*"name":.*"cells":/s,

@@ -15,15 +15,18 @@ import type { Ending, Scheduler, Turn } from './scheduler.ts'
 import type { ReadyCell, ReadySuite } from './suite-plan.ts'
 
 /**
- * Each cell keeps the files of this many runs of each status, and prints a line for them. Every failure in containers
- * is kept too, because a seed does not repeat it.
+ * Each cell keeps the folders of its first 3 passed, 10 failed and 10 unknown runs, and prints a line for each. On real
+ * servers, every run that did not pass is kept, because its seed does not reproduce it.
  */
 const KEPT = { passed: 3, failed: 10, unknown: 10 }
 
 /** Node fires a timer at once if its delay is longer than this. */
 const TIMER_MAX_MS = 2 ** 31 - 1
 
-/** A repeated run goes into this folder, so that it does not replace the reports of its suite. */
+/**
+ * The command that a report prints for repeating one run has this `--out` folder, so that it does not overwrite the
+ * suite's reports.
+ */
 const REPEAT_OUT = 'runs/repeat'
 
 export type Execution = ReadySuite & {
@@ -57,7 +60,8 @@ export async function runShard(scheduler: Scheduler, execution: Execution, obser
       signal: limit,
     }
     cellObserver.onStep?.(turn.errors > 0 ? 'waiting to retry' : 'starting')
-    // This wait happens even when its length is 0. It lets signal handlers run, since simulated cases never yield.
+    // Wait until the run is due, even if that is now. The await lets signal handlers run, since a simulated run never
+    // yields to the event loop.
     await sleep(Math.max(0, turn.startMs - nowMs()), undefined, { signal })
     const seen = counts[turn.cell] as typeof KEPT
     const { attempt, ending } = await runTurn(turn, seen, execution, cellObserver)
@@ -121,7 +125,10 @@ async function runTurn(
   }
 }
 
-/** Removes the `latest` links. They may point to a run that was not kept, and uploaders of artifacts follow links. */
+/**
+ * Removes the `latest` symlinks from a shard's folder and its subfolders. They may point to a run that was deleted, and
+ * CI tools that upload artifacts follow symlinks.
+ */
 export function removeLatestLinks(directory: string): void {
   const folders = readdirSync(directory, { withFileTypes: true }).filter((entry) => entry.isDirectory())
   for (const { name } of [{ name: '.' }, ...folders]) rmSync(join(directory, name, 'latest'), { force: true })

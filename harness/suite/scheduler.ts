@@ -9,7 +9,10 @@ import { requiredRuns } from './shard.ts'
 
 export type ScheduleOptions = {
   readonly shard: Shard
-  /** The time that the shard may take. Without a budget, a cell draws at most one seed. */
+  /**
+   * The time that this shard of the suite may take. Without a budget, a cell (one set of run options) that lists no
+   * seeds runs with at most one random seed.
+   */
   readonly budgetMs: number | undefined
   readonly retries: number
   readonly firstSeed: number

@@ -9,11 +9,12 @@ const TOTAL = 'ORDEAL_SHARDS'
 const SWARM_SLOT = 'ORDEAL_SWARM_SLOT'
 
 /**
- * These variables can name the shard, in order of precedence. `first` is the index that the CI system gives its first
- * job.
+ * The pairs of environment variables that can give a shard's index and the number of shards, in order of precedence.
+ * `first` is the index that the CI system gives its first job.
  */
 const SOURCES = [
-  // A GitHub workflow sets this from strategy.job-index, for which GitHub has no variable.
+  // A GitHub workflow must set ORDEAL_JOB_INDEX from strategy.job-index, because GitHub has no environment variable for
+  // it.
   { index: 'ORDEAL_JOB_INDEX', total: TOTAL, first: 0 },
   { index: SWARM_SLOT, total: TOTAL, first: 0 },
   { index: 'JOB_COMPLETION_INDEX', total: TOTAL, first: 0 },
@@ -50,7 +51,8 @@ export function shardOf(option: string | undefined, variables: { readonly [name:
     })
   }
   const [index = '', total = ''] = [variables[source.index], variables[source.total]]
-  // Treat a task id as slot 0. The slots of a Swarm job count from 0, but {{.Task.Slot}} gives an id in place of 0.
+  // Treat a 25-character Swarm task id as slot 0. The slots of a Swarm job count from 0, but {{.Task.Slot}} gives the
+  // task's id in place of 0.
   const number = source.index === SWARM_SLOT && /^[a-z0-9]{25}$/.test(index) ? 0 : Number(index)
   return parseShard(
     `${number - source.first + 1}/${total}`,

@@ -11,7 +11,10 @@ import { literalLines } from './literal-lines.ts'
 export type SuiteFile = {
   readonly definition: unknown
   readonly code: readonly UserCode[]
-  /** This function returns the line of the value at this place, or else of the nearest value that encloses it. */
+  /**
+   * Returns the line in the suite's file of the value at this path of keys, or else of the nearest value that encloses
+   * it.
+   */
   readonly lineOf: (place: Place) => number
 }
 
@@ -22,7 +25,10 @@ const ERRORS = {
   hint: 'export default defineSuite({ ... })',
 }
 
-/** Rejects with UsageError NO_SUITE or BAD_SUITE, and as importPlugin does. */
+/**
+ * Reads and parses a suite's file. Rejects with UsageError NO_SUITE if it is missing, with BAD_SUITE if it is too large
+ * or cannot be parsed, and with the errors of importPlugin if it is a script that cannot be loaded.
+ */
 export async function readSuiteFile(path: string): Promise<SuiteFile> {
   const text = textIn(path)
   if (isScript(path)) {

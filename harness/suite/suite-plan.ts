@@ -31,7 +31,8 @@ export type ReadySuite = {
 }
 
 export async function planSuite(path: string, { time, seeds, only, budget }: PlanOptions): Promise<ReadySuite> {
-  // These command-line options are checked first, so that their errors are not reported as errors of the file.
+  // Check --time and --seeds before the suite's file is read, so that their errors are not reported as errors of the
+  // file.
   if (time !== undefined) duration('time', time)
   if (seeds !== undefined) parseSeeds(seeds)
   const { definition, code, lineOf } = await readSuiteFile(path)

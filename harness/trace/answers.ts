@@ -11,8 +11,8 @@ import type { NodeNow } from './node-now.ts'
 import { idText, type Note } from './note.ts'
 
 /**
- * `entries` are the log entries that the operation wrote, on any node. `isLast` marks the witness's last operation,
- * whose result was impossible.
+ * Builds the report's note about how one operation of the witness completed. `entries` are the log entries that the
+ * operation wrote, on any node. `isLast` marks the witness's last operation, whose result was impossible.
  */
 export function answerNote(
   operation: FocusOperation,
@@ -67,7 +67,10 @@ function isCommitted(committed: CommittedEntries, { term, index }: EntryId): boo
   return known?.id.term === term && !known.onlyApplied
 }
 
-/** Describes how far the answering node lagged behind the others. Returns undefined if it did not lag. */
+/**
+ * Describes why the answering node was out of date: another node already led a higher term, or it was a leader that had
+ * not applied all committed entries. Returns undefined in any other case.
+ */
 function behind(asked: NodeNow, nodes: readonly NodeNow[], committed: CommittedEntries): string | undefined {
   const leader = nodes
     .filter(({ role, node, term }) => role === 'leader' && node !== asked.node && term > asked.term)

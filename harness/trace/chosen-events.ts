@@ -17,12 +17,15 @@ const FINDINGS_MAX = 2
 const ELECTIONS_MAX = 6
 const FAULTS_MAX = 4
 /**
- * Elections up to this long before the first relevant event may still explain it. The last election before that shows
- * who led.
+ * Elections and faults are reported from this long before the first event that concerns the violation. Of the earlier
+ * elections only the last is reported, to show who led.
  */
 const BEFORE_NS = 1e9
 
-/** `subjects` are the log entries that the violation concerns. Routine events of other entries are left out. */
+/**
+ * Returns the recorded events that the report lists, in order of time. `subjects` are the log entries that the
+ * violation concerns. Routine appends and commits of other entries are left out.
+ */
 export function chosenEvents(
   notes: readonly Note[],
   focus: InsideFocus,
@@ -42,8 +45,9 @@ export function chosenEvents(
   const findings = focus.findings.filter(isFirstOfItsChecker).slice(0, FINDINGS_MAX).map(findingNote)
   const core = [...lastEndings(until, wrong[0]), ...wrong, ...operations, ...lives.slice(0, LIVES_MAX), ...findings]
   const fromNs = Math.min(violationNs, ...core.map(({ timeNs }) => timeNs)) - BEFORE_NS
-  // Keep the background events from before the violation. Those at the same instant count only for a monitor's finding,
-  // which they may have caused. A fault that a script heals just as a client gets its answer is irrelevant.
+  // Keep the elections and faults from before the violation. Those at the same instant are kept only if a Raft monitor
+  // found the violation, since they may have caused it. A fault that a script heals just as a client gets its answer is
+  // irrelevant.
   const context = [...until.filter(({ weight }) => weight === 'context'), ...faultNotes(focus, until, fromNs)]
     .filter(({ timeNs }) => timeNs < violationNs || (timeNs === violationNs && focus.operations.length === 0))
     .sort((a, b) => a.timeNs - b.timeNs)
@@ -64,8 +68,8 @@ export function chosenEvents(
 }
 
 /**
- * If something went wrong at a node's restart, returns the faults that had stopped the nodes, however many faults came
- * later.
+ * If the event `wrong` happened as its node restarted, returns the kill or power loss that had stopped that node,
+ * together with the faults at the same instant. The report shows these however many faults came later.
  */
 function lastEndings(notes: readonly Note[], wrong: Note | undefined): readonly Note[] {
   if (wrong === undefined) return []
@@ -102,8 +106,9 @@ function plain({ timeNs, kind, nodes, sentence, op, weight }: Note): InsideEvent
 }
 
 /**
- * Returns notes for the last faults that were in force at some time after `fromNs`. It skips faults that the recorder
- * has already noted as process events. A fault that immediately replaces another appears as a single change.
+ * Returns events for the start and end of the last faults that were in force between `fromNs` and the violation. It
+ * skips faults that are already recorded as a node's kill, pause or restart. A fault that immediately replaces another
+ * appears as a single change.
  */
 function faultNotes({ faults, violationNs }: InsideFocus, notes: readonly Note[], fromNs: number): readonly Note[] {
   const seen = notes.filter(({ kind }) => kind === 'fault')

@@ -1,7 +1,7 @@
 /**
- * Notes the important changes in the nodes' states: elections, what happens to the watched log entries, and violations
- * of Raft's rules. It does not depend on the monitors, so it also explains anomalies that only clients noticed. Section
- * numbers refer to the extended Raft paper.
+ * Records the important changes in the nodes' states: elections, violations of Raft's rules, and what happens to the
+ * log entries that the violation under study concerns. It does not depend on the monitors, so it also explains
+ * anomalies that only clients noticed. Section numbers refer to the extended Raft paper.
  */
 import type { EntryId } from '../core/raft/message.ts'
 import { type Committed, CommittedEntries, holds, whoCommitted } from './committed-entries.ts'
@@ -20,7 +20,7 @@ export class EventLog {
   readonly committed: CommittedEntries = new CommittedEntries()
   readonly #describe: (command: unknown) => string
   readonly #watched: Watched
-  /** The watched entries that have appeared in any node's log, in order of appearance. */
+  /** The log entries selected by `#watched` that have appeared in any node's log, in order of appearance. */
   readonly #seen = new Map<string, EntryId & { readonly description: string }>()
   readonly #noted = new Set<string>()
   readonly #leaders = new Map<number, string>()
@@ -32,7 +32,10 @@ export class EventLog {
     this.#note = note
   }
 
-  /** Handles a step of a node. `others` holds the current states of all nodes. */
+  /**
+   * Compares a node's state before and after it handled a simulator event, and records changes of its log, its election
+   * as leader, and newly committed or applied entries. `others` holds the current states of all nodes.
+   */
   stepped(timeNs: number, before: NodeNow, now: NodeNow, others: readonly NodeNow[]): void {
     if (now.log !== before.log) this.#logChanged(timeNs, before, now)
     if (now.role === 'leader' && (before.role !== 'leader' || before.term !== now.term))
@@ -41,8 +44,8 @@ export class EventLog {
   }
 
   /**
-   * Handles the first step after a restart, and notes any entry, term or vote that the node failed to recover from its
-   * disk.
+   * Compares a restarted node's state with its state before the crash, and records any log entry, term or vote that it
+   * failed to recover from its disk.
    */
   cameBack(timeNs: number, before: NodeNow, now: NodeNow): void {
     const { node } = now
@@ -102,7 +105,10 @@ export class EventLog {
     })
   }
 
-  /** Returns a committed entry that the node's log lacks, preferably a watched one. */
+  /**
+   * Returns a committed entry that the node's log lacks. It prefers one of the entries that are tracked for the
+   * violation's report.
+   */
   #missing(node: NodeNow): Committed | undefined {
     const { index = 0 } = node.log.snapshot
     const lacking = [...this.#seen.values()].flatMap((id) => {
@@ -177,7 +183,10 @@ export class EventLog {
     }
   }
 
-  /** Notes only the first contradiction of a run, because the indexes after a wrong one are usually wrong too. */
+  /**
+   * Records that a node committed or applied a different entry than an earlier commit or apply at the same index. Only
+   * the first such event of a run is recorded, because the indexes after a wrong one are usually wrong too.
+   */
   #contradicted(timeNs: number, now: NodeNow, { id, by, onlyApplied }: Committed): void {
     const { node, commit, log } = now
     const own = { term: log.termAt(id.index) ?? 0, index: id.index }
@@ -214,14 +223,17 @@ export class EventLog {
     })
   }
 
-  /** Adds a note, unless one was already added under the key `what`. */
+  /** Records an event for the report, unless one was already recorded under the key `what`. */
   #noteOnce(what: string, timeNs: number, draft: Draft): void {
     if (this.#noted.has(what)) return
     this.#noted.add(what)
     this.#note({ timeNs, kind: 'log', entries: [], ...draft })
   }
 
-  /** Picks the entry that is most worth reporting: a watched one, or else one that some node had committed. */
+  /**
+   * Picks which of the lost or overwritten log entries to report: one that is tracked for the violation's report, or
+   * else one that some node had committed or applied. Returns undefined if there is neither.
+   */
   #mostRelevant(
     node: NodeNow,
     ids: readonly EntryId[],

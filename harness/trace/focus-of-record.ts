@@ -18,7 +18,9 @@ import type { FocusFinding, FocusOperation, InsideFocus } from './focus.ts'
 const OPERATIONS_MAX = 24
 
 /**
- * Returns undefined if the run has no violation. `findings` holds the first findings of the monitors, in order of time.
+ * Extracts from a finished run the time of its violation, the witness's operations and the faults, which guide the
+ * recording of a repeat. Returns undefined if the run has no violation. `findings` holds the first violations that the
+ * Raft monitors found, in order of time.
  */
 export function focusOfRecord(
   record: RunRecord,

@@ -1,6 +1,7 @@
 /**
- * The focus tells a recorder in advance what went wrong and when, as known from the first run of the same case. Times
- * are in nanoseconds since the start of the run.
+ * A simulated run that showed a violation is repeated to record the nodes' internal states. These types tell the
+ * recorder in advance what went wrong and when, as known from the first run. Times are in nanoseconds since the start
+ * of the run.
  */
 import type { FaultSummary } from '../core/results/record.ts'
 
@@ -26,7 +27,9 @@ export type FocusFinding = {
   readonly sentence: string
 }
 
-/** Formats a finding as a full sentence that begins with the name of the violated property. */
+/**
+ * Formats a violation that a Raft monitor found as a full sentence that begins with the name of the violated property.
+ */
 export function findingText({ checker, sentence }: FocusFinding): string {
   return `${checker}: ${sentence}${/[.!?]$/.test(sentence) ? '' : '.'}`
 }
@@ -44,13 +47,16 @@ export type InsideFocus = {
   readonly describe: (command: unknown) => string
 }
 
-/** The window before and after each key moment of the violation in which the recorder keeps full detail. */
+/**
+ * The recorder keeps full detail from BEFORE_NS before to AFTER_NS after each time that `instantsOf` returns, such as
+ * the start of an operation of the witness.
+ */
 const BEFORE_NS = 400e6
 const AFTER_NS = 150e6
 
 /**
- * Returns the key moments of the violation in order: the starts and ends of operations, the findings, and the violation
- * itself.
+ * Returns the times that matter for explaining a violation, in order and up to the violation: the starts of the
+ * witness's operations, the ends of the successful ones, the monitors' findings, and the violation itself.
  */
 export function instantsOf({ operations, findings, violationNs }: InsideFocus): readonly number[] {
   const ofOperations = operations.flatMap(({ startNs, endNs, outcome }) =>
@@ -60,7 +66,10 @@ export function instantsOf({ operations, findings, violationNs }: InsideFocus): 
   return [...new Set(all)].filter((timeNs) => timeNs <= violationNs).sort((a, b) => a - b)
 }
 
-/** Returns true if any time from `fromNs` to `toNs`, inclusive, is close to one of the instants. */
+/**
+ * Returns true if the interval from `fromNs` to `toNs` overlaps the window from BEFORE_NS before to AFTER_NS after any
+ * of the times in `instants`.
+ */
 export function isNear(instants: readonly number[], fromNs: number, toNs: number = fromNs): boolean {
   return instants.some((timeNs) => fromNs <= timeNs + AFTER_NS && toNs >= timeNs - BEFORE_NS)
 }

@@ -20,15 +20,18 @@ import type { Note } from './note.ts'
 import { SpanTracker } from './span-tracker.ts'
 import { subjectsOf, summaryOf } from './summary.ts'
 
-/** When there are more than twice this many notes, the oldest context notes are dropped to get back to this number. */
+/**
+ * When more than twice this many events are recorded, the oldest background events (routine elections and faults) are
+ * dropped to get back to this number.
+ */
 const NOTES_MAX = 400
 
 const LOST = { cut: 'cut', dead: 'down', quality: 'link', rule: 'rule' } as const
 const ENDED = { kill: 'was killed', power: 'lost power', exit: 'ended itself' } as const
 
 /**
- * Moves a note from the cluster's startup, such as the first election, to time 0. Logs are shown for it only if
- * something went wrong.
+ * Moves an event from the cluster's startup, such as the first election, to time 0. The report shows the nodes' logs at
+ * that event only if the event has the weight 'wrong', as a breach of Raft's rules does.
  */
 function beforeTheRun({ moment, ...note }: Note): Note {
   const moved = { ...note, timeNs: 0, sentence: `Before the run began: ${note.sentence}` }
@@ -147,7 +150,10 @@ export class InsideRecorder implements SimObserver {
     }
   }
 
-  /** Converts simulator time to run time. It first notes the answers that clients received up to that time. */
+  /**
+   * Converts a simulator time to nanoseconds since the start of the run. As a side effect, it records the cluster's
+   * state for each operation of the witness that has completed by then.
+   */
   #until(timeUs: number): number {
     const timeNs = (timeUs - this.#originUs) * 1000
     this.#answerUntil(timeNs)

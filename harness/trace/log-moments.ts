@@ -9,7 +9,7 @@ import { commandAt, type NodeNow, sameEntry } from './node-now.ts'
 import { idText, type NoteWeight } from './note.ts'
 
 const MOMENTS_MAX = 6
-/** The maximum number of candidate moments that are kept during the run. */
+/** At most this many snapshots of the nodes' logs are kept during the run, as candidates for the report. */
 const KEPT_MAX = 48
 const INDEXES_MAX = 5
 
@@ -19,7 +19,7 @@ export type KeptMoment = {
   readonly timeNs: number
   readonly title: string
   readonly weight: NoteWeight
-  /** The nodes that the title refers to. */
+  /** The nodes that took part in the event that `title` describes. */
   readonly of: readonly string[]
   readonly nodes: readonly NodeNow[]
 }
@@ -37,7 +37,10 @@ export class KeptMoments {
     if (this.#kept.length > KEPT_MAX) this.#kept = best(this.#kept, KEPT_MAX / 2, this.#violationNs)
   }
 
-  /** Returns the moments to show, in order of time. `subjects` are the log entries that the violation concerns. */
+  /**
+   * Returns the snapshots of all nodes' logs that the report shows, in order of time. `subjects` are the log entries
+   * that the violation concerns.
+   */
   finish(subjects: readonly EntryId[], describe: (command: unknown) => string): readonly InsideMoment[] {
     const indexes = indexesShown(this.#kept, subjects)
     const drawn = this.#kept.map(
@@ -53,8 +56,9 @@ export class KeptMoments {
 type Candidate = { readonly moment: KeptMoment; readonly shown: InsideMoment }
 
 /**
- * Picks the first moment at which something went wrong, and the last moment. It then repeatedly adds the moment that
- * differs most from its chosen neighbours, until none adds anything new or the limit is reached.
+ * Chooses which snapshots of the nodes' logs to show. It takes the first one at which something went wrong, and the
+ * last one. It then repeatedly adds the snapshot that differs most from its chosen neighbours in time, until none
+ * differs or MOMENTS_MAX are chosen.
  */
 function chosen(candidates: readonly Candidate[]): readonly Candidate[] {
   const firstWrong = candidates.findIndex(({ moment }) => moment.weight === 'wrong')
@@ -81,7 +85,10 @@ function chosen(candidates: readonly Candidate[]): readonly Candidate[] {
   return candidates.filter((_, i) => taken.has(i))
 }
 
-/** Returns one string for each cell that the report would show at these indexes, so that moments can be compared. */
+/**
+ * Returns one string for each node and log index, which encodes the entry there and whether it is committed and
+ * applied. Two snapshots of the logs are compared by these strings.
+ */
 function looksOf({ logs }: InsideMoment, indexes: readonly number[]): readonly string[] {
   return logs.flatMap(({ entries, commit, applied }) =>
     indexes.map((index) => {
@@ -96,8 +103,8 @@ function differenceOf(a: readonly string[], b: readonly string[]): number {
 }
 
 /**
- * Keeps the moments of highest weight, in their original order. Among equal weights, it prefers those closest to the
- * violation.
+ * Returns the `most` snapshots of the logs whose events are most important by RANK, in their original order. Among
+ * equally important ones, it prefers those closest in time to the violation.
  */
 function best(moments: readonly KeptMoment[], most: number, violationNs: number): KeptMoment[] {
   const distance = ({ timeNs }: KeptMoment) => Math.abs(violationNs - timeNs)
@@ -107,8 +114,8 @@ function best(moments: readonly KeptMoment[], most: number, violationNs: number)
 }
 
 /**
- * Returns the indexes of the subject entries and their neighbours. Without subjects, it uses the last commit and
- * applied indexes.
+ * Returns the log indexes that the report shows: those of the entries that the violation concerns (`subjects`), and
+ * their neighbours. Without such entries, it uses the nodes' last commit and applied indexes.
  */
 function indexesShown(moments: readonly KeptMoment[], subjects: readonly EntryId[]): readonly number[] {
   const last = moments.at(-1)

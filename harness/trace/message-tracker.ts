@@ -1,5 +1,6 @@
 /**
- * Keeps the messages between nodes around the key moments of a violation, and finally selects those that explain it.
+ * Records the messages between nodes around the time of a violation and of its witness's operations, and after the run
+ * selects those that the report shows.
  */
 
 import type { EntryId, RaftMessage } from '../core/raft/message.ts'
@@ -10,8 +11,8 @@ import { idText } from './note.ts'
 const MESSAGES_MAX = 72
 const NEAR_MAX = 6000
 /**
- * The limit on messages that are kept far from any key moment. Only those that carry entries or concern elections are
- * kept there.
+ * The limit on stored messages that were sent far in time from the violation and its witness's operations. Of these,
+ * only messages that carry log entries or snapshots, or that concern elections, are stored.
  */
 const FAR_MAX = 2000
 
@@ -25,9 +26,12 @@ type Cause = { readonly timeNs: number; readonly nodes: readonly string[] }
 /** The criteria for selecting the messages to show. */
 export type ExcerptFocus = {
   readonly subjects: readonly EntryId[]
-  /** The reported events other than elections and faults. The messages that caused them are shown. */
+  /**
+   * The events that the report lists, other than elections and faults. The messages whose arrival caused them are
+   * shown.
+   */
   readonly causes: readonly Cause[]
-  /** The reported elections. All their votes are shown. */
+  /** The elections that the report lists. The vote requests and replies of their terms are shown. */
   readonly elections: readonly Cause[]
   readonly fromNs: number
   /** The time of the violation. */
@@ -45,13 +49,17 @@ export class MessageTracker {
     this.#instants = instants
   }
 
-  /** `carrier` is the system's own message object. Its identity links this send to the later arrival or loss. */
+  /**
+   * Records that a message was sent. `carrier` is the system's own message object, whose identity links this send to
+   * the later arrival or loss.
+   */
   sent(timeNs: number, message: RaftMessage, carrier: unknown): void {
     this.#count++
     const draft: Draft = { sentNs: timeNs, message }
     const isKept = this.#keep(draft)
     if (typeof carrier !== 'object' || carrier === null) return
-    // Register the carrier even if the message is not kept, so that its arrival is not attributed to a similar message.
+    // Register the system's message object even if the message is not stored, so that its arrival is not attributed to
+    // a similar message.
     const known = this.#bySent.get(carrier) ?? []
     this.#bySent.set(carrier, isKept ? [...known, draft] : known)
   }
@@ -87,8 +95,8 @@ export class MessageTracker {
   }
 
   /**
-   * Selects half of the messages by their closeness to the violation, and the rest by their closeness to any key
-   * moment.
+   * Cuts the messages down to MESSAGES_MAX. Half are those sent closest to the violation, and the rest are those sent
+   * closest to any time in `#instants`, such as the start of an operation of the witness.
    */
   #nearest(relevant: readonly Draft[], violationNs: number): readonly Draft[] {
     const byDistance = (instants: readonly number[]) => {
@@ -108,8 +116,8 @@ export class MessageTracker {
   }
 
   /**
-   * Finds the record of a sent message. If a message rule replaced the object, it takes the oldest matching message in
-   * flight on that link.
+   * Finds the record of a sent message by its object. If a fault replaced that object in transit, it takes the oldest
+   * message in flight on that link with the same type, term and index.
    */
   #find(message: RaftMessage, carrier: unknown): Draft | undefined {
     const isIt = (draft: Draft) =>

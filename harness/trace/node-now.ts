@@ -20,8 +20,8 @@ export function seen(node: string, view: RaftView, paused: boolean): NodeNow {
 }
 
 /**
- * Returns true if both logs have the same term and command at this index. Replicated commands are usually the same
- * object.
+ * Returns true if both logs have the same term and command at this index. If a log no longer holds the command, only
+ * the terms are compared.
  */
 export function sameEntry(a: LogView, b: LogView, index: number): boolean {
   return a.termAt(index) === b.termAt(index) && sameCommand(commandAt(a, index), commandAt(b, index))
@@ -31,7 +31,10 @@ function sameCommand(a: unknown, b: unknown): boolean {
   return a === b || a === undefined || b === undefined || JSON.stringify(a) === JSON.stringify(b)
 }
 
-/** Returns undefined if the index is covered by the snapshot or lies beyond the end of the log. */
+/**
+ * Returns the command of the log entry at this index, or undefined if the index is covered by the snapshot or lies
+ * beyond the end of the log.
+ */
 export function commandAt(log: LogView, index: number): unknown {
   return index > log.snapshot.index && index <= log.lastIndex ? log.commandAt(index) : undefined
 }

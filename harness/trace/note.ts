@@ -15,11 +15,11 @@ export type NoteWeight = 'context' | 'relevant' | 'odd' | 'wrong'
 export type Note = Omit<InsideEvent, 'wrong'> & {
   readonly weight: NoteWeight
   /**
-   * The title under which the logs at this moment are shown side by side. It is absent if the logs show nothing of
-   * interest.
+   * If this is set, the report may show all nodes' logs as they were at this event, under this title. It is absent if
+   * the logs would show nothing of interest.
    */
   readonly moment?: string
-  /** The log entries that the note concerns. */
+  /** The Raft log entries that this recorded event concerns. */
   readonly entries: readonly EntryId[]
 }
 

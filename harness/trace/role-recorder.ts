@@ -32,7 +32,10 @@ export class RoleRecorder implements SimObserver {
     this.#change(node, timeUs, { paused: false })
   }
 
-  /** The run began at `originUs` of the simulator's clock, and lasted for `durationNs`. */
+  /**
+   * Returns, for each node, the intervals in which it had each role and term, timed from the start of the run. The run
+   * began at `originUs` of the simulator's clock, and lasted for `durationNs`.
+   */
   finish(originUs: number, durationNs: number): readonly InsideNode[] {
     const originNs = originUs * 1000
     const inRun = (timeNs: number) => Math.min(durationNs, Math.max(0, timeNs - originNs))

@@ -26,7 +26,10 @@ export class SpanTracker {
     if (this.#spans.length > 4 * SPANS_MAX) this.#spans = this.#thinned()
   }
 
-  /** Returns the spans from the start of the run, at time 0, to `endNs`. */
+  /**
+   * Returns the intervals in which the node's role, term and paused state stayed the same, from the start of the run
+   * (time 0) to `endNs`.
+   */
   finish(endNs: number): readonly InsideSpan[] {
     this.#close(endNs)
     this.#open = undefined
@@ -34,14 +37,21 @@ export class SpanTracker {
     return this.#spans.length > SPANS_MAX ? this.#thinned() : this.#spans
   }
 
-  /** Ends the open span. A span of zero length is dropped, unless the node was leader in it. */
+  /**
+   * Ends the interval of the node's current role and term at `toNs`. An interval of zero length is dropped, unless the
+   * node was leader in it.
+   */
   #close(toNs: number): void {
     if (this.#open === undefined) return
     const { fromNs, state } = this.#open
     if (fromNs < toNs || state.role === 'leader') this.#spans.push({ fromNs, toNs, ...state })
   }
 
-  /** No span is merged into a leader's span, because the node would then appear to lead for longer than it did. */
+  /**
+   * Reduces the number of role intervals towards SPANS_MAX, by merging the shortest ones that are far from the
+   * violation into their predecessors. An interval as leader is neither merged nor extended, so the report shows
+   * exactly when the node led.
+   */
   #thinned(): InsideSpan[] {
     const far = this.#spans
       .map((span, i) => ({ span, i, before: this.#spans[i - 1]?.role ?? 'leader' }))

@@ -9,8 +9,8 @@ import { idText, type Note } from './note.ts'
 const SUBJECTS_MAX = 4
 
 /**
- * Returns the entries that occur in the most 'wrong' notes, with later ones first among equals. If no such note has an
- * entry, all notes count.
+ * Returns the log entries that the violation concerns: those that occur in the most recorded events of the weight
+ * 'wrong', with later entries first among equals. If no such event names an entry, all events count.
  */
 export function subjectsOf(notes: readonly Note[]): readonly EntryId[] {
   const wrong = notes.filter(({ weight }) => weight === 'wrong')
@@ -24,9 +24,10 @@ export function subjectsOf(notes: readonly Note[]): readonly EntryId[] {
 }
 
 /**
- * Returns the first 'wrong' note about the entry with the most problems. For example, among many writes that were
- * applied too early, it picks the one that was later lost. It falls back on a monitor's finding, and then on an 'odd'
- * note.
+ * Returns one sentence that explains the violation: that of the first event of the weight 'wrong' (such as a breach of
+ * Raft's rules) about the log entry with the most such events. For example, among many writes that were applied too
+ * early, it picks the one that was later lost. It falls back on a monitor's finding, and then on an event that is legal
+ * but suspicious ('odd').
  */
 export function summaryOf(notes: readonly Note[], { findings }: InsideFocus): string | undefined {
   const wrong = notes.filter(({ weight }) => weight === 'wrong')

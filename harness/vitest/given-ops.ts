@@ -13,7 +13,10 @@ type NamedOp = Omit<GivenOp, 'process'> & { readonly process: string }
 /** An op of the nemesis, which records a fault and belongs to no client. */
 type GivenFault = { readonly process: 'nemesis' } & Pick<GivenOp, 'type' | 'f' | 'value' | 'index' | 'time'>
 
-/** Throws UsageError HISTORY_MALFORMED if the ops do not form a valid history. */
+/**
+ * Converts a list of ops into a History, and returns a given History unchanged. Throws UsageError HISTORY_MALFORMED if
+ * the ops do not form a valid history.
+ */
 export function historyFrom(given: History | readonly (GivenOp | NamedOp | GivenFault)[]): History {
   if (given instanceof History) return given
   const builder = new HistoryBuilder()
@@ -28,7 +31,10 @@ export function historyFrom(given: History | readonly (GivenOp | NamedOp | Given
   return builder.finish()
 }
 
-/** Refuses values that JSON cannot represent exactly, because the checker would compare altered values. */
+/**
+ * Throws if an op's value is missing, or contains a bigint or an integer beyond the safe range, because the checker
+ * would compare rounded values.
+ */
 function requireExact(value: unknown, at: number): void {
   if (value === undefined)
     throw malformedHistory(`op ${at}`, 'its value is missing', 'Of a read that begins it is null.')

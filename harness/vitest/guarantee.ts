@@ -1,6 +1,6 @@
 /**
- * Declares a directed scenario as a vitest test, which passes if every form reaches its situation and the guarantee
- * holds.
+ * Declares a directed scenario as a vitest test. It passes if every form (variant) of the scenario forces the intended
+ * situation and the guarantee holds there.
  */
 
 import { formText } from '../../reports/text/guarantees.ts'
@@ -23,7 +23,7 @@ export type GuaranteeTest = {
   readonly image?: string
   /** The settings of the system. `{ 'pre-vote': 'off' }` stands for `--set pre-vote=off`. */
   readonly settings?: { readonly [name: string]: string }
-  /** The number of attempts of each form. */
+  /** The number of times that each form (variant) of the scenario is run. */
   readonly repeat?: number
   /** The seed of the first attempt. Only a simulated system accepts a seed. */
   readonly seed?: number

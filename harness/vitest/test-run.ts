@@ -17,7 +17,10 @@ export const FAILURE_NAME = 'ScenarioFailure'
 const REMOVAL_MS = 120_000
 /** A test gets this much extra time for starting and removing the cluster, recovery, the final reads and the check. */
 const AROUND_MS = 180_000
-/** The timeout for one attempt of a directed scenario in containers, including all of its tries. */
+/**
+ * The test timeout for one repeat of a directed scenario. It leaves room for containers, and for retries if the
+ * scenario fails to force its situation.
+ */
 const ATTEMPT_MS = 600_000
 
 export function timeoutOf({ scenario, time = DEFAULTS.time }: CellOptions): number {
@@ -58,7 +61,10 @@ export function failure(message: string): Error {
   return Object.assign(new Error(message), { name: FAILURE_NAME })
 }
 
-/** Returns the observer of a test. It prints warnings, which may quote the system under test, as harmless text. */
+/**
+ * Returns the abort signal and the message callback for a run inside a test. The callback prints warnings to stderr and
+ * escapes their control characters, because they may quote the system under test.
+ */
 export function observerOfTest(signal: AbortSignal): Observer {
   return { signal, onMessage: (line) => void process.stderr.write(`${visible(line)}\n`) }
 }

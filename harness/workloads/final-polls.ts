@@ -29,14 +29,17 @@ type Goal = {
 
 const NOTHING: Goal = { end: 0, withoutOffset: undefined }
 
-/** The goal for each log, keyed by the log's name. */
+/** For each log by name, the offset that the final polls must reach and the values that they must see. */
 type Goals = ReadonlyMap<string, Goal>
 
 type Progress = {
   readonly log: number
   /** The offset at which the next poll continues. At 0, the poll seeks to the beginning first. */
   readonly next: number
-  /** The values without an offset that no poll has returned yet. It is absent before the first poll of a log. */
+  /**
+   * The values that were acknowledged without an offset and that no final poll has returned yet. It is absent before
+   * the first poll of a log.
+   */
   readonly unseen?: readonly Json[]
   readonly emptyPolls: number
   readonly notBeforeNs: number

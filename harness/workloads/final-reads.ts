@@ -18,7 +18,7 @@ const TAKES_MAX = 500
 const PAUSE_AFTER_FAILURE_NS = 500_000_000
 
 type Progress = {
-  /** The function that reads a key. */
+  /** The `f` of the operation that reads a key, such as 'read' or 'dequeue'. */
   readonly f: string
   readonly takes: boolean
   /** The number of elements taken from the current key so far. */
@@ -33,7 +33,10 @@ type Progress = {
   readonly reading?: Worker
 }
 
-/** Collects the keys of all events until the first call of `next`, and then reads each with the function `f`. */
+/**
+ * Returns a generator that reads every key of the run once, with the operation `f`. It learns the keys from the
+ * history's events until it is first asked for an operation.
+ */
 export function finalReads(f: string): Generator {
   return readTouched(f, false, NO_KEYS)
 }

@@ -31,7 +31,7 @@ export const log: Workload = {
   checkers: ['log', 'stats'],
 }
 
-/** `next` is the next value to send. */
+/** Draws a random send or poll. `next` is the next unused value to send. */
 function draw(next: number, random: Random) {
   const key = keyName(random.integer(0, LOGS - 1))
   const die = random.integer(1, OUT_OF)

@@ -8,14 +8,14 @@ export function keyName(number: number): string {
 }
 
 /**
- * The set of all numbers from 0 to `highest` except `gaps`. It is empty if `highest` is -1. There are fewer gaps than
- * keys in use at once.
+ * The numbers of the keys that a run has used: all from 0 to `highest` except `gaps`. The set is empty if `highest` is
+ * -1. `gaps` stays shorter than the number of keys in use at once.
  */
 export type TouchedKeys = { readonly highest: number; readonly gaps: readonly number[] }
 
 export const NO_KEYS: TouchedKeys = { highest: -1, gaps: [] }
 
-/** Returns the set with `key` added. Keys that do not have the form of `keyName` are ignored. */
+/** Returns the set of used keys with `key` added. A key that is not `k` followed by a number is ignored. */
 export function touch(touched: TouchedKeys, key: string): TouchedKeys {
   const number = Number(key.slice(1))
   if (!Number.isInteger(number) || key !== keyName(number)) return touched

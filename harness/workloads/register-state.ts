@@ -93,8 +93,8 @@ function freshSlot(number: number): Slot {
 }
 
 /**
- * Extracts the version from a result (see register-schema.ts). `setting` is the value that a successful compare-and-set
- * wrote.
+ * Returns the register's revision and value that a completed read, write or compare-and-set shows. `setting` is the new
+ * value of a compare-and-set, which its result does not include.
  */
 function seenVersion({ f, value }: GeneratorEvent, setting: number | undefined): Version | undefined {
   if (f !== 'cas') return versionOf(value)

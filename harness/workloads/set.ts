@@ -12,7 +12,10 @@ import { finalReads } from './final-reads.ts'
 import { keyName } from './numbered-keys.ts'
 import { SET_SCHEMA } from './set-schema.ts'
 
-/** Each read returns the whole set, so the size of a history grows with the square of this number. */
+/**
+ * The number of adds to one set before the next set begins. Each read returns the whole set, so the size of a history
+ * grows with the square of this number.
+ */
 export const ADDS_PER_SET = 5_000
 /** One in this many operations is a read. */
 const OPERATIONS_PER_READ = 6
@@ -27,7 +30,7 @@ export const set: Workload = {
   checkers: ['set-full', 'stats'],
 }
 
-/** `next` is the next element to add. */
+/** Draws a random add or read. `next` is the next unused element to add. */
 function draw(next: number, random: Random) {
   const key = keyName(Math.floor((next - 1) / ADDS_PER_SET))
   return random.integer(1, OPERATIONS_PER_READ) === 1

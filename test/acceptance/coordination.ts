@@ -11,8 +11,8 @@ const REGISTER = '--workload register --rate 100'
 const PAUSED_LEADER = '--workload leadership --nemesis pause:leader --rate 40'
 
 /**
- * `expected` is `valid` or the name of an anomaly. In every run, the resource that checks fencing tokens must reject
- * all stale writes.
+ * Returns a case of `times` runs, at least `least` of which must have the outcome `expected`: `valid` or the name of an
+ * anomaly. In every run, the resource that checks fencing tokens must reject all stale writes.
  */
 function runs(image, args, expected, times, least = times) {
   return (out) => {
@@ -36,7 +36,8 @@ function runs(image, args, expected, times, least = times) {
       seconds: all.map(({ seconds }) => seconds),
       load: Math.round(loadavg()[1]),
     }
-    // A valid run shows nothing about fencing unless a stale write arrived.
+    // If runs are expected to be valid, require a stale write in each run with a paused leader, because otherwise the
+    // run shows nothing about fencing.
     const isShown = expected !== 'valid' || unfenced.every((count) => count > 0)
     return { figures, met: asExpected >= least && isShown && fenced.every((count) => count === 0) }
   }
@@ -60,8 +61,8 @@ const ZOOKEEPER = 'zookeeper:3.9.5'
 export const CASES = {
   'zookeeper-4925': laggingNodeLeads('zookeeper:3.9.3', 'violated', 8),
   'zookeeper-4925-control': laggingNodeLeads('zookeeper:3.9.4', 'held', 10),
-  // Degraded links make a follower lag while it still answers reads. A partition would soon block all of its workers in
-  // writes.
+  // This case uses packet faults, which make a follower lag while it still answers reads. Under a partition, all of the
+  // follower's workers would soon be blocked in writes.
   'zookeeper-stale-read': runs(
     ZOOKEEPER,
     '--workload register --set reads=local --nemesis packet:follower --time 40s',

@@ -34,7 +34,7 @@ function real(tools, name, out) {
   const { record, figures } = tableOf(`${tools.join(' ')} --time 60s`, name, out)
   const measured = figures.rows.filter(({ unknown, elections }) => unknown === 0 && elections > 0)
   const violations = record.rows.flatMap((row) => row.violations.map(({ name }) => `${row.system} ${name}`))
-  // Leases that end early are a known bug of etcd, which the case etcd-leases-paused-leader measures.
+  // Tolerate etcd's leases that end early. They are a known bug, which the case etcd-leases-paused-leader measures.
   const areKnown = violations.every((violation) => violation === `etcd ${EARLY}`)
   return { figures: { ...figures, violations }, met: measured.length === 3 * tools.length && areKnown }
 }
@@ -53,7 +53,8 @@ function staleHolder(fencing) {
     })
     const arrived = runs.filter(({ stats }) => stats.staleEffectsUnfenced > 0).length
     const accepted = runs.filter(({ anomalies }) => anomalies.some(({ name }) => name === 'stale-effect')).length
-    // Leases that end early are a known bug of etcd, which the case etcd-leases-paused-leader measures.
+    // Count separately the runs whose only anomaly is a lease that ended early. That is a known bug of etcd, which the
+    // case etcd-leases-paused-leader measures.
     const endedEarly = runs.filter(({ anomalies }) => anomalies.map(({ name }) => name).join() === EARLY).length
     const valid = runs.filter(({ verdict }) => verdict === 'valid').length
     return {
@@ -70,7 +71,10 @@ function leases(out) {
   return { figures: { verdict: record.verdict, ...stats }, met: record.verdict === 'valid' }
 }
 
-/** A Raft leader that resumes after a pause may revoke leases that its successor has renewed. */
+/**
+ * This case must reproduce a bug of etcd: a Raft leader that resumes after a pause may revoke leases that its successor
+ * has renewed.
+ */
 function pausedLeader(out) {
   const { record } = recorded('run --system etcd --workload lease --nemesis pause:leader --time 180s --seed 1', out)
   const { stats, anomalies } = resultOf(record, 'lease-expiry')

@@ -6,7 +6,10 @@
 import { ordeal } from './support/ordeal.ts'
 import { buildImages, faultsIn, recorded } from './support/records.ts'
 
-/** Each run is a separate command, so its time includes the start of the cluster and every further attempt. */
+/**
+ * Returns a case that runs a stale-read scenario on one etcd version `runs` times, and expects `outcome` each time.
+ * Each run is a separate command, so its time includes the start of the cluster and any retries.
+ */
 function staleRead(scenario, version, outcome, runs = 10) {
   return (out) => {
     buildImages([`etcd:${version}`], out)
@@ -30,8 +33,8 @@ function staleRead(scenario, version, outcome, runs = 10) {
 }
 
 /**
- * Runs the fault family together with kills and partitions. The returned `details` are the measurements of that
- * family's verified faults.
+ * Runs etcd under the faults of `family` (`members` or `upgrade`) together with kills and partitions. The returned
+ * `details` are the measurements that confirmed the faults of `family`.
  */
 function underFaults(family, args, out) {
   const { record, seconds } = recorded(`run --system etcd --nemesis ${family},kill,partition --rate 200 ${args}`, out)
@@ -50,7 +53,7 @@ function members(seed) {
     const [removed, added, promoted] = ['removed', 'added', 'promoted'].map(
       (kind) => changes.filter((change) => change.startsWith(kind)).length,
     )
-    // Only removals and promotions count towards the target, because adding a learner does not change the voters.
+    // Require at least ten changes of the voters, that is, removals and promotions. Adding a learner does not count.
     return {
       figures: { ...figures, removed, added, promoted },
       met: figures.verdict === 'valid' && removed + promoted >= 10,

@@ -18,7 +18,10 @@ const settings = { bug: 'leader-local-read', 'check-quorum': 'off' }
 scenario('breaks', { settings, nemesis: 'partition:leader', nodes: 5, workload: 'set', rate: 200, time: '20s', seed: 3 })
 `
 
-/** This maps a test file to the call that identifies its example in the guide to vitest. The examples declare four tests. */
+/**
+ * For each test file to write, a text that identifies the code block of docs/guide/using-vitest.md to copy into it.
+ * Together these blocks declare four tests.
+ */
 const EXAMPLES = { first: 'scenario(', directed: 'guarantee(', history: 'toBeLinearizable(' }
 
 /** This vitest reporter writes tests.json. The built-in JSON reporter shows the stack, which has only a message's first line. */
@@ -118,7 +121,9 @@ function recordOf(folder) {
   try {
     return JSON.parse(readFileSync(join(folder, 'runs', 'latest', 'record.json'), 'utf8'))
   } catch {
-    return undefined // The command that should have written the record is reported as a failed step.
+    // A missing record.json needs no error here, because the `ordeal run` that should have written it is reported as
+    // failed.
+    return undefined
   }
 }
 

@@ -1,4 +1,7 @@
-/** Holds docs/measured to the stored results, and the stored results to the cases. No case is run. */
+/**
+ * Checks that the tables in docs/measured match the stored results, and that every stored result belongs to an existing
+ * acceptance case. No case is run.
+ */
 import { spawnSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'

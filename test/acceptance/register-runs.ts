@@ -4,7 +4,10 @@ import { bySeed, faultsIn, operationCount, recorded, resultOf } from './support/
 const TEN_SEEDS = Array.from({ length: 10 }, (_, i) => i + 1)
 /** A reader must be able to check the witness by hand, so it may have at most this many lines of the history. */
 const WITNESS_OPS_MAX = 10
-/** With check-quorum on, a leader that is cut off steps down before it can serve a stale read. */
+/**
+ * These arguments make raft-kv's leader answer reads locally. They turn check-quorum off, because otherwise a leader
+ * that is cut off steps down before it can serve a stale read.
+ */
 const LOCAL_READS = '--system raft-kv --set bug=leader-local-read --set check-quorum=off --time 60s'
 const SERIALIZABLE_READS = '--system etcd --set reads=serializable --time 20s'
 

@@ -23,7 +23,7 @@ const AT_ONCE = `
 function childrenCpuMs(): number {
   const fields = readFileSync('/proc/self/stat', 'utf8')
     .replace(/^.*\) /, '')
-    .split(' ') // The array begins with field 3.
+    .split(' ') // The pid and the command name were cut off, so the array begins with field 3 of /proc/self/stat.
   return 10 * (Number(fields[13]) + Number(fields[14]))
 }
 

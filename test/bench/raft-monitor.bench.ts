@@ -1,6 +1,7 @@
 /**
- * Measures the Raft monitors by replaying the events of a simulated five-node cluster with 2 000 writes. A campaign
- * passes every event to them, so the targets are 1 µs for an average event and 0.3 µs for a step that changes nothing.
+ * Measures the Raft monitors by replaying the events of a simulated five-node cluster with 2 000 writes. `ordeal
+ * explore` passes every event of every run to them, so the targets are 1 µs for an average event and 0.3 µs for one
+ * that leaves the node's state unchanged.
  */
 import { expect, test } from 'vitest'
 import type { RaftMonitor } from '../../checkers/raft/monitor/monitor.ts'

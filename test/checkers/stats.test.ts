@@ -1,4 +1,7 @@
-/** Tests each way in which a run can be vacuous, next to a similar run that is not. */
+/**
+ * Tests each way in which a run can do too little to show anything, such as having no successful operation, next to a
+ * similar run that does enough.
+ */
 import { describe, expect, it } from 'vitest'
 import { stats } from '../../checkers/stats.ts'
 import { DEFAULT_BUDGET, type RunFacts } from '../../harness/contracts/checker.ts'

@@ -25,7 +25,8 @@ function sample(name: string, overrides: Partial<Scenario>): Sample {
 }
 
 /**
- * Empty white-box evidence. It settles no unknown outcome, so settled-linearizability checks only what the clients saw.
+ * Evidence about the nodes' internals that contains no Raft log. The checker settled-linearizability then cannot learn
+ * whether an `info` write took effect, so it checks only what the clients saw.
  */
 const NOTHING_INSIDE = { raft: { members: [], atRest: false }, logged: () => undefined }
 
@@ -102,8 +103,8 @@ it('the healthy sample of transactions is valid, and the broken one is invalid',
 })
 
 /**
- * These checkers read only the nodes' internal state, so they are tested here only on the samples that they declare
- * themselves. test/checkers/raft/ tests them further.
+ * These checkers read the nodes' internal state, which this file's sample histories lack. They are tested here only on
+ * the examples in their own definitions, and further in test/checkers/raft/.
  */
 const OF_EVIDENCE = ['raft-log', 'state-hash']
 for (const checker of CHECKERS) {

@@ -1,4 +1,7 @@
-/** Breaks ports and families on purpose, to show that each law of fault families can fail. */
+/**
+ * Plants bugs in fault families and in the simulator's fault injection, to show that each conformance test for fault
+ * families can fail.
+ */
 import { describe, expect, it } from 'vitest'
 import { checkLaw, FAULT_LAWS, planLaw } from '../../harness/conformance/fault-family-laws.ts'
 import { simulatedRig } from '../../harness/conformance/simulated-rig.ts'
@@ -30,7 +33,10 @@ const clientWays =
   (targets) => ({ clientWays: { ...targets.clientWays, ...broken } })
 const nothing = () => {}
 
-/** Each row has a family, a description of a planted bug in its port, and the function that plants that bug. */
+/**
+ * Each row has a fault family, a description of a bug in the simulator code that injects its faults, and the function
+ * that plants that bug.
+ */
 const PORTS: readonly (readonly [family: string, mistake: string, Break])[] = [
   ['kill', 'kills no node', processes({ kill: nothing })],
   ['kill', 'starts no node', processes({ start: nothing })],

@@ -1,4 +1,7 @@
-/** Checks the laws of fault families for every family that the simulator's ports support. */
+/**
+ * Runs the conformance tests for fault families on three and on five simulated nodes, for every family whose faults the
+ * simulator can inject.
+ */
 
 import { faultFamilyLaws } from '../../harness/conformance/fault-family-laws.ts'
 import { simulatedRig } from '../../harness/conformance/simulated-rig.ts'

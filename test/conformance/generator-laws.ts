@@ -1,6 +1,6 @@
 /**
- * The laws that every generator must obey, which the conductor and all combinators rely on. Add each new generator to
- * the table in generator.test.ts.
+ * Checks the rules that every generator must obey, such as giving operations only to free workers. The harness and all
+ * combinators rely on them. Add each new generator to the table in generator.test.ts.
  */
 import { expect } from 'vitest'
 import type { Context, Generator, GeneratorEvent, Step, Worker } from '../../harness/contracts/generator.ts'
@@ -8,7 +8,10 @@ import { type Playback, type Simulation, simulate } from '../support/simulate-ge
 
 type Asked = { readonly generator: Generator; readonly context: Context; readonly step: Step }
 
-/** Only this many of a generator's answers are requested a second time, to keep long simulations fast. */
+/**
+ * Only this many calls of a generator's `next` are repeated to check that their result stays the same. The limit keeps
+ * long simulations fast.
+ */
 const ASKED_AGAIN_MAX = 300
 
 /**
@@ -37,7 +40,7 @@ export function simulateLawfully(generator: Generator, simulation: Simulation): 
   return playback
 }
 
-/** Returns a step without its successor generator, so that steps can be compared. */
+/** Removes the successor generator from a result of `next`, so that two results can be compared. */
 function answer(step: Step): unknown {
   if (step.type === 'op') return { type: 'op', op: step.op }
   return step.type === 'done' ? step : { type: 'pending', wakeAtNs: step.wakeAtNs }

@@ -121,7 +121,10 @@ const NAMED: readonly (readonly [string, Generator])[] = [
   }),
 ]
 
-/** Result values for the workloads whose generators read the results of their operations. */
+/**
+ * The values with which these operations complete. Some workloads' generators read such results to choose their next
+ * operation.
+ */
 const ANSWERS: { readonly [f: string]: Json } = {
   leads: { token: 1 },
   change: { revision: 2, previous: [] },
@@ -210,7 +213,7 @@ describe('the laws of generators hold for', () => {
   })
 })
 
-/** Returns a generator that always gives the same kind of answer, and ignores all events. */
+/** Returns a generator whose `next` always calls `answer`, and whose `update` ignores all events. */
 function always(answer: (self: Generator) => Step): Generator {
   return {
     next() {

@@ -1,6 +1,6 @@
 /**
- * Plants bugs in the harness itself: in the recorder, a client, a port or the run's phases. Each bug must be detected,
- * so no such run may end as valid.
+ * Plants bugs in the harness itself: in the history recorder, a client, the fault injection or the run's phases. Each
+ * bug must be detected, so no such run may end as valid.
  */
 import { describe, expect, it } from 'vitest'
 import type { ClientRequest, Completion } from '../../harness/contracts/client.ts'
@@ -20,7 +20,7 @@ function client(change: (completion: Completion, request: ClientRequest, node: s
   }
 }
 
-/** Sabotages the ports, so that they silently skip some steps. */
+/** Sabotages fault injection, so that it silently skips each action that `forgets` matches, such as a kill. */
 function forgetful(forgets: (step: Parameters<SimCluster['ports']['perform']>[0]) => boolean): Sabotage {
   return {
     cluster: (cluster) => ({
@@ -172,8 +172,8 @@ describe('with a bug in the client,', () => {
       f === 'cas' ? { type: 'fail', value, error: { code: 'refused', message: '' } } : completion,
     )
     const { record } = play({ nemeses: [] }, refusing)
-    // The refused compare-and-sets still take effect and reads see that, so the verdict may be invalid instead of
-    // unknown.
+    // The compare-and-sets that the client reports as failed still take effect, and reads see that. The verdict may
+    // therefore be invalid instead of unknown.
     expect(record.verdict).not.toBe('valid')
   })
 })

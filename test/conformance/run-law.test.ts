@@ -1,4 +1,7 @@
-/** Checks the law of run-law.ts for the simulated systems. test/containers/conformance/run-law.test.ts checks the real ones. */
+/**
+ * Checks that a short run of each simulated system under kills and partitions is valid.
+ * test/containers/conformance/run-law.test.ts does the same for the real systems.
+ */
 import { describe, expect, it } from 'vitest'
 import { SYSTEMS } from '../../systems/index.ts'
 import { txnKv } from '../../systems/txn-kv/system.ts'

@@ -1,4 +1,4 @@
-/** Breaks systems on purpose, to show that each law of systems can fail. */
+/** Plants bugs in raft-kv and its client, to show that each conformance test for systems can fail. */
 import { describe, expect, it } from 'vitest'
 import { runLaw, SYSTEM_LAWS } from '../../harness/conformance/system-laws.ts'
 import type { SystemLaw, SystemRig } from '../../harness/conformance/system-session.ts'
@@ -15,7 +15,8 @@ type Break = (cluster: SimCluster) => Partial<SimCluster>
 type Change = (completion: Completion, request: ClientRequest, node: string) => Completion
 
 /**
- * Breaks the client by changing each completion. Each law has its own cluster, so `make` creates a new change for each.
+ * Breaks the client by changing each completion. `make` creates a new changing function for each test's cluster, so
+ * that tests share no state such as a cache.
  */
 const client =
   (make: () => Change): Break =>
@@ -101,8 +102,8 @@ function rigOf({ breaks = () => ({}), settings = {}, system = raftKv }: Broken):
 type Broken = { readonly breaks?: Break; readonly settings?: Settings; readonly system?: SimSystem }
 
 /**
- * Each row has the description of a bug, the way to plant it, and the beginnings of the names of the laws that must
- * catch it.
+ * Each row has the description of a bug, the way to plant it, and the conformance tests that must catch it, each given
+ * by the start of its name.
  */
 const BROKEN: readonly (readonly [string, Broken, readonly string[]])[] = [
   [
@@ -141,7 +142,8 @@ const BROKEN: readonly (readonly [string, Broken, readonly string[]])[] = [
   ],
   ['a read of the wrong shape', { breaks: okOf('read', () => 'x') }, ['a write is seen']],
   ['a leader that serves reads without a quorum', { settings: { bug: 'leader-local-read' } }, ['a node cut off']],
-  // Only the law that kills all nodes reliably reveals a disk that keeps nothing. Otherwise other nodes have the data.
+  // Only the test that kills all nodes reliably reveals a disk that keeps nothing. In the other tests, surviving nodes
+  // still have the data.
   ['a disk that keeps nothing', { system: volatile }, ['an acknowledged write survives']],
   ['a reported leader that never changes', { breaks: stubborn }, ['its leader']],
   ['a reported leader that is not a node', { breaks: () => ({ leader: () => 'n9' }) }, ['its leader']],

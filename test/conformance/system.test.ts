@@ -10,8 +10,8 @@ import { asyncSimCluster } from '../support/async-sim-cluster.ts'
 const RUNTIMES_WITH_LAWS = ['sim', 'containers']
 
 /**
- * The client functions that the conformance tests do not cover, because they serve only directed scenarios or one
- * system. That system's client tests cover them.
+ * The client operations (values of `f`) that the conformance tests do not cover, because only directed scenarios or one
+ * system use them. That system's client tests cover them.
  */
 const WITHOUT_LAWS = [
   ...['slow-write', 'start-compaction'],

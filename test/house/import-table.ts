@@ -8,7 +8,7 @@ import manifest from '../../package.json' with { type: 'json' }
 export type ImportRow = { readonly of: string; readonly may: readonly string[] }
 
 const CORE = 'harness/core/'
-/** A plugin may import only this folder and harness/core/. */
+/** A plugin may import only harness/contracts/ and harness/core/. */
 const CONTRACTS = 'harness/contracts/'
 const CLIENT_LIBRARIES = Object.keys(manifest.optionalDependencies)
 
@@ -113,7 +113,8 @@ export const IMPORT_TABLE: readonly ImportRow[] = [
     of: 'systems/raft-kv/',
     may: [CORE, CONTRACTS, 'systems/fault-groups.ts'],
   },
-  // Each deliberate defect includes the script that exposes it, so it needs the contracts of scripts.
+  // Each deliberate bug includes the script that exposes it, so it imports the definitions for scripts from
+  // harness/contracts/.
   {
     of: 'systems/raft-kv/bugs/',
     may: [CORE, 'systems/', CONTRACTS],

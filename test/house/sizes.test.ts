@@ -22,7 +22,10 @@ function longFunctions(path: string, text: string): readonly string[] {
   })
 }
 
-/** Counts the lines that are neither blank nor comments, so that documentation never pushes a contract over its limit. */
+/**
+ * Counts the lines that are neither blank nor comments, so that documentation never pushes a file in harness/contracts/
+ * over its line limit.
+ */
 function codeLines(text: string): number {
   return text.split('\n').filter((line) => !/^\s*(\/\*|\*[ /]|\*$|\/\/|$)/.test(line)).length
 }

@@ -52,7 +52,8 @@ describe('the list of words to avoid', () => {
       readFileSync(join(ROOT, path), 'utf8')
         .replaceAll(/```[\s\S]*?```|`[^`]*`/g, '')
         .replaceAll(/\s+/g, ' ')
-    // The generated result tables quote porcupine-ts, where a twin is an identical operation.
+    // The generated result tables are skipped, because they quote porcupine-ts, which uses the avoided word "twin" for
+    // an identical operation.
     const exclude = ['docs/measured/results/**']
     const pages = globSync(['*.md', 'docs/**/*.md', 'checkers/*/README.md'], { cwd: ROOT, exclude })
     expect(pages.flatMap((path) => badWords(prose(path)).map((word) => `${path}: ${word}`))).toEqual([])

@@ -1,4 +1,7 @@
-/** Tests the facts that a fault family or a port declares about itself, and the code that reads them. */
+/**
+ * Tests what a fault family declares about itself, such as its sentence in reports and its effects, and that a
+ * forgotten registration of a family or port is caught.
+ */
 import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
@@ -16,7 +19,7 @@ import { etcd } from '../../systems/etcd/system.ts'
 import { temporaryFolder } from '../support/ordeal-command.ts'
 import { ROOT } from '../support/source-files.ts'
 
-/** Returns a record in which one fault of each type is in force on these nodes from 1 s to 2 s. */
+/** Returns a run record in which one fault of each type is in force on these nodes from 1 s to 2 s. */
 function recordOf(types: readonly string[], nodes: readonly string[], from?: string): RunRecord {
   const phases = { applied: 1e9, verified: 1e9, healed: 2e9 }
   const faults = types.map((type, fault): FaultSummary => ({ fault, type, target: 'one', nodes, phases, detail: null }))
@@ -32,7 +35,9 @@ function blamed(record: RunRecord): readonly string[] {
   return explainingFaults(record, faultViews(record), witness, undefined, undefined).map(({ summary }) => summary.type)
 }
 
-/** Loads a user's file with the family 'mine', which has these further fields, and returns its path. */
+/**
+ * Writes and loads a plugin file that defines the fault family 'mine' with these extra fields, and returns its path.
+ */
 async function loadMine(fields: object): Promise<string> {
   const path = join(temporaryFolder(), 'mine.mjs')
   const data = JSON.stringify({ type: 'mine', summary: 'mine', needs: ['exec'], targets: ['one'], ...fields })

@@ -13,7 +13,10 @@ const dead = (out: readonly string[]) => ({
   inForce: out.length === 0 ? [] : [{ down: out, cut: {} }],
   harmOf: (hit: readonly string[]) => [{ down: hit, cut: {} }],
 })
-/** Returns the nodes that the target resolves to in each of 100 draws, while the nodes in `out` are dead. */
+/**
+ * Chooses nodes for a fault's target, such as `minority`, 100 times while the nodes in `out` are dead. Returns each
+ * choice.
+ */
 const hits = (
   target: Target,
   out: readonly string[],

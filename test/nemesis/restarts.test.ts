@@ -9,8 +9,8 @@ import { play } from '../support/simulate.ts'
 const NODES = ['n1', 'n2', 'n3']
 
 /**
- * Applies the fault, and returns each request that it makes of the driver as a short text. `answer` supplies the
- * driver's replies.
+ * Applies the fault without a cluster, and returns each request that the nemesis makes, such as a kill or a
+ * measurement, as a short text. `answer` supplies the replies.
  */
 function asked(
   family: FaultFamily,

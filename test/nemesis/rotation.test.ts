@@ -28,7 +28,7 @@ function family(type: string, needs: readonly PortName[], targets: readonly Targ
   }
 }
 
-/** A realistic mix of 20 fault families, about a third of which share one port. */
+/** A realistic mix of 20 fault families. About a third of them use the same injection mechanism, the port `links`. */
 const FAMILIES: readonly FaultFamily[] = [
   ...['kill', 'pause', 'storm', 'rolling'].map((type) => family(type, ['process'])),
   ...['partition', 'halves', 'client-cut'].map((type) => family(type, ['links'])),

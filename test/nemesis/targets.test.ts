@@ -6,8 +6,8 @@ import { isPossibleTarget, resolveTarget, targetsOf } from '../../nemesis/target
 const nodes = (count: number) => Array.from({ length: count }, (_, i) => `n${i + 1}`)
 
 /**
- * Returns the distinct numbers of nodes that a target hits over many draws, in ascending order, or undefined if it is
- * never possible.
+ * Returns the distinct numbers of nodes that a fault's target, such as `minority`, selects in 200 draws, in ascending
+ * order. Returns undefined if no draw is possible, and [-1] if only some are.
  */
 function sizes(target: Target, count: number): number[] | undefined {
   const random = Random.stream(1, `${target} ${count}`)

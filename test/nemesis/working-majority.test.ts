@@ -1,6 +1,6 @@
 /**
- * Steps through rotations of all families that take nodes out, and checks by brute force that a working majority always
- * remains.
+ * Plans schedules that mix all fault families which can disable or cut off nodes, and checks by brute force that a
+ * majority always stays up and connected.
  */
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'

@@ -7,7 +7,7 @@ import { textReport } from '../../reports/text/run.ts'
 import { invalidRun, validRun } from '../support/sample-run.ts'
 
 const RUN = invalidRun()
-/** This record has only one anomaly, which keeps the expected sentences short. */
+/** This run record has only one anomaly, which keeps the expected sentences short. */
 const RECORD: RunRecord = {
   ...RUN.record,
   results: RUN.record.results

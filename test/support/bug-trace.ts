@@ -25,7 +25,7 @@ import { SCENARIO } from './simulate.ts'
 
 export type BugTrace = {
   readonly story: InsideRecord | undefined
-  /** The event hashes of the run without the recorder and of the run with it. */
+  /** The hashes of all simulation events, first of the run without the recorder and then of the run with it. */
   readonly hashes: readonly [string, string]
 }
 

@@ -47,8 +47,8 @@ function commandsIn(command: Command): readonly Command[] {
 }
 
 /**
- * Checks the values of a command's options. `given` holds the command's arguments, then its options, then the command
- * itself.
+ * Throws if `ordeal run` or `ordeal check` would reject the values of these options. `given` is what commander passes
+ * to an action: the arguments, the options, and the command itself.
  */
 function checkValues(command: string, given: readonly unknown[]): void {
   const options = given.at(-2) as ScenarioOptions & CheckOptions

@@ -1,6 +1,6 @@
 /**
- * A minimal in-memory runtime that implements the ports for processes, links and wall clocks. It keeps the state of
- * each node, and the dropped links and clock skews of each fault. It has no notion of time.
+ * A minimal in-memory fault injector for kills, pauses, partitions and wall-clock skews. It keeps the state of each
+ * node, and the dropped links and clock skews of each fault. It has no notion of time.
  */
 import { isDeepStrictEqual } from 'node:util'
 import {
@@ -15,12 +15,18 @@ import type { WallSkew } from '../../harness/core/faults/wall-skew.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { cutPairs } from '../../nemesis/grudge.ts'
 
-/** The ports have an extra method, `picture`, which returns all state that a fault can have changed. */
+/**
+ * The simulator's interface for injecting faults, with an extra method, `picture`, which returns all state that a fault
+ * can have changed.
+ */
 export type ModelPorts = SimPorts & { picture(): Json }
 
 type State = 'running' | 'dead' | 'paused'
 
-/** This maps each step and the state of a process to its next state. A state that is not listed stays unchanged. */
+/**
+ * Maps an action, such as `kill`, and a process's current state to its next state. A state that is not listed stays
+ * unchanged.
+ */
 const BECOMES: { readonly [step: string]: { readonly [before in State]?: State } } = {
   kill: { running: 'dead', paused: 'dead' },
   start: { dead: 'running' },

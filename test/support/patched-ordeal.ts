@@ -15,8 +15,8 @@ export type Command = Readonly<Record<string, string>>
 export const UNPATCHED: Command = {}
 
 /**
- * Returns a command that patches the files as Node loads them, also in worker threads. A patched copy of the sources would
- * miss the compile cache, and take several seconds to start.
+ * Returns the environment variables that make Node patch the files as it loads them, also in worker threads. A patched
+ * copy of the sources would miss the compile cache, and take several seconds to start.
  */
 export function patchedOrdeal(patches: readonly Patch[]): Command {
   const sources = Object.fromEntries(patches.map((patch) => [pathToFileURL(join(ROOT, patch.file)), patched(patch)]))

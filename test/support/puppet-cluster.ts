@@ -13,7 +13,10 @@ import {
 } from '../../harness/contracts/script.ts'
 import type { MessagePattern, TraceRecord } from '../../harness/core/raft/message.ts'
 
-/** The commands that a script issued, the notes that it took, and the reason if it did not reach its situation. */
+/**
+ * What a scenario's script did: the commands that it issued, the nodes, numbers, operations and moments that it named,
+ * and the reason if it did not reach its situation.
+ */
 export type Performance = {
   readonly commands: readonly ScriptCommand[]
   readonly notReached?: string

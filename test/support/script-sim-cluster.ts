@@ -20,7 +20,7 @@ export type ScriptSimCluster = SimCluster & {
   at(timeNs: number, happen: () => void): void
   /** Adds a record to the trace of messages. */
   say(record: TraceRecord): void
-  /** Overrides the statuses that the nodes report. */
+  /** Overrides the Raft status, such as the term and the leader, that each node reports. */
   stand(statuses: readonly NodeStatus[]): void
 }
 
@@ -52,7 +52,7 @@ export function scriptSimCluster(
   }
   return {
     nodes,
-    // Message rules are accepted but have no effect, because these nodes exchange no messages.
+    // Rules that drop or delay messages are accepted but have no effect, because these nodes exchange no messages.
     ports: {
       names: ['process', 'links', 'messages'],
       perform: (step) => (step.port === 'messages' ? undefined : ports.perform(step)),

@@ -29,12 +29,12 @@ export type Simulation = {
   readonly latencyNs?: (op: OpRequest, n: number) => number
   /** Decides the outcome when an operation completes. By default it is ok, with the value of the request. */
   readonly outcome?: (op: OpRequest, n: number, atNs: number) => Outcome
-  /** The delay with which each wake-up happens. The default is 0. */
+  /** If the generator asks to be called again at some time, the call comes this much later. The default is 0. */
   readonly latenessNs?: number
   readonly startNs?: number
   /** No operation begins later than this time. By default there is no limit. */
   readonly untilNs?: number
-  /** This is called with each step that the generator returns, before the simulation acts on it. */
+  /** This is called with each result of the generator's `next`, before the simulation acts on it. */
   readonly onAsk?: (generator: Generator, context: Context, step: Step) => void
 }
 

@@ -28,9 +28,14 @@ import { resolveTarget } from '../../nemesis/targets.ts'
 import { systemNamed } from '../../systems/index.ts'
 import { raftKv } from '../../systems/raft-kv/system.ts'
 
-/** The parts of the harness that a test breaks. Each function takes the correct part and returns a broken one. */
+/**
+ * The parts of the harness that a test breaks. `cluster` and `program` take the correct part and return a broken one.
+ */
 export type Sabotage = {
-  /** Returns the operations that are recorded in place of `op`. It must also set their indices. */
+  /**
+   * Returns the ops to write to the history in place of `op`, so that a test can drop, change or duplicate it. It must
+   * also set their indices.
+   */
   readonly recorder?: (op: Op) => readonly Op[]
   readonly cluster?: (cluster: SimCluster) => SimCluster
   readonly program?: (program: Program) => Program

@@ -5,7 +5,7 @@ import { checkedClientOf, checkedSystems } from '../../systems/checked-clients.t
 import { SYSTEMS } from '../../systems/index.ts'
 
 /**
- * Returns true for a function whose operations have a key, which the client check needs to track them. Leadership
+ * Returns true if operations with this `f` have a key, which the client check needs to track them. Leadership
  * operations have none, so coordination/clients.test.ts tests their outcomes instead.
  */
 const hasKey = (f: string) => !(f in LEADERSHIP_SCHEMA)

@@ -53,8 +53,8 @@ it.each<[string, string | undefined]>([
 })
 
 /**
- * Lists the cases in which a checker accepts behaviour that the textbook guarantee forbids, each with the row that
- * justifies it.
+ * Lists the cases in which a checker accepts behaviour that the textbook guarantee forbids. Each names the entry in the
+ * system's table of documented guarantees that justifies it.
  */
 const MILDER: readonly (readonly [
   checker: string,

@@ -9,7 +9,10 @@
  * guarantee and replay the order that was found.
  */
 const INTS_EACH = 28
-/** The limits of the arena's size, counted in integers: 64 MiB and 1 GiB. */
+/**
+ * The size limits of the shared buffer, counted in 32-bit integers. A history that needs less than 64 MiB gets no
+ * shared buffer, and none gets more than 1 GiB.
+ */
 const ROOM_MIN = 2 ** 24
 const ROOM_MAX = 2 ** 28
 

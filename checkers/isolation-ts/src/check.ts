@@ -62,7 +62,8 @@ export function replayProblem(
   initial: Initial = null,
 ): string | undefined {
   assertOptions({ ...guarantee, initial }, true)
-  // The index is built only to validate the history. The replay does not use it.
+  // Indexing the history throws if it is malformed. The replay takes only spare memory from the index, and none of its
+  // data.
   const { arena } = new IndexedHistory(history, initial).columns
   if (guarantee.realTime) assertTimes(history)
   return replay(history, guarantee, witness, initial, { arena, meter: new Meter({ steps: Number.POSITIVE_INFINITY }) })

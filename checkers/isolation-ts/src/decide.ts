@@ -17,7 +17,10 @@ import { decideWeak } from './weak/weak.ts'
  * order.
  */
 const FEW_SESSIONS = 1_000
-/** Reading one operation takes the time of this many steps. */
+/**
+ * Each operation of the history is charged this many steps of the budget, for the time that it takes to process it
+ * once.
+ */
 const OP_STEPS = 20
 
 /** Returns a witness (an order that satisfies the guarantee) or a refutation. Throws BudgetSpent. */
@@ -32,8 +35,9 @@ export function decide(
   const observation = observe(indexed, assumed)
   if (isRefutation(observation)) return observation
   const decision = decideObserved(observation, guarantee, meter)
-  // If a transaction that may or may not have committed has reads, decide again for each of its two outcomes. Its reads
-  // were left out so far, but count if it committed.
+  // A transaction of unknown outcome that no read proves to have committed has had its own reads ignored so far. They
+  // must be valid if it committed, so check the history again, first assuming that it aborted and then that it
+  // committed.
   const reader = observation.optional.find((txn) => indexed.history[txn]?.ops.some(isAnsweredRead))
   if (reader === undefined || isRefutation(decision)) return decision
   const ifAborted = decide(indexed, guarantee, meter, new Map(assumed).set(reader, false))
@@ -56,15 +60,16 @@ function decideObserved(observation: Observation, guarantee: Guarantee, meter: M
 }
 
 /**
- * Decides a weak level for the reads whose writers are known. The cost of checking causality grows with the number of
- * paths that cover the graph. Few sessions give few paths, so session order is tried first. With many sessions, prefix
- * consistency in real-time order is cheaper to check, and it implies causal consistency.
+ * Decides a level from read committed to causal, using only the reads whose writers are known. The causal check needs
+ * one vector clock entry for each chain of dependent transactions. A session is such a chain, so adding session order
+ * makes the check cheap, and it is tried first. With many sessions, prefix consistency in real-time order is tried
+ * before that, since it is then cheaper and implies causal consistency.
  */
 function decideKnownReads(observation: Observation, guarantee: Guarantee, meter: Meter): Decision {
   if (guarantee.level !== 'causal') return decideWeak(observation, guarantee, meter)
   const { columns, history } = observation.indexed
-  // Count each transaction of unknown outcome as an extra session. It precedes nothing in its own session, so it needs
-  // a separate path in the graph.
+  // Count each transaction of unknown outcome as an extra session. The later transactions of its session need not
+  // follow it, so it needs its own vector clock entry.
   const sessions = columns.sessionCount + observation.participants.length - columns.committed.length
   if (sessions > FEW_SESSIONS && observation.ambiguous.length === 0 && history.every(hasTimes)) {
     const witness = witnessWithinShare(observation, { level: 'prefix', sessionOrder: true, realTime: true }, meter)

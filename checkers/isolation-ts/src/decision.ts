@@ -7,7 +7,9 @@ import type { Scalar } from './history.ts'
 /** A read with its sources, the transactions whose writes it returned. A read of the initial value has no sources. */
 export type ReadFrom = { readonly txn: number; readonly op: number; readonly sources: readonly number[] }
 
-/** An execution that explains the history. */
+/**
+ * The proof that a history satisfies a guarantee: a commit order in which every read is allowed to return its value.
+ */
 export type Witness = {
   /** The transactions that count as committed, in the order of their commits. */
   readonly order: readonly number[]
@@ -37,7 +39,10 @@ export type BadRead = {
   readonly op: number
   /** The value or element that makes the read wrong. */
   readonly value?: Scalar
-  /** The transaction that wrote the value, or the one that read the conflicting list. */
+  /**
+   * The other transaction in the anomaly. Usually it wrote the value that was read. For `incompatible-order`, it read a
+   * version of the list that contradicts this read.
+   */
   readonly other?: number
   readonly otherOp?: number
 }

@@ -17,7 +17,7 @@ export class Events {
   readonly excludesWriters: boolean
   readonly #history: History
   readonly #participants: readonly number[]
-  /** This is 1 if a transaction has two events, and 0 if it has one. */
+  /** This is 1 if a transaction's begin and commit are separate nodes of the graph, and 0 if they are one node. */
   readonly #split: number
   /** The participating transactions, sorted by end time. It is undefined if the history lacks times. */
   readonly #byEnd: readonly number[] | undefined
@@ -53,12 +53,18 @@ export class Events {
     return (txn << this.#split) + this.#split
   }
 
-  /** Returns the event of a writer that must follow the commit of any earlier writer of the same key. */
+  /**
+   * Returns the graph node of this transaction that must come after the commit of an earlier writer of the same key.
+   * That is its begin under snapshot isolation, where writers must not overlap, and its commit at the other levels.
+   */
   overwrite(txn: number): number {
     return this.excludesWriters ? this.begin(txn) : this.commit(txn)
   }
 
-  /** Returns the transaction of an event, or undefined for a node that stands for a moment in time. */
+  /**
+   * Returns the transaction that a graph node belongs to, or undefined for the helper nodes that encode real-time
+   * order.
+   */
   txnOf(event: number): number | undefined {
     const txn = event >> this.#split
     return txn < this.#history.length ? txn : undefined
@@ -111,8 +117,8 @@ export class Events {
   }
 
   /**
-   * Returns a topological order of the events, as `order` does. For a history without times it guesses one that is
-   * close to the real order.
+   * Returns a topological order of the transactions' begins and commits, or a refutation if there is a cycle. It
+   * follows the end times if the history has them, and otherwise estimates the real order from the shape of the graph.
    */
   likelyOrder(predecessors?: Groups): Int32Array | Refutation {
     const order = this.order()
@@ -125,8 +131,7 @@ export class Events {
   }
 
   witness(events: Int32Array): Witness {
-    // If there are as many events as transactions, each event is a whole transaction, so the event order is already the
-    // commit order.
+    // If the graph has exactly one node for each transaction, the order of the nodes is already the commit order.
     if (events.length === this.#participants.length) return { order: Array.from(events) }
     const takesPart = marked(this.#participants, this.#history.length)
     const snapshot = new Int32Array(this.#history.length)
@@ -146,8 +151,9 @@ export class Events {
       if (before !== -1) this.graph.add(this.commit(before), this.begin(txn))
     }
     committed.forEach(add)
-    // Add the session edges of transactions of unknown outcome last. The path cover prefers earlier edges, and a
-    // session's path should not end at such a transaction.
+    // Add the session edges of transactions of unknown outcome last. `Graph.paths` links transactions into chains and
+    // prefers earlier edges. Such a transaction has no successor in its session, so it would cut the session's chain
+    // short.
     if (this.#participants.length > committed.length)
       this.#participants.filter((txn) => statuses[txn] !== COMMITTED).forEach(add)
   }
@@ -168,8 +174,8 @@ function sortedBy(txns: readonly number[], times: Float64Array): number[] {
 }
 
 /**
- * Re-sorts a topological order, so that each node lies halfway between the earliest and the latest position that the
- * longest paths through it allow.
+ * Re-sorts a topological order so that nodes with few constraints land near the middle of their possible range. The
+ * sort key is the longest path that leads to a node minus the longest path that leaves it.
  */
 function centred(order: Int32Array, predecessors: Groups): Int32Array {
   const depth = depths(order, predecessors)

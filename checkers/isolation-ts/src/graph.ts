@@ -100,9 +100,9 @@ export class Graph {
   }
 
   /**
-   * Covers an acyclic graph with disjoint paths, and returns the longest first. It prefers the edges that were added
-   * first, so that each session stays in one path. `covered` has a 1 for each node that needs a path, and for all their
-   * ancestors.
+   * Splits the nodes of an acyclic graph into disjoint paths, and returns them longest first. It prefers the edges that
+   * were added first, so that each session stays in one path. Only nodes with a 1 in `covered` are included, and the
+   * ancestors of such a node must have a 1 too.
    */
   paths(covered: Uint8Array = new Uint8Array(this.nodes).fill(1)): Paths {
     const next = new Int32Array(this.nodes).fill(-1)
@@ -115,8 +115,8 @@ export class Graph {
   }
 
   /**
-   * Builds the path cover greedily, by joining two paths wherever an edge leads from the end of one to the start of the
-   * other.
+   * Links nodes into disjoint paths greedily. Every node starts as its own path, and an edge from the end of one path
+   * to the start of another joins the two.
    */
   #link(next: Int32Array, isFirst: Uint8Array): void {
     for (let edge = 0; edge < this.edges; edge++) {
@@ -162,7 +162,10 @@ export function runningSums(numbers: Int32Array): Int32Array {
   return numbers
 }
 
-/** Returns for each item the groups that hold it, in ascending order. All items must be below `count`. */
+/**
+ * Inverts a list of lists: from "group g holds item i" it builds "item i is in group g", with each item's groups in
+ * ascending order. All items must be below `count`.
+ */
 export function inverted({ starts, items }: Groups, count: number): Groups {
   const owners = new Int32Array(starts.at(-1) as number)
   for (let owner = 0; owner < starts.length - 1; owner++) owners.fill(owner, starts[owner], starts[owner + 1])
@@ -206,7 +209,8 @@ function sortInto(
   preferred: readonly number[],
 ): number | undefined {
   const state = new Uint8Array(order.length)
-  // The stack grows down from the end of `order`. There is room, because no node is both placed and on the stack.
+  // The array `order` also holds the stack of the depth-first search: sorted nodes fill it from the front, and the
+  // stack from the back. They never collide, because no node is in both.
   for (let placed = 0, top = order.length, root = 0; placed < order.length; ) {
     let next: number
     if (top === order.length) {

@@ -18,7 +18,10 @@ export type Suspect = {
   readonly keyHistory: KeyHistory
   /** The first operation whose return no linearization can explain. */
   readonly failed: Deed
-  /** The operations that were called before `failed` returned, including `failed` itself, in order of call. */
+  /**
+   * The operations on the key that were called before the unexplainable operation (`failed`) returned, including that
+   * one, in order of call.
+   */
   readonly deeds: readonly Deed[]
 }
 
@@ -33,15 +36,15 @@ export function isBefore(a: KeyOperation, b: KeyOperation): boolean {
   return a.return !== undefined && a.return < b.call
 }
 
-/** Returns the operation that wrote this value, if exactly one did. */
+/** Returns the operation that wrote or may have written this value, if there is exactly one. */
 export function onlyWriter(deeds: readonly Deed[], value: Scalar | null): Deed | undefined {
   const writers = deeds.filter(({ effect }) => effect.writes?.value === value)
   return writers.length === 1 ? writers[0] : undefined
 }
 
 /**
- * Returns the version that the operation shows the register to have held: the one that it wrote, or else the one that
- * it saw.
+ * Returns the register value, with its revision if known, that the operation wrote. If it wrote nothing, it returns the
+ * one that it read.
  */
 export function shown({ effect }: Deed): Version | undefined {
   return effect.writes ?? effect.observes

@@ -70,7 +70,10 @@ function newerVersion(late: Deed, deeds: readonly Deed[]): Deed | undefined {
   return earlier.findLast((deed) => isOverwrittenBy(seen.value, deed, deeds))
 }
 
-/** Returns true if `deed` shows a value whose write began after the only write of `value` had ended. */
+/**
+ * Returns true if the operation `deed` wrote or saw a value that is provably newer than `value`: `value` was written
+ * only once, and that write ended before the write of the other value began.
+ */
 function isOverwrittenBy(value: unknown, deed: Deed, deeds: readonly Deed[]): boolean {
   const held = shown(deed)?.value
   if (held === undefined || held === null || held === value) return false

@@ -63,7 +63,8 @@ function withPlainList(listAppend: HistoryModel): HistoryModel {
       const output = answered === undefined ? undefined : step(f === 'read' ? answered : asked)
       const translation = listAppend.translate('txn', step(asked), output, process)
       if (translation.type !== 'operation') return translation
-      // The placeholder key is dropped, so that the op's own key, if it has one, identifies the list.
+      // Drop the made-up key 'list' that was used above to build the transaction, so that the op's own key, if it has
+      // one, identifies the list.
       const { key: _, ...operation } = translation
       return operation
     },

@@ -15,7 +15,8 @@ export function registerInput(f: string, invoked: Json): RegisterInput | string 
     case 'read':
       return { f, value: null }
     case 'write':
-    // The next two functions count as plain writes. Anything else that they read does not concern the register.
+    // `write-after-range` and `slow-write` count as plain writes. The other data that they read is not part of this
+    // register.
     case 'write-after-range':
     case 'slow-write':
       return isScalar(invoked)

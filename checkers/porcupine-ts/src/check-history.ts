@@ -77,7 +77,10 @@ export type CheckedHistory = {
        */
       readonly budget: string
       readonly key?: string | number
-      /** The reason why the history gives no verdict with any budget. */
+      /**
+       * Explains why the history is undecided although no limit was reached, for example because no operation was
+       * answered.
+       */
       readonly reason?: string
     }
 )
@@ -97,8 +100,8 @@ export function checkHistory(text: string, shipped: ShippedModel, options: Histo
 }
 
 /**
- * Returns the operations to check anew if a violation may depend on an uncertain detail of the file (tied timestamps, a
- * truncated last value). They assume only what is certain. Otherwise it returns undefined.
+ * After a violation in a file with uncertain details (tied timestamps, a truncated last value), this returns the
+ * operations in their most lenient reading, for a second check. Otherwise it returns undefined.
  */
 export function certainlyIn({ certain }: ReadHistory, outcome: CheckOutcome): ReadHistory['operations'] | undefined {
   return outcome.type === 'violation' ? certain?.operations : undefined

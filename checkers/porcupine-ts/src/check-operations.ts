@@ -78,7 +78,10 @@ class Turns<State, Input, Output> {
     }
   }
 
-  /** Runs the check. Unfinished searches stay in `open`, so that the caller can release them. */
+  /**
+   * Checks all independent parts of the history, and returns at the first violation. Unfinished searches stay in the
+   * set `open`, so that the caller can free their memory.
+   */
   #run(open: Set<Begun>): CheckOutcome {
     for (const part of splitOperations(this.#model, this.#operations)) {
       const spent = this.#spent()
@@ -103,7 +106,10 @@ class Turns<State, Input, Output> {
     return { type: 'linearizable', order: mergeOrders(this.#operations, this.#orders), steps: this.#steps }
   }
 
-  /** Looks for a violation in one pass over the answers, before a search that may take long. */
+  /**
+   * Looks in one pass for an answer that is impossible in every order, such as a value that nobody wrote. It runs for a
+   * part whose search did not finish in its first turn.
+   */
   #disprove({ key, members }: Part): CheckOutcome | undefined {
     const size = members?.length ?? this.#operations.length
     if (this.#options.decide === false || this.#steps + size > this.#stepsMax) return undefined

@@ -101,7 +101,8 @@ export function historyOptions(options: CommandOptions): Omit<HistoryOptions, 's
  * or YAML: `{x: 0}`.
  */
 function initialOf(text: string): Value {
-  const bare = text.replace(/^'(.*)'$/s, '$1') // Some shells pass the quotes on.
+  // Strip enclosing single quotes, which some shells leave in the argument.
+  const bare = text.replace(/^'(.*)'$/s, '$1')
   for (const read of [jsonIn, ednIn]) {
     const values = read(bare)
     if (values?.length === 1) return withoutColons(values[0] as Value)

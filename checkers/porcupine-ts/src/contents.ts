@@ -9,16 +9,19 @@ import type { Operation } from './operation.ts'
 export type Item = string | number | boolean
 type Items = Item | readonly Item[] | null
 
-/** Describes which items a model's operations put into the object, and which items they see there. */
+/**
+ * Tells the one-pass check which values each operation of a model stores in the object (a write, an enqueue), and which
+ * it returns from there (a read, a dequeue).
+ */
 export type Contents<State, Input, Output> = {
   /**
-   * Returns the model that this description of puts and reads was written for. The description is ignored for a derived
-   * model with another `step` or `init`.
+   * Returns the model that `put` and `seen` were written for. They are ignored in a model that was copied from it with
+   * a different `step` or `init`, since they may not hold there.
    */
   model(): Pick<Model<State, Input, Output>, 'step' | 'init'>
   /**
-   * With `take`, seeing an item removes it. With `join`, an operation sees one string that is a concatenation of the
-   * items put in.
+   * `take` means that returning an item removes it, as a dequeue does. `join` means that a read returns the stored
+   * items concatenated into one string.
    */
   readonly kind?: 'take' | 'join'
   /** Returns the items put in by an operation that happened or may have happened. */
@@ -102,8 +105,8 @@ class Putters {
   }
 
   /**
-   * Returns true if the item may have been put in by the time `end`. For a joined string, only its first and last piece
-   * are checked.
+   * Returns true if an operation that stores this item was called by the time `end`. If reads return a concatenation of
+   * appended strings, it checks only that `item` begins and ends with such a string.
    */
   hadPut(item: Item, end: number): boolean {
     const had = (piece: Item) => (this.#firstCall.get(piece) ?? Number.POSITIVE_INFINITY) <= end

@@ -12,7 +12,8 @@ import type { Violation } from './result.ts'
 import { PartSearch } from './search/part-search.ts'
 
 /**
- * The budget for the general search of a prefix of the history that the model's specialized algorithm cannot decide.
+ * The step and memory limits of the fallback search. It checks a prefix of the history if the model's specialized
+ * algorithm declines that prefix while the first failing operation is being located.
  */
 const PREFIX_STEPS = 20_000
 const PREFIX_BYTES = 1 << 26
@@ -22,8 +23,8 @@ export type PartDecision =
   | { readonly type: 'violation'; readonly violation: Omit<Violation, 'steps'> }
 
 /**
- * Runs the model's specialized algorithm on one part, and returns its verdict, or undefined if it cannot decide.
- * `members` selects the part's operations, and undefined means all.
+ * Runs the model's specialized algorithm on one independent part of the history, such as one key. Returns its verdict,
+ * or undefined if it cannot decide. `members` holds the indices of the part's operations, and undefined means all.
  */
 export function decidePart<State, Input, Output>(
   model: Model<State, Input, Output>,
@@ -70,8 +71,9 @@ function shortestPrefix<State, Input, Output>(
   returns.sort((a, b) => endOf(a) - endOf(b) || callOf(a) - callOf(b))
   let legal = 0
   let illegal = returns.length
-  // First try the prefix that ends when the last operation named in the proof has returned, which is usually illegal
-  // already. Some proofs also depend on later operations.
+  // Narrow the bisection by first cutting the history where the last of the operations reported as contradictory
+  // returns. That prefix is usually not linearizable already, but it must be checked, since the contradiction may
+  // depend on later operations.
   const last = Math.max(...decision.operations.map(endOf))
   const named = returns.findLastIndex((index) => endOf(index) <= last) + 1
   const soon = named === 0 ? undefined : decide(prefixThrough(part, returns.slice(0, named), endOf).operations)
@@ -107,8 +109,8 @@ function searched<State, Input, Output>(
 }
 
 /**
- * Returns the operations that were called by the time of the last of these returns. Those not in `returned` are left
- * open, but keep their answers.
+ * Cuts the history at the return of the last operation in `returned`. Operations called after that are dropped. The
+ * others that are not in `returned` become pending, but keep their outputs.
  */
 function prefixThrough<Input, Output>(
   part: readonly Operation<Input, Output>[],

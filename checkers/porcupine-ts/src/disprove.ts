@@ -1,5 +1,7 @@
 /**
- * Finds a violation from what a single operation saw (contents.ts), and then checks the history before that operation.
+ * Finds a violation without a search, from one operation that saw something impossible, such as a value that nobody
+ * wrote (contents.ts). It then checks the history before that operation's return, in case there is an earlier
+ * violation.
  */
 import { impossibleAnswer, impossibleText } from './contents.ts'
 import { describeState, ILLEGAL, type Model } from './model.ts'
@@ -8,8 +10,8 @@ import { proofWith } from './proof.ts'
 import type { CheckOptions, CheckOutcome, Violation } from './result.ts'
 
 /**
- * The budget for checking the history before the impossible answer. That check may find an earlier violation or an
- * order to report, but cannot change the verdict.
+ * Once an operation is known to have seen something impossible, the history before it is checked with this small
+ * budget. That check may find an earlier violation or an order to report, but cannot change the verdict.
  */
 const BEFORE: CheckOptions = { steps: 20_000, bytes: 1 << 26 }
 
@@ -20,8 +22,9 @@ type Check<State, Input, Output> = (
 ) => CheckOutcome
 
 /**
- * Returns a violation, or undefined if one pass shows none. `members` selects the part's operations, and undefined
- * means all. `check` is `checkOperations`.
+ * Returns a violation if some operation saw something impossible, such as a value that nobody wrote, and otherwise
+ * undefined. `members` holds the indices of the operations to examine, and undefined means all. `check` is
+ * `checkOperations`.
  */
 export function disprove<State, Input, Output>(
   model: Model<State, Input, Output>,

@@ -31,8 +31,9 @@ export type Explanation = {
    */
   readonly answers: readonly number[]
   /**
-   * The shrunk history, which is still illegal. The operations of `core` are unchanged. The others have lost their
-   * return and perhaps their answer, or are dropped if they are read-only.
+   * The illegal prefix of the history, with as much information removed as it can lose and stay illegal. The operations
+   * listed in `core` are unchanged. The others have lost their return and perhaps their answer, or are dropped if they
+   * are read-only.
    */
   readonly weakened: readonly Operation<unknown, unknown>[]
   /**
@@ -75,8 +76,8 @@ class Weakening<State, Input, Output> {
   readonly #violation: Pick<Violation, 'failed' | 'proof'>
   readonly #bytes: number
   /**
-   * The indices of the operations in the illegal prefix, in order of call. `#levels` says whether each still has its
-   * return time and its answer.
+   * The indices of the operations in the illegal prefix, in order of call. For each, `#levels` holds KEPT, OPEN (its
+   * return time was removed) or FORGOTTEN (its answer was removed too).
    */
   readonly #members: readonly number[]
   #levels: Uint8Array
@@ -139,8 +140,8 @@ class Weakening<State, Input, Output> {
   }
 
   /**
-   * Removes the return time of each of these operations, or its answer if the return is gone already. Keeps the change
-   * and returns true if the history stays illegal.
+   * Tries one step of shrinking a violation: each of these operations loses its return time, or its answer if the
+   * return is gone already. Keeps the change and returns true if the history stays illegal.
    */
   #weaken(places: readonly number[]): boolean {
     if (places.length === 0) return false

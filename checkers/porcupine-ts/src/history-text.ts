@@ -1,7 +1,7 @@
 /** Formats the result of a check as text for a terminal. */
 import type { CheckedHistory, ToldOperation } from './check-history.ts'
 
-/** Only the last this many operations of a legal prefix are shown. */
+/** The report of a violation shows at most this many operations from the end of the longest legal order. */
 const SHOWN = 8
 
 const SYMBOLS = { linearizable: '✓', violation: '✗', undecided: '?' } as const

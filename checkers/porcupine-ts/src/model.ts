@@ -72,7 +72,8 @@ export type Model<State, Input, Output> = {
    */
   decide?(operations: readonly Operation<Input, Output>[]): Decision
   /**
-   * Describes what operations put in and saw, for an object that can only show what was put into it. See contents.ts.
+   * Says which values each operation wrote and which it saw, for an object that can only return values that were
+   * written to it. The checker uses it to find an answer that nobody can have written, without a search (contents.ts).
    */
   readonly contents?: Contents<State, Input, Output>
   describe(input: Input, output: Output | undefined): string

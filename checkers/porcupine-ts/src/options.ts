@@ -18,7 +18,7 @@ export function refuseWrongOptions(options: CheckOptions, valid: readonly string
   for (const name of BUDGETS) {
     const value: unknown = options[name]
     if (value === undefined || (typeof value === 'number' && !Number.isNaN(value))) continue
-    if (name === 'deadline' && typeof value === 'number') continue // `interruptionOf` throws a RangeError for NaN.
+    if (name === 'deadline' && typeof value === 'number') continue // A NaN deadline gets a RangeError later.
     throw new TypeError(
       `option '${name}' must be a number; it is ${typeof value === 'number' ? value : JSON.stringify(value)}`,
     )

@@ -3,7 +3,10 @@ import type { Violation } from './result.ts'
 
 type Proof = NonNullable<Violation['proof']>
 
-/** Returns the proof with each operation index mapped through `source`, in the sentence too. */
+/**
+ * Returns the proof with each operation index i replaced by `source(i)`, both in its list and in its sentence. This
+ * turns indices into a subset of the history into indices into the whole.
+ */
 export function proofWith({ operations, sentence }: Proof, source: (index: number) => number): Proof {
   return { operations: operations.map(source), sentence: renamed(sentence, (index) => `operation ${source(index)}`) }
 }

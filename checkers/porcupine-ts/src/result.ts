@@ -52,7 +52,7 @@ export type Violation = {
    * operation is wrong by itself (contents.ts) and the history before it is too hard to search.
    */
   readonly deepest: readonly number[]
-  /** A description of the state that the order `deepest` leads to. */
+  /** A description of the model's state after the longest legal order that was found (`deepest`). */
   readonly deepestState: string
   /** The part that has the violation. It is present if the model has `split`. */
   readonly part?: string | number

@@ -27,9 +27,9 @@ export type WorkerOptions = Pick<CheckOptions, 'steps' | 'bytes' | 'decide'> & {
 }
 
 /**
- * Does what `checkParts` does, in threads: each part gets the whole budget, smallest first. Inputs and outputs must be
- * copyable to a thread. The promise rejects with whatever `checkOperations` throws in any part, and no thread is left
- * running once it settles.
+ * Checks each independent part of a history (such as a key) in worker threads, smallest first, and returns one outcome
+ * for each, as `checkParts` does. Each part gets the whole budget. Inputs and outputs must be copyable to a thread. The
+ * promise rejects with whatever `checkOperations` throws in any part, and no thread is left running once it settles.
  */
 export async function checkPartsInWorkers(
   source: ModelSource,

@@ -78,7 +78,7 @@ export function isStopped({ control }: Columns): boolean {
   return Atomics.load(control, STOPPED) === 1
 }
 
-/** Copies one part's operations out of the columns. */
+/** Rebuilds the operations of one part of the history, as objects, from the typed arrays that the threads share. */
 export function operationsIn(columns: Columns, part: number): readonly Operation<unknown, unknown>[] {
   const { kind, call, members, ends, inputs, outputs } = columns
   const from = part === 0 ? 0 : (ends[part - 1] as number)

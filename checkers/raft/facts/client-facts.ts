@@ -1,4 +1,7 @@
-/** Facts of directed scenarios that are established from what the clients saw. */
+/**
+ * Assertions (facts) about the clients' history of a scripted fault scenario, such as "the write was acknowledged" or
+ * "no read saw its value".
+ */
 import type { History } from '../../../harness/core/history/history.ts'
 import { type ClientOp, isClientOp } from '../../../harness/core/history/op.ts'
 import type { ScriptNotes } from '../../../harness/core/script-notes.ts'
@@ -9,7 +12,10 @@ type NotedOperation = { readonly invocation: ClientOp; readonly completion: Clie
 /** These error codes mean that the client stopped waiting, whatever the system would have answered. */
 const CLIENT_GAVE_UP: readonly string[] = ['deadline', 'NO_ANSWER', 'DEADLINE_EXCEEDED', 'CANCELLED']
 
-/** Returns the operation that the scenario's notes record under this name, or undefined if they have none. */
+/**
+ * Returns the invocation and completion of the operation that the scenario's script labelled `name`, or undefined if
+ * there is none.
+ */
 export function operationOf(notes: ScriptNotes, history: History, name: string): NotedOperation | undefined {
   const index = notes.operations[name]
   if (index === undefined || index >= history.length) return undefined
@@ -29,7 +35,7 @@ function seenBy(completion: ClientOp | undefined): unknown {
   return Array.isArray(completion.value) ? completion.value[1] : completion.value
 }
 
-/** Returns the value of the write that the scenario's notes record under this name. */
+/** Returns the value written by the operation that the scenario's script labelled `name`. */
 export function writtenValue(notes: ScriptNotes, history: History, name = 'write'): unknown {
   return operationOf(notes, history, name)?.invocation.value
 }
@@ -44,7 +50,10 @@ export function acknowledged(notes: ScriptNotes, history: History, name: string,
     : unknown(`the ${what} was not acknowledged`)
 }
 
-/** Checks that the scenario's write was answered ok before the named moment. */
+/**
+ * Checks that the operation labelled 'write' was answered ok no later than the time that the script labelled `moment`,
+ * at which the leader was killed.
+ */
 export function acknowledgedBefore(notes: ScriptNotes, history: History, moment: string): Finding {
   const operation = operationOf(notes, history, 'write')
   const at = notes.moments.find(({ name }) => name === moment)
@@ -87,7 +96,8 @@ export function unacknowledged(notes: ScriptNotes, history: History): Finding {
 }
 
 /**
- * Checks that the write ended with an error from the expected side: the system's own error, or the client's timeout.
+ * Checks who ended the scenario's write with an error. With `who` set to 'client', the client must have timed out or
+ * cancelled. With 'system', the server must have returned the error.
  */
 export function endedBy(notes: ScriptNotes, history: History, who: 'system' | 'client'): Finding {
   const completion = operationOf(notes, history, 'write')?.completion
@@ -162,8 +172,8 @@ function isRead(f: string): boolean {
 }
 
 /**
- * Returns the names of the noted operations that start with one of these prefixes, in the order in which they were
- * noted.
+ * Returns the labels that the script gave to its operations and that start with one of these prefixes, in the order in
+ * which it gave them.
  */
 export function named({ operations }: ScriptNotes, ...beginnings: readonly string[]): readonly string[] {
   return Object.keys(operations).filter((name) => beginnings.some((beginning) => name.startsWith(beginning)))

@@ -1,4 +1,7 @@
-/** Facts about which members considered an entry committed, when, and how. */
+/**
+ * Assertions (facts) for scripted fault scenarios about which members considered a log entry committed, and in which
+ * term. They are decided from the members' stored Raft logs.
+ */
 import type { MemberLog, RaftEvidence } from '../../../harness/core/raft/evidence.ts'
 import type { EntryId } from '../../../harness/core/raft/message.ts'
 import { committedHere, firstStateAfterTerm, hardStatesOf } from '../log-view.ts'
@@ -45,9 +48,9 @@ export function neverCommitted(evidence: RaftEvidence, nodes: readonly string[],
 }
 
 /**
- * Checks that every member first knew the entry to be committed in a later term than the entry's own, and the new
- * leader only together with a subsequent entry of its own term (Raft paper, 5.4.2). Other members may lag behind by
- * that entry.
+ * Checks that the entry was committed indirectly (Raft paper, 5.4.2). Every member's commit index must first cover it
+ * in a later term than the entry's own. On the new leader, that commit index must also cover a later entry of the
+ * leader's own term, which a follower need not have yet.
  */
 export function committedIndirectly(
   evidence: RaftEvidence,
@@ -72,7 +75,10 @@ export function committedIndirectly(
   )
 }
 
-/** Returns true if, before the event `at`, the log had written an entry of this term at an index in the given range. */
+/**
+ * Returns true if, before its record `at`, the stored log wrote an entry of this term at an index from `from` to `to`,
+ * inclusive.
+ */
 function hasEntryOfTerm(
   log: MemberLog,
   term: number,

@@ -1,5 +1,6 @@
 /**
- * Determines from the verified partitions whether a node dropped the packets of some other nodes throughout a period.
+ * Determines whether a node dropped the packets of some other nodes throughout a period. Only partitions that a
+ * measurement confirmed count.
  */
 import type { Grudge } from '../../../harness/core/faults/fault.ts'
 import type { History } from '../../../harness/core/history/history.ts'

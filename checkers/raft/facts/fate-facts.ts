@@ -1,4 +1,7 @@
-/** Facts about the final fate of a log entry. */
+/**
+ * Assertions (facts) for scripted fault scenarios about whether a log entry survived or was overwritten in the members'
+ * final Raft logs.
+ */
 import type { Proof } from '../../../harness/core/fact.ts'
 import type { RaftEvidence } from '../../../harness/core/raft/evidence.ts'
 import type { LoggedWrite } from '../../../harness/core/raft/log.ts'

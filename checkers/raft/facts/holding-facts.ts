@@ -1,4 +1,7 @@
-/** Facts about which members held an entry, when they held it, and whose write it is. */
+/**
+ * Assertions (facts) for scripted fault scenarios about which members had an entry in their Raft logs, in which term
+ * they got it, and whether it holds the client's write.
+ */
 import type { RaftEvidence } from '../../../harness/core/raft/evidence.ts'
 import type { LoggedWrite } from '../../../harness/core/raft/log.ts'
 import type { EntryId } from '../../../harness/core/raft/message.ts'

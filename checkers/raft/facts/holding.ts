@@ -84,7 +84,8 @@ function ledTerm({ members }: RaftEvidence, { node }: MemberLog, term: number): 
 function someCandidateHadIt({ members }: RaftEvidence, id: EntryId): boolean {
   return members.some(({ events }) => {
     const self = events.find((event) => event.type === 'identity')?.member
-    // If the log does not record the member's own id, the member is assumed to have been a candidate.
+    // A member stood for election if it voted for itself in a later term. If its log does not record its own id, assume
+    // that it stood.
     const stood = events.some(
       (event) =>
         event.type === 'hard-state' &&

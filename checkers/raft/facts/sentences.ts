@@ -1,4 +1,7 @@
-/** The building blocks of facts. A finding is proved, refuted or unknown, and has a sentence and its proofs. */
+/**
+ * Helpers for the assertions (facts) of scripted fault scenarios. The result of one, a finding, is proved, refuted or
+ * unknown. It has a sentence for the report, and proofs that point to ops, log records or traced messages.
+ */
 import type { Fact, FactKind, FactStatus, Proof } from '../../../harness/core/fact.ts'
 import type { MemberLog, RaftEvidence } from '../../../harness/core/raft/evidence.ts'
 import type { LogPlace } from '../../../harness/core/raft/log.ts'
@@ -36,8 +39,8 @@ export function inTrace({ n }: TraceRecord, shows: string): Proof {
 }
 
 /**
- * Calls `judge` with the logs of these nodes. The finding is unknown instead if the cluster was not at rest or one of
- * the logs is incomplete.
+ * Calls `judge` with the stored Raft logs of these nodes, and returns its result. Returns unknown instead if a log is
+ * missing or incomplete, or if the logs were copied while the cluster may still have been working.
  */
 export function fromLogs(
   evidence: RaftEvidence,
@@ -58,8 +61,8 @@ export function fromLogs(
 }
 
 /**
- * Combines findings. It returns the first refuted one, or else the first unknown one, or else all proofs under one
- * sentence.
+ * Combines the results of assertions with a logical AND. It returns the first refuted one, or else the first unknown
+ * one, or else a proved one with `sentence` and the proofs of all.
  */
 export function all(sentence: string, findings: readonly Finding[]): Finding {
   const against =

@@ -1,4 +1,4 @@
-/** Facts about the state machines of the members. */
+/** An assertion (fact) that the members' state machines end with equal contents, decided from their hashes. */
 import type { RaftEvidence } from '../../../harness/core/raft/evidence.ts'
 import { type Finding, proved, refuted, unknown } from './sentences.ts'
 

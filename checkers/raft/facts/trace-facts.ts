@@ -1,6 +1,7 @@
 /**
- * Facts about the messages between members. One record shows that a message was sent. That a message was not sent can
- * be shown only by a trace that kept and decoded everything.
+ * Assertions (facts) for scripted fault scenarios about the Raft messages between members. One record of the message
+ * trace proves that a message was sent. Only a trace that kept and decoded every message can prove that one was not
+ * sent.
  */
 import type { RaftEvidence } from '../../../harness/core/raft/evidence.ts'
 import {
@@ -13,8 +14,8 @@ import {
 import { type Finding, inTrace, proved, refuted, unknown } from './sentences.ts'
 
 /**
- * Checks that no message from this node arrived with this commit index or a higher one. Only the trace records before
- * `until` count.
+ * Checks that no message from this node, in the given range of terms, arrived with this commit index or a higher one.
+ * Only the trace records before `until` count.
  */
 export function commitNeverLeft(
   { trace }: RaftEvidence,
@@ -119,7 +120,10 @@ export function acknowledgedTo(
     : proved(`${leader} knew in term ${term} that ${followers.join(' and ')} have index ${index}`, proofs)
 }
 
-/** Returns the first matching acknowledgement of each follower, or undefined for a follower that sent none. */
+/**
+ * Returns for each follower its first successful AppendEntries reply to the leader with at least this term and index,
+ * or undefined if it sent none.
+ */
 function acknowledgements(trace: Trace, leader: string, followers: readonly string[], term: number, index: number) {
   return followers.map((follower) => {
     const pattern: MessagePattern = {
@@ -167,7 +171,10 @@ export function committedAfterAcknowledgement(
   )
 }
 
-/** Checks that the first message of a later term came after the given moment. Pre-votes do not count. */
+/**
+ * Checks that the first Raft message of a term above `term` came at or after the time `afterNs`. Pre-votes do not
+ * count. `moment` names that time in the report.
+ */
 export function laterTermBegan(
   { trace }: RaftEvidence,
   term: number,

@@ -24,7 +24,10 @@ type Acknowledged = { readonly entry: EntryId; readonly inTerm: number; readonly
 type Promised = {
   term: number
   termUs: number
-  /** The latest vote that the node has sent. */
+  /**
+   * The vote with the highest term that the node has made known in a message, by granting it or by asking for votes
+   * itself.
+   */
   vote: { readonly term: number; readonly candidate: string; readonly timeUs: number } | undefined
   acknowledged: readonly Acknowledged[]
   ended: { readonly how: Ending; readonly timeUs: number } | undefined

@@ -24,8 +24,8 @@ type Committed = EntryId & {
 type Elected = { readonly term: number; readonly node: string; readonly log: LogView; readonly timeUs: number }
 
 /**
- * Only this many recent leaders are kept, because a commit in a lower term than a leader's comes soon after its
- * election, if at all.
+ * Only this many recent leaders are kept to check late commits against. A deposed leader may still commit in its old
+ * term, but only shortly after its successor's election.
  */
 const LEADERS_KEPT = 16
 
@@ -72,8 +72,8 @@ export class LeaderCompleteness implements Property {
     if (term === undefined || index === 0 || (known !== undefined && known.index >= index)) return
     const describe = () => (index > log.snapshot.index ? this.#describeCommand(log.commandAt(index)) : '')
     const committed: Committed = { term, index, inTerm, node, timeUs, describe }
-    // The new commit replaces those that it covers: the previous one of its term, and those of higher terms that do not
-    // reach further.
+    // Insert the new commit, and remove the stored ones that it makes redundant: the previous one of its term, and
+    // those of higher terms whose index is not higher.
     const from = known?.inTerm === inTerm ? at : at + 1
     const next = this.#committed.findIndex((other, i) => i >= from && other.index > index)
     this.#committed.splice(from, (next === -1 ? this.#committed.length : next) - from, committed)

@@ -43,14 +43,17 @@ import { UsageError } from '../../../harness/core/errors.ts'
 
 /** The timing of a cluster, in microseconds of true time. The values must already allow for clocks that run slow. */
 export type LivenessTiming = {
-  /** The number of healed nodes, all of which may vote. The derivation calls it m. */
+  /** The number of healed nodes, all of which may vote. It is m in the formulas at the top of this file. */
   readonly coreNodes: number
-  /** The shortest election timeout. The derivation calls it T. */
+  /** The shortest election timeout. It is T in the formulas at the top of this file. */
   readonly electionTimeoutUs: number
   readonly heartbeatUs: number
-  /** The longest time that a message takes. The derivation calls it d. */
+  /** The longest latency of a message between nodes. It is d in the formulas at the top of this file. */
   readonly messageUs: number
-  /** The longest time that a sync takes, including its wait for the disk. The derivation calls it s. */
+  /**
+   * The longest time that an fsync takes, including its wait for the disk. It is s in the formulas at the top of this
+   * file.
+   */
   readonly syncUs: number
   /** The greatest number of entries by which a healed node's log may lag behind. */
   readonly entriesBehindMax: number
@@ -64,8 +67,8 @@ export type LivenessBounds = {
   readonly servedUs: number
   readonly equalLogsUs: number
   /**
-   * The basis of the bounds: the probability of a split vote, and the number of election rounds that must all fail for
-   * a false alarm.
+   * `splitVote` is an upper bound on the probability that one election ends in a split vote. `rounds` is the number of
+   * elections that the deadline for a leader allows for, so a correct cluster misses it only if all of them fail.
    */
   readonly splitVote: number
   readonly rounds: number
@@ -97,8 +100,8 @@ export function livenessBounds(timing: LivenessTiming, falseAlarm: number = FALS
 }
 
 /**
- * Returns the probability of a split vote. It multiplies in a loop, because powers and logarithms differ in their last
- * digit between JavaScript engines.
+ * Returns an upper bound on the probability of a split vote. It multiplies in a loop, because powers and logarithms
+ * differ in their last digit between JavaScript engines.
  */
 function splitVoteAmong(nodes: number, campaign: number): number {
   let undisturbed = 1

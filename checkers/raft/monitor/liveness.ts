@@ -10,8 +10,8 @@ import { timeText } from './findings.ts'
 import type { LivenessBounds } from './liveness-bounds.ts'
 
 /**
- * The observations after the healing, in simulated microseconds. An absent time means that the event did not happen by
- * `endedAtUs`.
+ * The times at which the healed nodes got a leader, served each client and reached equal logs, in simulated
+ * microseconds. A time is absent if that had not happened by `endedAtUs`.
  */
 export type LivenessRecord = {
   readonly healedAtUs: number

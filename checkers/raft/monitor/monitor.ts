@@ -1,8 +1,8 @@
 /**
- * The contract of the Raft monitors. They inspect every step of every node in a simulated cluster, and report at once
- * which of Raft's properties is violated (extended paper, Figure 3, and Figure 2 for what must be durable). They are
- * fed with views and messages, know nothing of the simulator, and do not affect the run. Times are simulated
- * microseconds.
+ * The contract of the Raft monitors. They inspect a simulated node each time it has handled a message, timer or other
+ * event (a step), and report at once which of Raft's properties is violated (extended paper, Figure 3, and Figure 2 for
+ * what must be durable). They get only the nodes' Raft states (views) and the messages sent, know nothing of the
+ * simulator, and do not affect the run. Times are simulated microseconds.
  */
 
 import type { RaftMessage } from '../../../harness/core/raft/message.ts'
@@ -23,7 +23,9 @@ export type MonitorName =
 /** The way in which a node's process ended: by SIGKILL, by loss of power, or by exiting. */
 export type Ending = 'kill' | 'power' | 'exit'
 
-/** A node at a moment in time. `index` is set if the finding is about a log entry. */
+/**
+ * The node, time and term of one observation that is part of a violation. `index` is set if it concerns a log entry.
+ */
 export type FindingPlace = {
   readonly node: string
   readonly timeUs: number
@@ -50,8 +52,8 @@ export type Finding = {
  */
 export interface RaftMonitor {
   /**
-   * Reports a step. The view may change afterwards, but its `log` must not. Between restarts, a log changes only by
-   * truncating its end and appending.
+   * Reports a node's Raft state after it has handled a message, timer or other event. The caller may modify `view`
+   * afterwards, but not its `log`. Between restarts, a log changes only by truncating its end and appending.
    */
   stepped(node: string, view: RaftView, timeUs: number): void
   /** Reports that a message was sent, whether or not it arrives. Heartbeats and pre-votes may be omitted. */
@@ -70,7 +72,10 @@ export interface RaftMonitor {
 /** The monitor of one Raft property. It omits the optional methods for events that it does not need. */
 export interface Property {
   readonly findings: Findings
-  /** This is called only if the view has changed, and for a node's first step after a start (`before.isFresh`). */
+  /**
+   * Checks a node's new Raft state (`view`) against its previous one (`before`). It is called only if the state has
+   * changed, or if the node has just started (`before.isFresh`).
+   */
   stepped(before: NodeSeen, view: RaftView, timeUs: number): void
   sent?(message: RaftMessage, sender: NodeSeen, timeUs: number): void
   stopped?(node: NodeSeen, how: Ending, timeUs: number): void

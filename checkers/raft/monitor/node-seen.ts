@@ -1,6 +1,6 @@
 /**
- * The state of a node at its previous step, which every property compares a new view with. Only raft-monitor.ts updates
- * it, after all properties have seen the new view.
+ * Remembers the last reported Raft state of a node, so that each property's monitor can compare the next state with it.
+ * Only raft-monitor.ts updates it, after all monitors have seen the new state.
  */
 import type { LogView, RaftView } from '../../../harness/core/raft/view.ts'
 
@@ -14,8 +14,8 @@ export const EMPTY_LOG: LogView = {
 export class NodeSeen {
   readonly node: string
   /**
-   * This is true from a node's start until its first step. Meanwhile, the other fields hold defaults or the values from
-   * before the restart.
+   * This is true from a node's start until its state is first reported. Meanwhile, the other fields hold defaults or
+   * the values from before the restart.
    */
   isFresh = true
   role: RaftView['role'] = 'follower'
@@ -30,7 +30,10 @@ export class NodeSeen {
     this.node = node
   }
 
-  /** Returns true if the view is the same as at the node's previous step. */
+  /**
+   * Returns true if the node's role, term, vote, log, indexes and state digest are unchanged since they were last
+   * reported. It is always false just after a start.
+   */
   equals(view: RaftView): boolean {
     return (
       !this.isFresh &&

@@ -1,6 +1,6 @@
 /**
- * Combines the monitors of all Raft properties. A step that changes nothing relevant costs only one comparison of the
- * view.
+ * Combines the monitors of all Raft properties. They are skipped when a node handles an event without changing its Raft
+ * state, so that costs only one comparison.
  */
 
 import type { RaftMessage } from '../../../harness/core/raft/message.ts'
@@ -77,8 +77,8 @@ class Composition implements RaftMonitor {
   }
 
   /**
-   * Forgets the entries that every node has compacted. One node that never compacted, even a stopped one, prevents any
-   * forgetting.
+   * Tells the monitors to drop what they stored about log indexes that every node has compacted. One node that never
+   * compacted, even a stopped one, prevents this.
    */
   #forget(): void {
     let lowest = Number.POSITIVE_INFINITY

@@ -1,6 +1,7 @@
 /**
- * Adapts a monitor to observe a simulated cluster, and passes it views of the states and the relevant messages. It
- * depends only on the shape of the simulator's hook.
+ * Connects a Raft monitor to a simulated cluster: it converts each node's state and the relevant messages to the
+ * monitor's types and passes them on. It declares the simulator's observer type itself, so it does not import the
+ * simulator.
  */
 import type { MessageType, RaftMessage } from '../../../harness/core/raft/message.ts'
 import type { RaftView } from '../../../harness/core/raft/view.ts'
@@ -22,8 +23,9 @@ export type ClusterObserver = {
 }
 
 /**
- * Only these message types are passed to the monitor, since they carry promises that no view shows. The views already
- * show who leads, and an AppendEntries is the most expensive to describe because it lists its entries.
+ * Only vote requests, vote replies and AppendEntries replies go to the monitor. They show which votes and entries a
+ * node must not forget, which its state alone does not. The state already shows who leads, and an AppendEntries is
+ * expensive to convert because it lists its entries.
  */
 const PROMISES: ReadonlySet<MessageType> = new Set(['vote', 'vote-reply', 'append-reply'])
 

@@ -11,7 +11,7 @@ import { LogReplay } from '../log-view.ts'
 export type CommittedEntry = {
   readonly entry: LogEntry
   readonly node: string
-  /** The place in the log of the hard state that proves the entry committed. */
+  /** The file and offset of the hard state record whose commit index proves the entry committed. */
   readonly proof: LogPlace
 }
 

@@ -19,8 +19,9 @@ import { type Logged, requestOf } from './settle.ts'
 const REPORTED_MAX = 5
 
 /**
- * All logs must be complete and must have been copied with the cluster at rest. Writes whose key and value are not
- * unique are skipped.
+ * Returns the anomalies for lost, wrongly committed and duplicated writes, and for lost or conflicting committed
+ * entries. All logs must be complete and must have been copied while the cluster was idle. Writes whose key and value
+ * are not unique are skipped.
  */
 export function brokenDurability(history: History, evidence: RaftEvidence, logged: Logged): readonly KnownAnomaly[] {
   const contents = contentsOf(evidence.members)

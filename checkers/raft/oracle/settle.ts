@@ -39,7 +39,10 @@ export type Fate =
 /** Returns the key and value under which the system logs a request, or undefined if it does not log that request. */
 export type Logged = (request: ClientRequest) => LoggedWrite | undefined
 
-/** The settled history, and the fate of each write of unknown outcome, keyed by the index of its invocation. */
+/**
+ * `history` is the history in which the writes that the logs show never took effect are changed from info to fail.
+ * `fates` has the fate of each write of unknown outcome, keyed by the index of its invocation.
+ */
 export type Settled = { readonly history: History; readonly fates: ReadonlyMap<number, Fate> }
 
 export function settle(history: History, evidence: RaftEvidence, logged: Logged): Settled {
@@ -119,8 +122,8 @@ function countWriters(history: History, logged: Logged): ReadonlyMap<string, num
 }
 
 /**
- * Returns the history with these writes changed to failures. All ops keep their indexes, and a write that never
- * completed gets its failure at the end.
+ * Returns the history with the superseded and never-logged writes changed to failures. All ops keep their indexes, and
+ * a write that never completed gets its failure at the end.
  */
 function withoutWhatFailed(history: History, fates: ReadonlyMap<number, Fate>): History {
   const failed = new Set(

@@ -36,8 +36,8 @@ export type FaultPlan = {
 
 const MS = 1_000_000
 /**
- * The upper bounds for the duration of a family's faults and of the gaps between them. Each lower bound is a tenth of
- * that.
+ * The choices for the longest duration of a fault, and for the longest pause between two faults of the same kind. An
+ * actual time is drawn between a tenth of the chosen value and that value.
  */
 const LENGTHS_MS = [100, 500, 2_000, 6_000]
 const QUIETS_MS = [500, 2_000, 5_000, 10_000]
@@ -134,7 +134,8 @@ function backgroundFaults(possible: readonly Possible[], timeNs: number, random:
   return possible
     .filter(({ family }) => family.type === first || family.type === second)
     .map(({ family, targets }) => {
-      // Clock skew matters only relative to other clocks, so it does not target all nodes.
+      // Apply the fault to all nodes if possible, except for clock skew, which matters only relative to the other
+      // nodes' clocks.
       const wide = targets.filter((target) => (family.type === 'clock' ? target !== 'all' : target === 'all'))
       const target = random.pick(wide.length > 0 ? wide : targets)
       return { atNs: 0, durationNs: timeNs, fault: (family.planLasting ?? family.plan)(random, target) }
@@ -147,7 +148,10 @@ const BACKGROUND_FAMILIES = [
   [3, 'clock'],
 ] as const
 
-/** Picks one to three families that have no background fault, because healing a short fault would also end that one. */
+/**
+ * Picks one to three kinds of fault for the short faults of a case. It avoids the kinds that already last for the whole
+ * case, because healing a short fault would also end the lasting one.
+ */
 function fewBeside(lasting: readonly Unnumbered[], possible: readonly Possible[], random: Random): readonly Possible[] {
   const others = possible.filter(({ family }) => !lasting.some(({ fault }) => fault.type === family.type))
   return random.shuffle(others).slice(0, random.pick([1, 1, 2, 2, 3]))

@@ -1,6 +1,7 @@
 /**
- * Plans all operations of a case in advance, with the functions of workloads/register.ts. Each value is written only
- * once. A compare-and-set expects one of the last values planned for its register, so that some of them succeed.
+ * Plans all reads, writes and compare-and-sets of a case in advance, in the format of workloads/register.ts. Each value
+ * is written only once. A compare-and-set expects one of the last values planned for its register, so that some of them
+ * succeed.
  */
 import type { PlannedOperation } from '../../core/case.ts'
 import type { Random } from '../../core/random.ts'
@@ -18,7 +19,7 @@ export type OperationPlan = {
   readonly rate: number
   /** The number of registers in use at the same time. */
   readonly keys: number
-  /** The relative weights of the three functions. */
+  /** The relative frequencies of reads, writes and compare-and-sets. */
   readonly mix: { readonly read: number; readonly write: number; readonly cas: number }
 }
 

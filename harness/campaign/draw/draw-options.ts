@@ -21,8 +21,8 @@ export type CampaignSubject = {
 /** The guarantee that the register workload checks. */
 const GUARANTEE = 'linearizability'
 /**
- * The setting that enables a deliberate bug. It is ignored when promises are matched, so a buggy system is held to them
- * too.
+ * The name of the setting that enables a deliberate bug. It is ignored when the system's documented guarantees are
+ * looked up, so a system with a bug is checked against the same guarantees.
  */
 export const BUG_SETTING = 'bug'
 

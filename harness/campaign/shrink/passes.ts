@@ -14,7 +14,10 @@ export type Pass =
 
 /** The number of seeds to try for each smaller cluster size. Another seed may reproduce the anomaly on fewer nodes. */
 const SEEDS_TRIED = 12
-/** The numbers of operations to aim for: first few enough to read at a glance, then at least far fewer than usual. */
+/**
+ * The numbers of operations that shrinking tries to cut a case down to: first 12, which can be read at a glance, and
+ * then 36.
+ */
 const OPERATIONS_FEW = [12, 36]
 const WORLDS_TRIED = 200
 const MS = 1_000_000
@@ -103,8 +106,8 @@ function* plainer(planned: Case, defaults: Settings, fixed: readonly string[]): 
 }
 
 /**
- * Changes one operation at a time: it moves the operation to the first register, or turns a compare-and-set into a
- * write.
+ * Yields simpler cases that each differ in one operation: it uses the same register as the first operation, or it is a
+ * write instead of a compare-and-set.
  */
 function* fewerRegisters(planned: Case): Generator<Case> {
   const first = planned.operations[0]?.key
@@ -129,7 +132,10 @@ function* shorterFaults(planned: Case): Generator<Case> {
   }
 }
 
-/** Removes or halves the gap before each operation or fault. */
+/**
+ * Yields shorter cases in which the idle time before one operation or fault is removed or halved, so that everything
+ * after it begins earlier.
+ */
 function* withoutGaps(planned: Case): Generator<Case> {
   const times = [...planned.operations, ...planned.faults].map(({ atNs }) => atNs).sort((a, b) => a - b)
   let beforeNs = 0

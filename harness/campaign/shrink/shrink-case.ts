@@ -43,7 +43,7 @@ export async function shrinkCase(failing: Case, parts: ShrinkParts): Promise<Shr
 }
 
 class SmallerCases extends Arbitrary<Case> {
-  /** The name of the pass that produced the current candidate. */
+  /** The name of the shrinking strategy, such as 'faults' or 'nodes', that produced the case being tried. */
   pass = ''
   readonly #failing: Case
   readonly #parts: ShrinkParts

@@ -1,13 +1,14 @@
 /**
- * Lazily lists the smaller cases to try, starting from a position in the search. When a candidate still fails, the
- * search continues from that position with the smaller case, rather than from the start. Rounds repeat until one makes
- * no progress.
+ * Lazily lists the smaller cases that shrinking tries, going through the shrinking passes in order. When a smaller case
+ * still fails, the search resumes with it at the same pass and offset, rather than from the first pass. The passes are
+ * repeated until a whole round finds no smaller failing case.
  */
 import type { Case } from '../../core/case.ts'
 import type { Pass } from './passes.ts'
 
 /**
- * A position in the search: the pass, the size and offset of the chunk to remove, and whether this round made progress.
+ * The point at which shrinking resumes: the index of the pass, the number and offset of the operations or faults to
+ * remove next, and whether this round has found a smaller failing case.
  */
 export type Place = { readonly pass: number; readonly chunk: number; readonly at: number; readonly helped: boolean }
 
@@ -36,7 +37,7 @@ function* chunksOut(
   { pass: number, chunk, at }: Place,
 ): Generator<Smaller> {
   const size = pass.size(planned)
-  // Try removing all items at once first, and then chunks of half the previous size.
+  // Try removing all operations or faults at once, then each half, then each quarter, and so on.
   let from = at
   for (let count = chunk === 0 ? size : Math.min(chunk, size); count > 0; count = Math.floor(count / 2)) {
     for (; from < size; from += count) {

@@ -23,7 +23,10 @@ export type BugsOptions = {
 const BUDGET_DEFAULT = '20000'
 const BUDGET_MAX = 10_000_000
 
-/** Resolves with exit code 0 if every bug is caught both ways and both tests pass without it, and otherwise with 1. */
+/**
+ * Resolves with exit code 0 if every bug is caught by both its scripted test and a random case, and both pass with the
+ * bug switched off. Otherwise it resolves with 1.
+ */
 export async function bugs(names: readonly string[], options: BugsOptions): Promise<number> {
   const asked = names.length === 0 ? BUGS : names.map(bugNamed)
   const budget = integer('budget', options.budget ?? BUDGET_DEFAULT, 1, BUDGET_MAX)

@@ -21,7 +21,8 @@ const WORKERS_MAX = 256
  */
 export function isOwnHistory(path: string, { model, format, initial }: CheckOptions): boolean {
   const start = startOf(path)
-  // Return false for --initial, and if the first bytes show gzip or an encoding such as UTF-16.
+  // Leave the file to porcupine-ts if --initial is given, or if the first bytes show gzip or an encoding such as
+  // UTF-16.
   if (initial !== undefined || start.startsWith('\u{1f}') || start.slice(0, 4).includes('\0')) return false
   if (formatOfFile(format, start) !== 'jsonl') return false
   return (

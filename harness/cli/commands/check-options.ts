@@ -14,7 +14,10 @@ export type CheckOptions = {
   /** The format of a file, as in checkers/porcupine-ts/src/formats. It is detected if this is absent or `auto`. */
   readonly format?: string
   readonly json?: boolean
-  /** This flag prints the full report of a run. The answer for a file is always printed in full. */
+  /**
+   * With `--verbose`, checking the folder of a run prints the full report. It has no effect on a single history file,
+   * whose result is always printed in full.
+   */
   readonly verbose?: boolean
   /** This flag executes the plugins in a run's folder, even if another machine made the run. */
   readonly trustPlugins?: boolean
@@ -26,19 +29,22 @@ export type CheckOptions = {
   readonly workers?: string
   /** The initial state of the model for a file, as JSON or EDN. */
   readonly initial?: string
-  /** This option and the next two give the budget of the search, as the user typed them. */
+  /**
+   * `steps`, `memory` and `timeLimit` limit the checker's search. They hold the unparsed text of the options, such as
+   * '50M', '1GB' and '30s'.
+   */
   readonly steps?: string
   readonly memory?: string
   readonly timeLimit?: string
 }
 
-/** Reports a misspelt model or format before a long history is read. */
+/** Throws if `--model` or `--format` has an unknown name, so that a typo is reported before a long history is read. */
 export function assertOptionNames(options: CheckOptions, hasOwnModel: boolean): void {
   const { model: _, ...others } = options
   assertNames(hasOwnModel ? others : options)
 }
 
-/** Runs a check with the budget that the options give, and shows progress if it takes long. */
+/** Calls `check` with the limits from `--steps`, `--memory` and `--time-limit`, and shows progress if it takes long. */
 export async function withinBudget(
   given: string,
   options: CheckOptions,

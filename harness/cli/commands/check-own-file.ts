@@ -27,8 +27,8 @@ export function checkOwnFile(path: string, options: CheckOptions, budget: Budget
 }
 
 /**
- * Returns the result of `read`. If the history is malformed, it returns undefined when another reader may understand
- * the file (`mayBeOther`), and otherwise throws with a hint to use `--model`.
+ * Returns the history that `read` parses. If the file is malformed, it returns undefined when `mayBeOther` is set, so
+ * that the more lenient parser for other tools' histories can try it. Otherwise it throws with a hint to use `--model`.
  */
 function unlessMalformed<Read>(read: () => Read, mayBeOther: boolean): Read | undefined {
   try {

@@ -1,4 +1,7 @@
-/** The part of `ordeal check` that judges the folder of a run or of an attempt again. */
+/**
+ * The part of `ordeal check` that judges a stored folder again: that of a run, or that of one execution (attempt) of a
+ * scripted scenario.
+ */
 import { existsSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { checkerNamed } from '../../../checkers/index.ts'
@@ -29,7 +32,8 @@ export async function checkStored(given: string, options: CheckOptions): Promise
   if (isScriptRun(given)) return checkAttempt(given, options)
   const isFolder = statSync(given).isDirectory()
   const directory = isFolder ? given : dirname(given)
-  // With --isolation, leave a folder that is no run to the caller, since it may hold another tool's history.
+  // With --isolation, return undefined for a folder that is not an ordeal run. The caller then reads it as another
+  // tool's transaction history.
   if (options.isolation !== undefined && !isRun(directory)) return undefined
   const run = readRun(directory)
   if (options.plugin?.length) await loadNamed({ plugin: options.plugin })
@@ -99,7 +103,10 @@ async function loadKept(directory: string, plugins: readonly string[] = [], trus
   return true
 }
 
-/** Judges the facts of a stored attempt of a directed scenario again, from its evidence. */
+/**
+ * Evaluates the assertions of a scripted scenario again on the stored history, logs and messages of one execution.
+ * Prints the result and resolves with the exit code.
+ */
 async function checkAttempt(directory: string, options: CheckOptions): Promise<number> {
   const { checker, model, format, initial, json } = options
   if ([checker, model, format, initial, options.isolation].some((option) => option !== undefined))

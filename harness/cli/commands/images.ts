@@ -39,7 +39,7 @@ export async function buildImages(names: readonly string[], { fresh = false }: B
         else for (const recipe of recipes) show(`${await buildImage(docker, recipe, options)}\n`)
       } catch (error) {
         status.clear()
-        // The log of a build that the user interrupted is not worth keeping.
+        // Keep the log of a failed build, unless the user interrupted it.
         const kept = signal.aborted ? undefined : await log.keep()
         if (kept !== undefined) printMessage(`all that the build printed: ${kept}`)
         throw error

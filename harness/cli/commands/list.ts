@@ -31,7 +31,7 @@ type Listing = {
   readonly name: string
   readonly summary: string
   readonly details?: string
-  /** With `--all`, this text is printed in place of `details`. */
+  /** The longer description that `ordeal list KIND NAME --all` prints in place of `details`. */
   readonly everything?: string
 }
 

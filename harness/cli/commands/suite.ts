@@ -1,4 +1,7 @@
-/** `ordeal suite` runs the cells of a suite, or of one shard, within a time budget. */
+/**
+ * `ordeal suite` runs a test matrix of systems, faults and seeds, or one shard of it, within a time budget. Each
+ * configuration in the matrix is called a cell.
+ */
 
 import { randomInt, randomUUID } from 'node:crypto'
 import { join } from 'node:path'
@@ -83,7 +86,10 @@ export async function suite(path: string, options: SuiteOptions): Promise<number
   return options.exitZero === true ? EXIT.valid : exitCode
 }
 
-/** Returns a row for each cell that this shard runs, with a description of its seeds. */
+/**
+ * Returns a table row for each configuration (cell) of the test matrix that this shard runs, with its name and its
+ * seeds.
+ */
 function shareOf({ cells, budgetMs }: ReadySuite, shard: Shard): readonly (readonly string[])[] {
   const required = requiredRuns(cells, shard.total)
   return cells.flatMap(({ name, seeds }, i) => {

@@ -18,8 +18,8 @@ export class BuildLog {
   }
 
   /**
-   * A log that cannot be written, for example on a full disk, must not stop a build. A build's error still has its last
-   * lines.
+   * Creates the log in a temporary folder. If that fails, for example on a full disk, the log discards its lines and
+   * the build continues. A build's error still includes its last lines.
    */
   static async open(): Promise<BuildLog> {
     return new BuildLog(await makeTemporaryFolder('log').catch(() => undefined))
@@ -31,7 +31,7 @@ export class BuildLog {
       appendFileSync(join(this.#folder, FILE), `${line}\n`, { mode: 0o600 })
       this.#isWritten = true
     } catch {
-      // A log that cannot be written must not stop the build.
+      // Ignore the error, because a log that cannot be written must not stop the build.
     }
   }
 
@@ -39,7 +39,7 @@ export class BuildLog {
   async keep(): Promise<string | undefined> {
     const kept =
       this.#folder !== undefined && this.#isWritten
-        ? await keepTemporaryFolder(this.#folder).catch(() => undefined) // A log that cannot be kept must not hide the build's error.
+        ? await keepTemporaryFolder(this.#folder).catch(() => undefined) // Ignore a failure, so that it does not hide the build's error.
         : undefined
     await this.remove()
     return kept === undefined ? undefined : join(kept, FILE)

@@ -11,7 +11,10 @@ import { exitCodeOfError } from '../exit-codes.ts'
 import { printError, printMessage } from './output.ts'
 import { StatusLine } from './status-line.ts'
 
-/** The work in progress. `abort` ends it, and `left` returns the message about what it leaves behind. */
+/**
+ * The running task of a command. On a signal, `abort` cancels it, and `left` returns the message that tells the user
+ * what is removed and which files remain.
+ */
 type Work = { readonly abort: (reason: Error) => void; readonly left: () => string; readonly isKillable: boolean }
 
 /** The observer that the command line passes to the application. It shows progress on the status line. */

@@ -38,7 +38,8 @@ function writeResult(text: string): void {
   try {
     process.stdout.write(text)
   } catch (error) {
-    // Node 22 throws a file's write errors here, and newer versions emit them.
+    // If stdout is a file, Node 22 throws write errors here, whereas newer versions emit them. Handle both alike:
+    // ignore a closed pipe or terminal, and throw for any other error.
     exceptClosed(error as NodeJS.ErrnoException)
   }
 }
@@ -83,7 +84,7 @@ export function writeIfPossible(stream: Pick<NodeJS.WriteStream, 'write'>, text:
   try {
     stream.write(text)
   } catch {
-    // Node 22 throws a file's write errors here. They are ignored, as emitted errors are.
+    // Ignore the error. Node 22 throws here if the stream is a file, whereas newer versions emit an 'error' event.
   }
 }
 

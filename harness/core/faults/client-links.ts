@@ -21,7 +21,10 @@ export type ClientsStep =
   | { readonly port: 'clients'; readonly do: ClientMishap; readonly fault: number; readonly nodes: readonly string[] }
   | { readonly port: 'clients'; readonly do: 'restore'; readonly fault: number }
 
-/** A step that starts or stops resetting the clients' established connections, which only a real network has. */
+/**
+ * A fault step that starts or stops resetting the clients' established TCP connections. The simulator has no such
+ * connections, so it cannot do this.
+ */
 type ConnectionsStep =
   | { readonly port: 'connections'; readonly do: 'reset'; readonly fault: number; readonly nodes: readonly string[] }
   | { readonly port: 'connections'; readonly do: 'restore'; readonly fault: number }

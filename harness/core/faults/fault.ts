@@ -22,9 +22,9 @@ export type FaultPhase = 'planned' | 'applied' | 'verified' | 'impugned' | 'heal
 export const TARGETS = ['one', 'minority', 'majority', 'leader', 'all'] as const
 
 /**
- * The targets that select a node by its current part in consensus, such as leader or follower. A fault family that can
- * hit the leader can hit all of them, although it picks at random only among the targets that it lists. Add a new one
- * here and resolve it in nemesis/targets.ts.
+ * The fault targets that select a node by its current role in consensus. A fault family that supports 'leader' can be
+ * asked to hit any of them, but draws its own targets only from those that it lists. Add a new one here and resolve it
+ * in nemesis/targets.ts.
  */
 const ROLES = ['leader', 'follower'] as const
 

@@ -24,8 +24,8 @@ export type LinkQuality = {
 }
 
 /**
- * A step that degrades or restores links, which are listed as senders by receiver, as in a grudge.
- * harness/contracts/ports.ts describes the steps.
+ * A fault step that degrades network links with loss, delay and the like (`set`), or ends this fault's degradation
+ * (`reset`). `links` maps each receiver to its affected senders.
  */
 export type QualityStep =
   | ({ readonly port: 'quality'; readonly do: 'set'; readonly fault: number } & QualityOfLinks)

@@ -37,7 +37,10 @@ export type MessageRule = {
     readonly commitAtLeast?: number
     readonly termAtLeast?: number
     readonly termAtMost?: number
-    /** The minimum index of the message's last entry. For a message without entries, its `index` is compared. */
+    /**
+     * The rule matches only messages whose last log entry has at least this index. For a message without entries, its
+     * `index` field is compared.
+     */
     readonly lastIndexAtLeast?: number
   }
   readonly action: MessageAction
@@ -54,7 +57,10 @@ export function decide(rules: readonly MessageRule[], message: RaftMessage): Dec
   return found === undefined ? { action: PASS } : { action: found.action, rule }
 }
 
-/** Returns the rules that apply to messages which are already being held when new rules are set. */
+/**
+ * Returns the rules without those marked `fromNow`. When new rules are set, only these decide about the messages that
+ * are already being held.
+ */
 export function rulesForHeld(rules: readonly MessageRule[]): readonly MessageRule[] {
   return rules.filter(({ fromNow }) => fromNow !== true)
 }

@@ -19,8 +19,8 @@ export class ByteNames {
   #kept = 0
 
   /**
-   * Returns the position of the closing quote of the JSON string at `start`, or -1 if the string has an escape or a
-   * control character.
+   * Returns the position of the closing quote of the JSON string whose content begins at `start`. Returns -1 if the
+   * string has an escape or a control character, or is not closed.
    */
   endOf(bytes: Uint8Array, start: number): number {
     for (let at = start; ; at++) {
@@ -68,8 +68,8 @@ function emptySlots(length: number): Slots {
 }
 
 /**
- * The table uses the low bits of the hash, which in FNV-1a hardly depend on the high bits of the input bytes, so the
- * hash is mixed once more.
+ * Returns the hash table slot to try first. It folds the high bits of the hash into the low bits that select the slot,
+ * because in FNV-1a those hardly depend on the high bits of the input bytes.
  */
 function firstSlot(slots: Slots, hash: number): number {
   return (hash ^ (hash >>> 15)) & (slots.length - 1)

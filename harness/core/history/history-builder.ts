@@ -12,7 +12,7 @@ import type { Op, OpError, OpType } from './op.ts'
 
 const TYPE_CODE: Readonly<Record<OpType, number>> = { invoke: 0, ok: 1, fail: 2, info: 3 }
 
-/** A process's state is the index of its open invocation, or one of these two markers. */
+/** The markers for a process without an open invocation: IDLE if it may invoke again, and ENDED after its `info`. */
 const IDLE = -1
 const ENDED = -2
 
@@ -30,8 +30,9 @@ export class HistoryBuilder {
   readonly #keys = new NameTable()
   readonly #nodes = new NameTable()
   /**
-   * The last two-number value seen for each key (and for ops without a key). It is shared, because most reads of a
-   * versioned register return the same pair again.
+   * For each key, and for ops without a key, the last value that was a pair of numbers, such as [revision, value].
+   * Equal values share this array to save memory, because most reads of a versioned register return the same pair
+   * again.
    */
   readonly #pairs: (readonly Json[] | undefined)[] = []
   /** For each process, the index of its open invocation, or IDLE or ENDED. */
@@ -86,7 +87,10 @@ export class HistoryBuilder {
     })
   }
 
-  /** Reuses the key's previous pair of numbers if it is equal, so that a long history stores each version only once. */
+  /**
+   * If the value is a pair of numbers, such as [revision, value], that equals the key's previous pair, returns that
+   * earlier array to save memory. Otherwise returns the value itself.
+   */
   #shared(value: readonly Json[], key: number): readonly Json[] {
     if (value.length !== 2 || typeof value[0] !== 'number' || typeof value[1] !== 'number') return value
     const known = this.#pairs[key - NO_NAME]
@@ -123,8 +127,8 @@ export class HistoryBuilder {
 }
 
 /**
- * The location is formatted only on error, because formatting it for each op of a large file costs more than the
- * checks.
+ * Returns the malformed-history error for a line number or an op. The location is formatted only here, because
+ * formatting it for each op of a large file would cost more than the checks.
  */
 function refused(where: number | Op, why: string): UsageError {
   return malformedHistory(typeof where === 'number' ? `line ${where}` : `op ${where.index}`, why)

@@ -72,7 +72,8 @@ export class HistoryParser {
 
   end(): ParsedHistory {
     const tail = this.#rest
-    // Decode leniently, since a torn line may end in the middle of a character.
+    // Decode the last line without rejecting invalid UTF-8, since a crash may have cut it off in the middle of a
+    // character.
     const torn = isCutObject(new TextDecoder().decode(tail))
     if (!torn && tail.length > 0) this.#line(joined(tail, LINE_END), 0)
     return { history: this.#builder.finish(), tornBytes: torn ? tail.length : 0 }
@@ -133,7 +134,8 @@ function parsedExactly(text: string, line: number): unknown {
       throw malformedHistory(`line ${line}`, `the number ${source} would be rounded to ${value}`)
     return value
   }
-  // The reviver's third argument is standard since ES2026, and Node has it since version 21.
+  // The cast is for the reviver's third argument, which has a number's source text. It is standard since ES2026, and
+  // Node has it since version 21.
   return JSON.parse(text, refuseRounded as (key: string, value: unknown) => unknown)
 }
 

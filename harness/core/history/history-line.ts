@@ -54,8 +54,8 @@ function typeOf(fields: Fields, line: number): OpType {
 }
 
 /**
- * A nemesis value with a `phase` field is in ordeal's format and must be complete. Any other value is kept as a note
- * from a third-party tool.
+ * Returns the value of a nemesis op. A value with a `phase` field is in ordeal's format, and is rejected unless it is
+ * complete. Any other value comes from a third-party tool, and becomes the detail of a fault that is only planned.
  */
 function nemesisValue(f: string, value: Json, index: number, line: number): FaultOp['value'] | PhaseOp['value'] {
   if (typeof value !== 'object' || value === null || !('phase' in value)) {

@@ -39,7 +39,7 @@ export type HistoryColumns = {
 export type Operation = {
   readonly invocation: number
   readonly completion: number | undefined
-  /** The outcome is also 'info' if the history ends before the operation completes. */
+  /** The type of the operation's completion, or 'info' if the history ends before it completes. */
   readonly outcome: 'ok' | 'fail' | 'info'
 }
 

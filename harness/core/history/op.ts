@@ -49,8 +49,8 @@ export type ClientOp = {
 }
 
 /**
- * Records that a fault entered a phase. Fault ops are not paired like invocations and completions, because faults
- * overlap.
+ * A history entry which records that a fault was planned, applied, verified, healed and so on. These entries are not
+ * paired like invocations and completions, because faults overlap.
  */
 export type FaultOp = {
   readonly index: number

@@ -103,8 +103,8 @@ export class PlainLineReader {
   }
 
   /**
-   * Reads an integer without sign, point, exponent or leading zero. For anything else it returns -1 and consumes
-   * nothing.
+   * Reads an integer of at most 15 digits, without sign, point, exponent or leading zero. For anything else it returns
+   * -1 and consumes nothing.
    */
   #natural(): number {
     const bytes = this.#bytes
@@ -167,8 +167,8 @@ export class PlainLineReader {
   }
 
   /**
-   * Reads an object whose values are scalars or short arrays. Names that begin with '_' are declined, because
-   * '__proto__' is special.
+   * Reads an object whose values are scalars or short arrays. It leaves an object with a field name that begins with
+   * '_' to the general parser, because assigning '__proto__' would set the prototype.
    */
   #flatObject(): Json | Declined {
     const object: { [name: string]: Json } = {}

@@ -5,7 +5,7 @@
 import type { GenericSchema } from 'valibot'
 import type { Json } from '../json.ts'
 
-/** The runtime properties of valibot schemas. Each kind of schema has only some of them. */
+/** The fields of a valibot schema object that are needed to print it. Each kind of schema has only some of them. */
 type Parts = {
   readonly type: string
   readonly expects: string | null

@@ -40,7 +40,8 @@ export type RaftEvidence = {
 }
 
 /**
- * The status that a node reports about itself. The numbers describe its applied state, which may lag behind its log.
+ * The leader, term and log indexes that a node reports about itself. A real node may report numbers that lag behind its
+ * log.
  */
 export type NodeStatus = {
   readonly node: string

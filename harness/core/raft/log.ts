@@ -44,8 +44,8 @@ export type LogEntry = {
 }
 
 /**
- * Raft's persistent state (Figure 2 of the paper). `commit` may be written late, but never early. `vote` is a member's
- * id.
+ * Raft's persistent state (Figure 2 of the paper). The stored `commit` may lag behind the node's commit index, but is
+ * never ahead of it. `vote` is a member's id.
  */
 export type HardState = {
   readonly type: 'hard-state'
@@ -64,7 +64,10 @@ export type Truncation = {
   readonly index: number
   readonly oldTerm: number
   readonly newTerm: number
-  /** The index at which the overwriting began. The new entry for that index follows in the log. */
+  /**
+   * The first log index that was overwritten. All later entries were discarded with it. The new entry for this index
+   * follows in the log.
+   */
   readonly from: number
   readonly oldRequest?: LogRequest
   readonly oldPlace: LogPlace

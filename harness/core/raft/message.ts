@@ -65,11 +65,14 @@ export type TraceRecord = {
   /** The record's position in the trace, counted from 0. */
   readonly n: number
   /**
-   * The time in ns at which the message's fate was decided. It is on the machine's monotonic clock, but relative to the
-   * run's start in stored evidence.
+   * The time in ns at which the message was passed on, dropped, delayed, held or released. It is on the machine's
+   * monotonic clock, but relative to the run's start in stored evidence.
    */
   readonly timeNs: number
-  /** The message as it was sent. If a rule removed entries, it has the capped commit index that was delivered. */
+  /**
+   * The message as it was sent, with all its entries. Only its commit index differs if a rule removed entries: it is
+   * then the lowered index that the receiver got.
+   */
   readonly message: RaftMessage
   readonly fate: MessageFate
   /** The entries that were actually delivered, if a rule removed some. */
@@ -103,13 +106,16 @@ export type MessagePattern = {
   readonly indexAtLeast?: number
   readonly commitAtLeast?: number
   readonly reject?: boolean
-  /** If true, the message must have carried at least one entry. */
+  /** If true, the message must have at least one log entry. Entries that a rule removed do not count. */
   readonly withEntries?: boolean
-  /** The message must have a `readId` that is not in this list. */
+  /** The message must belong to a ReadIndex request whose id is not in this list. */
   readonly readIdNotIn?: readonly string[]
   /** Only records from this time on match. A script passes a time that an earlier step returned. */
   readonly sinceNs?: number
-  /** The fates to match. By default, the message must have reached its receiver, whole or with entries removed. */
+  /**
+   * The outcomes to match, such as 'dropped' or 'held'. By default, the message must have reached its receiver, whole
+   * or with entries removed.
+   */
   readonly fates?: readonly MessageFate[]
 }
 

@@ -1,7 +1,7 @@
 /**
- * A read-only view of one Raft node's state, for monitors that inspect it after every step. Nothing is copied, so a
- * view is valid only until the node's next step. The exception is `log`, which is immutable. Names follow the Raft
- * paper, and terms and indexes are integers below 2^53.
+ * A read-only view of one Raft node's state, for the invariant monitors that inspect it after every simulated event.
+ * Nothing is copied, so a view is valid only until the node handles its next event. The exception is `log`, which is
+ * immutable. Names follow the Raft paper, and terms and indexes are integers below 2^53.
  */
 import type { EntryId } from './message.ts'
 
@@ -33,8 +33,8 @@ export type LogView = {
    */
   termAt(index: number): number | undefined
   /**
-   * Returns the command at an index after the snapshot. Replicas return the same object unless the command was
-   * modified.
+   * Returns the command at a log index after the snapshot. All nodes that hold the same entry return the identical
+   * object, unless the command was modified.
    */
   commandAt(index: number): unknown
 }

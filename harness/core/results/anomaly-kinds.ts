@@ -8,8 +8,8 @@ import type { Anomaly } from '../verdict.ts'
 export type AnomalyKind = { readonly headline: string; readonly names: readonly string[] }
 
 /**
- * The kinds are ordered worst first: lost data, diverging data, data that nobody wrote, then stale, duplicated and
- * reordered data.
+ * The groups of anomalies that share a report headline, ordered worst first: lost data, diverging data, data that
+ * nobody wrote, then stale, duplicated and reordered data.
  */
 const KINDS = [
   {
@@ -92,7 +92,7 @@ export const ANOMALY_KINDS: readonly AnomalyKind[] = KINDS
 
 export type AnomalyName = (typeof KINDS)[number]['names'][number]
 
-/** An anomaly whose name is in the severity ranking. */
+/** An anomaly with one of the built-in names, each of which has a severity rank and a report headline. */
 export type KnownAnomaly = Anomaly & { readonly name: AnomalyName }
 
 /** Returns the anomaly's rank, where 0 is the worst. Unranked names come last. */

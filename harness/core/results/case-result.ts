@@ -8,7 +8,10 @@ import type { OpCounts } from './record.ts'
 
 export type CaseResult = {
   readonly verdict: Verdict
-  /** One result for each checker, monitor and condition, in a fixed order. */
+  /**
+   * The results of the history checkers, the Raft invariant monitors and the checks for crashes, liveness and recovery,
+   * in a fixed order.
+   */
   readonly results: readonly CheckResult[]
   /** A hash of all simulator events. Identical runs have the same hash. */
   readonly eventHash: string
@@ -33,8 +36,8 @@ export function anomaliesOf({ results }: Pick<CaseResult, 'results'>): readonly 
 }
 
 /**
- * Returns true if the same checker reports an anomaly of the same name, even if it concerns other operations or
- * entries.
+ * Returns true if this result has an anomaly with the given name from the given checker, even if it concerns other
+ * operations or log entries.
  */
 export function showsSame(
   result: Pick<CaseResult, 'results'>,

@@ -6,8 +6,8 @@ import type { Verdict } from '../verdict.ts'
 export type Example = { readonly name: string; readonly sentence: string; readonly command: string }
 
 /**
- * The results for one system under one choice of faults. The figures are sums over its runs, except the longest times,
- * which are maxima.
+ * One row of the `ordeal elections` table: the results for one system under one choice of faults. Its measurements are
+ * sums over its runs, except the longest times, which are maxima.
  */
 export type ElectionRow = {
   readonly system: string
@@ -52,7 +52,7 @@ export type ElectionTable = {
   readonly leftOut: readonly string[]
 }
 
-/** Returns the worst verdict of the row's runs. */
+/** Returns the worst verdict of the runs in one row of the elections table, or unknown if the row has no runs. */
 export function verdictOfRow({ runs }: ElectionRow): Verdict {
   if (runs.invalid > 0) return 'invalid'
   return runs.unknown > 0 || runs.valid === 0 ? 'unknown' : 'valid'

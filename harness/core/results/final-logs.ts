@@ -17,7 +17,7 @@ export type FinalLog = {
   readonly entries: readonly InsideEntry[]
 }
 
-/** Shows which nodes kept or overwrote a write that the witness of a violation made or observed. */
+/** Shows which nodes kept or overwrote the log entry of a write that the operations in a violation made or read. */
 export type WriteInLogs = {
   /** The write in the system's own notation, such as 'r/k3=17'. */
   readonly write: string
@@ -30,8 +30,8 @@ export type WriteInLogs = {
 export type FinalLogs = {
   readonly logs: readonly FinalLog[]
   /**
-   * The log indexes to show, ascending. They are the indexes of the witness's writes, or else the last indexes of the
-   * logs.
+   * The log indexes to show, ascending. They are the indexes of the writes that are involved in the violation, or else
+   * the last indexes of the logs.
    */
   readonly indexes: readonly number[]
   readonly writes: readonly WriteInLogs[]

@@ -21,7 +21,10 @@ export type InsideSpan = {
   readonly paused: boolean
 }
 
-/** A node's roles over time. Spans as leader are never thinned out, so every change of leader is recorded. */
+/**
+ * A node's Raft roles and terms over time. Its periods as leader are always kept, even where others are omitted to save
+ * space, so every change of leader is recorded.
+ */
 export type InsideNode = { readonly node: string; readonly spans: readonly InsideSpan[] }
 
 /**
@@ -49,7 +52,10 @@ export type InsideEvent = {
 export type InsideEntry = EntryId & {
   /** The entry's command in the system's own notation, such as 'r3=17' or 'no-op'. */
   readonly what: string
-  /** True if the entry is involved in the violation: the witness wrote it, or it is one of the conflicting entries. */
+  /**
+   * True if the log entry is involved in the violation: one of the violation's client operations wrote it, or it is one
+   * of the conflicting entries.
+   */
   readonly subject: boolean
   /** True if another node has a different entry at this index. That is normal while neither entry is committed. */
   readonly differs: boolean
@@ -81,7 +87,7 @@ export type InsideLog = {
 export type InsideMoment = {
   readonly timeNs: number
   readonly title: string
-  /** The nodes that the title refers to. */
+  /** The nodes that this moment's `title` is about. */
   readonly of: readonly string[]
   /**
    * The log indexes to show, ascending. The omitted indexes between them have no difference that matters to the
@@ -120,7 +126,10 @@ export type CopyChange = {
   readonly how: 'appended' | 'restarted' | 'overwrote'
 }
 
-/** A log entry that the witness wrote, with every gain and loss of a replica until the violation, in order of time. */
+/**
+ * A log entry that one of the violation's client operations wrote. `changes` lists each time that a node appended or
+ * lost it before the violation, in order of time.
+ */
 export type TrackedEntry = EntryId & { readonly what: string; readonly changes: readonly CopyChange[] }
 
 export type InsideRecord = {
@@ -131,7 +140,10 @@ export type InsideRecord = {
   readonly violationNs: number
   /** One sentence on what went wrong inside the nodes, if that is known. */
   readonly gist?: string
-  /** The log entries that the witness wrote. Records of version 0.1.0 lack this field. */
+  /**
+   * The log entries that the violation's client operations wrote, with the times at which nodes appended or lost them.
+   * Records of version 0.1.0 lack this field.
+   */
   readonly tracked?: readonly TrackedEntry[]
   /** The events of the timeline, in order of time. */
   readonly events: readonly InsideEvent[]

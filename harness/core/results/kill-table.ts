@@ -13,7 +13,7 @@ export type ScriptKill = {
   readonly firedHealthy: readonly string[]
 }
 
-/** The result of running a planted defect under one seed of the random search. */
+/** The result of running one randomly generated case, given by its seed, with a planted defect switched on and off. */
 export type SeedKill = {
   readonly seed: number
   readonly verdict: Verdict

@@ -1,14 +1,14 @@
 /**
- * Chooses the anomaly that a report explains first. Recorders focus on the same anomaly, so that all parts of the
- * report agree.
+ * Chooses the anomaly that a report explains first. The code that records the nodes' logs and messages for the report
+ * focuses on the same anomaly, so that all parts of the report agree.
  */
 
 import type { Anomaly } from '../verdict.ts'
 import { severityOf } from './anomaly-kinds.ts'
 
 /**
- * Returns the worst anomaly that has client operations, since it needs no knowledge of the nodes' internals. If none
- * has any, returns the worst anomaly.
+ * Returns the worst anomaly that client operations show, since a reader can follow it without knowing the nodes'
+ * internals. If there is no such anomaly, returns the worst of all.
  */
 export function leadAnomaly(anomalies: readonly Anomaly[]): Anomaly | undefined {
   const worstFirst = anomalies.toSorted((a, b) => severityOf(a.name) - severityOf(b.name))

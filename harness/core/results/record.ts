@@ -82,7 +82,10 @@ export type RunRecord = {
   readonly nodeRoles?: readonly InsideNode[]
   /** The Raft logs of real nodes at the end of the run. */
   readonly finalLogs?: FinalLogs
-  /** The results of the recheck and the reruns, if the run is invalid. */
+  /**
+   * For an invalid run, the results of checking the history again with an independent algorithm and of running the same
+   * plan again.
+   */
   readonly confirmation?: Confirmation
   /** The violation at which the main phase was stopped early. It is absent if the run went to its end. */
   readonly stopped?: Sighting

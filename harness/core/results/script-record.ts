@@ -35,8 +35,8 @@ export type ScriptPlan = {
 }
 
 /**
- * One member's log at one moment, from the first relevant entry on. `commit` is the commit index in that log, and is
- * absent if none was written yet.
+ * One member's Raft log at one moment, from the first entry that the scenario concerns. `commit` is the commit index
+ * stored in that log, and is absent if none was written yet.
  */
 export type LogAtMoment = {
   readonly node: string
@@ -46,8 +46,8 @@ export type LogAtMoment = {
 }
 
 /**
- * The logs of all members side by side. Logs have no timestamps, so a moment is defined by an event in each log, such
- * as entering term 4. A member whose log lacks that event is omitted.
+ * The Raft logs of all members at one point of a scenario, for showing side by side. Logs have no timestamps, so each
+ * is taken up to the same event, such as entering term 4. A member whose log lacks that event is omitted.
  */
 export type LogMoment = { readonly title: string; readonly members: readonly LogAtMoment[] }
 
@@ -73,7 +73,10 @@ export type ScriptRecord = {
   readonly story: ScriptNotes
   /** The checkers' results, which are based on the clients' history alone. */
   readonly results: readonly CheckResult[]
-  /** The recheck of the anomalies in `results`. It is absent if the checkers found none. */
+  /**
+   * The result of checking the reported anomalies again with an independent algorithm. It is absent if the checkers
+   * found none.
+   */
   readonly confirmation?: Confirmation
   readonly logs: readonly LogMoment[]
   /** The relevant messages of the trace, in order, without heartbeats and repetitions. */

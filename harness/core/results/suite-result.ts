@@ -12,7 +12,8 @@ export type Status = (typeof STATUSES)[number]
 
 export type Failure = {
   /**
-   * The name of the anomaly or fact that failed, or else the verdict. The comparison with a baseline uses this field.
+   * The name of the anomaly or scenario fact that failed, or else the verdict. It is used to compare failures with
+   * those of an earlier result (the baseline).
    */
   readonly kind: string
   readonly cause: string
@@ -37,18 +38,21 @@ export type JudgedRun = {
 export type TimedRun = JudgedRun & { readonly seconds: number }
 
 /**
- * The runs of one cell that reached no verdict for the same reason. `seeds` is empty if the cell draws random seeds and
- * has no run at all.
+ * The runs of one cell (one test configuration of the suite) that reached no verdict for the same reason. `seeds` is
+ * empty if the cell draws random seeds and has no run at all.
  */
 export type NotRun = { readonly why: string; readonly seeds: readonly number[] }
 
 export type CellResult = {
   readonly name: string
-  /** The line of the suite file that defines the cell. */
+  /** The number of the line in the suite file that defines this test configuration. */
   readonly line: number
   readonly drawsSeeds: boolean
   readonly status: Status
-  /** The cell's runs, ordered by seed. If a seed was attempted several times, the worst attempt is kept. */
+  /**
+   * The runs of this test configuration, ordered by seed. If a seed was attempted several times, the worst attempt is
+   * kept.
+   */
   readonly runs: readonly TimedRun[]
   readonly notRun: readonly NotRun[]
 }

@@ -1,6 +1,7 @@
 /**
- * etcd-io/etcd#14685: a defragmentation commits the pending writes to the database without the consistent index. A member that
- * crashes before its next commit applies them a second time.
+ * etcd-io/etcd#14685: a defragmentation commits the pending writes to the database, but not the index of the last
+ * applied log entry (the consistent index). A member that crashes before its next commit applies these writes a second
+ * time.
  */
 import { acknowledged } from '../../../checkers/raft/facts/client-facts.ts'
 import { fact } from '../../../checkers/raft/facts/sentences.ts'

@@ -32,8 +32,8 @@ export function* writeAfterRestart(node: string, tell: NoteRecorder): Script {
 }
 
 /**
- * Checks that the first write after the crash gets the next revision. No other write may come between `before` and
- * `after`.
+ * Checks that the first write after the crash gets the revision that follows the last write before it. The script must
+ * have recorded these two writes as `before` and `after`, with no other write between them.
  */
 export function revisionContinues(notes: ScriptNotes, history: History): Finding {
   const before = operationOf(notes, history, 'before')?.completion

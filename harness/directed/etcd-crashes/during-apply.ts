@@ -1,6 +1,7 @@
 /**
- * etcd-io/etcd#13766: a member raises the consistent index before it applies an entry. A periodic commit between the two stores the
- * index without the write, and after a crash the member skips the entry. Slow transactions put nearly every commit there.
+ * etcd-io/etcd#13766: a member marks a log entry as applied (it raises the consistent index) before it applies the
+ * entry. A periodic database commit in between stores the index without the write, and after a crash the member skips
+ * the entry. The script sends slow transactions, so that nearly every commit falls into that window.
  */
 import { named, operationOf } from '../../../checkers/raft/facts/client-facts.ts'
 import { type Finding, fact, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
@@ -37,7 +38,10 @@ export const crashDuringApply: DirectedScenario = {
   ],
 }
 
-/** A write that takes this long includes a periodic commit, which comes every 100 ms. */
+/**
+ * The target duration of a slow write. It is long enough to overlap one of etcd's database commits, which come every
+ * 100 ms.
+ */
 const SLOW_NS = 400e6
 const CHANGES_MIN = 16
 const CHANGES_MAX = 256
@@ -70,8 +74,8 @@ function* script({ nodes: [node = ''], tell }: ScriptContext): Script {
 }
 
 /**
- * Crashes the member once, and returns true if a write was lost. That only ends the script early: the verdict comes
- * from the facts.
+ * Crashes the member during slow writes, and returns true if an acknowledged write is missing after the restart. The
+ * result only stops further crashes. The verdict is computed later from the history.
  */
 function* losesWrite(node: string, keys: readonly string[], tell: NoteRecorder): Step<boolean> {
   const open: number[] = []

@@ -33,8 +33,9 @@ export const crashDuringCompaction: DirectedScenario = {
 }
 
 /**
- * A compaction commits after each full batch of records (mvcc/kvstore_compaction.go). If the delete is the last record of a batch,
- * the end of the compaction waits for the next periodic commit. The two batches here take some 20 ms.
+ * The wait between starting the compaction and killing the member. The compaction's two batches of records take some 20
+ * ms, and each full batch is committed at once (mvcc/kvstore_compaction.go). The delete is the last record of a batch,
+ * so the mark that the compaction has ended stays uncommitted until the next periodic commit.
  */
 const BATCHES_MS = 1_000
 const DELETED_KEY = 'deleted'

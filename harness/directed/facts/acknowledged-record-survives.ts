@@ -1,5 +1,6 @@
 /**
- * The facts of acknowledged-record-survives. They rest on what clients saw of the record, and of leaders and epochs.
+ * Judges the scenario acknowledged-record-survives from the clients' history. The record must have been acknowledged
+ * before the leader was killed, and the next leader and finally every node must return it.
  */
 import { acknowledgedBefore, named, operationOf } from '../../../checkers/raft/facts/client-facts.ts'
 import { all, type Finding, fact, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'

@@ -1,4 +1,7 @@
-/** The facts of confirmed-message-survives. They rest on what clients saw of the message, and of leaders and terms. */
+/**
+ * Judges the scenario confirmed-message-survives from the clients' history and the reported terms. The message must
+ * have been confirmed while one member was cut off, and must still be delivered after the leader is killed.
+ */
 import { acknowledgedBefore, named, operationOf } from '../../../checkers/raft/facts/client-facts.ts'
 import { type Finding, fact, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'

@@ -1,6 +1,6 @@
 /**
- * The facts of deposed-leader-rejoins (rabbitmq/ra#508). They rest on what clients saw, and on the reported leaders and
- * terms.
+ * Judges the scenario deposed-leader-rejoins (rabbitmq/ra#508) from the clients' history and the reported leaders. The
+ * deposed leader must catch up, and every confirmed message must be delivered.
  */
 import { named, operationOf } from '../../../checkers/raft/facts/client-facts.ts'
 import { type Finding, fact, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
@@ -23,8 +23,8 @@ export function facts(notes: ScriptNotes, { history }: ScriptEvidence): readonly
 }
 
 /**
- * Checks that some publishes reached the lone leader and none was confirmed, so that its entries for them were on no
- * majority.
+ * Checks that some publishes reached the leader while its followers were dead, and that none was confirmed. Their log
+ * entries were then on no majority.
  */
 function leftAlone(notes: ScriptNotes, history: History): Finding {
   const completions = named(notes, 'alone-').flatMap((name) => operationOf(notes, history, name)?.completion ?? [])

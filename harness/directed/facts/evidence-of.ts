@@ -1,4 +1,7 @@
-/** The starting point for a scenario's facts: the log entry that they are about, and the node in each role. */
+/**
+ * What the checks of a directed scenario are about: the log entry of the script's write, and which node had which role,
+ * such as leader.
+ */
 import { operationOf } from '../../../checkers/raft/facts/client-facts.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'
 import type { LoggedWrite } from '../../core/raft/log.ts'

@@ -1,4 +1,7 @@
-/** The facts for steps (a) to (c) of Figure 8 in the extended Raft paper, section 5.4.2. */
+/**
+ * Checks that the script reproduced steps (a) to (c) of Figure 8 in the extended Raft paper (5.4.2), and that the write
+ * was not acknowledged.
+ */
 import { unacknowledged } from '../../../checkers/raft/facts/client-facts.ts'
 import { heldBy, lackedBy, receivedBy } from '../../../checkers/raft/facts/holding-facts.ts'
 import { fact } from '../../../checkers/raft/facts/sentences.ts'

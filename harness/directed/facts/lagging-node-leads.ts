@@ -1,4 +1,7 @@
-/** The facts of lagging-node-leads. They rest on what clients saw and on which node led. */
+/**
+ * Judges the scenario lagging-node-leads. Two nodes must have missed an acknowledged write, one of them must then have
+ * led, and in the end every node must return the write.
+ */
 import { named, operationOf, readsSaw, writtenValue } from '../../../checkers/raft/facts/client-facts.ts'
 import { type Finding, fact, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'
@@ -8,8 +11,8 @@ import type { ScriptNotes } from '../../core/script-notes.ts'
 import { momentOf } from './evidence-of.ts'
 
 export function facts(notes: ScriptNotes, { history }: ScriptEvidence): readonly Fact[] {
-  // Ignore the log index that the script noted at its start. It is not the write's index, because ZooKeeper sessions
-  // use up zxids too.
+  // Check the reads without the log index at which the script expected its write. In ZooKeeper that index is wrong,
+  // because sessions use up transaction ids (zxids) too.
   const withoutNumbers = { ...notes, numbers: {} }
   const reads = readsSaw(
     withoutNumbers,

@@ -1,6 +1,6 @@
 /**
- * The facts of leader-crash-after-commit (extended Raft paper, section 5.4). The checks on logs are in
- * checkers/raft/facts/.
+ * Judges the scenario leader-crash-after-commit: the leader must have died before any follower learned of the commit,
+ * and the entry must survive (extended Raft paper, 5.4). The checks on logs are in checkers/raft/facts/.
  */
 import { acknowledgedBefore, named, readsSaw, writtenValue } from '../../../checkers/raft/facts/client-facts.ts'
 import { commitUnknownTo } from '../../../checkers/raft/facts/commit-facts.ts'

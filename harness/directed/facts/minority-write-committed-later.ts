@@ -1,6 +1,6 @@
 /**
- * The facts of minority-write-committed-later. Entries of earlier terms are committed indirectly (extended Raft paper,
- * 5.4.2).
+ * Judges the scenario minority-write-committed-later. The write must stay invisible until the new leader commits an
+ * entry of its own term, and must then take effect exactly once (extended Raft paper, 5.4.2).
  */
 import { named, operationOf, readsSaw, writtenValue } from '../../../checkers/raft/facts/client-facts.ts'
 import { committedIndirectly } from '../../../checkers/raft/facts/commit-facts.ts'

@@ -1,6 +1,6 @@
 /**
- * The facts of minority-write-rolled-back. A leader overwrites its followers' conflicting entries (extended Raft paper,
- * 5.3).
+ * Judges the scenario minority-write-rolled-back. The new leader must overwrite the entry on both nodes that had it,
+ * and no client may ever see the write (extended Raft paper, 5.3).
  */
 import { named, neverSeen, readsSaw, writtenValue } from '../../../checkers/raft/facts/client-facts.ts'
 import { neverCommitted } from '../../../checkers/raft/facts/commit-facts.ts'

@@ -1,6 +1,6 @@
 /**
- * The facts that both minority-write scenarios share: only the leader and one follower had the entry, so it was not
- * acknowledged.
+ * Checks what both minority-write scenarios require: the leader and one follower had the entry, no node knew it as
+ * committed, and the write was not acknowledged.
  */
 import { endedBy, operationOf, unacknowledged } from '../../../checkers/raft/facts/client-facts.ts'
 import { commitUnknownTo } from '../../../checkers/raft/facts/commit-facts.ts'
@@ -25,7 +25,8 @@ export function minorityFacts(
     ? fact('reached', 'failure-answered-by-the-system', endedBy(notes, history, 'system'))
     : fact('reached', 'client-stopped-waiting', endedBy(notes, history, 'client'))
   return [
-    // Omit the fact about how the write ended if it was acknowledged, since that is already the violation.
+    // Check whether the server or the client gave up on the write, unless the write was acknowledged. That is already a
+    // violation.
     ...(isAcknowledged ? [] : [ended]),
     fact('reached', 'held-by-leader-and-follower', heldBy(raft, [L, role('F')], id, write)),
     fact('reached', 'commit-unknown-to-all', commitUnknownTo(raft, nodes, id)),

@@ -1,4 +1,7 @@
-/** The facts of old-term-entry-committed-indirectly, which is Figure 8 (e) of the Raft paper. */
+/**
+ * Checks the outcome of Figure 8 (e) in the Raft paper: the old entry is committed through an entry of the leader's
+ * current term, and then survives.
+ */
 import { named, readsSaw, writtenValue } from '../../../checkers/raft/facts/client-facts.ts'
 import { committedIndirectly } from '../../../checkers/raft/facts/commit-facts.ts'
 import { finalLogsAgree, overwrittenOn, survives } from '../../../checkers/raft/facts/fate-facts.ts'

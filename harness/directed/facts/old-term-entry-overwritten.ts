@@ -1,4 +1,7 @@
-/** The facts of old-term-entry-overwritten, which is Figure 8 (d) of the Raft paper. */
+/**
+ * Checks the outcome of Figure 8 (d) in the Raft paper: the old entry is overwritten although a majority had it, and
+ * was never committed or read.
+ */
 import { named, neverSeen, readsSaw, writtenValue } from '../../../checkers/raft/facts/client-facts.ts'
 import { neverCommitted } from '../../../checkers/raft/facts/commit-facts.ts'
 import { finalLogsAgree, overwrittenOn } from '../../../checkers/raft/facts/fate-facts.ts'

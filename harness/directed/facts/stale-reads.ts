@@ -1,7 +1,7 @@
 /**
- * The facts for etcd-io/etcd#20418 and #22652. A leader with the fix does not answer the read, but neither does one
- * that has stepped down or stopped. An unanswered read therefore counts only if the trace shows that the old leader was
- * working on it.
+ * Judges the scenarios for etcd-io/etcd#20418 and #22652, in which a deposed leader may return a stale read. A leader
+ * with the fix does not answer the read, but neither does one that has stepped down or stopped. An unanswered read
+ * therefore counts as a pass only if the message trace shows that the old leader was working on it.
  */
 import { operationOf } from '../../../checkers/raft/facts/client-facts.ts'
 import {
@@ -123,7 +123,10 @@ function lateMessages(situation: Situation): Finding {
   )
 }
 
-/** The script requests only one membership change, so the first one at or after `index` is the leader's removal. */
+/**
+ * Checks in the follower's log that the leader proposed its own removal in its own term. The script requests only one
+ * membership change, so the first one at or after `index` is that removal.
+ */
 function removal({ role, term }: Situation, raft: RaftEvidence, index: number): Finding {
   return fromLogs(raft, [role('F')], ([log]) => {
     const entry = log?.events.find(

@@ -1,4 +1,7 @@
-/** The facts of txn-compacted-range-diverges (etcd-io/etcd#18667). */
+/**
+ * Judges the scenario for etcd-io/etcd#18667. After a transaction that reads a compacted revision and then writes, all
+ * nodes must return the same value and have the same state.
+ */
 import { acknowledged, named, operationOf } from '../../../checkers/raft/facts/client-facts.ts'
 import { type Finding, fact, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
 import { statesAgree } from '../../../checkers/raft/facts/state-facts.ts'
@@ -16,10 +19,7 @@ export function facts(notes: ScriptNotes, { history, raft }: ScriptEvidence): re
   ]
 }
 
-/**
- * Checks that the transaction completed. A success or an error from the member shows that it was proposed and
- * processed.
- */
+/** Checks that the transaction has a completion in the history. Any outcome counts, including an error. */
 function answered(notes: ScriptNotes, history: History): Finding {
   const completion = operationOf(notes, history, 'write')?.completion
   if (completion === undefined) return unknown('the transaction was not answered')

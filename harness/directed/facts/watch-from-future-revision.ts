@@ -1,4 +1,7 @@
-/** The facts of watch-from-future-revision (etcd-io/etcd#20221). */
+/**
+ * Judges the scenario for etcd-io/etcd#20221. A watch from a future revision must get nothing from before that
+ * revision, and every later event once and in order, although its member installs a snapshot.
+ */
 import { operationOf } from '../../../checkers/raft/facts/client-facts.ts'
 import { type Finding, fact, inTrace, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
 import type { ScriptEvidence } from '../../contracts/script.ts'

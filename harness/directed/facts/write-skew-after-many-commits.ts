@@ -1,4 +1,7 @@
-/** The facts of write-skew-after-many-commits. They rest on what clients saw. */
+/**
+ * Judges the scenario write-skew-after-many-commits from the clients' history. The short transaction has committed, so
+ * the server must refuse the long one with a serialization failure.
+ */
 import type { ScriptEvidence } from '../../contracts/script.ts'
 import type { Fact } from '../../core/fact.ts'
 import type { ClientOp } from '../../core/history/op.ts'
@@ -46,7 +49,10 @@ function judged(long: ClientOp): Pick<Fact, 'status' | 'sentence'> {
   }
 }
 
-/** Returns true if the transaction committed, and read the list as it was before both transactions. */
+/**
+ * Returns true if the transaction committed without seeing the other transaction's append. It then read the initial
+ * list [1].
+ */
 function missedTheOther({ type, value }: ClientOp): boolean {
   return type === 'ok' && (value as readonly Statement[]).some(([f, , seen]) => f === 'r' && String(seen) === '1')
 }

@@ -1,6 +1,7 @@
 /**
- * A compaction keeps the events of its own revision. In etcd-io/etcd#18089 it removes a delete there. In etcd-io/etcd#19179 it
- * does so only when it resumes after a crash, and had already removed the key's earlier revisions.
+ * An etcd compaction must keep the events of its own revision, so that a watch can start there. In etcd-io/etcd#18089
+ * it drops a delete event at that revision. In etcd-io/etcd#19179 it does so only when it resumes after a crash, and
+ * had already removed the key's earlier revisions.
  */
 import { operationOf } from '../../../checkers/raft/facts/client-facts.ts'
 import type { ClientRequest } from '../../contracts/client.ts'
@@ -22,7 +23,10 @@ import { reached, watchesOf, watchGuarantees } from './facts.ts'
 import { CALL_MS, change, ON_WATCHES, puts, stream, WATCHED } from './steps.ts'
 
 const GUARANTEE = 'a watch from the revision of a compaction gets the delete at that revision'
-/** These filler changes make a compaction take a few seconds with `compaction=slow`. */
+/**
+ * The number of transactions that write unrelated keys, so that a compaction takes a few seconds with
+ * `compaction=slow`.
+ */
 const FILLING_CHANGES = 5
 const FILLING_KEYS = 100
 const COMPACTION_MS = 40_000
@@ -120,7 +124,10 @@ export const watchAfterCompactionCrash: DirectedScenario = {
   },
 }
 
-/** Puts a key, changes others, and deletes the first. Returns the requests that compact at the delete and watch from it. */
+/**
+ * Puts a key, writes some unrelated keys, and deletes the first key. Returns two unsent requests: a compaction at the
+ * delete's revision, and a watch from that revision.
+ */
 function* deleteKey({ nodes, tell }: ScriptContext, fillingChanges: number): Step<Prepared> {
   const [node = ''] = nodes
   yield* ready(nodes, 30_000)

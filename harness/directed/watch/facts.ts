@@ -1,4 +1,7 @@
-/** The facts that the watch scenarios share. Each script notes its main stream as the operation `watch`. */
+/**
+ * The checks that the etcd watch scenarios share. Each script records the watch stream to be judged under the name
+ * `watch`.
+ */
 import { operationOf } from '../../../checkers/raft/facts/client-facts.ts'
 import { type Finding, fact, proved, refuted, unknown } from '../../../checkers/raft/facts/sentences.ts'
 import { watchChecker } from '../../../checkers/watch/watch.ts'

@@ -1,12 +1,15 @@
-/** etcd-io/etcd#15220: the member answers a progress request at once, although the watch still waits for old events. */
+/**
+ * etcd-io/etcd#15220: a member answers a watch's progress request at once with its current revision, although it has
+ * not yet sent that watch the older events.
+ */
 import type { DirectedScenario } from '../../contracts/script.ts'
 import { ready, succeed } from '../../contracts/script-steps.ts'
 import { reached, watchesOf, watchGuarantees } from './facts.ts'
 import { CALL_MS, ON_WATCHES, puts, stream, WATCHED } from './steps.ts'
 
 /**
- * The script tries several streams, because etcd sends old events every 100 ms and may do so just before a request
- * arrives.
+ * The script opens several watch streams, because one can miss the race. etcd sends a lagging watch its old events
+ * every 100 ms, and may do so just before the progress request arrives.
  */
 const STREAMS = ['watch', 'watch-2', 'watch-3', 'watch-4', 'watch-5', 'watch-6']
 

@@ -1,4 +1,7 @@
-/** The steps and constants that the watch scenarios share. */
+/**
+ * The constants and script helpers that the etcd watch scenarios share, such as writing keys and building a watch
+ * request.
+ */
 import type { ClientRequest } from '../../contracts/client.ts'
 import type { DirectedScenario, Script, ScriptContext } from '../../contracts/script.ts'
 import { READ } from '../../contracts/script-opening.ts'
@@ -36,7 +39,10 @@ export function stream(request: Omit<StreamRequest, 'ms'>, ms = CALL_MS): Client
 /** The value of the final write. It is higher than any value that a script writes. */
 const LAST_VALUE = 1_000_000
 
-/** Makes a final write, and checks that a watch on every node delivers it. */
+/**
+ * Makes a final write, and watches from its revision on every node, so that the checker can see whether each node
+ * delivers it.
+ */
 function* closing({ nodes }: Pick<ScriptContext, 'nodes'>): Script {
   const last = yield* puts(nodes[0] ?? '', LAST_VALUE)
   for (const node of nodes)

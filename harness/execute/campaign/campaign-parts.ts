@@ -1,4 +1,7 @@
-/** Looks up the parts of a campaign, such as the system and the workload, by the names that a case stores. */
+/**
+ * Looks up the system, the workload and the fault families for a case, which is one generated run of a campaign and
+ * stores only their names.
+ */
 
 import { compose } from '../../../checkers/compose.ts'
 import { FAULT_FAMILIES, faultFamily } from '../../../nemesis/index.ts'
@@ -16,10 +19,16 @@ import { unknownName } from '../../core/nearest.ts'
 import { parseSettings } from '../../scenario/option-values.ts'
 import { workloadNamed } from '../../workloads/index.ts'
 
-/** A case has few operations per register. If its check needs more steps, the time is better spent on another seed. */
+/**
+ * The checkers' search budget in a campaign. A generated run has few operations per register, so if its check needs
+ * more search steps, the time is better spent on another seed.
+ */
 const BUDGET: Budget = { ...DEFAULT_BUDGET, steps: 2_000_000 }
 
-/** Throws UsageError UNKNOWN_SYSTEM, WORKLOAD_UNSUPPORTED, or NOT_SIMULATED for a system that runs in containers. */
+/**
+ * Returns the simulated system of this name, if campaigns can run on it. Throws UsageError UNKNOWN_SYSTEM,
+ * WORKLOAD_UNSUPPORTED, or NOT_SIMULATED for a system that runs in containers.
+ */
 export function simulatedSystem(name: string): SimSystem {
   const system = systemNamed(name)
   if (system.runtime !== 'sim')
@@ -34,8 +43,8 @@ export function simulatedSystem(name: string): SimSystem {
 }
 
 /**
- * Returns the settings that every case gets: the given ones, and those that the bug needs in order to show. Throws
- * UsageError UNKNOWN_SETTING, SETTING_VALUE or UNKNOWN_BUG.
+ * Returns the system's settings for every run of a campaign. If a deliberate bug is chosen, they also switch it on and
+ * include the settings that expose it. Throws UsageError UNKNOWN_SETTING, SETTING_VALUE or UNKNOWN_BUG.
  */
 export function settingsFromOptions(system: SimSystem, given: readonly string[], bug: string | undefined): Settings {
   const settings = parseSettings(given)

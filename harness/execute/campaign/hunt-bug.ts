@@ -24,8 +24,8 @@ const SYSTEM = 'raft-kv'
 export type SeedSearch = { readonly budget: number; readonly workers: number }
 
 /**
- * Returns the bug's row in the table of `ordeal bugs`. Without `search`, it tries the seed that is known to expose the
- * bug.
+ * Tests whether a deliberate bug is caught by its script and by a random run, and returns its row for `ordeal bugs`.
+ * Without `search`, it tries only the seed that is known to expose the bug.
  */
 export async function huntBug(bug: Bug, search: SeedSearch | undefined, observer: Observer): Promise<KillRow> {
   observer.onStep?.(`${bug.name}: script`)

@@ -24,17 +24,20 @@ export type Campaign = DrawOptions & {
 
 export type CampaignOptions = {
   readonly out: string
-  /** Valid cases keep their files too if this is set. */
+  /** If true, the files of valid runs are written too, and not only those of failing runs. */
   readonly keep?: boolean
   readonly untilFailure?: boolean
 }
 
 /** At most this many cases keep their files. Any other case can be run again from its seed. */
 const KEPT_MAX = 10
-/** This many failing seeds get a line while the campaign runs. The progress line counts the others. */
+/** Only the first this many failing seeds are printed while the campaign runs. The progress line counts the others. */
 const ANNOUNCED_MAX = 3
 
-/** Adds each case to the caller's tally, so that the caller can print the tally even after an error or a signal. */
+/**
+ * Runs the campaign's seeds and adds each result to `tally`. The caller owns the tally, so that it can print it even
+ * after an error or a signal.
+ */
 export async function runCampaign(
   campaign: Campaign,
   options: CampaignOptions,
@@ -70,7 +73,9 @@ export function exploreSeeds(campaign: Campaign, signal: AbortSignal | undefined
   return inOrder<ExploreTask, Explored>(tasks(), { module, workers, ...(signal && { signal }) })
 }
 
-/** Runs the seed again and keeps its files. A failing disk causes only a warning, since the seed repeats the case. */
+/**
+ * Runs the seed again and writes its files. A failed write causes only a warning, since the seed reproduces the run.
+ */
 function keepSeed(
   { system, seed, draw }: ExploreTask,
   out: string,

@@ -16,8 +16,8 @@ import { keepCase } from './stored-case.ts'
 const YIELD_MS = 50
 
 /**
- * Shrinks the case until `untilMs`, and resolves with undefined if the case itself no longer shows the anomaly. A
- * candidate that throws does not count as showing it.
+ * Searches for a smaller case with the same anomaly, until `performance.now()` reaches `untilMs`. Resolves with
+ * undefined if the original case no longer shows the anomaly. A candidate that throws does not count as showing it.
  */
 export async function searchSmallest(
   planned: Case,

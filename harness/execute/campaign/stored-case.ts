@@ -80,7 +80,10 @@ function wholeCase(json: unknown): Case {
   return planned
 }
 
-/** Throws UsageError NOT_A_CASE or CASE_FORMAT, or UNKNOWN_OPTION if the case has an unknown simulator parameter. */
+/**
+ * Reads a stored campaign case with its result and history. Throws UsageError NOT_A_CASE or CASE_FORMAT, or
+ * UNKNOWN_OPTION if the case has an unknown simulator parameter.
+ */
 export function readCaseRun(directory: string): StoredRunOfCase {
   if (!isCaseRun(directory)) {
     throw new UsageError('NOT_A_CASE', `${directory} is not the folder of a case: it has no ${CASE_FILE}`, {

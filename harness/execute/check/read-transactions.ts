@@ -18,8 +18,8 @@ import { unknownName } from '../../core/nearest.ts'
 
 const FORMATS = ['auto', 'jsonl', 'jepsen-edn', 'jepsen-json', 'jepsen-log', 'dbcop', 'cobra', 'plume', 'awdit']
 /**
- * A folder with one of these files is read through that file. Any other folder is taken for Cobra's, with a log for
- * each session.
+ * If the user names a folder, the first of these files in it is read. A folder with none of them is read in Cobra's
+ * format, which has a log file for each session.
  */
 const FILES_IN_FOLDER = ['history.bincode', 'history.edn', 'history.jsonl', 'history.json', 'history.txt']
 /** Binary files have the same size limit as text files. */
@@ -33,7 +33,10 @@ export type TransactionFile = {
 
 const NAMED_BY_LINE = 'A transaction is named after the line where it begins.'
 
-/** Throws UsageError, MalformedHistory, and whatever the file system throws. */
+/**
+ * Reads a transaction history from a file or folder, and detects its format unless one is given. Throws UsageError,
+ * MalformedHistory, and whatever the file system throws.
+ */
 export function readTransactions(given: string, format = 'auto', initial?: Initial): TransactionFile {
   if (!FORMATS.includes(format)) throw unknownName('UNKNOWN_FORMAT', 'format', format, FORMATS)
   const path = FILES_IN_FOLDER.map((name) => join(given, name)).find(existsSync) ?? given

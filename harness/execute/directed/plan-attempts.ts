@@ -42,9 +42,9 @@ const WAYS: readonly ScenarioForm['by'][] = ['messages', 'packets', 'clients']
 const PROXIED: Settings = { peers: 'proxied' }
 
 /**
- * Plans the named scenarios. Without names, it plans every form of every guarantee that the system can run. A simulated
- * system uses `randomSeed` unless the options give a seed. Throws UsageError for an unknown name, form, system or
- * setting, and if no form is left to run.
+ * Plans the named directed scenarios. Without names, it plans every variant that the system can run, except for
+ * scenarios that reproduce an upstream bug. A simulated system uses `randomSeed` unless the options give a seed. Throws
+ * UsageError for an unknown name, variant, system or setting, and if nothing is left to run.
  */
 export function planScripts(
   names: readonly string[],
@@ -137,7 +137,10 @@ function wayNamed(text: string | undefined): ScenarioForm['by'] | undefined {
   return way
 }
 
-/** Returns the seed for a simulated system, and the version, image and limits for a system in containers. */
+/**
+ * Returns the part of a plan that the options choose: the seed for a simulated system, or the version, image and
+ * resource limits for a system in containers.
+ */
 function choicesOf(
   system: System,
   options: ScriptOptions,

@@ -48,7 +48,10 @@ export function nthAttempt(plan: ScriptPlan, i: number): ScriptPlan {
   return { ...plan, seed: ((plan.seed ?? 0) + i) % (SEED_MAX + 1) }
 }
 
-/** Simulates an attempt, and retries it with derived seeds until it reaches its situation. */
+/**
+ * Runs a directed scenario in the simulator. If the script fails to force its intended situation, it is retried a few
+ * times with derived seeds.
+ */
 export function simulate(attemptPlan: AttemptPlan): SimulatedAttempt {
   return simulateUntilReached((attempt) => {
     const finished = simulateTry({ ...attemptPlan, plan: { ...attemptPlan.plan, attempt } })

@@ -94,6 +94,6 @@ async function* servedHere(tasks: Iterable<SimulationTask>, signal: AbortSignal 
   for (const task of tasks) {
     signal?.throwIfAborted()
     yield await serveSimulations(task)
-    await setImmediate() // This lets signal handlers run between two attempts.
+    await setImmediate() // Yield to the event loop, so that signal handlers can run between two attempts.
   }
 }

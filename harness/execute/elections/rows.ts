@@ -1,4 +1,7 @@
-/** Makes a row of the election table from one run, and adds rows up. */
+/**
+ * Builds the rows of the table that `ordeal elections` prints. Each run gives one row, and the rows of several seeds
+ * can be summed.
+ */
 import { overallVerdict } from '../../../checkers/compose.ts'
 import { added } from '../../../checkers/figures.ts'
 import { figuresOf, type LeadershipFigures } from '../../core/election.ts'

@@ -18,14 +18,14 @@ import type { Observer } from '../observer.ts'
 type Docker = Engine['docker']
 
 /**
- * A live process restores a broken lease connection within half a second. A lease still lost after this time is
- * abandoned.
+ * The time to wait before a cluster counts as abandoned. A process proves that it is alive by holding a connection to
+ * the engine (its lease), and restores a broken one within half a second.
  */
 const RECONNECTED_MS = 2_000
 
 /**
- * A process takes its lease right after creating it. If the lease is not taken after this time, the process died in
- * between.
+ * A process connects to its cluster's lease container right after creating it, to prove that it is alive. If it has not
+ * connected after this time, it is assumed to have died.
  */
 const TAKEN_MS = 60_000
 
@@ -41,7 +41,7 @@ export function chooseOwn(clusters: readonly FoundCluster[], place: Place): Choi
   })
 }
 
-/** Chooses the clusters that dead processes of any host left behind, if they are older than `least`. */
+/** Chooses the clusters that dead processes of any host left behind, if they were created more than `least.ms` ago. */
 export async function chooseOlder(
   docker: Docker,
   first: readonly FoundCluster[],

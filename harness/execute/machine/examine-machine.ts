@@ -10,7 +10,10 @@ import { isExecutable } from '../../runtime/docker/tools.ts'
 import { wallClockRefusal } from '../../runtime/docker/wall-clock/probe.ts'
 import { imageRows } from './image-recipes.ts'
 
-/** A finding answers one question about the machine. If the answer is not good, `follows` states the consequence. */
+/**
+ * The result of one check of `ordeal doctor`, such as whether there is enough memory. If something is lacking,
+ * `follows` states the consequence.
+ */
 export type MachineFinding = {
   readonly state: 'good' | 'lacking'
   readonly what: string
@@ -24,7 +27,10 @@ const GIB = 2 ** 30
 /** This much memory holds five etcd nodes, their helper containers and the history. */
 const MEMORY_WANTED = 2 * GIB
 
-/** `tryLinks` starts a container that probes the engine's kernel, so the caller decides how it can be interrupted. */
+/**
+ * Checks Node, the memory, the container engine and the browser. `tryLinks` starts a container that tests the engine's
+ * kernel for slow and lossy links. The caller supplies it, and so decides how it can be interrupted.
+ */
 export async function examineMachine(tryLinks: () => Promise<unknown>): Promise<readonly MachineFinding[]> {
   const node: MachineFinding = { state: 'good', what: `Node ${process.version}` }
   return [node, memoryFinding(), ...(await engineFindings(tryLinks)), chromiumFinding()]
@@ -94,7 +100,8 @@ async function badLinksFinding(hasLinksImage: boolean, tryLinks: () => Promise<u
 }
 
 /**
- * Partitions use packet filters in the nodes' networks. This asks the engine, whose kernel may not be this machine's.
+ * Reports whether partitions can use packet filters, which is in doubt on a rootless engine. It asks the engine, whose
+ * kernel may not be this machine's.
  */
 async function packetFilterFinding({ docker }: Engine): Promise<MachineFinding> {
   const info = (await docker.info()) as { readonly SecurityOptions?: readonly string[] }

@@ -49,7 +49,10 @@ export type StoredAttempt = {
   readonly details: AttemptFacts & { readonly story: ScriptNotes }
 }
 
-/** Throws UsageError NOT_A_SCRIPT, SCRIPT_CUT_OFF or RECORD_FORMAT. */
+/**
+ * Reads the plan and the recorded details of a directed scenario's attempt from its folder. Throws UsageError
+ * NOT_A_SCRIPT, SCRIPT_CUT_OFF, RECORD_FORMAT or NOT_JSON.
+ */
 export function readAttempt(directory: string): StoredAttempt {
   if (!isScriptRun(directory))
     throw new UsageError('NOT_A_SCRIPT', `${directory} has no ${PLAN_FILE}`, { facts: { directory } })

@@ -35,7 +35,10 @@ import { directedObject } from '../../workloads/directed.ts'
 /** This deadline covers all phases of an attempt. The longest scenario needs a third of it. */
 const ATTEMPT_DEADLINE_MS = 180_000
 const READY_MS = 60_000
-/** The closing writes use a separate key, so that they do not overwrite what the script wrote. */
+/**
+ * The key of the two writes that make the commit index durable before the final reads. It is separate, so that they do
+ * not overwrite what the script wrote.
+ */
 const FLUSH_KEY = 'flush'
 
 export type AttemptParts = {
@@ -48,7 +51,7 @@ export type AttemptParts = {
 
 export type AttemptTrace = {
   readonly notes: ScriptNotes
-  /** A reason for each phase that stopped early. */
+  /** Why the script, the healing or the final reads stopped early, with one line for each that did. */
   readonly reasons: readonly string[]
   readonly conductor: ScriptConductor
 }
@@ -79,7 +82,8 @@ export function* runAttemptOnRuntime({ scenario, form, runtime, record, onStep }
     reasons,
   )
   conductor.phase('final')
-  // The final reads happen even if the script stopped early, because they may show a violation by themselves.
+  // Make the final reads if the cluster was healed. They happen even if the script stopped early, because they may show
+  // a violation by themselves.
   if (isHealed) {
     onStep?.('the closing reads')
     yield* runPhase(
@@ -111,7 +115,8 @@ function* runPhase(step: string, script: Script, conductor: ScriptConductor, rea
 }
 
 /**
- * Creates empty notes, and the recorder with which a script fills them. The notes survive a script that stops early.
+ * Creates the notes in which a script records its nodes' roles, key operations and times for the later checks, and the
+ * recorder that fills them. The notes survive a script that stops early.
  */
 function newNotes(): { readonly notes: ScriptNotes; readonly tell: NoteRecorder } {
   const roles: Record<string, string> = {}

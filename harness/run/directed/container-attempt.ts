@@ -30,7 +30,10 @@ export type ContainerAttemptParts = {
   readonly signal: AbortSignal
 }
 
-/** Rejects with EnvironmentError, PluginError or the signal's reason. The cluster is removed in every case. */
+/**
+ * Runs one attempt of a directed scenario on a new cluster, and stores its files. Rejects with EnvironmentError,
+ * PluginError or the signal's reason. The cluster is removed in every case.
+ */
 export async function runContainerAttempt(parts: ContainerAttemptParts): Promise<void> {
   const { store, monotonicNs } = parts
   const began = monotonicNs()

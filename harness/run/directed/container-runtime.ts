@@ -21,7 +21,7 @@ export class ContainerRuntime implements ScriptRuntime {
   readonly #startNs: number
   readonly #calls: Promise<void>[] = []
   /**
-   * The error of an operation that could not be executed at all. It is stored because no step may be awaiting that
+   * The first exception from a client. It is stored for later, because the script may not be waiting for that
    * operation.
    */
   #failed: { readonly error: unknown } | undefined
@@ -35,8 +35,8 @@ export class ContainerRuntime implements ScriptRuntime {
   }
 
   /**
-   * Rejects with a step's error or the signal's reason. It also rejects if a client throws, even one that no step
-   * awaits.
+   * Runs a script to its end, by awaiting each promise that it yields. Rejects with the script's error or the signal's
+   * reason. It also rejects if a client throws, even in an operation that the script does not wait for.
    */
   async run<Result>(steps: Steps<Result>): Promise<Result> {
     let step = steps.next()
@@ -104,8 +104,8 @@ export class ContainerRuntime implements ScriptRuntime {
   }
 
   /**
-   * Rejects only if the client itself throws, which is a bug in the client. A failure of the system becomes a
-   * completion.
+   * Executes one operation on a new client, and passes its completion to `done`. A missed deadline completes as info.
+   * Rejects only if the client itself throws, which is a bug in the client.
    */
   async #invoke(call: Call, done: (completion: Completion) => void): Promise<void> {
     const { node, request, deadlineMs } = call

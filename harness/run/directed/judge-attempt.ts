@@ -1,6 +1,6 @@
 /**
- * Turns a finished attempt into its record. The facts are judged from the script's notes and the evidence, and the
- * checkers judge the clients' history.
+ * Turns a finished attempt of a directed scenario into its record. The scenario's own checks (its facts) examine the
+ * script's notes and the nodes' logs, and the usual checkers judge the clients' history.
  */
 
 import { compose } from '../../../checkers/compose.ts'
@@ -70,7 +70,10 @@ export function recordOf(judged: FinishedAttempt): ScriptRecord {
   }
 }
 
-/** A violation in the clients' history makes the verdict invalid, even if the script did not reach its situation. */
+/**
+ * Merges the result of the scenario's own checks with the checkers' verdicts. A violation in the clients' history makes
+ * the verdict invalid, even if the script failed to force its intended situation.
+ */
 function verdictOf(outcome: ScenarioOutcome, results: readonly CheckResult[]): Verdict {
   const ofFacts: Verdict = outcome === 'held' ? 'valid' : outcome === 'violated' ? 'invalid' : 'unknown'
   const ofClients = results.flatMap(({ verdict }) => (verdict === 'not-applicable' ? [] : [verdict]))

@@ -10,12 +10,16 @@ import type { ScriptNotes } from '../../core/script-notes.ts'
 
 /** At most this many entries of each log are shown, starting just before the entry that the script noted. */
 const ENTRIES_MAX = 7
-/** At most this many moments are shown. There is one for each term, and no script passes through more terms. */
+/**
+ * The report shows at most this many side-by-side views of the logs: one for each new term, and one for the end. No
+ * script passes through more terms.
+ */
 const MOMENTS_MAX = 8
 
 /**
- * Returns no moments if the notes name no log entry. A member that never reached a term is absent from that term's
- * moment.
+ * Returns the members' logs as they were at the start of each term after that of the script's write, and at the end. A
+ * member is left out of the terms that it never reached. The result is empty if the script recorded no term and index
+ * for its write.
  */
 export function logMoments({ numbers }: ScriptNotes, { members }: RaftEvidence): readonly LogMoment[] {
   const { T, i } = numbers
@@ -70,7 +74,7 @@ function whatOf({ kind, request }: LogEntry): string {
   return write === undefined ? request.kind : writeText(write)
 }
 
-/** Drops each moment that shows the same logs as the moment before it. */
+/** Drops each view of the members' logs that is identical to the view before it. */
 function withoutRepetition(moments: readonly LogMoment[]): readonly LogMoment[] {
   return moments.filter((moment, i) => JSON.stringify(moment.members) !== JSON.stringify(moments[i - 1]?.members))
 }

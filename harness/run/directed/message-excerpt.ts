@@ -13,8 +13,9 @@ const COPIES_MAX = 1
 type Excerpt = { readonly messages: readonly TraceRecord[]; readonly leftOut: number }
 
 /**
- * Returns the selected messages in order. It omits terms before the noted leader's term, and repeats on one link.
- * Messages for reads appear only if a fact cites them.
+ * Returns the Raft messages to show in the report, in order. It omits those from terms before the script's first
+ * leader, and repeats on the same link. ReadIndex traffic appears only if one of the scenario's checks cites it as
+ * proof.
  */
 export function messageExcerpt(
   { numbers }: ScriptNotes,
@@ -58,7 +59,10 @@ function isRelevant({ message, fate, delivered }: TraceRecord, term: number, ind
   return type === 'heartbeat' && fate === 'dropped'
 }
 
-/** Returns a key that is equal for two messages if a reader would regard them as copies. */
+/**
+ * Returns a key that is equal for a message and its resends: the same link, type, term and log position, and the same
+ * fate, such as dropped.
+ */
 function copyKey({ message, fate }: TraceRecord): string {
   const { from, to, type, term, reject, commit, index }: RaftMessage = message
   const last = message.entries.at(-1)?.index ?? 0

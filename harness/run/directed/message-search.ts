@@ -17,7 +17,10 @@ export class MessageSearch {
     this.#patterns = patterns
   }
 
-  /** Returns the first match of each pattern, or undefined while a pattern has none. It scans only the new records. */
+  /**
+   * Returns the first traced message that matches each pattern, or undefined until every pattern has a match. It scans
+   * only the messages since the last call.
+   */
   look(): readonly TraceRecord[] | undefined {
     const count = this.#messages.count()
     if (count > this.#seen) {

@@ -34,8 +34,8 @@ export type SimulatedAttemptParts = {
 const NOTHING: RaftEvidence = { members: [], atRest: false }
 
 /**
- * Throws PluginError if the script or the system breaks its contract, and InternalError SIM_STUCK if the simulation
- * stalls.
+ * Runs a directed scenario once on the simulated cluster, and returns its history and logs for judging. Throws
+ * PluginError if the script or the system breaks its contract, and InternalError SIM_STUCK if the simulation stalls.
  */
 export function runSimulatedAttempt(parts: SimulatedAttemptParts): FinishedAttempt {
   const { scenario, plan, cluster, logged } = parts

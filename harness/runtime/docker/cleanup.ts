@@ -73,7 +73,10 @@ export class UndoList {
 
 const ofThisProcess = new UndoList()
 
-/** Registers a cleanup action for this process. See UndoList.add. */
+/**
+ * Registers a cleanup action to run before this process exits, and returns a function that runs it now. `left`
+ * describes what remains if it fails.
+ */
 export function undoLater(undo: Undo, left?: string): () => Promise<void> {
   return ofThisProcess.add(undo, left)
 }

@@ -1,4 +1,7 @@
-/** Assembles the fault ports of a cluster in containers. */
+/**
+ * Assembles the mechanisms that inject faults into a cluster in containers, such as killing processes and cutting
+ * links. Each is called a port.
+ */
 import type { PeerProxy } from '../../contracts/peer-proxy.ts'
 import {
   type AsyncPorts,
@@ -23,16 +26,25 @@ import { ProxiedLinksPort } from './ports/proxied-links-port.ts'
 import { BadLinks } from './quality/bad-links.ts'
 import type { WallClockPort } from './wall-clock/wall-clock-port.ts'
 
-/** A node as the ports see it. Its containers and its address may change when it restarts, so ports read them at each use. */
+/**
+ * A node with everything that fault injection needs. Its containers and its address may change when it restarts, so
+ * they must be read at each use.
+ */
 export type PortNode = DockerNode & LinkNode & CpuNode
 
-/** Performs the steps and measures the checks of one port. */
+/**
+ * Implements one mechanism of fault injection. `perform` applies or heals a fault, and `measure` checks whether it is
+ * in force.
+ */
 type Handler<Port extends PortName> = {
   perform(step: StepOf<Port>): Promise<void> | void
   measure(check: CheckOf<Port>): Promise<Measurement> | Measurement
 }
 
-/** A handler is undefined if this cluster lacks the port. admin/administrator.ts adds `admin` and `version` later. */
+/**
+ * The implementation of each fault mechanism (port), or undefined if this cluster lacks it. admin/administrator.ts adds
+ * `admin` and `version` later.
+ */
 type Handlers = { readonly [Port in Exclude<PortOf<'containers'>, 'admin' | 'version'>]: Handler<Port> | undefined }
 
 type Links = Handler<'links'> & {
@@ -47,8 +59,9 @@ export type ClusterPorts = AsyncPorts & {
 }
 
 /**
- * Links are cut by packet rules in the nodes, or at the peer proxy if there is one. Behind a proxy all peer packets come from the
- * proxy's address and cannot be treated by sender, so such a cluster has no `quality` and no `rate` port.
+ * Builds the fault mechanisms (ports) of a cluster. Links are cut by packet rules in the nodes, or at the peer proxy if
+ * there is one. Behind a proxy all peer packets come from the proxy's address, so links cannot be degraded or throttled
+ * by sender, and the ports `quality` and `rate` are absent.
  */
 export async function clusterPorts(
   nodes: readonly PortNode[],
@@ -91,8 +104,8 @@ function handlerOf(handlers: Handlers, port: PortName): Handler<PortName> {
 }
 
 /**
- * Wraps the handler that kills and starts servers, so that clock skew is reapplied after each step. A restarted server
- * would otherwise see the true time for a while.
+ * Wraps the handler that kills and starts servers, so that clock skew is reapplied after each of its actions. A
+ * restarted server would otherwise see the true time for a while.
  */
 function keepingClocksSkewed(processes: ProcessPort, wallClocks: WallClockPort | undefined): Handler<'process'> {
   return {

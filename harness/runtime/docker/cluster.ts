@@ -55,11 +55,14 @@ export type ClusterOptions = {
   /** The images of roles that do not use `image`, by role name. */
   readonly roleImages?: { readonly [role: string]: string }
   readonly version: string
-  /** The version that the `version` port upgrades nodes to. */
+  /** The version and image that the fault `upgrade` moves nodes to. */
   readonly upgrade?: Upgrade
   /** The resource limits of each node. An omitted limit has its default. */
   readonly limits?: NodeLimits
-  /** The ports that faults will need. The servers' clocks are patched only if `wall-clock` or `clock` is listed. */
+  /**
+   * The injection mechanisms that the run's faults will need. The servers' clocks are patched only if `wall-clock` or
+   * `clock` is listed.
+   */
   readonly ports?: readonly PortName[]
   readonly onProgress?: (text: string) => void
   /** Aborting this signal cancels the start and removes what was created. */
@@ -89,8 +92,9 @@ const EXAMINE_DEADLINE_MS = 10_000
 const FEATURES_DEADLINE_MS = 1_000
 
 /**
- * Resolves when every node answers. Throws EnvironmentError NO_ENGINE, IMAGE_MISSING, RUN_NAME_TAKEN, NODE_NOT_STARTED,
- * NODES_UNREACHABLE, NODE_DIED, WALL_CLOCK_REFUSED or NOT_READY, having removed what it made and nothing else.
+ * Starts the nodes in containers, and resolves when every node answers. If that fails, it removes what it created and
+ * throws EnvironmentError NO_ENGINE, IMAGE_MISSING, RUN_NAME_TAKEN, NODE_NOT_STARTED, NODES_UNREACHABLE, NODE_DIED,
+ * WALL_CLOCK_REFUSED or NOT_READY.
  */
 export async function startCluster(system: ContainerSystem, options: ClusterOptions): Promise<AsyncCluster> {
   refuseUnknown('startCluster()', options, OPTIONS)
@@ -122,7 +126,9 @@ export async function startCluster(system: ContainerSystem, options: ClusterOpti
     const own = await createLease(engine.docker, helperImage, labels)
     lease = own
     const taken = own.take()
-    taken.catch(() => {}) // This is awaited below, once `proxy` is set, so that a failure stops the proxy too.
+    // Avoid an unhandled rejection. The promise is awaited only after `proxy` is set, so that the cleanup after a
+    // failure stops the proxy too.
+    taken.catch(() => {})
     const planned = await planNodes(system, options, engine, labels)
     proxy = planned.proxy
     await taken

@@ -22,8 +22,9 @@ export type EngineObject = {
 type ContainerObject = EngineObject & { readonly state: string }
 
 /**
- * The state of a cluster's lease (lease.ts). `not taken` means that the lease was created a moment ago, or that its
- * creator died right after that. `none` means that an ordeal version without leases made the cluster.
+ * The state of a cluster's lease, a container that runs as long as the cluster's creator lives (lease.ts). `not taken`
+ * means that the container was created but not started: it is new, or its creator died in between. `none` means that an
+ * ordeal version without leases made the cluster.
  */
 type LeaseState = 'held' | 'not taken' | 'lost' | 'none'
 
@@ -59,13 +60,16 @@ export async function findClusters(docker: Docker, label: string = RUN_LABEL): P
 }
 
 /**
- * The time to wait for the lease of a process that was just killed, since the engine needs a moment to stop the lease
- * container.
+ * The longest wait for a lease container to stop after the process that created it was killed. The engine needs a
+ * moment to notice that.
  */
 const ENDING_MS = 2_000
 const LOOK_AGAIN_MS = 100
 
-/** Returns all clusters, after waiting briefly for the leases of dead processes on this machine to end. */
+/**
+ * Returns all clusters in the engine. If a cluster's creator on this machine is dead but its lease container still
+ * runs, it first waits up to two seconds for that container to stop.
+ */
 export async function findSettledClusters(docker: Docker, place: Place): Promise<readonly FoundCluster[]> {
   const deadline = performance.now() + ENDING_MS
   for (;;) {
@@ -187,7 +191,8 @@ async function removeContainer(container: Docker.Container, force: boolean): Pro
     await container.remove({ force, v: true })
   } catch (error) {
     if (!/removal .* in progress/.test(messageOf(error))) throw error
-    // Another process is removing the container, and its volumes are in use until that ends.
+    // Another process is already removing the container. Wait until it is gone, because its volumes cannot be removed
+    // before that.
     await container.wait({ condition: 'removed' })
   }
 }

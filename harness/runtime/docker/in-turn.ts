@@ -4,7 +4,7 @@ export class InTurn {
 
   take<Result>(action: () => Promise<Result>): Promise<Result> {
     const result = this.#last.then(action)
-    this.#last = result.catch(() => {}) // The caller receives the error, and the next action still runs.
+    this.#last = result.catch(() => {}) // A failed action rejects only for its own caller, and the next still runs.
     return result
   }
 }

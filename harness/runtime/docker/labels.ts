@@ -13,8 +13,8 @@ export const CLUSTER_LABEL = 'ordeal.cluster'
 /** This label names the lease container, whose standard input the cluster's creator holds open (lease.ts). */
 export const LEASE_LABEL = 'ordeal.lease'
 /**
- * This label marks a helper in a user's container network. Such a helper must be stopped before it is removed, so that
- * it removes its packet rules.
+ * This label marks a helper container that shares the network namespace of a container that the user started. Such a
+ * helper must be stopped gracefully before it is removed, so that it deletes its packet rules there.
  */
 export const ATTACHED_LABEL = 'ordeal.attached'
 const PID = 'ordeal.pid'

@@ -73,7 +73,7 @@ export class Lease {
       hijack: true,
     })) as Duplex
     this.#connection = connection
-    connection.on('error', () => {}) // The close handler deals with a broken connection.
+    connection.on('error', () => {}) // Ignore socket errors, since the close handler reconnects.
     connection.resume()
     if (connection instanceof Socket) {
       connection.setKeepAlive(true, KEEP_ALIVE_MS)
@@ -113,8 +113,9 @@ export class Lease {
 }
 
 /**
- * Creates the lease, which is the first object of a cluster. Leftovers of dead processes on this machine are removed if
- * they block the run's name. Throws EnvironmentError RUN_NAME_TAKEN if the name is still in use after that.
+ * Creates a cluster's lease container, before any of its other containers. If another cluster has the same run name, it
+ * removes what dead processes on this machine left in the engine and tries again. Throws EnvironmentError
+ * RUN_NAME_TAKEN if the name is still in use.
  */
 export async function createLease(docker: Docker, image: string, labels: Labels): Promise<Lease> {
   const run = labels[RUN_LABEL] ?? ''

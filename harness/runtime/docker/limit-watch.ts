@@ -63,7 +63,10 @@ export class LimitWatch {
     for (const stream of this.#streams) stream.destroy()
   }
 
-  /** Reads an engine stream. If the stream breaks early, the run continues, but a note says that watching stopped. */
+  /**
+   * Runs `read` on the engine's event stream or on a node's log stream. If the stream breaks, the run continues, and
+   * its result notes that `what` could no longer be watched.
+   */
   async #read(stream: Readable, what: string, read: () => Promise<void>): Promise<void> {
     this.#streams.add(stream)
     if (this.#isOver) stream.destroy()
@@ -80,7 +83,7 @@ export class LimitWatch {
     for await (const line of createInterface({ input: events })) {
       const { Action, Actor, time } = JSON.parse(line) as EngineEvent
       const node = this.#run.servers.get(Actor.Attributes['name'] ?? '')
-      if (node === undefined) continue // The container is a helper or a one-off command, not a server.
+      if (node === undefined) continue // Skip helpers and one-off commands: only servers are watched.
       const container = this.#docker.getContainer(Actor.ID)
       if (Action === 'start') void this.#follow(node, container)
       else void this.#noteKilled(node, container, new Date(time * 1_000))
@@ -90,7 +93,7 @@ export class LimitWatch {
   async #noteKilled(node: string, container: Docker.Container, at: Date): Promise<void> {
     const limit = await container.inspect().then(
       ({ HostConfig }) => HostConfig.Memory ?? 0,
-      () => 0, // The container was removed meanwhile.
+      () => 0, // The container is gone, so its memory limit is unknown.
     )
     this.#note(outOfMemory(node, limit), at)
   }

@@ -29,7 +29,7 @@ const NO_WAIT: WaitStrategy = {
   getStartupTimeout: () => 0,
 }
 
-/** An engine client whose `info` call returns the engine's id. */
+/** The part of a Docker client that is needed to read the engine's id, which `info` returns. */
 type Identified = { readonly info: () => Promise<unknown> }
 
 /**

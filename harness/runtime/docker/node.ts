@@ -41,8 +41,8 @@ export type NodeSetting = {
  */
 export async function startNode(setting: NodeSetting, node: NodeAddress, spec: ContainerSpec): Promise<DockerNode> {
   try {
-    // These steps run in sequence, since a parallel step could still be running when another fails, and would escape
-    // the cleanup.
+    // Create the volumes, the helper and the server one after another. In parallel, one could still be under way when
+    // another fails, and the cleanup would miss it.
     const volumes = await createVolumes(setting, node, spec)
     const helper = await startHelper(setting, node)
     const server = await startServer(setting, node, spec, helper, volumes)

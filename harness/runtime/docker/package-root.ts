@@ -22,6 +22,6 @@ function packageName(file: string): unknown {
     const content: unknown = JSON.parse(readFileSync(file, 'utf8'))
     return typeof content === 'object' && content !== null && 'name' in content ? content.name : undefined
   } catch {
-    return undefined // A missing or malformed package.json is not ordeal's.
+    return undefined // Treat a missing or malformed package.json as having no name.
   }
 }

@@ -76,7 +76,8 @@ export async function removeClusters(
     return removed.flat()
   }
   const leases = clusters.flatMap(({ leaseContainer }) => leaseContainer ?? [])
-  // Without `force`, the engine refuses to remove a lease container that is running again.
+  // Remove the lease containers first and without `force`. The engine refuses that for one that its creator has started
+  // again, and that cluster is then kept.
   const lost = when === 'always' ? [] : await removeAll(leases, false)
   const doomed = clusters.filter(
     ({ leaseContainer }) => when === 'always' || leaseContainer === undefined || gone.has(leaseContainer),

@@ -56,8 +56,8 @@ export function isOwnAddress(address: string): Promise<boolean> {
 }
 
 /**
- * Predicts from the existing bridges why containers are unreachable, for `ordeal doctor`, which starts nothing. Returns
- * undefined if they are reachable or only a run can show it.
+ * Returns the reason why this machine cannot reach containers, judging by the engine's existing bridge networks, since
+ * `ordeal doctor` starts no container. Returns undefined if they are reachable or only a run can show it.
  */
 export async function whyUnreachable(
   docker: Pick<Docker, 'listNetworks' | 'info'>,

@@ -11,7 +11,10 @@ export type OneOffCommand = {
   readonly labels: Labels
   readonly command: readonly string[]
   readonly rights: (typeof CONTAINER_KINDS)[keyof typeof CONTAINER_KINDS]
-  /** The network namespace to use, and the process namespace if the container joins another container's. */
+  /**
+   * The container's network (`NetworkMode`) and, optionally, another container whose process namespace it joins
+   * (`PidMode`).
+   */
   readonly place: Pick<Docker.HostConfig, 'NetworkMode' | 'PidMode'>
   /** The time after which the command is killed. */
   readonly deadlineMs: number

@@ -1,4 +1,7 @@
-/** Provides the probes that readiness.ts uses for servers in containers. */
+/**
+ * Provides what readiness.ts needs to wait for servers in containers: whether a server answers, whether it has exited,
+ * and its last log lines.
+ */
 import type Docker from 'dockerode'
 import type { ContainerSystem, NodeAddress } from '../../contracts/container-system.ts'
 import { EnvironmentError } from '../../core/errors.ts'
@@ -11,8 +14,8 @@ import { nodeNamed } from './node-named.ts'
 const LOG_LINES = 20
 
 /**
- * With the policy 'must live', a server that has exited fails the wait at once, since at start-up it will not come
- * back.
+ * Returns the functions that poll these servers for readiness. With 'must live', which is for a cluster's start, a
+ * server that has exited ends the wait at once with EnvironmentError NODE_DIED, since nothing would restart it.
  */
 export function serverQuestions(
   system: Pick<ContainerSystem, 'ready'>,

@@ -21,7 +21,10 @@ export async function makeTemporaryFolder(kind: string): Promise<string> {
 }
 
 const KEPT = 'ordeal-kept-'
-/** The time for which a kept folder survives, so that the user can inspect it. */
+/**
+ * A folder that `keepTemporaryFolder` saved for the user to inspect is not cleaned up until this long after its last
+ * change.
+ */
 const KEPT_MS = 7 * 24 * 3_600_000
 
 /**
@@ -83,9 +86,9 @@ function mountIn(path: string): string | undefined {
   try {
     mounts = readFileSync('/proc/self/mountinfo', 'utf8')
   } catch {
-    return undefined // Systems without /proc have no bind mounts.
+    return undefined // If /proc/self/mountinfo cannot be read, assume that nothing is mounted.
   }
-  // Field 5 is the mount point, with spaces escaped as octal numbers.
+  // Field 5 of each line of /proc/self/mountinfo is the mount point, with spaces escaped as octal numbers.
   return mounts
     .split('\n')
     .map((line) =>

@@ -1,6 +1,6 @@
 /**
- * Delays the start of a run until a holder has the lock. Otherwise the first fault aimed at the leader might find none
- * and be skipped.
+ * Delays the start of a run on a lock service until one of the competing clients has acquired the lock. Otherwise the
+ * first fault aimed at the leader might find none and be skipped.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { AsyncCluster } from '../../contracts/cluster.ts'

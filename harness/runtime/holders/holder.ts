@@ -19,8 +19,9 @@ export class Holder {
   readonly #node: string
   readonly #open: () => AsyncClient
   /**
-   * Maps each fencing token that this lock holder has acquired to the extra data that `commit` needs. A restarted
-   * holder starts with none, since work under older tokens ended with its process.
+   * Maps each fencing token that this lock holder has acquired to the `handle` that the lock service's client returned
+   * with it, which is passed back with each commit under that token. A restarted holder starts with none, since work
+   * under older tokens ended with its process.
    */
   readonly #tokens = new Map<number, Json | undefined>()
   #client: AsyncClient
@@ -61,8 +62,8 @@ export class Holder {
     if (this.#breach !== undefined) throw this.#breach
     if (f === 'leads') return { type: 'ok', value: this.claim() }
     if (f === 'act') return { type: 'ok', value: this.#tokens.has(value as number) ? value : null }
-    // An expired lock is given up first. Otherwise the holder would close the client during the commit, and the service
-    // would never see a deposed leader.
+    // If the lock has expired, give it up now, which replaces the client. Otherwise that could happen during the commit
+    // and abort it, and the lock service would never get a commit with a stale token to reject.
     this.#giveUpIfExpired()
     const handle = this.#tokens.get((value as Proposal).token)
     const proposal = { ...(value as Proposal), ...(handle !== undefined && { handle }) }

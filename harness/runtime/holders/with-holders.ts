@@ -25,8 +25,8 @@ export function withHolders(cluster: AsyncCluster, nodes: readonly string[]): As
     }
   }
 
-  // State hashes and Raft logs are not offered, because they need an idle cluster and holders keep writing until it
-  // stops.
+  // Remove `stateHashes` and `saveRaftLogs` from the wrapped cluster. Both need an idle cluster, but the lock holders
+  // keep writing until it stops.
   const { stateHashes: _hashes, saveRaftLogs: _logs, ...rest } = cluster
   return {
     ...rest,

@@ -63,7 +63,7 @@ export async function startLocalCluster(system: LocalSystem, options: LocalClust
     const ready = (deadlineMs: number) =>
       awaitReady(nodes, readinessOf(system, servers), { deadlineMs, signal, onProgress })
     await ready(READY_DEADLINE_MS)
-    for (const server of servers) server.requireRunning() // A node without clients counts as ready without any probe.
+    for (const server of servers) server.requireRunning() // Nodes without clients were not probed.
     await system.examine?.(plan, READY_DEADLINE_MS)
     return {
       nodes: nodes.map(({ name }) => name),
@@ -81,7 +81,7 @@ export async function startLocalCluster(system: LocalSystem, options: LocalClust
     }
   } catch (error) {
     await stop()
-    await made.undoAll() // This removes anything that was created after a signal had already stopped the cluster.
+    await made.undoAll() // Clean up again, in case a signal ran `stop` while the start was still creating things.
     throw error
   }
 }
@@ -89,10 +89,11 @@ export async function startLocalCluster(system: LocalSystem, options: LocalClust
 /** Starts the keeper process (keeper-main.ts), and returns a function that notifies it of started and ended servers. */
 async function startKeeper(folder: string, made: UndoList): Promise<(event: string, pid: number) => void> {
   const entry = join(import.meta.dirname, `keeper-main${extname(import.meta.filename)}`)
-  // The keeper is detached, so that a signal to the terminal's process group does not end it too.
+  // The cleanup process is detached, so that a signal to the terminal's process group, such as Ctrl-C, does not end it
+  // along with ordeal.
   const keeper = spawn(process.execPath, [entry, folder], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] })
   await once(keeper, 'spawn')
-  keeper.stdin.on('error', () => {}) // If the keeper was killed, ordeal still ends the servers itself.
+  keeper.stdin.on('error', () => {}) // Ignore a dead cleanup process: ordeal also ends the servers itself.
   const ended = once(keeper, 'exit')
   made.add(() => {
     keeper.stdin.end()

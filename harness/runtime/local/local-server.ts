@@ -41,7 +41,7 @@ export class LocalServer {
     const [program = '', ...args] = command
     const output = openSync(this.#log, 'a')
     const child = spawn(program, args, {
-      detached: true, // The server leads its own session, by which its descendants are found.
+      detached: true, // Start the server in a new session (setsid), whose id identifies its descendants.
       cwd: workingFolder,
       env: { ...process.env, ...environment },
       stdio: ['ignore', output, output],

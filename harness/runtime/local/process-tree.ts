@@ -73,7 +73,8 @@ function send(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(pid, signal)
   } catch {
-    // The process has just exited or belongs to another user. The fault's verification shows whether it still runs.
+    // Ignore the failed signal: the process has just exited or belongs to another user. The fault's verification shows
+    // whether it still runs.
   }
 }
 

@@ -7,7 +7,10 @@ import type { ClientRequest, Completion } from '../../contracts/client.ts'
 import type { Measurement, PortCheck, PortStep } from '../../contracts/ports.ts'
 import { requireNodes } from './port-names.ts'
 
-/** The access to the simulated cluster that the admin port needs. */
+/**
+ * The functions with which leadership transfers and membership changes are sent to the simulated leader, and retried
+ * after a delay.
+ */
 export type Operator = {
   /**
    * Sends a request to the leader and returns its immediate answer. Returns undefined if there is no leader or it does
@@ -24,7 +27,9 @@ export class AdminPort {
   readonly #operator: Operator
   /** For each fault, true if the leader accepted its request. */
   readonly #taken = new Map<number, boolean>()
-  /** The most recently requested members, until the cluster has them. */
+  /**
+   * The member list that the latest membership change asked for. It is cleared once the cluster has that membership.
+   */
   #wanted: { readonly nodes: readonly string[] } | undefined
 
   constructor(nodes: readonly string[], operator: Operator) {

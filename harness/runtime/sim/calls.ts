@@ -33,7 +33,10 @@ export class OpenCalls {
     return call
   }
 
-  /** Removes and returns all of a node's requests, in the order in which it received them. */
+  /**
+   * Removes and returns the client requests that this node has not answered yet, in the order in which it received
+   * them.
+   */
   takeAll(process: Process): readonly Call[] {
     const calls = [...this.#calls.values()].filter((call) => call.process === process)
     for (const { id } of calls) this.#calls.delete(id)

@@ -1,6 +1,6 @@
 /**
- * The simulator's port for faults between clients and nodes. It verifies a fault by checking what would happen to the
- * next request.
+ * Cuts or stalls the links from clients to simulated nodes. It verifies such a fault by checking what would happen to
+ * the next request.
  */
 
 import type { Measurement } from '../../contracts/ports.ts'

@@ -68,7 +68,10 @@ export class Clients {
     this.#complete(call, connectionLost(call))
   }
 
-  /** Delivers the result to the client. Without a completion, the client gets a timeout. */
+  /**
+   * Passes the outcome of a request to the client's callback. If `completion` is omitted, the outcome is an `info` for
+   * a timeout.
+   */
   deliverResult(call: Call, completion: Completion = deadlineOver(call)): void {
     call.isCompleted = true
     this.#timeline.happened(EVENT_KINDS.completion, call.process, call.id)

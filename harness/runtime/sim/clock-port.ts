@@ -1,4 +1,7 @@
-/** The simulator's port for monotonic clock faults. It verifies a fault by reading the simulated clocks. */
+/**
+ * Changes the rate of simulated nodes' monotonic clocks, or jumps them forward. It verifies such a fault by reading the
+ * clocks.
+ */
 import type { Measurement, PortCheck, PortStep } from '../../contracts/ports.ts'
 import { requireNodes } from './port-names.ts'
 

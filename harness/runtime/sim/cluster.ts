@@ -11,11 +11,17 @@ import { World } from './world.ts'
 
 /** A simulated cluster that also exposes its internal state, for evidence and tests. */
 export type ObservableSimCluster = SimCluster & {
-  /** The simulator time at which this cluster's clock showed 0. Observers receive simulator times. */
+  /**
+   * The simulator time at which `nowNs()` was 0, normally when the cluster became ready. Subtract it from the times
+   * that observers receive to get times of the run.
+   */
   readonly startUs: number
   /** Returns the internal state of each running or paused node, in node order. The states must not be modified. */
   states(): ReadonlyMap<string, unknown>
-  /** Returns the number of simulator events since this cluster's clock showed 0. */
+  /**
+   * Returns the number of simulator events that were processed since `startUs`, which leaves out the cluster's
+   * start-up.
+   */
   events(): number
   failures(): readonly SystemFailure[]
 }
@@ -35,8 +41,8 @@ export function startSimCluster(system: SimSystem, options: SimOptions): Observa
 }
 
 /**
- * Works like `startSimCluster`, but returns a cluster that never becomes ready, with that among its failures, instead
- * of throwing.
+ * Works like `startSimCluster`, but does not throw if the cluster never becomes ready. It returns the cluster anyway,
+ * and `failures()` then includes `never-ready`.
  */
 export function tryToStart(given: SimSystem, options: SimOptions): ObservableSimCluster {
   const system = withSafeQuestions(given)
@@ -93,7 +99,7 @@ function worldOf(system: SimSystem, options: SimOptions): World {
   return new World(system, options)
 }
 
-/** Builds the cluster interface, with the current simulator time as time 0. */
+/** Wraps the simulation in a SimCluster whose `nowNs()` counts from the current simulator time. */
 function clusterOf(
   system: SimSystem,
   world: World,
@@ -137,8 +143,8 @@ function clusterOf(
 }
 
 /**
- * A cluster is ready when all nodes run, its leader (if the system has one) can reach all other nodes, and the system's
- * own `ready` check, if any, passes.
+ * A cluster is ready when all nodes run, it has a leader with open links to and from all other nodes (if the system has
+ * leaders), and the system's own `ready` check, if any, passes.
  */
 function isReady(system: SimSystem, world: World): boolean {
   const states = world.awakeStates()
@@ -167,8 +173,8 @@ function raftEvidence(world: World, raft: SimRaft, startUs: number, atRest: bool
 }
 
 /**
- * Reads a node's Raft log. A log that the system cannot parse is recorded as a problem in the evidence, not as a
- * harness error.
+ * Reads a node's Raft log from its simulated disk. If the system cannot parse it, the result has no events and gives
+ * the reason in `problem`, and the run does not fail with an error.
  */
 function memberLog(world: World, raft: SimRaft, node: string): MemberLog {
   try {

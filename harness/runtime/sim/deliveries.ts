@@ -20,7 +20,10 @@ const CLOGGED_MAX = 10_000
 
 export class Deliveries {
   readonly network: Network
-  /** The stage that applies message rules. It is absent if the system cannot describe its messages in Raft's terms. */
+  /**
+   * Applies the rules that drop, delay, hold or shorten selected Raft messages. It is undefined if the simulator cannot
+   * decode the system's messages.
+   */
   readonly traffic: Traffic | undefined
   readonly trace: MessageTrace | undefined
   readonly #timeline: Timeline

@@ -20,7 +20,7 @@ export class DiskFile {
   #records: StoredRecord[] = []
   /** The byte offset at which each record ends. */
   #ends: number[] = []
-  /** The offset up to which syncs have covered the file, successfully or not. */
+  /** The byte offset up to which the file has been fsynced, counting failed fsyncs too. */
   #syncedTo = 0
   /** The length of the file after each write since the last sync. */
   #writes: number[] = []
@@ -30,7 +30,7 @@ export class DiskFile {
     return this.#ends.at(-1) ?? 0
   }
 
-  /** The number of records that syncs have covered, including those whose sync failed. */
+  /** The number of records that lie wholly within the fsynced part of the file, counting failed fsyncs too. */
   get durableRecords(): number {
     let count = this.#ends.length
     while (count > 0 && (this.#ends[count - 1] as number) > this.#syncedTo) count--
@@ -84,8 +84,8 @@ export class DiskFile {
   }
 
   /**
-   * Damages the records in `losses`, which must be sorted and disjoint. A lost tail is either cut off or left as
-   * garbage, at random.
+   * Marks every record that overlaps one of the lost byte ranges as damaged. The ranges must be sorted and disjoint. If
+   * the end of the file is lost, it is either truncated or left as garbage, at random.
    */
   #lose(losses: readonly ByteRange[], { random }: PowerLoss): void {
     const tail = losses.at(-1)

@@ -1,4 +1,7 @@
-/** The simulator's port for disk faults. It verifies a fault by inspecting the simulated disks. */
+/**
+ * Injects faults into simulated disks: slow, failing or falsely acknowledged syncs, and corrupted records. It verifies
+ * a fault by inspecting the disks.
+ */
 import type { Measurement, PortCheck, PortStep } from '../../contracts/ports.ts'
 import { requireNodes } from './port-names.ts'
 
@@ -9,7 +12,7 @@ export type Disks = {
   /** Corrupts the node's last durable records. */
   readonly flip: (node: string, fault: number, records: number) => void
   readonly reset: (node: string, fault: number) => void
-  /** Describes this fault's effect on the node's disk, or returns undefined if it has none. */
+  /** Returns what this fault does to the node's disk, such as 'slower by 500 us', or undefined if it does nothing. */
   readonly sufferingOf: (node: string, fault: number) => string | undefined
 }
 

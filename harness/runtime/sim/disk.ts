@@ -13,7 +13,10 @@ import { comesThrough, type PowerLoss } from './power-loss.ts'
  */
 type NameChange = { readonly name: string; readonly file: DiskFile | undefined; inDoubt: boolean }
 
-/** The data that one sync makes durable: files up to their length when it began, and changes of file names. */
+/**
+ * What one fsync makes durable: each file's contents up to the length that it had when the fsync began, and optionally
+ * the pending creations and removals of files.
+ */
 export type Cover = {
   readonly files: readonly { readonly file: DiskFile; readonly to: number }[]
   readonly changes: readonly NameChange[]
@@ -24,7 +27,7 @@ const NO_CHANGES: readonly NameChange[] = []
 export class Disk {
   readonly #files = new Map<string, DiskFile>()
   readonly #durableNames = new Map<string, DiskFile>()
-  /** The changes of file names that are not yet durable, in order. */
+  /** The creations and removals of files that are not yet durable, in order. */
   #changes: NameChange[] = []
   #writes = 0
   /** The number of records that each fault has corrupted. */
@@ -63,7 +66,10 @@ export class Disk {
     return { files, changes: withNames ? [...this.#changes] : NO_CHANGES }
   }
 
-  /** Applies the result of a finished sync. */
+  /**
+   * Makes the file contents and directory changes of a finished fsync durable. If it failed, they are marked so that no
+   * later fsync makes them durable.
+   */
   synced({ files, changes }: Cover, failed: boolean): void {
     for (const { file, to } of files) file.synced(to, failed)
     if (failed) for (const change of changes) change.inDoubt = true
@@ -102,7 +108,7 @@ export class Disk {
     return new Map([...this.#files].map(([name, file]) => [name, [...file.records]]))
   }
 
-  /** Makes a change of a file name durable, which supersedes earlier changes to the same name. */
+  /** Makes the creation or removal of a file durable, and discards earlier pending changes to the same file name. */
   #settle(change: NameChange): void {
     const at = this.#changes.indexOf(change)
     if (at < 0) return

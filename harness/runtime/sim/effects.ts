@@ -1,6 +1,6 @@
 /**
- * Executes, in order, the effects that a simulated node returned from a step. Throws PluginError SIM_SYSTEM_CONTRACT
- * for an invalid effect.
+ * Executes, in order, the effects that a simulated node returned after handling an event, such as sending a message,
+ * writing to disk or setting a timer. Throws PluginError SIM_SYSTEM_CONTRACT for an invalid effect.
  */
 import type { DiskRecord, SimEffect } from '../../contracts/sim-system.ts'
 import { PluginError } from '../../core/errors.ts'

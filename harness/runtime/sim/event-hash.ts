@@ -64,8 +64,8 @@ export class EventHash {
   }
 
   /**
-   * Mixes in a 32-bit word. Each lane's update is a bijection of its state for a given word, and of the word for a
-   * given state.
+   * Mixes a 32-bit word into both halves of the hash. Each half's update is a bijection of its state for a given word,
+   * and of the word for a given state.
    */
   #add(word: number): void {
     const low = Math.imul(this.#low ^ word, 0x85ebca6b)

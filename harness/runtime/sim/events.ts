@@ -32,7 +32,7 @@ export type WorldEvent =
   | { readonly type: 'completion'; readonly call: Call; readonly completion: Completion }
   | { readonly type: 'deadline'; readonly call: Call }
   | { readonly type: 'wake'; readonly wake: () => void }
-  /** A simulated supervisor restarts a process that exited by itself. */
+  /** The event at which a process that exited by itself is restarted, as a supervisor would do. */
   | { readonly type: 'restart'; readonly process: Process }
 
 /** The numeric codes of event kinds in the event hash. They include events that are never queued, such as a pause. */

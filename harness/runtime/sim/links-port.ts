@@ -1,7 +1,7 @@
 /**
- * The simulator's port for partitions. To verify a fault, it asks the network whether each directed link passes
- * messages, and compares that with a separate ledger of the requests. This exposes a cut or a restore that was not
- * carried out.
+ * Cuts and restores links of the simulated network for partitions. To verify a partition, it asks the network whether
+ * each directed link passes messages, and compares that with its own record of the requested cuts. This exposes a cut
+ * or a restore that was not carried out.
  */
 import type { Measurement, PortCheck, PortStep } from '../../contracts/ports.ts'
 import type { Network } from './network.ts'

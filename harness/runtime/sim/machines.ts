@@ -15,7 +15,10 @@ const SECTOR_BYTES = [512, 1024, 2048, 4096] as const
 
 export type Consequences = {
   readonly started: (process: Process, event: SimEvent) => void
-  /** Called when a process has ended, with the events that were still waiting for it because it was paused. */
+  /**
+   * Called when a process has ended. `waiting` holds the messages, requests and other events that reached it while it
+   * was paused and that it never handled.
+   */
   readonly ended: (process: Process, waiting: readonly NodeEvent[]) => void
   readonly handle: (process: Process, event: NodeEvent) => void
 }

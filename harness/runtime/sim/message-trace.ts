@@ -23,7 +23,7 @@ type Gathered = {
   readonly to: string
   readonly message: unknown
   readonly fate: MessageFate
-  /** The part of the message that was delivered, if a rule removed entries. */
+  /** The shortened message that was delivered, if a message rule cut log entries off an append. */
   readonly left?: unknown
 }
 
@@ -102,8 +102,8 @@ export class MessageTrace {
   }
 
   /**
-   * A shortened message is recorded with the commit index that was delivered, since only that could affect the
-   * receiver.
+   * Returns the trace fields of an append whose log entries a message rule cut short. They keep the original entries
+   * and list the delivered ones. The commit index is the delivered one, since only that could affect the receiver.
    */
   #cutTo(terms: RaftMessage, left: unknown): Pick<TraceRecord, 'message' | 'delivered'> {
     const { commit, entries } = this.#raft.describe(terms.from, terms.to, left)

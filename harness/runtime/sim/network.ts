@@ -23,7 +23,10 @@ export class Network {
   readonly #latencies: Random
   /** Loss, duplication and reordering have their own random stream, so that a fault does not shift later latencies. */
   readonly #mishaps: Random
-  /** Jitter has its own random stream too, since most degraded links have no jitter. */
+  /**
+   * The random stream for jitter. It is separate from that for loss, duplication and reordering, since most degraded
+   * links have no jitter.
+   */
   readonly #jitters: Random
 
   constructor(nodes: readonly string[], options: NetworkOptions, random: Random) {
@@ -55,8 +58,8 @@ export class Network {
   }
 
   /**
-   * Draws the fate of a message on a degraded link. Duplicates and held-back messages ignore the order, even on a FIFO
-   * link.
+   * Draws whether a message on a degraded link is lost, reordered or duplicated, and returns its arrival times.
+   * Duplicates and reordered messages may arrive out of order even on a FIFO link.
    */
   arrivals(link: Link, quality: LinkQuality, nowUs: number): Arrivals {
     if (this.#happens(quality.lossPpm)) return { firstUs: undefined, secondUs: undefined }

@@ -20,7 +20,10 @@ export type Ending = 'kill' | 'power' | 'exit'
 export type Loss = 'cut' | 'dead' | 'quality' | 'rule' | 'full'
 
 export type SimObserver = {
-  /** Called after each step of a node, including its start, and before the step's effects are executed. */
+  /**
+   * Called with a node's new state each time it has handled an event, including its start. The resulting sends, writes
+   * and other effects have not been executed yet.
+   */
   step?(node: string, state: unknown, timeUs: number, event: SimEvent): void
   sent?(from: string, to: string, message: unknown, timeUs: number): void
   /** Called just before the receiver handles a message. For a paused node, that is when it resumes. */

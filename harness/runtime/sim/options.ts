@@ -51,7 +51,10 @@ export type SimOptions = {
   readonly clocks?: Partial<ClockOptions>
   /** The delay after which a simulated supervisor restarts a process that exited by itself. The default is 1 s. */
   readonly restartAfterExitUs?: number | 'never'
-  /** If true (the default), the nodes' Raft messages are recorded for `messages` and the evidence. */
+  /**
+   * If true (the default), the Raft messages between nodes are recorded. The cluster's `messages` can then search them,
+   * and the Raft checkers receive them.
+   */
   readonly keepTrace?: boolean
   /** An observer that is notified of every simulator event, in order. */
   readonly observe?: SimObserver

@@ -1,4 +1,4 @@
-/** Helpers for the node names and links that appear in the steps and checks of simulated ports. */
+/** Helpers for simulated faults, which validate node names and turn a grudge into a list of directed links. */
 import { PluginError } from '../../core/errors.ts'
 import type { Grudge } from '../../core/faults/fault.ts'
 

@@ -1,6 +1,6 @@
 /**
- * Assembles the fault ports of the simulator, which perform steps and measure checks synchronously. Each port measures how the
- * simulated world behaves, and does not just remember the steps that it performed.
+ * Assembles the simulator's fault ports, each of which injects and verifies one kind of fault synchronously. A port
+ * verifies a fault by inspecting the simulation, and does not just remember that it injected it.
  */
 
 import {
@@ -31,7 +31,10 @@ import { EPOCH_US } from './wall-clock.ts'
 import { WallClockPort, type WallClocks } from './wall-clock-port.ts'
 import type { World } from './world.ts'
 
-/** The operations on the simulated world that the ports are built from. Tests replace them to simulate a broken port. */
+/**
+ * The simulator's functions that fault injection calls, such as killing a process or cutting a link. Tests replace them
+ * with broken ones, to show that verification notices a fault that did not happen.
+ */
 export type PortTargets = {
   readonly nodes: readonly string[]
   readonly processes: Processes
@@ -52,19 +55,28 @@ export type PortTargets = {
   readonly traffic: { rules: readonly MessageRule[] } | undefined
 }
 
-/** Performs the steps and measures the checks of one port. */
+/**
+ * The implementation of one kind of fault: `perform` starts or ends a fault, and `measure` verifies that it is in
+ * force.
+ */
 type Handler<Port extends PortName> = {
   perform(step: StepOf<Port>): void
   measure(check: CheckOf<Port>): Measurement
 }
 
-/** A handler is undefined if the simulated system lacks the port. */
+/**
+ * The implementation of each kind of fault, by port name. An entry is undefined if the simulated system does not
+ * support that kind.
+ */
 type Handlers = { readonly [Port in PortOf<'simulator'>]: Handler<Port> | undefined }
 
 /** A system needs both of these client functions to have the `admin` port. */
 const ADMINISTRATION = ['transfer', 'members']
 
-/** Returns the ports that the simulator has for this system. Only a system whose Raft messages it can decode has `messages`. */
+/**
+ * Returns the names of the fault ports (injection mechanisms) that the simulator has for this system. `messages` needs
+ * Raft messages that it can decode, and `admin` needs the client functions `transfer` and `members`.
+ */
 export function simPortNames({ raft, functions }: Pick<SimSystem, 'raft' | 'functions'>): readonly PortName[] {
   const isAdministered = ADMINISTRATION.every((f) => functions.includes(f))
   return portNames(raft !== undefined, isAdministered)

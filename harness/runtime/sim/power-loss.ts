@@ -12,8 +12,8 @@ export type PowerLoss = {
   readonly random: Random
   readonly sectorBytes: number
   /**
-   * The probability, in quarters, that an unsynced sector or file name survives. At 4, each sector survives in its
-   * latest version.
+   * An unsynced sector, file creation or file removal survives with the probability `keepOf4` / 4. At 4, each sector
+   * survives in its latest version.
    */
   readonly keepOf4: number
 }

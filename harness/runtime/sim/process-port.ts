@@ -1,11 +1,17 @@
-/** The simulator's port for process faults. It verifies a fault by reading the state of the simulated processes. */
+/**
+ * Kills, starts, pauses and resumes simulated processes, and cuts their power. It verifies such a fault by reading the
+ * state of the processes.
+ */
 import type { Measurement, PortCheck, PortStep } from '../../contracts/ports.ts'
 import { requireNodes } from './port-names.ts'
 
 type ProcessStep = Extract<PortStep, { port: 'process' }>
 type ProcessCheck = Extract<PortCheck, { port: 'process' }>
 
-/** The actions on a simulated node's process, and a query for its state. */
+/**
+ * The functions that kill, start, pause, resume or cut the power of a simulated node. `state` says whether it is
+ * running, paused or dead.
+ */
 export type Processes = {
   readonly [Do in ProcessStep['do']]: (node: string) => void
 } & { readonly state: (node: string) => ProcessCheck['state'] }

@@ -1,6 +1,7 @@
 /**
  * One simulated node, with its server process, timers, clocks and disk. A killed process loses its volatile state, but
- * its clocks, disk and random stream continue. The effects of its steps are executed in effects.ts.
+ * its clocks, disk and random stream continue. effects.ts executes the sends, writes and other effects that its code
+ * returns.
  */
 import type { SimEffect, SimEvent, SimNodeContext, SimSystem } from '../../contracts/sim-system.ts'
 import { InternalError } from '../../core/errors.ts'
@@ -36,10 +37,13 @@ export class Process {
   readonly syncs: Syncs
   timers: Timers
   readonly #system: SimSystem
-  /** All steps reuse this context object, so a step must not keep a reference to it. */
+  /**
+   * The context that the system's `init` and `step` functions receive. The same object is updated for every call, so
+   * they must not keep a reference to it.
+   */
   readonly #context: { -readonly [Field in keyof SimNodeContext]: SimNodeContext[Field] }
   #running: { state: unknown } | undefined
-  /** The true time of the current step. */
+  /** The simulator time of the event that the node is handling. */
   #stepUs = 0
 
   constructor(number: number, nodes: readonly string[], system: SimSystem, options: SimOptions, root: Random) {
@@ -74,13 +78,18 @@ export class Process {
     return this.#running !== undefined && !this.isPaused
   }
 
-  /** The process's volatile state. The process must be running. */
+  /**
+   * The in-memory state that the system's code last returned for this node. Reading it throws if the process is dead.
+   */
   get state(): unknown {
     if (this.#running === undefined) throw notRunning(this.name)
     return this.#running.state
   }
 
-  /** Begins a new incarnation of the process. Its start event must follow, and creates its state. */
+  /**
+   * Marks the process as running again, with no timers and no state. The caller must then pass it a start event, which
+   * creates its state.
+   */
   begin(nowUs: number): void {
     this.life++
     this.restartsAtUs = NEVER

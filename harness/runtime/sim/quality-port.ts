@@ -1,12 +1,16 @@
 /**
- * The simulator's port for degraded links. It verifies a fault by reading the quality that the next message would get.
+ * Degrades links of the simulated network with loss, delay, duplication or reordering. It verifies such a fault by
+ * reading the settings that would apply to the next message.
  */
 
 import type { Measurement } from '../../contracts/ports.ts'
 import { isAsBad, type LinkQuality, type QualityCheck, type QualityStep } from '../../core/faults/link-quality.ts'
 import { pairName, pairsOf } from './port-names.ts'
 
-/** Controls the quality of simulated links. `changed` must be called after a step has updated all its links. */
+/**
+ * The functions that degrade and heal simulated links. After updating all links of a fault, the caller must call
+ * `changed`, which delivers the messages that are no longer held back.
+ */
 export type Qualities = {
   readonly worsen: (fault: number, from: string, to: string, quality: LinkQuality) => void
   readonly recover: (fault: number) => void

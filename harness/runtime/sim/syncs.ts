@@ -29,7 +29,9 @@ export class Syncs {
   /** The microseconds that each fault adds to a sync. The largest value applies. */
   readonly #slowBy = new Map<number, number>()
   readonly #liars = new Set<number>()
-  /** The faults that make the next sync fail, each marked by whether that failure has happened yet. */
+  /**
+   * The faults that make one sync fail, by fault id. The value is 'next' until that sync begins, and 'did' afterwards.
+   */
   readonly #failing = new Map<number, 'next' | 'did'>()
   #lastEndUs = 0
 

@@ -52,8 +52,9 @@ export class Timers {
   }
 
   /**
-   * Classifies a timer event that has come up. Returns `due`, or `nothing` if it is obsolete or cancelled, or the later
-   * time at which it must be queued again.
+   * Decides what to do with a timer's event that was just taken from the queue. Returns `due` if the timer has expired,
+   * and `nothing` if the event is obsolete or the timer was cancelled. If the timer was postponed, it returns the time
+   * for which the event must be queued again.
    */
   eventAt(timer: Timer, eventUs: number): 'due' | 'nothing' | { readonly againUs: number } {
     if (timer.queuedUs !== eventUs) return 'nothing'

@@ -1,6 +1,6 @@
 /**
- * The simulator's port for wall clock faults. To verify a fault, it reads the clocks now and at future times, and
- * compares them with a separate ledger of the requests.
+ * Skews the wall clocks of simulated nodes. To verify such a fault, it reads the clocks now and at future times, and
+ * compares them with its own record of the requested skews.
  */
 
 import type { Measurement } from '../../contracts/ports.ts'
@@ -50,7 +50,7 @@ export class WallClockPort {
     for (const node of nodes) this.#clocks.set(node, fault, skew)
   }
 
-  /** Verifies a wall clock fault. The detail has each clock's offset now and a second from now. */
+  /** Verifies a wall clock fault, and reports each clock's offset now and a second from now. */
   measure({ fault, nodes, skew }: WallClockCheck): Measurement {
     requireNodes(this.#nodes, nodes)
     const nowUs = this.#clocks.nowUs()
@@ -69,7 +69,7 @@ export class WallClockPort {
     return { offsetMs: offsetMs(nowUs), inASecondMs: offsetMs(nowUs + SECOND_US) }
   }
 
-  /** Returns the skews that all other faults requested for this node's clock. */
+  /** Returns the wall clock skews that the active faults other than `fault` have set on this node. */
   #othersAt(node: string, fault: number): readonly SkewSince[] {
     return [...this.#ledger]
       .filter(([other, { nodes }]) => other !== fault && nodes.includes(node))

@@ -12,7 +12,10 @@ import { keyName } from '../numbered-keys.ts'
 /** The number of recently submitted elements that are remembered for each object. */
 const REMEMBERED = 4
 
-/** The information about an object that is available when its next operation is drawn. */
+/**
+ * What the generator knows about one key's object (a register, a queue and so on) when it draws the next operation on
+ * it.
+ */
 export type KnownObject = {
   /** An element that no operation has used yet. */
   readonly fresh: number

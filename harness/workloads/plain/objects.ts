@@ -28,8 +28,8 @@ const integer = v.pipe(v.number(expected('an integer')), v.integer())
 const element = v.pipe(integer, v.minValue(1))
 
 /**
- * The result of a read, with null for no value. It also serves for a plain acknowledgement, which repeats the element
- * or is null.
+ * The schema of an ok value that is an element or null. A read or removal returns null if there is no element, and a
+ * write may return either its element or null.
  */
 const elementOrNull = v.nullable(element)
 
@@ -42,7 +42,10 @@ const count = integer
 type PlainObject = Pick<Workload, 'name' | 'summary' | 'schema'> &
   ObjectRules & {
     readonly model: string
-    /** The function that the final phase uses to remove elements. If it is absent, the final phase uses `read`. */
+    /**
+     * The operation, such as 'dequeue' or 'pop', with which the final phase empties the object. If it is absent, the
+     * final phase uses `read`.
+     */
     readonly takes?: string
   }
 

@@ -19,14 +19,14 @@ import { PUBSUB_SCHEMA } from './schema.ts'
 
 type Subscription = { readonly queue: string; readonly exchange: 'fanout' | 'topic'; readonly pattern: string }
 
-/** The subscriptions that are bound before any event is emitted. */
+/** The broker's queues that are bound to an exchange before any event is published. */
 const FIRST: readonly Subscription[] = [
   { queue: 'everything', exchange: 'fanout', pattern: '' },
   { queue: 'orders', exchange: 'topic', pattern: 'order.*.*' },
 ]
 /**
- * The subscriptions that are bound during the run. A queue with two bindings receives an event that matches both only
- * once.
+ * The bindings of queues to exchanges that clients create during the run. A queue with two bindings receives an event
+ * that matches both only once.
  */
 const LATER: readonly Subscription[] = [
   { queue: 'latecomer', exchange: 'fanout', pattern: '' },
@@ -39,7 +39,10 @@ const SUBJECTS = ['order', 'user']
 const REGIONS = ['eu', 'us']
 const KINDS = ['created', 'error']
 
-/** One in this many operations binds a late subscriber's queue (possibly again), or consumes, respectively. */
+/**
+ * One in OPERATIONS_PER_SUBSCRIBE operations creates one of the LATER bindings, possibly again. One in
+ * OPERATIONS_PER_CONSUME of the others consumes from a queue.
+ */
 const OPERATIONS_PER_SUBSCRIBE = 400
 const OPERATIONS_PER_CONSUME = 25
 

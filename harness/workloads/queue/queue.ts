@@ -49,7 +49,7 @@ function declaration() {
   return { request: { f: 'declare', value: null, key: QUEUE }, state: null }
 }
 
-/** `next` is the next message to publish. */
+/** Draws a random publish or consume. `next` is the next unused message to publish. */
 function draw(next: number, random: Random) {
   const consumes = random.integer(1, OPERATIONS_PER_CONSUME) === 1
   if (!consumes) return { request: { f: 'publish', value: next, key: QUEUE }, state: next + 1 }

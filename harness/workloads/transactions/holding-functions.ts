@@ -1,4 +1,7 @@
-/** Functions for directed scenarios that keep a transaction open. They are described in systems/postgres/holding.ts. */
+/**
+ * The schemas of two operations with which a directed scenario counts the transactions that PostgreSQL's clients keep
+ * open, and lets them finish. systems/postgres/holding.ts describes them.
+ */
 import * as v from 'valibot'
 import type { OpSchema } from '../../core/history/op-schema.ts'
 

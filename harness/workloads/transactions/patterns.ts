@@ -63,7 +63,10 @@ type LongState = {
    * after it.
    */
   readonly open?: { readonly worker: number; readonly key: number; readonly since: number } | undefined
-  /** The latest blind write of each worker. */
+  /**
+   * The key and value of each worker's latest write-only transaction. These transactions fill the time between the two
+   * of a write-skew pair.
+   */
   readonly blind: { readonly [worker: number]: { readonly key: number; readonly value: number } }
 }
 

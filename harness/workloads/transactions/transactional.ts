@@ -18,7 +18,10 @@ export type Transactions<State> = {
   readonly writes: Exclude<Statement[0], 'r'>
   /** The workload's settings. They must include `keys`, the number of keys in use at once. */
   readonly options: OptionTable
-  /** The generator to use in place of `draw`, if the settings ask for one. */
+  /**
+   * Returns a generator of transactions in a fixed pattern, such as write skew, if the settings ask for one. It
+   * replaces the random transactions of `draw`.
+   */
   fixed?(settings: Settings, random: Random): Generator | undefined
   first(settings: Settings): State
   draw(
@@ -83,7 +86,10 @@ export function readsOf(first: number, count: number): Statement[] {
   return Array.from({ length: count }, (_, at) => ['r', first + at, null])
 }
 
-/** Learns the highest key during the run; then reads all keys up to it, `batch` in each transaction. */
+/**
+ * Returns the generator of the final reads. It tracks the highest key that any transaction used, and then reads all
+ * keys up to it, `batch` keys in each transaction.
+ */
 function readAllKeys(random: Random, batch: number, highest: number): Generator {
   const draw = (first: number) => ({ request: { f: TRANSACTION, value: readsOf(first, batch) }, state: first + batch })
   return {

@@ -14,7 +14,10 @@ import { WATCH_SCHEMA } from './schema.ts'
 /** The longest duration of a short watch stream, which fits within the default deadline of an operation. */
 const SHORT_MS = 1_600
 const LONG_MS = 16_000
-/** The number of final streams per client. A node may still be behind when the first stream ends. */
+/**
+ * The number of watch streams that each client opens in the final phase. One is not enough, because its node may still
+ * be behind when it ends.
+ */
 const FINAL_STREAMS = 2
 const FINAL_PAUSE_NS = 500_000_000
 

@@ -16,7 +16,10 @@ const skew = (offsetMs) => ({ offsetUs: offsetMs * 1_000, ratePpm: 0, periodUs: 
 const FILTER = "nft at the receiver, in the node's network namespace"
 const MEMORY = 'vDSO patched through /proc/PID/mem'
 
-/** Each entry holds the port requests that begin, measure and end one fault. */
+/**
+ * For each fault, the requests to the cluster's fault interface that apply it (`begin`), measure it (`check`) and heal
+ * it (`end`).
+ */
 const FAULTS = {
   kill: {
     mechanism: 'SIGKILL to the server',

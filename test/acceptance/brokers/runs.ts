@@ -46,8 +46,9 @@ export function caught({ args, settings, what, anomalies, of = 10, least = 9 }) 
 }
 
 /**
- * Returns a case in which one run under faults must be valid. `figures` derives `acknowledged`, `found` and more from
- * the record.
+ * Returns an acceptance case in which one run under faults must be valid, acknowledge at least `acknowledgedLeast`
+ * writes, and change its leader. `figures` extracts the counts of acknowledged writes and of anomalies from the run's
+ * record.
  */
 export function safe({ args, settings, workload, acknowledgedLeast, figures: figuresOf }) {
   return (out) => {

@@ -60,7 +60,10 @@ function matrix(out) {
   }
 }
 
-/** etcd fixed the first of the two bugs in 3.5.28, but 3.5.30 is the next version that ordeal builds. */
+/**
+ * Checks that `ordeal bisect` finds the etcd versions that fixed two stale-read bugs. etcd fixed the first in 3.5.28,
+ * but the expected answer is 3.5.30, the next version that ordeal builds.
+ */
 function bisect(out) {
   const versions = ['3.5.16', '3.5.30', '3.5.35', '3.5.36']
   buildImages(

@@ -92,8 +92,8 @@ async function roundOf(cluster, name) {
 }
 
 /**
- * Applies and heals one fault through each port, so that the helper daemons run and their permanent rules and queues
- * exist.
+ * Applies and heals one fault of each kind, so that the helper daemons run and their permanent firewall rules and
+ * packet queues exist.
  */
 async function attach({ nodes, ports }) {
   const links = Object.fromEntries(nodes.map((node) => [node, nodes.filter((other) => other !== node)]))

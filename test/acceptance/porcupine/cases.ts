@@ -17,7 +17,7 @@ const REGISTER_MS = new Map([
   ['10000 20', 50],
 ])
 const RESIDENT_MB = 600
-/** Ten times as many operations may take at most this many times as many steps. */
+/** A history that is ten times as long may take the linearizability search at most this many times as many steps. */
 const STEPS_TIMES = 10.5
 /**
  * These time limits apply to 3 000 operations of which half have an unknown outcome. The search may overrun its 10 s

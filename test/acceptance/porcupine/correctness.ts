@@ -5,8 +5,9 @@
 import { scriptCase } from '../support/script-case.ts'
 
 /**
- * DECIDED is the number of random histories for each decider. SEARCHED is the minimum number that the search must be
- * compared on.
+ * DECIDED is the number of random histories on which each decider (a fast algorithm for one data type) is compared with
+ * the general search. SEARCHED is the minimum number on which that search must be compared with a plain reference
+ * search.
  */
 const DECIDED = 1_000_000
 const SEARCHED = 100_000

@@ -25,7 +25,10 @@ const LENGTHS = new Map([
   [20, [10_000, 100_000]],
 ])
 const SEEDS = [1, 2, 3]
-/** The mean at each length covers this many operations in total, but at least HISTORIES_OF_MEAN histories. */
+/**
+ * For each history length, the search's steps are averaged over enough histories to total this many operations, but
+ * over at least HISTORIES_OF_MEAN histories.
+ */
 const OPERATIONS_OF_MEAN = 4_000_000
 const HISTORIES_OF_MEAN = 60
 /** Longer histories are left out of the mean, because checking many of them would take too long. */
@@ -86,7 +89,10 @@ function meanGrowths() {
   return { wrong, most: Math.max(...rows.map(({ times }) => times)), rows }
 }
 
-/** The returned `error` is the standard error of the mean. */
+/**
+ * Returns the mean number of search steps over many histories of this size. The returned `error` is the standard error
+ * of that mean.
+ */
 function meanSteps(operations, clients) {
   const histories = Math.max(HISTORIES_OF_MEAN, OPERATIONS_OF_MEAN / operations)
   const checked = Array.from({ length: histories }, (_, i) => check({ operations, clients, seed: i + 1 }, 1))

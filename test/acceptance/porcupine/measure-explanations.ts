@@ -18,7 +18,10 @@ import { wingGongLowe } from '../../checkers/support/wing-gong-lowe.ts'
 const RECHECK_STEPS = 2_000_000
 const runs = Number(process.argv[2] ?? 3)
 
-/** This counts how each question of legality was settled. `unsure` counts the questions that no method could settle. */
+/**
+ * Counts the calls of `isLegal` by the method that confirmed the answer: a replay of the order, the plain search, or
+ * just-in-time linearization. `unsure` counts the calls that no method could answer.
+ */
 const asked = { replayed: 0, plain: 0, justInTime: 0, unsure: 0 }
 
 /**

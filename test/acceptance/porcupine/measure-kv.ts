@@ -51,9 +51,9 @@ function evidence(model, operations, outcome) {
 }
 
 /**
- * Returns a model of one key that merges into one state all strings that are not a prefix of any value that a get
- * returned. Only a put can leave that state. The independent checker has no look-ahead, and would not finish without
- * this reduction.
+ * Returns a model of one key with fewer states: all strings that are not a prefix of any value that a get returned
+ * become one state, which only a put can leave. The independent checker does not prune such strings by itself, and
+ * would not finish without this reduction.
  */
 function usefulOnly(operations) {
   const USELESS = '\u0000'

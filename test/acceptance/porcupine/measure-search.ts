@@ -14,8 +14,8 @@ const [histories, small] = [process.argv[2] ?? 17_000, process.argv[3] ?? 3_000]
 /** The seed differs from that of the unit tests, so that other histories are covered. */
 const SEED = 2
 /**
- * The search must decide within STEPS every history that the plain search decides. On a legal history it may be
- * unlucky, and then it is repeated with STEPS_AGAIN.
+ * The search must decide within STEPS steps every history that the plain reference search decides. On a legal history
+ * it may try many wrong orders first, so it then gets a second try with STEPS_AGAIN.
  */
 const STEPS = 200_000
 const STEPS_AGAIN = 5_000_000

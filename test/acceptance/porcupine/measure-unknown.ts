@@ -17,7 +17,10 @@ const MODELS = ['register', 'cas-register', 'fifo-queue', 'counter']
 const CLIENTS = [5, 20]
 const SEEDS = [1, 2, 3]
 const DEADLINE_MS = 10_000
-/** This is the deadline of the search that rechecks a decider's verdict. */
+/**
+ * The time limit of the general search when it double-checks the verdict of a decider (a fast algorithm for one data
+ * type).
+ */
 const BESIDE_MS = 1_000
 /** A falsified read returns the result of a read at least this many operations earlier. */
 const LONG_BEFORE = 100

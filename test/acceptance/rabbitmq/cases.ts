@@ -126,7 +126,8 @@ const CONTROLS = {
     what: 'the link to clients is cut',
     anomalies: ['lost-sent'],
   }),
-  // Without confirms no publish is known to have succeeded, so the verdict may be unknown.
+  // This case also accepts the verdict unknown, because without publisher confirms no publish is known to have
+  // succeeded.
   'no-confirms-no-cut': harmless({
     args: `${QUEUE} --set confirms=off --nemesis none --time 10s`,
     settings: 'confirms=off',
@@ -139,7 +140,8 @@ const CONTROLS = {
     what: 'the leader is killed',
     anomalies: ['lost'],
   }),
-  // As documented, RabbitMQ drops a message that exceeds the delivery limit, unless dead-lettering is on.
+  // This case expects lost messages. As documented, RabbitMQ drops a message that exceeds the delivery limit, unless
+  // dead-lettering is on.
   'delivery-limit': caught({
     args: `${QUEUE} --set delivery-limit=2 --nemesis none --time 40s`,
     settings: 'delivery-limit=2',
@@ -184,7 +186,8 @@ export const CASES = {
   ...Object.fromEntries(Object.entries(CONTROLS).map(([name, run]) => [`rabbitmq-${name}`, run])),
   'rabbitmq-confirmed-message-survives': survives(SURVIVAL, termsOf),
   'rabbitmq-start': start(SURVIVAL, { nodes: 3, medianMost: 15 }),
-  // This is the bug rabbitmq/ra#508. It does not show when the leader happened to have stored its applied index.
+  // This case reproduces the bug rabbitmq/ra#508. Only three of ten repeats must show it, because it stays hidden if
+  // the leader happened to have stored its applied index.
   'rabbitmq-ra-508': realBug(deposed(), { least: 3, more: lost }),
   'rabbitmq-ra-508-fixed': survives(deposed(' --version 4.3.6'), termsOf),
   ...bySeed('rabbitmq-wall-clock', skewed),

@@ -11,8 +11,8 @@ import { readJsonLines } from '../support/records.ts'
 const QUEUE = 'everything'
 
 /**
- * Plants the loss in a copy of the newest run under `out`. Returns the event, and whether the checker reported it as
- * missed.
+ * Copies the newest run under `out`, removes one event's deliveries from the copy's history, and checks the copy.
+ * Returns that event, and whether the checker reported it as missed.
  */
 export function plantedLoss(out) {
   const planted = join(out, 'planted')

@@ -1,7 +1,7 @@
 /**
- * Cases for the directed scenarios of Raft. Each form runs ten times on an unmodified etcd and a thousand times on the
- * simulator, where the scenarios must also expose deliberate bugs. Further cases measure the reader of etcd's
- * write-ahead log and the peer proxy.
+ * Cases for the directed scenarios of Raft. Each form (variant) of a scenario runs ten times on an unmodified etcd and
+ * a thousand times on the simulator, where the scenarios must also expose deliberate bugs. Further cases measure the
+ * reader of etcd's write-ahead log and the peer proxy.
  */
 
 import { globSync } from 'node:fs'
@@ -12,7 +12,10 @@ import { runScript, scriptCase } from '../support/script-case.ts'
 
 const REPEAT = 10
 
-/** Runs one form ten times on etcd, and summarises the outcomes, the number of attempts and the durations. */
+/**
+ * Runs one variant of a directed scenario ten times on etcd, and summarises the outcomes, the number of attempts and
+ * the durations.
+ */
 function repeated(args, out) {
   const run = recorded(`guarantees ${args} --system etcd --repeat ${REPEAT}`, out)
   const repeats = run.record
@@ -33,7 +36,10 @@ function repeated(args, out) {
   }
 }
 
-/** Returns a case in which the form must be reached and must hold in every repeat, with at most one retry each. */
+/**
+ * Returns a case in which the scenario variant `form` must force its situation on etcd, and the guarantee must hold, in
+ * every repeat. Each repeat may need at most one retry.
+ */
 function byMessages(form, secondsAtMost) {
   return (out) => {
     const figures = repeated(form, out)
@@ -53,7 +59,10 @@ function byPackets(form) {
   }
 }
 
-/** Every form must be reached and must hold in a thousand repeats on raft-kv, within one minute in total. */
+/**
+ * Every variant of every directed scenario runs a thousand times on raft-kv. Each time it must force its situation and
+ * the guarantee must hold, all within one minute.
+ */
 function simulated(out) {
   const repeat = 1000
   const run = recorded(`guarantees --system raft-kv --seed 1 --repeat ${repeat}`, out)
@@ -71,8 +80,8 @@ function simulated(out) {
 }
 
 /**
- * Returns a case in which a deliberate bug must violate the form in 95 of 100 repeats. In the others, a read may come
- * just too late to show the bug.
+ * Returns a case in which the scenario variant `form` must expose a deliberate bug of raft-kv in at least 95 of 100
+ * repeats. In the others, a read may come just too late to show the bug.
  */
 function simulatedBug(bug, form) {
   return (out) => {
@@ -86,7 +95,7 @@ function simulatedBug(bug, form) {
   }
 }
 
-/** This maps each deliberate bug to the form that exposes it. */
+/** This maps each deliberate bug of raft-kv to the directed scenario that exposes it, written as SCENARIO:VARIANT. */
 const BUGS = {
   'commit-old-term-by-count': 'old-term-entry-overwritten:figure-8d',
   'vote-without-log-check': 'leader-crash-after-commit:full',

@@ -36,8 +36,8 @@ function determinism(out) {
 }
 
 /**
- * Every deliberate defect must be exposed by its script and by a fresh search of seeds, and the seed must be valid
- * without the defect.
+ * Every deliberate defect of raft-kv must be exposed both by its scripted fault scenario and by a fresh search of
+ * random seeds. The failing seed must give a valid run without the defect.
  */
 function bugsSearched(out) {
   const { record, seconds, status } = recorded('bugs --search', out)

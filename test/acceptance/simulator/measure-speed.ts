@@ -71,7 +71,8 @@ function measured(firstSeed) {
   let seconds = 0
   let operations = 0
   let invalid = 0
-  // Cases are drawn one at a time, as in a campaign. Drawing them all first would fill the heap and slow the runs.
+  // Each run's faults and operations are generated just before it, as in `ordeal explore`. Generating them for all runs
+  // first would fill the heap and slow the runs.
   for (let i = 0; i < WARM_UP + RUNS; i++) {
     const planned = caseOf(firstSeed + i)
     const started = performance.now()

@@ -10,8 +10,8 @@ import { setTimeout as later } from 'node:timers/promises'
 /** This environment variable marks the command, and thereby every process that the command starts on the host. */
 const MARK = 'ORDEAL_ACCEPTANCE'
 /**
- * The listing is repeated for up to this long, because the engine removes the last interface some time after it has
- * answered.
+ * After a run, the host's resources are listed again for up to this long while leftovers remain. The container engine
+ * deletes the last network interface some time after it has confirmed the removal.
  */
 const SETTLE_MS = 15_000
 /** At most this many leftovers of one kind are listed by name. */
@@ -19,7 +19,10 @@ const SHOWN_MAX = 10
 /** The engine runs one of these processes for each container or published port. */
 const ENGINE_PARTS = /^(containerd-shim|docker-proxy|runc)/
 
-/** Each function lists one kind of resource, one line for each, without counters that change by themselves. */
+/**
+ * Each function lists the host's resources of one kind, one line per resource, without counters that change by
+ * themselves.
+ */
 const LISTED = {
   containers: () => lines('docker', ['ps', '--all', '--format', '{{.ID}} {{.Names}}']),
   networks: () => lines('docker', ['network', 'ls', '--format', '{{.ID}} {{.Name}}']),

@@ -1,4 +1,7 @@
-/** Gets records from ordeal, and reads the parts of them that several suites need. */
+/**
+ * Helpers for acceptance cases that run ordeal with `--json`, and extract anomalies, faults and counts from the run
+ * record that it prints.
+ */
 import { readFileSync } from 'node:fs'
 import { ordeal } from './ordeal.ts'
 
@@ -44,7 +47,10 @@ export function operationCount({ counts: { all } }) {
   return all.ok + all.fail + all.info
 }
 
-/** Returns the faults that reached the phase. The phase `verified` means that a fault was measured to be in force. */
+/**
+ * Returns the faults of a run that reached this phase of their life cycle. For example, `verified` means that a fault
+ * was measured to be in force.
+ */
 export function faultsIn({ faults }, phase) {
   return faults.filter(({ phases }) => phases[phase] !== undefined)
 }

@@ -18,7 +18,7 @@ const TWICE = ['duplicate', 'duplicated']
 const MISORDERED = ['out-of-order', 'inconsistent-offsets', 'nonmonotonic-poll', 'nonmonotonic-send', 'poll-skip']
 const INVENTED = ['unexpected', 'garbage-read', 'aborted-read', 'delivered-though-failed']
 
-/** `lines` holds the stored results by suite. */
+/** Returns the Markdown table that compares the brokers. `lines` holds the stored acceptance results by suite. */
 export function brokersTable(lines) {
   const results = Object.fromEntries(BROKERS.map(([name]) => [name, lines[name] ?? []]))
   const row = (what, cell) => [what, ...BROKERS.map(([name]) => cell(results[name], name) ?? NOT_MEASURED)]
@@ -77,8 +77,8 @@ function counted(all, names) {
 }
 
 /**
- * A Kafka log can be read again from any offset, whereas a RabbitMQ queue deletes a message once a consumer
- * acknowledges it.
+ * Returns the table cell that says whether a broker can replay messages. A Kafka log can be read again from any offset,
+ * whereas a RabbitMQ queue deletes a message once a consumer acknowledges it.
  */
 function replay(all, broker) {
   const runs = safeRuns(all)

@@ -51,7 +51,8 @@ if (args.every((name) => name in CASES)) {
 function row(name) {
   const { shape, bar } = CASES[name]
   const whole = measure(name, shape.transactions)
-  // The small history is compared with a larger one, because a tenth of it would measure only the JIT compiler.
+  // Measure growth against a history of a tenth of the length. The short `blind` histories use ten times the length
+  // instead, because a tenth of them would measure only the JIT compiler.
   const other = measure(name, shape.blind ? shape.transactions * 10 : shape.transactions / 10)
   const growth = shape.blind ? other.seconds / whole.seconds : whole.seconds / other.seconds
   const figures = { name, ...whole, growth: rounded(growth, 2) }

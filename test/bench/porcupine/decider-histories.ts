@@ -16,8 +16,9 @@ const LIVE = 200
 const TAIL = 5
 
 /**
- * Each entry creates an object and returns `nextOperation(client)`. That function returns an input, its output, and
- * `take`, which applies the operation. It returns undefined if the client has to wait.
+ * For each model, a function that creates an in-memory object and returns `nextOperation(client)`. That returns the
+ * client's next input, its correct output, and `take`, which applies it to the object. It returns undefined if the
+ * client has to wait, as for a held lock.
  */
 const OBJECTS = {
   ...HELD_VALUE_OBJECTS,

@@ -40,7 +40,11 @@ export function keptByEnumeration(history: History, { level, sessionOrder, realT
     ]),
   )
   const dirty = committed.flatMap((txn) => reads.get(txn) ?? [])
-  /** Returns one set of ancestors for each way in which `txn` may commit next. */
+  /**
+   * Returns the ways in which the isolation level lets `txn` commit right after the transactions in `placed`, or an
+   * empty list if it cannot. Each way is the set of transactions that `txn` then causally depends on, which matters
+   * only at the causal level.
+   */
   const ways = (placed: readonly Placed[], txn: Transaction): readonly ReadonlySet<Transaction>[] => {
     const order = placed.map((each) => each.txn)
     const before = mustFollow.get(txn) ?? []
@@ -151,7 +155,10 @@ function wasWritten(history: History, read: Read): boolean {
   return ((read.value ?? []) as number[]).every((each, at, list) => values.includes(each) && list.indexOf(each) === at)
 }
 
-/** Returns true unless a list that was read shows an element of `txn` before an element of an earlier transaction. */
+/**
+ * Returns false if this read of a list shows an element that `txn` appended before an element of a transaction in
+ * `order`. Then `txn` cannot commit after those transactions.
+ */
 function mayAppendAfter(order: History, txn: Transaction, { f, key, value }: Read): boolean {
   const list = f === 'append' ? ((value ?? []) as number[]) : []
   const first = list.findIndex((element) => written(txn.ops, key).includes(element))

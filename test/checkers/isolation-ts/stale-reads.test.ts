@@ -40,7 +40,10 @@ function staleHistory(seed: number): Transaction[] {
   return history.map((each, txn) => (below(5) === 0 && isRead(txn) ? { ...each, status: 'unknown' } : each))
 }
 
-/** Returns the precedences that the axioms require of the commit order. */
+/**
+ * Returns the pairs [a, b] for which the isolation level's axioms (Biswas and Enea) require transaction a to commit
+ * before b.
+ */
 function edgesOf(history: readonly Transaction[], { level, sessionOrder }: Guarantee): Edge[] {
   const ancestors: number[][] = []
   return history.flatMap(({ ops, session }, txn) => {

@@ -127,7 +127,10 @@ describe('the external resource that leaders write to', () => {
   })
 })
 
-/** Returns the names of the anomalies, after asserting that the recheck finds the same ones. */
+/**
+ * Returns the names of the anomalies that the checker finds, after asserting that its independent second implementation
+ * finds the same ones, apart from `overlap`.
+ */
 function confirmed(calls: Calls): readonly string[] {
   const { broken, history, facts } = judged(calls)
   expect(
@@ -238,8 +241,9 @@ it('the leadership checker agrees with its recheck on random histories', () => {
     const { broken, history, facts } = judged(calls, { exclusiveUnder: [] }, seed % 2 === 0 ? { isUnfenced: true } : {})
     const second = recheck(history, facts).map(({ name }) => name)
     expect(second, `seed ${seed}`).toEqual(expect.arrayContaining(broken))
-    // Every anomaly of the recheck must be found by the checker too, except for three that depend on which leader is
-    // the successor. If tokens repeat or decrease, the two may disagree about that.
+    // The checker must find every anomaly that its independent second implementation finds, except for three that
+    // depend on which of two leaders came later. If fencing tokens repeat or decrease, the two implementations may
+    // disagree about that.
     const exact = second.filter((name) => !['overlap', 'stale-effect', 'lease-ended-early'].includes(name))
     expect(broken, `seed ${seed}`).toEqual(expect.arrayContaining(exact))
     for (const name of broken) seen.add(name)

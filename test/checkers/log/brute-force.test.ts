@@ -119,7 +119,8 @@ function bruteForce(history: History): ReadonlySet<string> {
     })
     for (let offset = from; offset < next; offset++) {
       if (records.some(([shown]) => shown === offset)) continue
-      // The value at a skipped offset is the first one reported for it. Reports by sends come before those by polls.
+      // Look up the value at the offset that this poll skipped. If operations disagree about it, the first acknowledged
+      // send wins, and then the first poll.
       const there = claims.find((each) => each.offset === offset)
       if (there === undefined) continue
       also(shows(there.value) ? 'poll-skip' : 'lost-write', true)

@@ -1,6 +1,6 @@
 /**
- * Tests the one-pass check for impossible answers. It must find violations before any search, and never one in a
- * history that the search finds legal.
+ * Tests the quick pass before the search that looks for impossible answers, such as a read of a value that nobody
+ * wrote. It must find such violations without searching, and never report one in a history that the search finds legal.
  */
 import { checkHistory, checkOperations, type Model, modelOf, type Operation, register } from 'porcupine-ts'
 import { describe, expect, it } from 'vitest'

@@ -20,7 +20,9 @@ it('the search gives up at the deadline, and reports the deadline as the reason'
   let now = 0
   const outcome = checkOperations(hard, operations, { deadline: 3, clock: () => now++ })
   expect(outcome).toMatchObject({ type: 'undecided', budget: 'deadline' })
-  expect(outcome.steps).toBe(400) // The search runs two batches of steps, and reads the clock before each.
+  // The fake clock advances at each reading, and the search reads it before each batch of steps. Two batches run before
+  // the deadline.
+  expect(outcome.steps).toBe(400)
 })
 
 it('a deadline has no effect while the clock stands still, and a step limit that is reached first is reported', () => {

@@ -12,7 +12,10 @@ import { SHIPPED } from '../support/shipped-objects.ts'
 const SMALL = Number(process.env['SHIPPED_HISTORIES'] ?? 200)
 const LONG = SMALL / 20
 
-/** The step limit, which takes a few tenths of a second. A history whose values are unique must not need more. */
+/**
+ * The search's budget of steps for one history, which lasts a few tenths of a second. A history whose values are unique
+ * must be decided within it.
+ */
 const STEPS = 200_000
 
 function verdictsOf(cases: Iterable<Case>) {

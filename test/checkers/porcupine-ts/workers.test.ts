@@ -16,8 +16,8 @@ const SHIPPED = { shipped: 'cas-register', keyed: true }
 const keyed: Model<unknown, never, unknown> = { ...modelOf('cas-register').model, split: ({ key }) => key }
 
 /**
- * Builds histories of different lengths on many keys. Some are legal, some illegal, and some need more than a few
- * steps.
+ * Builds one history with 24 keys, whose parts differ in length. Some parts are linearizable, some are not, and some
+ * take the search many steps.
  */
 function histories(): Deeds {
   const random = Random.stream(1, 'workers')

@@ -102,7 +102,10 @@ function bruteForce(history: History, mayLag: boolean): string {
     )
     const isUnaccounted = of('consume', queue).some(({ end }) => end.type !== 'ok')
     const last = of('drain', queue).at(-1)?.end.value as unknown as { ready: number; held: number }
-    /** The ops that show that a node has a binding, each with the binding's pattern. */
+    /**
+     * The evidence that a node knew one of the queue's bindings by history index `at`: a subscribe that it
+     * acknowledged, or a delivered event that was published through it and that only this pattern matches.
+     */
     const shown = [
       ...binds
         .filter(({ end }) => end.type === 'ok')
@@ -158,7 +161,7 @@ it.each([
         const history = pubsubHistory(randomRows(seed))
         const { verdict, anomalies } = pubsub.check(history, run, DEFAULT_BUDGET)
         expect(verdict).toBe(bruteForce(history, run.bindingsMayLag === true))
-        // The recheck must also find the same kinds of anomaly.
+        // The checker's independent second implementation must find the same kinds of anomaly as the checker.
         expect(kindsOf(recheckPubsub(history, run))).toEqual(kindsOf(anomalies))
         for (const each of new Set([verdict, ...anomalies.map(({ name }) => name)]))
           met.set(each, (met.get(each) ?? 0) + 1)

@@ -13,7 +13,10 @@ import { pubsubHistory } from '../support/pubsub-history.ts'
 const AT_ONCE: RunFacts = { schema: PUBSUB_SCHEMA, requestedFaults: [], expectsFinalPhase: false }
 const BY_MAJORITY: RunFacts = { ...AT_ONCE, bindingsMayLag: true }
 
-/** Returns the verdict and the anomalies, after asserting that the recheck finds the same ones. */
+/**
+ * Returns the checker's verdict and anomalies, after asserting that its independent second implementation finds the
+ * same anomalies.
+ */
 function found(run: RunFacts, rows: readonly string[]): readonly string[] {
   const history = pubsubHistory(rows)
   const { verdict, anomalies } = pubsub.check(history, run, DEFAULT_BUDGET)

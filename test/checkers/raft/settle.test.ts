@@ -93,8 +93,9 @@ describe('the history after the Raft logs have settled unknown outcomes', () => 
 })
 
 /**
- * The truth is known by construction. There is one committed log, and the members hold prefixes of it, uncommitted
- * tails of their own, and commit indexes that were written late. Every fate that is settled must agree with that truth.
+ * Tests how the nodes' Raft logs decide whether a write of unknown outcome was committed. The truth is known by
+ * construction: there is one committed log, and the members hold prefixes of it, uncommitted entries after those, and
+ * commit indexes that lag. Every decision must agree with that truth.
  */
 describe('a fate that is settled from random Raft logs', () => {
   const plan = fc.record({
@@ -113,7 +114,8 @@ describe('a fate that is settled from random Raft logs', () => {
   it('always agrees with the log that was really committed', () => {
     fc.assert(
       fc.property(plan, ({ committed, members, atRest }) => {
-        // Only one member gets its own tail, so that tail is on no majority, and the next leader may overwrite it.
+        // Only one member gets uncommitted entries at the end of its log, so no majority holds them, and the next
+        // leader may overwrite them.
         const logs = Object.fromEntries(
           members.map(({ late, tail, behind }, n) => {
             const mine = n === 0 ? committed : committed.slice(0, Math.max(0, committed.length - behind))

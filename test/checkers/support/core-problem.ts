@@ -1,7 +1,7 @@
 /**
  * Checks the core of a violation (a minimal illegal part of the history), independently of the code that computed it.
- * The core must be illegal, must follow from the history by weakening steps that keep a legal history legal, and must
- * become legal after any further step.
+ * The core must be illegal. It may differ from the history only by changes that keep a legal history legal, such as
+ * dropping a read or an operation's return or answer, and must become legal after any further such change.
  */
 import type { Explanation, Model, Operation } from 'porcupine-ts'
 
@@ -9,8 +9,8 @@ type AnyModel = Model<unknown, unknown, unknown>
 type AnyOperations = readonly Operation<unknown, unknown>[]
 
 /**
- * Returns what is wrong with the core, or undefined. `isLegal` is called for the core, and again for each possible
- * further weakening.
+ * Returns why `core` is not a minimal illegal part of the history, or undefined if it is one. `isLegal` is called for
+ * the core, and again for each operation whose return or answer could still be dropped.
  */
 export function coreProblem(
   model: AnyModel,

@@ -150,7 +150,10 @@ function ofModel(model: { readonly name: string }, decide: unknown, name: string
   )
 }
 
-/** For these deciders, the operations that a proof names are illegal on their own, without the rest of the history. */
+/**
+ * When one of these deciders reports a violation, the operations that it cites as proof must be non-linearizable on
+ * their own, without the rest of the history.
+ */
 const SELF_CONTAINED = ['fifo-queue', 'owner-mutex', 'stack', 'priority-queue', 'append-log', 'fenced-mutex']
 
 const DIRECTED = new Set([...QUEUES, ...Object.values(HELD).flat(), ...Object.values(LAYERED).flat()])
@@ -196,7 +199,8 @@ export function deciderDisagreement(
     if (each.searched === undefined) tally.unsearched++
     if (history.some((operation) => operation.return === undefined)) tally.crashed++
     const problem = problemWith(decider, each, decision)
-    // The fixed edge cases were written for this algorithm, so declining one of them counts as a failure.
+    // The hand-written edge cases are meant to exercise the decider, so it fails the test if it leaves one of them to
+    // the general search.
     if (decision.type === 'declined' && DIRECTED.has(history)) return `${name} ${i}: ${decision.reason}`
     if (problem !== undefined) return `${name} ${i}: ${problem}: ${JSON.stringify(history)}`
     i++

@@ -128,8 +128,8 @@ const crashedDequeue = (call: number) => ({ input: { f: 'dequeue', value: null }
 const knownDequeue = (output: number, call: number) => ({ ...crashedDequeue(call), output })
 
 /**
- * Builds a history in which two values must have left the queue by different times, and only two crashed dequeues can
- * have taken them.
+ * Builds a queue history in which 2 and later 4 are dequeued, so 1 and 3 must have been removed before them. Only two
+ * crashed dequeues, called at the times `first` and `second`, can have done that.
  */
 const twoStuck = (first: number, second: number): AnyOperations => [
   enqueue(1, 0, 1),
@@ -149,7 +149,8 @@ export const QUEUES: readonly AnyOperations[] = [
   // Two crashed dequeues, one with the answer 1 and one with no known answer, both begin early enough to explain why a
   // third found the queue empty.
   [enqueue(1, 0, 2), dequeue(null, 3, 15), knownDequeue(1, 4), crashedDequeue(5)],
-  // The value 1 must be gone before a dequeue finds the queue empty, so the dequeue of 2 has to come after that one.
+  // The queue is found empty, so 1 was removed before. Only the crashed dequeue without an answer can have done that,
+  // because the crashed one with the answer 1 is called too late.
   [
     crashedDequeue(0),
     enqueue(1, 1, 4),
@@ -158,8 +159,8 @@ export const QUEUES: readonly AnyOperations[] = [
     dequeue(2, 11, 20),
     knownDequeue(1, 13),
   ],
-  // If the first dequeue that finds the queue empty takes effect late, the two dequeues without a known answer remain
-  // to remove 2 and 3. A third one has to remove 5.
+  // This is legal only if the crashed dequeue with the answer 1 removes 1, so that the first two crashed dequeues
+  // without an answer remain to remove 2 and 3. The third of them has to remove 5.
   [
     crashedDequeue(0),
     crashedDequeue(1),
@@ -177,7 +178,8 @@ export const QUEUES: readonly AnyOperations[] = [
     dequeue(4, 40, 42),
     knownDequeue(5, 60),
   ],
-  // When the dequeue that found nothing was called, 1 was already in the queue but 2 was not.
+  // The queue can be empty only after 1 is dequeued, and by then 2 has been enqueued. So the crashed dequeue without an
+  // answer must have removed 2.
   [
     crashedDequeue(0),
     enqueue(1, 1, 2),
@@ -211,9 +213,11 @@ const put = (f: string, value: number, call: number, end: number) => operation(f
  */
 export const HELD: { readonly [name: string]: readonly AnyOperations[] } = {
   'unordered-queue': [
-    // The value is definitely dequeued later, so the crashed dequeue cannot have taken it.
+    // This is illegal: the queue is found empty, but the crashed dequeue cannot have removed 1, because a later dequeue
+    // returns it.
     [put('enqueue', 1, 0, 1), crashedDequeue(2), took('dequeue', null, 3, 4), took('dequeue', 1, 5, 6)],
-    // The queue can be empty only after the dequeue that returns the value has begun.
+    // This is legal: the dequeue that finds the queue empty overlaps the one that returns 1, and can take effect after
+    // it.
     [put('enqueue', 1, 0, 1), crashedDequeue(2), took('dequeue', null, 3, 10), took('dequeue', 1, 5, 8)],
     [took('dequeue', 1, 0, 1), put('enqueue', 1, 2, 3)],
   ],
@@ -275,7 +279,8 @@ export function* ofVersions(count: number): Generator<AnyOperations> {
 
 /** These histories of logs, locks and sets cover cases that random histories reach too rarely. */
 export const LAYERED: { readonly [name: string]: readonly AnyOperations[] } = {
-  // Two crashed appends have the same value, and the earlier one must fill an offset that nobody read.
+  // Two crashed appends both write 1. The earlier one must fill offset 0, which nobody reads, and the later one
+  // explains the read at offset 2.
   'append-log': [
     [
       { input: { f: 'append', value: 1 }, call: 0 },
@@ -286,7 +291,8 @@ export const LAYERED: { readonly [name: string]: readonly AnyOperations[] } = {
   ],
   // Nobody acquires the lock, so there are no fencing tokens to order the operations by.
   'fenced-mutex': [[operation('release', null, null, 0, 1), operation('release', null, null, 2, 3)]],
-  // The second read must take effect after 1 was removed, and the third read before.
+  // This is illegal: the empty read must follow the removal of 1 and precede the adds of 2 and 3, while the read of [1,
+  // 2, 3] needs the opposite order.
   set: [
     [
       operation('add', 1, null, 0, 1),
@@ -312,7 +318,8 @@ export const LAYERED: { readonly [name: string]: readonly AnyOperations[] } = {
       operation('remove', 1, null, 3, 4),
       operation('read', null, [], 5, 6),
     ],
-    // A read begins before the add returns and ends after the remove is called, but the remove takes effect only later.
+    // The empty read overlaps both the add and the remove of 1. It must precede the add, because a later read still
+    // sees 1.
     [
       operation('add', 1, null, 0, 20),
       operation('read', null, [], 5, 25),

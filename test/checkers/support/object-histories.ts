@@ -60,7 +60,7 @@ export function objectHistory<State, Input, Output>(
       client.last = undefined
       client.name = names++
     } else if (random.fraction() < (shape.eagerness ?? 0)) {
-      // The client does nothing in this step, so its operation stays open for longer.
+      // The client skips this turn of the generator, so its operation stays open for longer.
     } else if (running.answer === undefined) {
       const lies = random.fraction() < shape.lieRate
       const output = object.answer(state, running.input)

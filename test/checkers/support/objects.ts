@@ -176,7 +176,7 @@ export const counterObject: TestObject<number, CounterInput, number> = {
 
 /**
  * A key-value object that writes only the letters a to h, so that several orders of writes can explain what a get
- * returned. Its model has a look-ahead.
+ * returned. Its model lets the search prune states from which no remaining writes can produce a get's result.
  */
 export const kvObject: TestObject<string, KvInput, KvOutput> = {
   model: kv,

@@ -131,8 +131,8 @@ function* historiesOf<State, Input, Output>(
 }
 
 /**
- * Returns the cached verdict of the reference search on a history, or on the prefix that `cut` selects and `part`
- * names. The verdict is undefined if the search runs out of steps.
+ * Returns whether the plain reference search finds `cut(history)` linearizable, or undefined if it runs out of steps.
+ * The result is cached for each history under the key `part`.
  */
 function referenceVerdict<State, Input, Output>(
   model: Model<State, Input, Output>,
@@ -225,7 +225,10 @@ function translated<State, Input, Output>(
 const VERSIONED = { operationsMax: 9, clients: 3, values: 3, crashRate: 0.2 }
 const versionedHistories: (readonly Operation<RegisterInput, VersionedOutput>[])[] = []
 
-/** Tests the search with the versioned register, in which even a read can narrow down the state. */
+/**
+ * Compares the search with the reference on histories of the versioned register. There even a read can change the
+ * model's state, because it reveals the revision that a crashed write made.
+ */
 function versionedDisagreement(checker: Checker, count: number): string | undefined {
   if (versionedHistories.length < count) {
     versionedHistories.length = 0
@@ -241,7 +244,10 @@ function versionedDisagreement(checker: Checker, count: number): string | undefi
   return undefined
 }
 
-/** Checks step limits on histories that the search can only decide quickly with its pruning rules. */
+/**
+ * Runs the search on histories that it can decide quickly only by pruning, and describes the first one on which it
+ * takes more steps than allowed.
+ */
 function tooManySteps(checker: Checker): string | undefined {
   const read = (value: number, call: number) => ({
     input: { f: 'read', value: null } as const,
@@ -342,8 +348,8 @@ function notFoundLegal(checker: Checker): string | undefined {
 const varied: Made<RegisterInput, RegisterOutput>[] = []
 
 /**
- * Tests histories in which all values differ. They have too many kinds of operations for the search's dense table of
- * transitions.
+ * Tests the search on long histories in which all values differ. They have so many distinct operations that the search
+ * cannot cache the model's transitions in its dense table.
  */
 function variedDisagreement(checker: Checker): string | undefined {
   const random = Random.stream(13, 'varied')

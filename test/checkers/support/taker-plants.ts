@@ -1,6 +1,6 @@
 /**
- * Errors that tests plant in the rules that decide which operation removed a value, and in deciders that build on
- * another decider.
+ * Errors that tests plant in porcupine-ts: in the code that decides which dequeue removed a value from a queue, and in
+ * the fast algorithms for the models list-append, kv and multi-register.
  */
 import { type DeciderPlant, plantIn } from './decider-plants.ts'
 

@@ -19,7 +19,8 @@ export function wingGongLowe<State, Input, Output>(
   stepsMax = Number.POSITIVE_INFINITY,
 ): { readonly isLinearizable: boolean | undefined; readonly steps: number } {
   const { head, tail, calls, returns } = listOf(operations)
-  // Each number holds 16 bits, one per operation, so that it is one character of a key in `seen`.
+  // A bit set of the operations linearized so far. Each number holds 16 bits, so that it becomes one character of the
+  // memo's string key.
   const done = new Array<number>(Math.ceil(operations.length / 16)).fill(0)
   const flip = (operation: number) => {
     done[operation >>> 4] = (done[operation >>> 4] as number) ^ (1 << (operation & 15))

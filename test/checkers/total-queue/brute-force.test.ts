@@ -87,7 +87,8 @@ function totalByBruteForce(history: History): string {
     const last = drains.at(-1)?.end.value as { ready?: number; held?: number } | undefined
     return last?.ready === 0 && last.held === 0
   })
-  // The first drain must also find the queue empty. It always runs on n0, even if nothing was published through n0.
+  // A missing message counts as lost only if the history's first drain also left the queue empty. That drain always
+  // runs on n0, even if nothing was published through n0.
   const first = operations.find(({ call }) => call.f === 'drain')?.end.value as { ready?: number; held?: number }
   const isUnaccounted = operations.some(({ end }) => end.error?.code === 'deadline')
   const isSettled = isEmpty && first.ready === 0 && first.held === 0 && !isUnaccounted
@@ -120,7 +121,7 @@ it('total-queue and queue-order agree with brute force on 5 000 small histories,
       const total = totalQueue.check(history, RUN, DEFAULT_BUDGET)
       const order = queueOrder.check(history, RUN, DEFAULT_BUDGET)
       expect([total.verdict, order.verdict]).toEqual([totalByBruteForce(history), orderByBruteForce(history)])
-      // The recheck must also find the same kinds of anomaly.
+      // The checker's independent second implementation must find the same kinds of anomaly as the checker.
       expect(kindsOf(recheckQueue(history))).toEqual(kindsOf(total.anomalies))
       const cases = [`total ${total.verdict}`, `order ${order.verdict}`, ...total.anomalies.map(({ name }) => name)]
       for (const each of new Set(cases)) met.set(each, (met.get(each) ?? 0) + 1)

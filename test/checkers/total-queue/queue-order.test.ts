@@ -1,4 +1,4 @@
-/** Tests deliveries that are out of order, next to similar ones that are valid. */
+/** Tests the queue-order checker on histories with out-of-order deliveries, and on similar histories that are valid. */
 import { expect, it } from 'vitest'
 import { queueOrder } from '../../../checkers/total-queue/queue-order.ts'
 import { DEFAULT_BUDGET, type RunFacts } from '../../../harness/contracts/checker.ts'

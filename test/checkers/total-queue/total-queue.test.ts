@@ -1,5 +1,5 @@
 /**
- * Tests each anomaly of queues next to similar valid histories, the cases in which too little was observed for a
+ * Tests the total-queue checker: each anomaly next to similar valid histories, the histories that show too little for a
  * verdict, and the statistics.
  */
 import { describe, expect, it } from 'vitest'

@@ -4,7 +4,10 @@ import type { RunRecord } from '../../../harness/core/results/record.ts'
 import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 
-/** At least this many fault types must be verified. In such a short run, some have no time to be measured. */
+/**
+ * At least this many fault types must be measured to be in force. In such a short run, there is no time to measure some
+ * of them.
+ */
 const IN_FORCE_LEAST = 8
 
 describeWithEngine('ordeal run --nemesis all', () => {

@@ -11,7 +11,8 @@ import { describeWithEngine } from '../engine-gate.ts'
 import { startServer } from './server.ts'
 
 describeWithEngine('the built-in clients of containerized systems', () => {
-  // The checks mostly wait, so the systems run concurrently. The functions of one system run one after another.
+  // The checks mostly wait, so the systems are checked concurrently. One system's operations, such as read and write,
+  // are checked one after another.
   it.concurrent.for(checkedSystems().filter(hasImages))(
     '$name reports the outcome of each function correctly under every connection failure',
     async ({ name }, { expect }) => {

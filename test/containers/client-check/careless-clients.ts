@@ -16,7 +16,9 @@ export type Repeating = {
   readonly retryStrategy?: () => number
 }
 
-/** Wraps ioredis as a client whose write is an RPUSH. See redis/system.ts. */
+/**
+ * Wraps ioredis as a client whose write is an RPUSH, so that the list's length shows how often the write was applied.
+ */
 export function ioredisClient(target: string, options: Repeating): AsyncClient {
   const [host = '', port] = target.split(':')
   const redis = new Redis(Number(port), host, options)

@@ -1,7 +1,7 @@
 /**
- * Checks the laws of the clock faults on real containers. The `picture` function, which captures the cluster's state,
- * reads the clocks from the servers' processes, bypassing the fault ports under test. One target is enough, because the
- * ports see only the resolved nodes.
+ * Runs the conformance tests for the clock faults on real containers. `picture` captures the cluster's state by reading
+ * the clocks from the servers' processes, independently of the fault injection under test. One target, such as `one`,
+ * is enough, because the injecting code sees only the chosen nodes.
  */
 import { setTimeout as later } from 'node:timers/promises'
 import { afterAll, beforeAll } from 'vitest'
@@ -20,7 +20,7 @@ import { LISTENER, optionsOf } from '../runtime/listener-system.ts'
 import { describeWithWallClocks } from '../wall-clock-gate.ts'
 
 const PERIOD_MS = 20
-/** The fault ids that the laws may use. */
+/** The fault ids that the conformance tests may use. */
 const FAULTS = Array.from({ length: 12 }, (_, i) => [i, i + 100]).flat()
 /** Each clock is read this many times, which is enough to see both states of a strobing clock. */
 const SAMPLES = Array.from({ length: 20 })
@@ -72,8 +72,8 @@ describeWithWallClocks('clock faults on containers', () => {
             }
             await later(PERIOD_MS / 5)
           }
-          // This asks the fault port which jumps are in force. Reading a monotonic clock cannot show that, because it
-          // keeps its offset after a jump is healed.
+          // Ask the fault injector which clock jumps are in force. Reading a monotonic clock cannot show that, because
+          // it keeps its offset after a jump is healed.
           const jumped = await Promise.all(
             nodes.flatMap((node) =>
               FAULTS.map((jumpedBy) => ports.measure({ port: 'clock', nodes: [node], jumpedBy })),

@@ -1,6 +1,6 @@
 /**
- * Checks the laws of fault families on real containers, with one cluster for all laws. The `picture` function captures
- * the nodes' state from the engine and the kernel, bypassing the fault ports under test.
+ * Runs the conformance tests for fault families on one shared cluster of real containers. `picture` captures the nodes'
+ * state from Docker and the kernel, independently of the fault injection under test.
  */
 import { afterAll, beforeAll, expect } from 'vitest'
 import { type FaultRig, faultFamilyLaws } from '../../../harness/conformance/fault-family-laws.ts'
@@ -36,7 +36,8 @@ describeWithEngine('fault families on containers', () => {
       ])
       const texts = {
         rules: rules.stdout,
-        // The tables of client faults stay after a heal, so only their rules show a fault.
+        // Keep only the nftables rules that match client traffic. Their tables remain after a heal, so only the rules
+        // show whether a fault is active.
         clientRules: linesWith(ruleset.stdout, /ip saddr \S+ tcp dport/),
         queues: linesWith(queues.stdout, /NFQUEUE/),
         limits: limits.stdout,
@@ -62,7 +63,8 @@ describeWithEngine('fault families on containers', () => {
         }
         await ports.perform({ port: 'process', do: 'resume', nodes })
         await ports.perform({ port: 'process', do: 'start', nodes })
-        // If healing restored a wrong value, the next law would take that value for the state before its fault.
+        // Check that the cluster is back in its initial state. Otherwise the next test would take a wrongly restored
+        // value for the state before its fault.
         expect(await picture()).toEqual(untouched)
       },
     }

@@ -22,7 +22,9 @@ import { nextRun } from '../runtime/listener-system.ts'
 
 const COMMAND = join(import.meta.dirname, '../../../harness/cli/ordeal.js')
 const NODES = 3
-/** A history of this size has a few hundred ops, so the run is well into its main phase of one minute. */
+/**
+ * A history file of this size has a few hundred ops, which shows that the run has begun its main phase of one minute.
+ */
 const RECORDED_BYTES = 40_000
 
 /** Starts the ordeal command. `ended` resolves with its output, and with its exit code or the signal that killed it. */

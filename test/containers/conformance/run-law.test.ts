@@ -1,4 +1,7 @@
-/** Checks the law of test/conformance/run-law.ts for the real systems. Systems without versions need a user's image, and are left out. */
+/**
+ * Checks that a short run of each real system under kills and partitions is valid. Systems without built-in versions
+ * need an image from the user, and are left out.
+ */
 import { it } from 'vitest'
 import { SYSTEMS } from '../../../systems/index.ts'
 import { expectValidRun } from '../../conformance/run-law.ts'

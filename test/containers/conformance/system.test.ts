@@ -1,6 +1,7 @@
 /**
- * Checks the laws of systems for every system in containers that has registers, in its default version and settings.
- * All laws share one cluster, and each leaves it healed.
+ * Runs the conformance tests for systems, such as that an acknowledged write survives a kill of all nodes. They cover
+ * every system in containers that has registers, in its default version and settings. A system's tests share one
+ * cluster, and each leaves it healed.
  */
 import { setTimeout as later } from 'node:timers/promises'
 import { afterAll, beforeAll } from 'vitest'

@@ -11,7 +11,7 @@ import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 import { ask, eventually, open, start } from './clusters.ts'
 
-/** Waits for a leader whose `act` and `commit` both succeed. */
+/** Waits for a leader that accepts its own leadership token in both leader-only operations, `act` and `commit`. */
 function workingLeader(cluster: AsyncCluster) {
   return eventually(async () => {
     const node = await cluster.leader?.()

@@ -29,7 +29,7 @@ const consulWithImage: ContainerSystem = {
 }
 const canGetConsul = process.arch === 'x64' && spawnSync('micromamba', ['--version']).error === undefined
 
-/** Campaigns for the lock until a renewal and a commit succeed. */
+/** Keeps trying to acquire the lock, until its lease can be renewed and a write with its token (`commit`) succeeds. */
 function lead(client: AsyncClient) {
   return eventually(async () => {
     const { token } = await ask<LockAnswer>(client, 'campaign', 'holder')

@@ -1,4 +1,7 @@
-/** Tests the fault ports `admin` and `version` on a real etcd, and compares their reports with those of the servers. */
+/**
+ * Tests administrative faults, such as leadership transfers, member replacements and upgrades, on a real etcd. It
+ * compares what the fault injector reports with what the servers report.
+ */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'

@@ -20,7 +20,10 @@ async function ask(client: AsyncClient, f: string, value: Json): Promise<Json> {
   return completion.value
 }
 
-/** Campaigns for the lock until a commit succeeds. On a busy machine the lease may expire before the commit. */
+/**
+ * Keeps trying to acquire the lock, until a write with its token (`commit`) succeeds. On a busy machine the lease may
+ * expire before that write.
+ */
 async function lead(client: AsyncClient) {
   let proposal = { token: 0, value: 1, handle: null as Json }
   const attempt = async () => {

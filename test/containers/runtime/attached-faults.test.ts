@@ -1,6 +1,6 @@
 /**
- * Tests each fault port on containers that the user started. It also tests them after a kill and restart, which gives a
- * container a new network namespace.
+ * Tests each kind of fault on containers that the user started. It also tests them after a kill and restart, which
+ * gives a container a new network namespace.
  */
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import type { AsyncCluster } from '../../../harness/contracts/cluster.ts'

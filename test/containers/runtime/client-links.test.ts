@@ -1,6 +1,6 @@
 /**
- * Tests the packet rules between clients and nodes with real connections. Traffic between peers is checked without the
- * fault ports under test.
+ * Tests the packet rules between clients and nodes with real connections. Traffic between nodes is observed
+ * independently of the fault injection under test.
  */
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { attempt, Witness } from '../../../harness/runtime/docker/client-links/attempts.ts'
@@ -85,8 +85,8 @@ describeWithEngine('the links from clients to nodes in containers', () => {
     expect(await measure({ port: 'clients', nodes, mishap: 'cut' })).toMatchObject({ holds: true })
     await perform({ port: 'links', do: 'restore', fault: 4 })
     await perform({ port: 'process', do: 'kill', nodes })
-    // The clients' partition can be verified even with the server dead, because the node's kernel still answers
-    // everyone except clients.
+    // The cut between clients and the node can be measured even with the server dead, because the node's kernel still
+    // answers everyone except clients.
     expect(await measure({ port: 'clients', nodes, mishap: 'cut' })).toMatchObject({ holds: true })
     await perform({ port: 'clients', do: 'restore', fault: 4 })
     expect(await attempt(to('n1'), 1000)).toBe('refused')

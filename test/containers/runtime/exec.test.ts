@@ -70,6 +70,6 @@ describeWithEngine('a command that runs in a server’s namespaces', () => {
   it('leaves no container behind', async () => {
     const { docker } = await connectEngine()
     const all = await docker.listContainers({ all: true, filters: { label: [`${RUN_LABEL}=${listeners.run}`] } })
-    expect(all).toHaveLength(5) // Five remain: two for each of the two nodes, and one that holds the cluster's lease.
+    expect(all).toHaveLength(5) // Only the cluster's own containers remain: two per node, and its lease.
   })
 })

@@ -22,8 +22,8 @@ describeWithEngine('the links between nodes in containers', () => {
     const pairs = ['n1', 'n2', 'n3'].flatMap((to) => ['n1', 'n2', 'n3'].map((from) => [from, to] as const))
     const others = pairs.filter(([from, to]) => from !== to)
     for (const [from, to] of others) await listeners.send(from, to, `${round}-${from}-${to}`)
-    // A datagram from each node to itself marks the end of the round. It is never dropped, and delivery within one
-    // machine keeps the order.
+    // Each node then sends a datagram to itself. It is never dropped, and delivery within one machine keeps the order,
+    // so once it is logged no earlier datagram is still on its way.
     for (const node of ['n1', 'n2', 'n3']) await listeners.send(node, node, `${round}-end`)
     const logs = new Map<string, string>()
     for (const node of ['n1', 'n2', 'n3']) logs.set(node, await listeners.logWith(node, `${round}-end`))

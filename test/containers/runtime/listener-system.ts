@@ -1,7 +1,7 @@
 /**
- * Defines a test system that shows which packets reach a node, without using the fault ports under test. Each node logs
- * how often it has started on its data, and every datagram that it receives. It also accepts TCP connections on the
- * same port but sends nothing. It uses the helper image, which includes perl.
+ * Defines a test system that shows which packets reach a node, independently of the fault injection under test. Each
+ * node logs how often it has started on its data, and every datagram that it receives. It also accepts TCP connections
+ * on the same port but sends nothing. It uses the helper image, which includes perl.
  */
 import { setTimeout as later } from 'node:timers/promises'
 import type { ContainerSystem } from '../../../harness/contracts/container-system.ts'
@@ -63,7 +63,8 @@ export async function optionsOf(nodes: number, run: string = nextRun()): Promise
 }
 
 /**
- * Starts a cluster of listener nodes, with functions that send datagrams and read logs without using the fault ports.
+ * Starts a cluster whose nodes log every datagram. The returned functions send datagrams and read logs independently of
+ * the fault injection under test.
  */
 export async function startListeners(nodes: number) {
   const { docker } = await connectEngine()

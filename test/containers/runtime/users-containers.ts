@@ -1,7 +1,7 @@
 /**
- * Starts containers as a user would, without ordeal. They run the listener's program on a network in 198.18.0.0/16.
- * Datagrams are sent from inside the containers and observed in their logs, so nothing here uses the fault ports under
- * test.
+ * Starts containers as a user would, without ordeal, on a network in 198.18.0.0/16. Each runs a program that logs the
+ * datagrams it receives. Datagrams are sent from inside the containers, so nothing here depends on the fault injection
+ * under test.
  */
 import { setTimeout as later } from 'node:timers/promises'
 import type Docker from 'dockerode'
@@ -107,8 +107,8 @@ export async function openLinks({ names, listening, send, log }: UsersContainers
   const round = `round${++rounds}`
   const pairs = names.flatMap((to) => names.filter((from) => from !== to).map((from) => [from, to] as const))
   for (const [from, to] of pairs) await send(from, to, `${round}-${from}-${to}`)
-  // A datagram from each node to itself marks the end of the round. It is never dropped, and delivery within one
-  // machine keeps the order.
+  // Each container then sends a datagram to itself. It is never dropped, and delivery within one machine keeps the
+  // order, so once it is logged no earlier datagram is still on its way.
   for (const name of names) {
     await send(name, '127.0.0.1', `${round}-end`)
     while (!(await log(name)).includes(`got ${round}-end`)) await later(20)

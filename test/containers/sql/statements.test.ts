@@ -1,4 +1,7 @@
-/** Runs the SQL of each access path on real servers, in a fixed order. */
+/**
+ * Runs the SQL clients' statements on real PostgreSQL and MariaDB servers, in a fixed order. It covers each way of
+ * finding a row, such as by its primary key.
+ */
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { resolveSettings, type Settings } from '../../../harness/contracts/options.ts'
 import type { Statement } from '../../../harness/core/isolation.ts'

@@ -20,7 +20,7 @@ async function expectUnknown(folder: string, why: RegExp): Promise<void> {
   expect(await ordealHere(['report', folder])).toMatchObject({ exitCode: 0 })
   const { verdict, reasons } = recordIn(folder)
   expect([verdict, reasons.join()]).toEqual(['unknown', expect.stringMatching(why)])
-  // The verdict stays unknown after `report` has rewritten the record.
+  // The verdict stays unknown after `ordeal report` has rewritten record.json.
   expect(await ordealHere(['check', folder])).toMatchObject({ exitCode: 5 })
 }
 

@@ -111,7 +111,7 @@ describe('ordeal run in the simulator', () => {
     const { fd, end, filled } = fullPipe()
     const child = spawn(process.execPath, [SHIM, '--help'], { cwd: ROOT, stdio: ['ignore', end, 'inherit'] })
     const ended = new Promise((resolve) => child.on('exit', resolve))
-    await Promise.race([ended, sleep(2_000)]) // This gives the command time to print before any reading.
+    await Promise.race([ended, sleep(2_000)]) // Let the command write to the full pipe before the test reads it.
     let printed = ''
     const read = () => {
       for (let chunk = readNow(fd); chunk !== ''; chunk = readNow(fd)) printed += chunk

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { planStoredRun } from '../../../harness/scenario/run-plan.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 
-/** This is a scenario as release 0.1.0 stored it. */
+/** The configuration of a run, exactly as ordeal 0.1.0 stored it. */
 const STORED = {
   format: 1,
   name: 'etcd-register-calm',

@@ -1,5 +1,6 @@
 /**
- * Tests how recovery handles nodes that are stuck after the last fault is healed. A fake system answers from a list.
+ * Tests how a run handles nodes that are still stuck after the last fault is healed. Each test lists the nodes that a
+ * fake system reports as stuck at each check.
  */
 import { describe, expect, it } from 'vitest'
 import type { Answer, Ask } from '../../../harness/conductor/nemesis-script.ts'
@@ -10,8 +11,8 @@ const WITHIN_MS = 30_000
 const HANGS = (node: string): StuckNode => ({ node, reason: `${node} hangs` })
 
 /**
- * Runs the recovery script. Each wait for availability takes one second if no node is stuck, and the whole time limit
- * otherwise.
+ * Runs the recovery that follows the last heal. `answers` lists the stuck nodes for each wait for availability. A wait
+ * takes one second if no node is stuck, and the whole time limit otherwise.
  */
 function recover(answers: readonly (readonly StuckNode[])[]) {
   const asked: string[] = []

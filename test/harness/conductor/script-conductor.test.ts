@@ -26,7 +26,9 @@ import { DIRECTED_SCHEMA } from '../../../harness/workloads/directed.ts'
 const WRITE = { f: 'write', key: 'k', value: 2 }
 const OK: Completion = { type: 'ok', value: [3, 2] }
 
-/** A call that a script made to its runtime. */
+/**
+ * A request that a scenario's script made of the fake cluster, such as to invoke an operation, inject a fault or sleep.
+ */
 type Ask =
   | { readonly ask: 'invoke' | 'completion' | 'sleep' }
   | { readonly ask: 'perform'; readonly step: PortStep }

@@ -1,6 +1,7 @@
 /**
- * Tests which commands the scripts issue, and in which order, and that they stop if their situation is not reached.
- * Only the facts on a real cluster can show that the commands force the situation.
+ * Tests which commands the scripts of directed scenarios issue, in which order, and that they stop if their situation
+ * is not reached. The cluster is a fake, so these tests cannot show that the commands force the situation on a real
+ * one.
  */
 import { describe, expect, it } from 'vitest'
 import type { DirectedScenario, ScriptCommand } from '../../../harness/contracts/script.ts'
@@ -11,7 +12,9 @@ import { type Performance, perform, type Twist } from '../../support/puppet-clus
 const isTheWrite = (command: ScriptCommand | undefined) =>
   command?.do === 'begin' && command.request.f === 'write' && command.request.value === 2
 
-/** Leaves the tested write unacknowledged, as the minority scenarios expect. */
+/**
+ * Makes the tested write end as `info`, as expected by the scenarios in which it reaches only a minority of the nodes.
+ */
 const unacknowledged: Twist = (command, commands) => {
   if (command.do !== 'await') return undefined
   const begun = commands[command.operation]
@@ -85,7 +88,7 @@ describe('leader-crash-after-commit', () => {
     const notRefused = runScript(NAME, 'full', (command) =>
       refused(command) ? ({ met: undefined } as never) : undefined,
     )
-    expect(notRefused.roles['W']).toBe('n4') // If no voter rejects n4, the script takes n4 for the new leader, W.
+    expect(notRefused.roles['W']).toBe('n4') // If no voter rejects n4, it gets the role of the new leader, W.
     const isLate = (command: ScriptCommand) => command.do === 'wait-for' && command.condition.is === 'messages'
     expect(
       runScript(NAME, 'full', (command) => (isLate(command) ? ({ met: undefined } as never) : undefined)).notReached,

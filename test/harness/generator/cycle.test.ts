@@ -19,8 +19,8 @@ describe('cycle', () => {
   })
 
   it('runs the given number of rounds, each without the state of earlier rounds', () => {
-    // Each value counts the completions that its round has seen. Later rounds start at 1, because they also see the
-    // completion of the previous round's last operation.
+    // Each operation's value is the number of completions that this repetition of the generator has seen. Later
+    // repetitions start at 1, because they also see the previous one's last operation complete.
     const { operations } = simulate(cycle(limit(2, listening('a')), 3), { workers: [0] })
     expect(operations.map(({ value }) => value)).toEqual([0, 1, 1, 2, 1, 2])
   })

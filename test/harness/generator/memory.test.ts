@@ -59,7 +59,10 @@ const collectGarbage = runInNewContext('gc') as () => void
 const WORKERS = clientWorkers(4)
 const ASKS = 10_000
 const ROUNDS = [0, 1, 2, 3]
-/** The engine's own occasional allocations amount to far less than one object per call of `next`. */
+/**
+ * The most that the heap may grow per call of `next`. This is less than one object, but more than V8's own occasional
+ * allocations.
+ */
 const BYTES_PER_ASK_MAX = 12
 
 /** Calls `next` the given number of times, and completes each operation immediately. */
@@ -85,7 +88,8 @@ function heapBytes(): number {
 describe('a generator does not retain its earlier states, so its memory stays constant in a long run:', () => {
   it.each(Object.keys(ENDLESS) as (keyof typeof ENDLESS)[])('%s', (name) => {
     let generator = ENDLESS[name]()
-    // The engine allocates once when it recompiles a function, but a leak grows in every round, so take the minimum.
+    // Measure the heap's growth several times and use the minimum. V8 allocates once when it recompiles a function, but
+    // a leak shows every time.
     const grown = ROUNDS.map((round) => {
       const before = heapBytes()
       generator = advance(generator, 10 * ASKS * round, ASKS)

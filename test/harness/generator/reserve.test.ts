@@ -9,7 +9,7 @@ import { type Playback, simulate } from '../../support/simulate-generator.ts'
 
 const random = Random.stream(4, 'reserve')
 
-/** Returns the functions that each worker executed. */
+/** Returns the distinct operation names (`f`) that each worker executed. */
 function shares({ operations }: Playback): { readonly [worker: string]: readonly string[] } {
   const functions = new Map<string, Set<string>>()
   for (const { worker, f } of operations)

@@ -5,7 +5,10 @@ import { counting } from '../../support/generators.ts'
 
 const context: Context = { timeNs: 3, free: [1, 'nemesis'], workers: [0, 1, 'nemesis'] }
 
-/** A generator whose operation contains its context and the events that it has received. */
+/**
+ * Returns a generator whose operations carry, as their value, the workers that it was offered and the events that it
+ * has received.
+ */
 function mirror(received: readonly string[] = []): Generator {
   return {
     next: ({ free, workers }) => ({

@@ -25,7 +25,7 @@ it.each([1, 3])(
     const first = opened()
     await ages(first)
     await later(WAIT_MS)
-    // Like a run, this closes each client and opens its successor without waiting.
+    // Close each client and open its replacement without waiting for the close, as a run does.
     const closing = first.map((client) => client.close())
     const second = opened()
     try {

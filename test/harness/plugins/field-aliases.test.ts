@@ -1,4 +1,7 @@
-/** Two fields of systems have a plain name and an older one. Plugins may use either. */
+/**
+ * The system fields `acceptsAnyFunction` and `toleratesMonotonicSkew` each have an older name as well. Plugins may use
+ * either name.
+ */
 import { expect, it } from 'vitest'
 import { unsupported } from '../../../harness/contracts/workload.ts'
 import { lacking } from '../../../harness/scenario/possible-families.ts'

@@ -20,7 +20,10 @@ const killed = (...hit: readonly string[]): InForce => ({
   planned: { id: 0, atNs: 0, durationNs: 1, fault: planned('kill', 'minority') },
 })
 
-/** Resolves the target a hundred times while the given faults are active, and returns all nodes that were hit. */
+/**
+ * Chooses nodes for a fault's target, such as `minority`, a hundred times while the given faults are active. Returns
+ * every node that was chosen.
+ */
 function hits(
   scenario: Scenario,
   type: string,

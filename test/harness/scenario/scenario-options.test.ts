@@ -227,7 +227,8 @@ describe('the replay command', () => {
     expect(replayCommand(limited)).toContain(' --node-memory 1536m --node-processes 200 --node-log 100m ')
     const memoryAlone = made({ system: 'etcd', nodeMemory: '64m' })
     expect(memoryAlone.limits).toEqual({ memoryBytes: 64 * 2 ** 20 })
-    // Without limits the field is left out, so that older releases of ordeal can read the scenario.
+    // If no node limits are given, the field `limits` is left out, so that older releases of ordeal can read the
+    // scenario.
     expect(made({ system: 'etcd' })).not.toHaveProperty('limits')
   })
 

@@ -4,7 +4,10 @@ import { UNSHARDED } from '../../../harness/suite/shard.ts'
 
 type Cell = { readonly seeds?: readonly number[]; readonly ms: number; readonly ending?: (turn: Turn) => Ending }
 
-/** Runs the scheduler to its end, and returns the seeds that each cell attempted. */
+/**
+ * Runs a suite's scheduler to its end, and returns the seeds that it ran for each cell, which is one configuration of
+ * the suite.
+ */
 function attempted(cells: readonly Cell[], options: Partial<ScheduleOptions> = {}): readonly number[][] {
   const usual = { shard: UNSHARDED, budgetMs: undefined, retries: 2, firstSeed: 100 }
   const scheduler = new Scheduler(

@@ -8,7 +8,10 @@ import { figure8Run, lostWriteRun, rolledBackRun, staleReadRun } from '../../sup
 const MS = 1e6
 const ALL = ['n1', 'n2', 'n3']
 
-/** Records a scripted cluster of three nodes, with the focus on a violation at `violationMs`. */
+/**
+ * Lets `act` drive a fake Raft cluster of three nodes, and returns the trace that is recorded to explain a violation at
+ * `violationMs`.
+ */
 function recorded(
   violationMs: number,
   act: (cluster: PuppetCluster) => void,

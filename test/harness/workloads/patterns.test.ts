@@ -6,7 +6,7 @@ import { append } from '../../../harness/workloads/transactions/random-statement
 import { clientWorkers } from '../../support/generators.ts'
 import { simulate } from '../../support/simulate-generator.ts'
 
-/** Draws 200 transactions for three workers. The first transaction outlasts all others. */
+/** Generates 200 transactions for three workers. The first transaction completes only after all the others. */
 function drawn(context: Partial<WorkloadContext>) {
   const generator = limit(200, append.generator({ random: Random.stream(1, 'test'), concurrency: 3, ...context }))
   const { operations } = simulate(generator, { workers: clientWorkers(3), latencyNs: (_, n) => (n === 0 ? 1e6 : n) })

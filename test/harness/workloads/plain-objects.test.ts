@@ -14,7 +14,7 @@ import type { Played } from '../../support/simulate-generator.ts'
 
 const MINUTE: Load = { seconds: 60, crashes: 200 }
 
-/** A defect of the given kind that affects one in `every` operations. */
+/** A bug to plant in a fake object, such as `stale` reads or `lost` writes. It affects one in `every` operations. */
 type Defect = { readonly kind: string; readonly every: number }
 
 type Content = { items: number[]; before: number[]; count: number }
@@ -81,7 +81,10 @@ type Case = {
   readonly name: string
   readonly object: (defect?: Defect) => Apply
   readonly defects: readonly string[]
-  /** Operations that are impossible in sequence, but possible if the last one overlaps the one before it. */
+  /**
+   * A short history that is not linearizable if its operations run in sequence, but is if the last one overlaps the one
+   * before it.
+   */
   readonly race: readonly RaceStep[]
 }
 

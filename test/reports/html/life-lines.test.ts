@@ -1,5 +1,5 @@
 /**
- * Tests the picture of life lines, which trace what happened to a message or record: what it shows, that its text stays
+ * Tests the report's diagram of what happened to a message or log record over time: what it shows, that its text stays
  * inside it, and that it stays small.
  */
 import { describe, expect, it } from 'vitest'

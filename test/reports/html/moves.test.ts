@@ -25,7 +25,8 @@ describe('the visible time range of the charts', () => {
   it.each([
     ['ArrowRight', false, { view: MIDDLE, atNs: 31e9 }],
     ['ArrowLeft', false, { view: MIDDLE, atNs: 29e9 }],
-    // This key press moves the cursor ten steps, to the edge of the view, so the view pans to follow it.
+    // With Shift, the key moves the chart's cursor by 10 s instead of 1 s. That reaches the edge of the view, so the
+    // view pans to follow it.
     ['ArrowRight', true, { view: { fromNs: 21e9, toNs: 41e9 }, atNs: 40e9 }],
     ['Home', false, { view: { fromNs: 0, toNs: 20e9 }, atNs: 0 }],
     ['End', false, { view: { fromNs: 40e9, toNs: 60e9 }, atNs: 60e9 }],

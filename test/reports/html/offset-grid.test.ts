@@ -1,4 +1,7 @@
-/** Tests what the grid of log offsets shows for a witness, and that the grid stays small. */
+/**
+ * Tests the report's table of the values that each send and poll saw at each log offset around an anomaly, and that the
+ * table stays small.
+ */
 import { describe, expect, it } from 'vitest'
 import type { History } from '../../../harness/core/history/history.ts'
 import { offsetGrid, PASSED } from '../../../reports/html/offset-grid.ts'
@@ -6,7 +9,8 @@ import { operationsOf } from '../../../reports/operation-view.ts'
 import { logHistory } from '../../checkers/support/log-history.ts'
 
 /**
- * Returns the grid's rows as 'OFFSET: CELL CELL'. A dot is an empty cell, and a mark follows its value in parentheses.
+ * Returns the table's rows as 'OFFSET: CELL CELL'. A dot is an empty cell, a flagged value looks like '7(differs)', and
+ * '~' means that earlier offsets were left out.
  */
 function shown(history: History, ops: readonly number[]): readonly string[] {
   const grid = offsetGrid(history, 'k0', operationsOf(history, ops).operations)

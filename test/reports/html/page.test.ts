@@ -160,16 +160,15 @@ describe('the HTML report of a run', () => {
 
   it('marks the end of a witness without counting the timeout of an unknown operation', () => {
     const [, mark] = /<title>nonlinearizable<\/title><path class="found" d="M([\d.]+)/.exec(invalid) ?? []
-    // The mark must be near pixel 611: the witness ends at 34.095 s of 66.9 s, on an axis from pixel 118 to 1086.
-    // Counting the timeout at 39 s would put it at pixel 680.
+    // The anomaly's marker must be near pixel 611: its operations end at 34.095 s of 66.9 s, on an axis from pixel 118
+    // to 1086. Counting the timeout at 39 s would put it at pixel 680.
     expect(Number(mark)).toBeGreaterThan(600)
     expect(Number(mark)).toBeLessThan(615)
   })
 
   it('joins the names of phases that are too close together into one label', () => {
     const { record, history } = validRun()
-    // The run is stretched to an hour, so that the 2.2 s between the phases `recovery` and `final` take less than a
-    // pixel.
+    // The run is stretched to an hour, so that all its phases begin within 20 pixels on the time axis.
     const text = page({ record: { ...record, durationNs: 3600e9 }, history })
     expect(text).toContain('>main, recovery</text>')
     expect(text).toContain('>final</text>')

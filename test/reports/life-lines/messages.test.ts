@@ -1,4 +1,7 @@
-/** Tests the life lines that trace what happened to a message or event, on small histories with planted anomalies. */
+/**
+ * Tests the report's timelines of what happened to a queue message or published event, on small histories with planted
+ * anomalies.
+ */
 import { describe, expect, it } from 'vitest'
 import { pubsub } from '../../../checkers/pubsub/pubsub.ts'
 import { queueOrder } from '../../../checkers/total-queue/queue-order.ts'
@@ -14,8 +17,8 @@ const FACTS = { schema: {}, requestedFaults: [], expectsFinalPhase: false }
 const { record } = validRun()
 
 /**
- * Returns the life lines of the checker's first anomaly, each as its subject followed by its steps as 'KIND TONE:
- * TEXT'.
+ * Returns the timeline of each message in the checker's first anomaly: a title, followed by a text 'KIND TONE:
+ * DESCRIPTION' for each thing that happened to it, such as a delivery. TONE is a rating such as `good`.
  */
 function shown(history: History, checker: typeof totalQueue, settings: Readonly<Record<string, string>> = {}) {
   const [anomaly] = checker.check(history, FACTS, DEFAULT_BUDGET).anomalies

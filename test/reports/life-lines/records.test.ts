@@ -1,4 +1,7 @@
-/** Tests the life lines that trace what happened to a log record, on small histories with planted anomalies. */
+/**
+ * Tests the report's timelines of what happened to a log record, such as its acknowledgement and later polls, on small
+ * histories with planted anomalies.
+ */
 import { describe, expect, it } from 'vitest'
 import { logChecker } from '../../../checkers/log/log.ts'
 import { DEFAULT_BUDGET } from '../../../harness/contracts/checker.ts'

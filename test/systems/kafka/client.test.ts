@@ -69,8 +69,8 @@ describe.each([
 })
 
 /**
- * These tests document the retries that the library makes by itself. A run has them only if a setting enables
- * idempotence.
+ * These tests document the retries that the Kafka library makes by itself. They happen in a run only if a setting
+ * enables idempotence.
  */
 describe('an idempotent Kafka send', () => {
   const idempotent = { ...SINGLE, idempotent: true }

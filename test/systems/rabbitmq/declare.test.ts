@@ -5,7 +5,7 @@ import { openClient } from '../../../systems/rabbitmq/client.ts'
 import { options } from '../../../systems/rabbitmq/options.ts'
 import { type FakeServer, fakeAmqp, type Received, type Script } from './fake-amqp.ts'
 
-/** This short deadline is for requests that are never answered. */
+/** The deadline of the declare under test. It is short, because in some cases the fake broker never answers. */
 const SOON_MS = 300
 const DEADLINE_MS = 5_000
 

@@ -1,6 +1,6 @@
 /**
- * Checks that the RabbitMQ client sends nothing and sets no negative timer if an operation's deadline has already
- * passed.
+ * Checks that a RabbitMQ publish whose deadline has already passed fails, and that the client sets no negative timer
+ * for it.
  */
 import { expect, it } from 'vitest'
 import { resolveSettings } from '../../../harness/contracts/options.ts'

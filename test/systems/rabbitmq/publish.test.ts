@@ -156,7 +156,8 @@ it('a RabbitMQ publish has an unknown outcome if the connection is still blocked
     else peer.send('ConnectionBlocked', 0, { reason: 'low on memory' })
   })
   const { publish, close } = client()
-  // The first publish has a long deadline, so that the channel is open before the short one begins.
+  // The first publish opens the channel under a long deadline, so that opening does not use up the second publish's
+  // short deadline.
   expect(await publish(7)).toBe('ok')
   expect(await publish(8, SOON_MS)).toBe('info NO_ANSWER: no confirm in time')
   await close()

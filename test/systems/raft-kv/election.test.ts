@@ -16,8 +16,8 @@ describe('Raft followers (Figure 2)', () => {
       const node = new OneNode({ term: 1 })
       const timeoutUs = receive(node).setTimer('election')
       receive(node.elapse(timeoutUs - 100))
-      // The election timer from the first message fires 100 us after the second one, so it is set again for the rest of
-      // the timeout.
+      // The election timer that the first message set fires 100 us after the second message. The node then sets it
+      // again for the rest of the timeout.
       expect(node.elapse(100).handle(ELECTION_TIMER).setTimer('election')).toBe(timeoutUs - 100)
       expect(node.state.role.type).toBe('follower')
       expect(

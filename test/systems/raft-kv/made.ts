@@ -77,8 +77,6 @@ export function torn(value: LogRecord): StoredRecord {
   return { value, whole: false }
 }
 
-// The following functions build messages.
-
 export function requestVote(term: number, lastIndex = 0, lastTerm = 0, transfer = false): RequestVote {
   return { type: 'request-vote', term, lastIndex, lastTerm, transfer }
 }

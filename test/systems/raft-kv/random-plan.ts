@@ -17,7 +17,7 @@ export const FAULTS_MS = 12_000
  */
 const RATES_PPM = [-500_000, -100_000, 100_000, 1_000_000]
 
-/** A fault that the steps in `begin` inject at `atMs`, and that the steps in `end` heal at `untilMs`. */
+/** A fault that the actions in `begin`, such as a kill, inject at `atMs`, and that those in `end` heal at `untilMs`. */
 export type Fault = {
   readonly atMs: number
   readonly untilMs: number
@@ -25,7 +25,7 @@ export type Fault = {
   readonly end: readonly PortStep[]
 }
 
-/** An operator's request, which goes to the node that is leader at that time. */
+/** A request to change the members or transfer leadership. It goes to the node that is leader at `atMs`. */
 export type OperatorRequest = {
   readonly atMs: number
   readonly f: 'members' | 'transfer'

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { accepted, entries, heartbeatReply, rejected, snapshotAt } from './made.ts'
 import { type Given, OneNode } from './one-node.ts'
 
-/** Returns the leader of term 1, with its no-op committed and heartbeat round 1 sent. */
+/** Returns the leader of term 1, which has committed its no-op and sent its first round of heartbeats. */
 const leader = (given: Given = {}) => {
   const node = new OneNode({}, given).lead().receive('n2', accepted(1, 1))
   return given.nodes === 5 ? node.receive('n3', accepted(1, 1)) : node

@@ -34,7 +34,7 @@ const FOUND = [
   'apply-uncommitted',
 ]
 
-/** These are further wrong rules that the random runs must detect. */
+/** Wrong variants of Raft's rules that are not among the named bugs. The random runs must detect these too. */
 const BROKEN: readonly (readonly [string, Partial<Rules>])[] = [
   [
     'a follower takes the leader’s commit index regardless of its own log',

@@ -22,8 +22,9 @@ const makesVisible = ({ kind }: Dependency) => kind === 'wr' || kind === 'sessio
 const always = () => true
 
 /**
- * For each level, the rule for which edge may follow which in a forbidden cycle. Above read committed, the cycle's
- * first edge is rw. For snapshot isolation see Cerone and Gotsman, "Analysing Snapshot Isolation", PODC 2016.
+ * Defines the dependency cycles that each level forbids. A cycle is forbidden if the level's predicate holds for every
+ * two consecutive edges. Above read committed, the cycle's first edge is an anti-dependency (rw). For snapshot
+ * isolation see Cerone and Gotsman, "Analysing Snapshot Isolation", PODC 2016.
  */
 const FORBIDDEN: { readonly [level in Level]: MayFollow } = {
   'read-uncommitted': always,
@@ -61,8 +62,8 @@ export function forbiddenCycle(edges: readonly Dependency[], level: Level, meter
 }
 
 /**
- * Sorts the edges by preference: those that the history proves come before assumed ones, and within each group those on
- * the same key as `first` come first.
+ * Sorts the edges with which a cycle could continue. Edges that the history proves come before assumed ones. Ties go to
+ * edges on the same key as `first`, the cycle's first edge.
  */
 function preferring(first: Dependency, edges: readonly Dependency[]): readonly Dependency[] {
   const cost = ({ isAssumed, key }: Dependency) => (isAssumed === true ? 2 : 0) + (key === first.key ? 0 : 1)

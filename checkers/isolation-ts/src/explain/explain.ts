@@ -124,8 +124,9 @@ function anomalyOf(whole: IndexedHistory, { txns, guarantee }: Core, meter: Mete
 }
 
 /**
- * Finds the forbidden cycle in a reduced history that satisfies the next weaker level. Open choices are taken from the
- * order found for that level, which keeps the cycle from being a worse anomaly than necessary.
+ * Finds the forbidden cycle among the few transactions left after shrinking. Where the history does not fix the order
+ * of two writes or the writer that a read saw, it uses a commit order that satisfies the next weaker level. So the
+ * cycle does not show a worse anomaly than the history proves.
  */
 function cycleIn(part: IndexedHistory, guarantee: Guarantee, meter: Meter): readonly Dependency[] {
   const level = DISTINCT_LEVELS[DISTINCT_LEVELS.indexOf(guarantee.level) - 1]

@@ -80,8 +80,9 @@ export function partialTransfer(
   const name = nameOf(history, reader)
   const at = (txn: number) => history[txn] as Transaction
   const known: Visibility = (txn) => (endsBefore(history, reader, txn) ? 'missed' : 'open')
-  // As a fallback, assume that the reader saw every transfer that committed before it began, so that only concurrent
-  // transfers remain in doubt. With many transfers in doubt, many subsets give the same sums.
+  // If no partly seen transfer can be proven, try again assuming that the reader saw every transfer that committed
+  // before it began, and no aborted one. That leaves far fewer combinations of transfers that could explain the
+  // balances.
   const assumed: Visibility = (txn) => {
     if (at(txn).status === 'aborted') return 'missed'
     return isCommitted(at(txn)) && endsBefore(history, txn, reader) ? 'seen' : known(txn)
@@ -117,8 +118,9 @@ export function partialTransfer(
 type Visibility = (txn: number) => 'seen' | 'missed' | 'open'
 
 /**
- * Finds two increments of one transfer, of which the reader must have seen the first and missed the second. It tries
- * every subset of the increments that explains the balances read.
+ * Finds a bank transfer of which the reader must have seen one increment and missed another. For each account it lists
+ * the subsets of increments that add up to the balance read. An increment was seen if all those subsets hold it, and
+ * missed if none does.
  */
 function seenInPart(
   balances: readonly Balance[],

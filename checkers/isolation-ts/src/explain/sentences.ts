@@ -48,8 +48,9 @@ export function cycleSentence(history: History, cycle: readonly Dependency[], le
 }
 
 /**
- * Builds the sentence that says that the alternatives to a cycle's assumed edges fail too. If both writers of a lost
- * update first read the same value, the opposite order of the writes has the same cycle with their roles swapped.
+ * Builds the closing sentence for a cycle with assumed edges, usually "Every other assumption fails too." For a lost
+ * update whose two writers read the same value, it says instead that the opposite order of the writes fails for the
+ * same reason.
  */
 function otherChoices(history: History, cycle: readonly Dependency[]): string {
   const { from, to, key, op = 0, isAssumed } = cycle[0] as Dependency

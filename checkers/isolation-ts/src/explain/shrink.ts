@@ -1,7 +1,7 @@
 /**
- * Cuts parts out of a history, for the search for a minimal violation. A valid history stays valid when a transaction
- * is removed together with what others may have read from it. So a part that violates the guarantee proves that the
- * whole history does.
+ * Reduces a history to some of its transactions, in order to find a minimal violation. Removing a transaction also
+ * blanks out whatever others may have read from it, so a valid history stays valid. A violation in the reduced history
+ * therefore proves one in the whole history.
  */
 import type { Meter } from '../budget.ts'
 import { Graph, group } from '../graph.ts'

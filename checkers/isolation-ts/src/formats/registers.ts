@@ -11,8 +11,8 @@ export function exactInteger(digits: string | bigint): number | string {
 }
 
 /**
- * Returns the history with the initial values of its keys, for formats with unique values. A key starts at `value`, or
- * at null if a transaction writes that value to it.
+ * Returns the history with the initial values of its keys, for formats with unique values. A key starts at `value`. If
+ * a transaction that did not abort writes `value` to a key, that key starts at null instead.
  */
 export function startingAt(value: number, history: History): RegisterFile {
   const ops = history.flatMap((transaction) => (transaction.status === 'aborted' ? [] : transaction.ops))

@@ -17,8 +17,9 @@ import {
 import { KeyIds } from '../key-ids.ts'
 
 /**
- * The kinds of operations. A write has the kind of the object that it writes, and a key without writes has the kind
- * READ. The order matters: the kinds up to REGISTER hold one value, and the writes of the kinds from SET on commute.
+ * The integer codes for the kinds of operations. A write gets the code of the object type that it writes. Keys use the
+ * same codes, with READ for a key that is never written. Comparisons rely on the order: a key up to REGISTER holds a
+ * single value, and from SET on the order of writes makes no difference.
  */
 export const READ = 0
 export const REGISTER = 1

@@ -44,7 +44,8 @@ export class Writes {
     this.written = { starts: arena.ints(columns.starts.length), items: arena.ints(this.count) }
     this.kinds = new Uint8Array(keys)
     this.#latest = arena.ints(keys)
-    // A page that is read before it is written takes two page faults, so the table is filled first.
+    // Fill the table before using it, although it is already zero. A fresh memory page costs two page faults if it is
+    // read first, and only one if it is written first.
     this.#slots = arena.ints(2 * (2 * this.count + keys)).fill(NO_WRITE)
     history.forEach(this.#addTransaction, this)
   }
@@ -103,7 +104,7 @@ export class Writes {
     const size = 2 * (this.#columns.writeCounts[key] as number) + 1
     const last = 2 * (this.countsUpTo[key] as number) + key
     const hash = Math.imul(code, 0x61c88647)
-    // The XOR cancels the sign bit, so `at` is never negative.
+    // The XOR with the sign-extending shift clears the hash's sign bit, so the table position `at` is never negative.
     for (let at = hash ^ (hash >> 15); ; at++) {
       at %= size
       const slot = 2 * (last - at)

@@ -14,13 +14,14 @@ export class ListVersions {
   #longest: readonly Scalar[] = []
   #longestAt: ReadPlace | undefined
   /**
-   * For each element of the longest read, the number of writers up to that element. It is negated if the element's
-   * writer appends more.
+   * For each element of the longest list read, the number of distinct transactions that appended it or an earlier
+   * element. The number is negated if the element is not its transaction's last append to the list, because a read must
+   * not end there.
    */
   readonly #counts: number[] = []
   /**
-   * The append at the end of the longest read, if its transaction appends to this list again afterwards. Otherwise it
-   * is NO_WRITE.
+   * The append that added the last element of the longest list read so far, if its transaction has more appends to this
+   * list. Otherwise it is NO_WRITE.
    */
   #unfinished = NO_WRITE
   readonly #writes: Writes

@@ -44,9 +44,9 @@ export type Observation = {
    */
   readonly participants: readonly number[]
   /**
-   * The transactions of unknown outcome that are among several possible writers of a value that was read. Their own
-   * reads are left out. Nothing has to follow them, so placing such a commit after all others is equivalent to an
-   * abort.
+   * The transactions of unknown outcome that a read may have seen, although no read proves it, because other writers
+   * could explain the value too. Their own reads are not checked here. They need not be decided as aborted, since
+   * committing after all other transactions has the same effect.
    */
   readonly optional: readonly number[]
 }
@@ -60,7 +60,10 @@ export type Assumptions = ReadonlyMap<number, boolean>
  */
 const OPTIONAL = 3
 
-/** The result of examining one read. It is undefined if the read is fine and there is nothing to record. */
+/**
+ * The result of examining one read: the writers that it saw, the writers that it may have seen, or an anomaly. It is
+ * undefined for a valid read that depends on no other transaction.
+ */
 type Found = Read | AmbiguousRead | Problem | undefined
 
 export function observe(indexed: IndexedHistory, assumed: Assumptions = new Map()): Observation | Refutation {
@@ -79,8 +82,8 @@ class Observer {
   /** For each write, 1 if a read of its list has shown it. */
   readonly #isListed: Uint8Array
   /**
-   * A cache of the transactions that a read may have seen. All reads of a counter share one set, as do all reads of one
-   * repeated value.
+   * Caches the possible writers of reads whose value does not identify its writer. There is one set for each counter,
+   * and one for each value that was written to a register more than once.
    */
   readonly #candidates = new Map<Key | number, ReadonlySet<number>>()
 

@@ -15,12 +15,15 @@ export type ReadPlace = { readonly txn: number; readonly op: number; readonly ke
  */
 export type Read = ReadPlace & { readonly sources: readonly number[]; readonly count: number; readonly from: number }
 
-/** The fields of a register or list read that the search for an order needs. */
+/**
+ * A register or list read that still constrains the search for a commit order: the reader, the key, and the writer
+ * whose version it saw.
+ */
 export type OpenRead = Pick<Read, 'txn' | 'key' | 'from'>
 
 /**
- * A read whose value does not identify the writers that it saw. One of the `candidates` wrote the register, or the
- * increments of some of them add up to `sum`.
+ * A read whose value does not identify the writers that it saw. For a register, it saw one of the transactions in
+ * `candidates`. For a counter, it saw some subset of them whose increments add up to `sum`.
  */
 export type AmbiguousRead = ReadPlace & { readonly candidates: ReadonlySet<number>; readonly sum: number }
 
@@ -52,8 +55,8 @@ export function garbageOf(value: ReadValue): Problem {
 }
 
 /**
- * Returns the amount that increments must have added to a counter to give this value, or undefined if they cannot reach
- * it.
+ * Returns a counter's value minus its initial value, or undefined if the value is no integer or lies outside the range
+ * that the history's increments can reach.
  */
 export function addedTo(key: Key, value: ReadValue): number | undefined {
   if (!Number.isSafeInteger(value ?? 0)) return undefined

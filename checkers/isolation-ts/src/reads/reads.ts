@@ -6,8 +6,8 @@ import type { IndexedHistory } from '../indexed/indexed-history.ts'
 import { INITIAL, NONE, type Read } from './read.ts'
 
 /**
- * This marks an operation for which no writer is recorded: a write, or a read whose writers are unknown or do not
- * matter.
+ * The entry in `Reads.from` for an operation that has no recorded source transaction: a write, or a read whose writers
+ * are unknown or do not matter.
  */
 export const NO_READ = -2
 
@@ -19,12 +19,15 @@ export class Reads {
   readonly from: Int32Array
   /** For each read, the number of writers that it saw besides the last one. */
   readonly earlierCounts: Int32Array
-  /** For each read that saw several writers, the index in `#lists` of the list of those writers. */
+  /**
+   * For each read that saw several writers (of a list, set or counter), the index in `#lists` of the array that holds
+   * those writers.
+   */
   readonly #listOf: Int32Array
   readonly #lists: (readonly number[])[]
   readonly #indexed: IndexedHistory
 
-  /** If `known` is given, the new table starts as a copy of it. */
+  /** Creates an empty table of the writers that each read saw, or a copy of the table `known`. */
   constructor(indexed: IndexedHistory, known?: Reads) {
     const { arena } = indexed.columns
     const rows = indexed.columns.kinds.length
@@ -47,7 +50,10 @@ export class Reads {
     return this.#lists.length > 0
   }
 
-  /** Returns the writer at index `at` among those that the read saw before its last one. */
+  /**
+   * Returns one of the writers that a read of a list, set or counter saw. `at` counts from 0 and excludes the last
+   * writer, which is in `from`.
+   */
   earlierSource(row: number, at: number): number {
     return this.#sourceList(row)[at] as number
   }

@@ -49,7 +49,11 @@ export class DirtyReads {
     history.forEach(this.#writeAll, this)
   }
 
-  /** Returns the commit position of a transaction with a wrong read, or -1. */
+  /**
+   * Returns the commit position of a transaction with a read that even read uncommitted forbids, or -1. Such a read
+   * returns a value that no writes can give, a duplicate element, or a list whose committed appends are out of commit
+   * order.
+   */
   wrongReader(): number {
     return this.#places[this.#history.findIndex(this.#hasWrongRead, this)] ?? -1
   }

@@ -20,9 +20,12 @@ export type StaleRead = {
   readonly key: number
   /** The first writer that the read missed. A read of a register or list also missed all later writers. */
   readonly firstMissed: number
-  /** For a set or counter, this returns all writers that the read missed. */
+  /** A function that lists all committed writers that the read missed. Only reads of sets and counters have it. */
   readonly missed: (() => readonly number[]) | undefined
-  /** The index in `Execution.sources` at which the writers seen by this transaction's earlier reads end. */
+  /**
+   * The length of `Execution.sources` when this read was executed. The reader's entries before that index are the
+   * writers that its earlier reads saw.
+   */
   readonly sourcesEnd: number
 }
 
@@ -46,8 +49,8 @@ export type Execution = {
   readonly store: Store
   readonly meter: Meter
   /**
-   * For each transaction in commit order, its first write in the store. An extra entry marks the end of the last
-   * transaction.
+   * The replay numbers all writes in commit order. This holds the number of each transaction's first write, indexed by
+   * commit position. An extra entry marks the end of the last transaction.
    */
   readonly firstWrites: Int32Array
   /**

@@ -68,8 +68,8 @@ export class Executor {
       else if (write === 0) this.#early.push({ place, key, value })
       else if (!this.#canRead(place, at, key, value)) return true
     }
-    // Discard the list of writers that this transaction read from, unless it had a stale read or the level is causal.
-    // Nothing else needs that list, and keeping it for every read of a list would fill the memory.
+    // Forget which writers this transaction read from, unless it had a stale read or the level is causal. Only the
+    // later check of stale reads uses them, and keeping every writer of every list read would fill the memory.
     if (this.#level !== 'causal' && this.#weak?.lastStaleReader !== place) sources.count = firstSources[place] as number
     firstSources[place + 1] = sources.count
     firstWrites[place + 1] = store.count + 1

@@ -43,7 +43,10 @@ export function replay(
   return second === -1 ? wrongRead(wrong) : `${name(second)} overlaps another writer of its key`
 }
 
-/** Returns the commit position of a writer whose snapshot lacks the version that it replaces, or -1. */
+/**
+ * Checks the first-committer-wins rule of snapshot isolation. Returns the commit position of a transaction that wrote a
+ * key which another one had committed after its snapshot, or -1.
+ */
 function overlappingWriter({ count, writers, earlier }: Store, snapshots: Int32Array): number {
   for (let write = 1; write <= count; write++) {
     const writer = writers[write] as number

@@ -18,11 +18,11 @@ export type Schedule = {
   /** For each position in the commit order, the previous committed transaction of the same session, or -1. */
   readonly previous: Int32Array
   /**
-   * For each position in the commit order, the first committed transaction of the same session. A transaction of
-   * unknown outcome counts as its own session.
+   * Identifies each transaction's session by the commit position of that session's first committed transaction. It is
+   * indexed by commit position too. A transaction of unknown outcome counts as its own session.
    */
   readonly sessions: Int32Array
-  /** For each position in the commit order, 1 if a committed transaction follows in the same session. */
+  /** Holds 1 for a transaction that has a committed successor in its session. It is indexed by commit position. */
   readonly isContinued: Uint8Array
 }
 

@@ -1,17 +1,20 @@
 /**
  * Checks stale reads for the levels from monotonic read committed to causal. A read may miss a committed write only if
- * the writer is not visible to it. A read-only session may lag far behind the others in the order, so the missed writes
- * of a register or list are never listed.
+ * the level does not require it to see that writer. For a register or list, only the first missed write is stored,
+ * because a lagging read-only session may miss very many.
  */
 import type { Level } from '../levels.ts'
 import type { Execution, StaleRead } from './execution.ts'
 
-/** One lookup in a Set costs about as much as scanning this many writes. */
+/**
+ * Looking up a key in a Set costs about as much as iterating over this many writes of a transaction. The ratio decides
+ * which of the two is used.
+ */
 const LOOKUP_COST = 32
 
 /**
  * Returns a stale read that the level forbids, because it missed a writer that its transaction was required to see.
- * `reads` must be in execution order.
+ * `reads` must be sorted by the commit order of their transactions, and within a transaction by operation.
  */
 export function forbiddenRead(reads: readonly StaleRead[], level: Level, execution: Execution): StaleRead | undefined {
   if (reads.length === 0) return undefined
@@ -40,8 +43,8 @@ function bySession(
 }
 
 /**
- * Groups the reads into chains, in which each transaction is an ancestor of the next. A session continues a chain if
- * its first transaction saw the end of that chain.
+ * Groups the reads so that, within a group, each reading transaction causally precedes the next. Each session is such a
+ * group. It is appended to another group if its first transaction read from that group's last one.
  */
 function byChain(reads: readonly StaleRead[], { schedule, sources, firstSources }: Execution): Iterable<StaleRead[]> {
   const { previous, sessions } = schedule
@@ -59,8 +62,9 @@ function byChain(reads: readonly StaleRead[], { schedule, sources, firstSources 
 }
 
 /**
- * The set of transactions whose writes a reader is required to see. It leaves out those that committed before all
- * writers that were missed. The set is reused, and is emptied by incrementing a round counter.
+ * The set of transactions whose writes a reader is required to see. Transactions older than every missed write cannot
+ * make a read wrong, and are left out. One instance serves many readers, and is emptied by incrementing a round
+ * counter.
  */
 class View {
   readonly #execution: Execution
@@ -68,13 +72,13 @@ class View {
   #round = 0
   #reads: readonly StaleRead[] = []
   /**
-   * For each position in the commit order, the last round in which that transaction was in the visible set.
-   * Incrementing the round therefore empties the set.
+   * Stores the set of transactions that the reader must see. A transaction is in the set if the entry at its commit
+   * position equals `#round`, so incrementing `#round` empties the set.
    */
   readonly #roundOf: Int32Array
   /**
-   * For each key, the last round (one use of the visible set) in which the set held a writer of that key, and the
-   * latest of those writers.
+   * For each key, `#latestWriter` is its last writer among the transactions that the reader must see. That entry is
+   * valid only while the key's entry in `#roundOfKey` equals `#round`.
    */
   readonly #roundOfKey: Int32Array
   readonly #latestWriter: Int32Array
@@ -156,8 +160,8 @@ class View {
   }
 
   /**
-   * Records the writes of a very large transaction as visible, by looking up only the keys that were read. So a
-   * transaction that fills the whole database is not scanned once for each reader.
+   * Records which of the keys that were read a very large transaction wrote. It looks those keys up in a cached Set, so
+   * that a transaction that fills the whole database is not scanned once for each reader.
    */
   #addLarge(place: number, written: Int32Array): void {
     const keys = this.#keysOf.get(place) ?? new Set(written)

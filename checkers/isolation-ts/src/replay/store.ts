@@ -16,7 +16,10 @@ import {
 import { KeyIds } from '../key-ids.ts'
 import { StoredObject } from './stored-object.ts'
 
-/** The search for a value looks only at this many of the key's most recent writes. */
+/**
+ * To find the write that a stale read returned, the fast path looks only at this many of the register's most recent
+ * writes.
+ */
 const RECENT_WRITES = 32
 
 export class Store {
@@ -32,7 +35,10 @@ export class Store {
   readonly values: (Scalar | undefined)[]
   readonly #initial: Initial
   readonly #objects = new Map<number, StoredObject>()
-  /** For each key, the last write that has been applied to its StoredObject. */
+  /**
+   * For each key, the number of the last write that its version history (its StoredObject) includes. Later writes to a
+   * register are copied there only on demand.
+   */
   readonly #applied: Int32Array
 
   constructor(history: History, initial: Initial, arena: Arena) {
@@ -42,8 +48,8 @@ export class Store {
     this.earlier = arena.ints(room)
     this.keys = arena.ints(room)
     this.writers = arena.ints(room).fill(-1, 0, 1)
-    // Write 0 stands for the initial value of every key. It gets a value only if that is null, the one initial value
-    // that a read of any type of object may return.
+    // Entry 0 stands for the initial value of every key. It is filled in only if all keys start as null, because a read
+    // of any type of object may then return null. Otherwise reads of initial values take the slow path.
     this.values = [initial === null ? null : undefined]
     this.#initial = initial
     this.#applied = arena.ints(room)
@@ -65,7 +71,10 @@ export class Store {
     return this.latest[key] !== 0 && this.values[this.latest[key] as number] !== undefined
   }
 
-  /** Returns the recent write that replaced this committed value of a register, or 0 if there is none. */
+  /**
+   * Returns the number of the write by which another transaction overwrote `value` in this register. It returns 0 if
+   * that write is not among the most recent ones.
+   */
   writeAfter(key: number, value: ReadValue): number {
     const { earlier, writers, values } = this
     for (let write = this.latest[key] as number, left = RECENT_WRITES; write !== 0 && left > 0; left--) {

@@ -6,7 +6,10 @@ const NO_WRITES: readonly Scalar[] = []
 
 /** The successive versions of one key. Version `n` is its state after the first `n` transactions that wrote it. */
 export class StoredObject {
-  /** The function that writes this key. It is `r` until the first write. */
+  /**
+   * The kind of write that this key receives, which gives its type: `w` (register), `append` (list), `add` (set) or
+   * `inc` (counter). It is `r` while the type is unknown.
+   */
   f: Operation[0] = 'r'
   #lastVersion = 0
   #lastWriter = -1
@@ -16,7 +19,10 @@ export class StoredObject {
   #elements: Scalar[] | undefined
   /** For a set, the version that added each element. */
   #versionOfElement: Map<Scalar, number> | undefined
-  /** Maps each state to the last version that had it. Only the versions below `#mapped` are entered. */
+  /**
+   * Maps each value of a register, or each length of a list, to the last version that had it. The map is filled lazily,
+   * and so far covers the versions below `#mapped`.
+   */
   #versionOfState: Map<ReadValue, number> | undefined
   #mapped = 0
 
@@ -25,8 +31,8 @@ export class StoredObject {
   }
 
   /**
-   * Makes the object a register, list, set or counter, according to the function that writes it. A list or set starts
-   * empty, whatever the initial value is.
+   * Sets the key's type from the kind of its writes: `w` (register), `append` (list), `add` (set) or `inc` (counter). A
+   * list or set starts empty, whatever the initial value is.
    */
   setKind(f: Operation[0]): void {
     this.f = f
@@ -45,7 +51,7 @@ export class StoredObject {
     if (f === 'add') this.#versionOfElement = (this.#versionOfElement ?? new Map()).set(value, this.#lastVersion)
   }
 
-  /** Returns the state of a counter, list or set after one more write. */
+  /** Applies one increment, append or add. Returns the counter's new value, or the new size of the list or set. */
   #stateAfter(value: Scalar): number {
     if (this.f === 'inc') return Number(this.#state(this.#lastVersion)) + Number(value)
     this.#elements ??= []
@@ -78,7 +84,10 @@ export class StoredObject {
     return firstIndex(0, this.#lastVersion, (version) => this.writer(version + 1) >= commits)
   }
 
-  /** Returns the last version with this state, or -1. The running transaction must not have written the key. */
+  /**
+   * Returns the last version in which the register had this value or the list had this length, or -1. The transaction
+   * being replayed must not have written the key.
+   */
   versionWith(state: ReadValue): number {
     if (this.#state(this.#lastVersion) === state) return this.#lastVersion
     this.#versionOfState ??= new Map()
@@ -87,7 +96,10 @@ export class StoredObject {
     return this.#versionOfState.get(state) ?? -1
   }
 
-  /** Returns the writers of all versions up to `latest` that are not in `versions`. */
+  /**
+   * Returns the writers that a read of a set or counter missed: those of the versions 1 to `latest`, except the
+   * `versions` that it saw.
+   */
   writersExcept(versions: ReadonlySet<number>, latest: number): readonly number[] {
     const writers: number[] = []
     for (let version = 1; version <= latest; version++) if (!versions.has(version)) writers.push(this.writer(version))
@@ -99,7 +111,10 @@ export class StoredObject {
     return this.#versionOfElement?.get(element) ?? 0
   }
 
-  /** Returns true if a read gives `value` when it sees this version plus the reader's own additions `own`. */
+  /**
+   * Returns true if `value` is the correct result of reading this version of the key. `own` holds the elements or
+   * increments that the reading transaction has added itself, which the result must include.
+   */
   returns(version: number, own: readonly Scalar[], value: ReadValue): boolean {
     const state = this.#state(version)
     if (this.f === 'w') return value === state

@@ -8,14 +8,17 @@ import type { Level } from '../levels.ts'
 import type { Execution, StaleRead } from './execution.ts'
 
 export class WeakReads {
-  /** The stale reads. None are recorded at read committed, which allows all of them. */
+  /**
+   * The reads that missed a write which committed before their transaction. None are recorded at read committed, which
+   * allows all of them.
+   */
   readonly stale: StaleRead[] = []
   lastStaleReader = -1
   readonly #level: Level
   readonly #execution: Execution
   /**
-   * The writers that the proof being replayed assigns to ambiguous reads, grouped by the reader's position in the
-   * commit order.
+   * For reads whose value has several possible writers, the writers that the witness claims they saw. They are grouped
+   * by the reader's position in the commit order.
    */
   readonly #named: ReadonlyMap<number | undefined, readonly ReadFrom[]>
 

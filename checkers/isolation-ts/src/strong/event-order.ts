@@ -6,7 +6,7 @@
 import type { Meter } from '../budget.ts'
 import { type Graph, type Groups, placesIn } from '../graph.ts'
 
-/** The label of the edges that the graph had from the start. */
+/** The label of the graph's original edges. Edges that the search adds are labelled with their SAT literal instead. */
 const FIXED = -1
 
 type Link = { readonly to: number; readonly label: number; readonly next: Link | undefined }
@@ -14,7 +14,7 @@ type Link = { readonly to: number; readonly label: number; readonly next: Link |
 export class EventOrder {
   readonly events: Int32Array
   readonly places: Int32Array
-  /** This callback runs before the events from the given position on are reordered. */
+  /** This callback runs just before the topological order changes, and receives the first position that may change. */
   beforeMove: (place: number) => void = () => {}
   readonly #forward: Walk
   readonly #backward: Walk
@@ -72,8 +72,8 @@ export class EventOrder {
 }
 
 /**
- * A graph search in one direction, limited to a range of positions. It follows fixed edges first, so that a path has
- * few added edges.
+ * A breadth-first search, forwards or backwards, that stays within a range of positions of the topological order. It
+ * follows the graph's original edges before those that the SAT search added, so that a cycle involves few added edges.
  */
 class Walk {
   readonly #fixed: Groups
@@ -132,8 +132,8 @@ class Walk {
   }
 
   /**
-   * Expands one event of the search, along either its original edges or those added later, and returns the cost in
-   * steps.
+   * Takes one node from the queue of the breadth-first search, and visits its neighbours along either the original or
+   * the added edges. Returns the cost in budget steps.
    */
   step(): number {
     let cost = 1

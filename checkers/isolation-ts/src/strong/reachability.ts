@@ -36,7 +36,7 @@ export class Reachability {
     })
   }
 
-  /** Recomputes the clocks from the graph's current edges. `order` must be topological. */
+  /** Recomputes the vector clock of every node from the clocks of its predecessors. `order` must be topological. */
   update({ starts, items }: Groups, order: Int32Array): void {
     const clocks = this.#clocks.fill(0)
     const width = this.#width
@@ -56,7 +56,10 @@ export class Reachability {
     }
   }
 
-  /** Returns true if `reaches` is exact for paths that start at this event. */
+  /**
+   * Returns true if the vector clocks track this node. Only then does a false result of `reaches(from, ...)` prove that
+   * there is no path.
+   */
   knows(from: number): boolean {
     return this.#path[from] !== -1
   }

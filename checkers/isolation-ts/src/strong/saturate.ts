@@ -1,7 +1,8 @@
 /**
- * Adds edges that every valid order has. If R read the version of A, another writer B of the key comes before A or
- * after R. Where the graph rules out one of the two, the other becomes an edge. This only saves work for the search, so
- * it need not find every such edge, and it looks only at the writers near A and R.
+ * Infers ordering edges that every valid commit order has. If transaction R read a key from writer A, any other writer
+ * B of that key must come before A or after R. Where the graph rules out one of the two, the other becomes an edge.
+ * This only saves work for the search, so it need not find every such edge, and it looks only at the writers near A and
+ * R.
  */
 import type { Meter } from '../budget.ts'
 import { isRefutation, type Refutation } from '../decision.ts'
@@ -19,7 +20,10 @@ const PASSES_MAX = 40
  */
 const SCAN_MAX = 64
 const KNOWN_IN_A_ROW = 4
-/** The inference of ordering edges stops after a pass that adds no more than this many edges per event. */
+/**
+ * The inference of ordering edges stops when a pass makes too little progress: at most this many new edges per node of
+ * the graph.
+ */
 const PROGRESS_MIN = 0.001
 
 export type Saturated = { readonly order: Int32Array; readonly reachability: Reachability }
@@ -132,7 +136,8 @@ class Rules {
     const events = this.#events
     const graph = this.#reachability
     const reader = events.begin(txn)
-    // Skip a reader for which the reachability index is not exact, because every pass would add the same edges again.
+    // Skip a reader that the vector clocks do not track. Edges from it would never show up as known, so every pass
+    // would add them again.
     if (!graph.knows(reader)) return false
     let added = reader
     let isOpen = false

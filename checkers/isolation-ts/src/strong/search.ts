@@ -14,7 +14,7 @@ type Clause = number[]
 
 const VARIABLE_BYTES = 200
 const LITERAL_BYTES = 16
-/** Looking up the variable for a pair of events counts as this many steps. */
+/** The budget steps that are charged for finding or creating the SAT variable that orders two events. */
 const LOOKUP_STEPS = 20
 
 export class Search {
@@ -34,7 +34,7 @@ export class Search {
   /** The true literals, in the order of their assignment. The first `#propagated` of them have been added as edges. */
   readonly #trail: number[] = []
   #propagated = 0
-  /** The positions in the trail at which decisions were made. */
+  /** For each decision level of the SAT search, the index in `#trail` of the literal that was guessed there. */
   readonly #decisions: number[] = []
   #bytes = 0
 
@@ -133,8 +133,8 @@ export class Search {
   }
 
   /**
-   * Learns the clause of the first unique implication point, and backjumps. Returns false if no decision caused the
-   * conflict.
+   * Analyses a conflict as a CDCL SAT solver does: it learns the clause of the first unique implication point, and
+   * backjumps. Returns false if the conflict depends on no guess, which means that no valid order exists.
    */
   #learn(conflict: Clause): boolean {
     const levelOf = (literal: number) => this.#level[literal >> 1] as number

@@ -17,8 +17,8 @@ import { Search } from './search.ts'
 import { Sweep } from './sweep.ts'
 
 /**
- * A read that precedes more writers than this gets no direct edges to them, because the number of edges could become
- * quadratic.
+ * A reader must come before every writer of the key that it did not see. With more such writers than this, those edges
+ * are left to the search, because their number could become quadratic.
  */
 const DIRECT_EDGES_MAX = 16
 /**

@@ -1,6 +1,7 @@
 /**
- * Executes the current order up to the first event that breaks the level, and proposes reorderings that could repair
- * it. When events move, the sweep rewinds only to the first one that moved.
+ * Simulates the search's current order of transaction begins and commits, up to the first wrong read or, under snapshot
+ * isolation, the first overlap of two writers. It then proposes reorderings that could repair that. After a reordering,
+ * the simulation rewinds only to the first position that changed.
  */
 import type { Meter } from '../budget.ts'
 import type { Events } from '../events.ts'
@@ -14,7 +15,7 @@ import type { Precedence } from './search.ts'
 
 type KeyState = {
   readonly amounts: Key['amounts']
-  /** The writer that committed last. */
+  /** The transaction that last committed a write to this key, at the current point of the simulation. */
   last: number
   sum: number
   /** Under snapshot isolation, the writer of the key that has begun but not yet committed. */
@@ -22,7 +23,10 @@ type KeyState = {
 }
 
 export class Sweep {
-  /** The events involved in the most recent violation that the sweep found. */
+  /**
+   * The begins and commits of transactions that were involved in the most recent violation. They are reported if no
+   * valid order exists.
+   */
   lastBroken: readonly number[] = []
   readonly #events: Events
   readonly #order: EventOrder
@@ -31,14 +35,14 @@ export class Sweep {
   readonly #states: readonly KeyState[]
   readonly #reads: readonly (OpenRead | AmbiguousRead)[]
   /**
-   * For each transaction, the indexes of its reads in `#reads` and the ids of the keys that it writes. Keys that no
-   * order can break are left out.
+   * For each transaction, the indexes of its reads in `#reads` and the ids of the keys that it writes. A write is left
+   * out if its position in the order cannot cause a violation.
    */
   readonly #readsOf: Groups
   readonly #writesOf: Groups
-  /** For each item of `#writesOf`, the writer whose version that write replaced. */
+  /** For each write in `#writesOf`, the key's previous writer, which is restored when the commit is undone. */
   readonly #replaced: Int32Array
-  /** The events before this position in the order have been executed. */
+  /** The number of begins and commits, from the start of the current order, that have been simulated so far. */
   #place = 0
 
   constructor(
@@ -55,7 +59,8 @@ export class Sweep {
     const keys = open.indexed.keys()
     this.#states = keys.map(({ amounts }) => ({ amounts, last: INITIAL, sum: 0, writing: undefined }))
     this.#reads = [...open.reads, ...open.ambiguous]
-    // These graphs only group reads and keys by transaction.
+    // These two Graph objects are no dependency graphs. They only serve to build the lists of each transaction's reads
+    // and written keys.
     const reads = new Graph(open.indexed.history.length, meter)
     const writes = new Graph(open.indexed.history.length, meter)
     const isRead = new Uint8Array(open.indexed.keyCount)
@@ -95,7 +100,10 @@ export class Sweep {
     return undefined
   }
 
-  /** Executes an event, or undoes it if `direction` is -1. */
+  /**
+   * Applies a transaction's begin or commit to the state of the keys that it writes, or undoes that if `direction` is
+   * -1.
+   */
   #execute(event: number, direction: 1 | -1): void {
     const txn = this.#events.txnOf(event)
     if (txn === undefined) return
@@ -138,8 +146,8 @@ export class Sweep {
   }
 
   /**
-   * Lists the reorderings that could fix a read of the wrong version. The reader must precede the wrong writer, or a
-   * right writer must come between the two.
+   * Lists the reorderings that could fix a read which, in the current order, would see the writer `wrong` and not one
+   * of the writers `right`. Either the reader moves before `wrong`, or a right writer moves between the two.
    */
   #repairsOfVersion(txn: number, wrong: number, right: Iterable<number>): readonly Precedence[] {
     const events = this.#events
@@ -153,8 +161,9 @@ export class Sweep {
   }
 
   /**
-   * Lists the reorderings that could fix a read of a wrong counter value. Some increment must move to the other side of
-   * the reader, so that the difference shrinks.
+   * Lists the reorderings that could fix a counter read whose value differs by `missing` from the sum in the current
+   * order. Each one moves an incrementing transaction to the other side of the reader, in the direction that reduces
+   * that difference.
    */
   #repairsOfSum(
     { txn, candidates }: AmbiguousRead,
@@ -172,8 +181,8 @@ export class Sweep {
       const gain = (amounts.get(writer) as number) * Math.sign(isSeen ? -missing : missing)
       if (gain > 0) gains.set(repair, gain)
     }
-    // Drop the most distant reorderings, as long as all dropped ones together could not make up the difference in the
-    // counter.
+    // Drop the increments farthest from the reader, as long as moving all the dropped ones would still not correct the
+    // counter's value. Every valid order must then move one of those that remain.
     const repairs = this.#nearestFirst([...gains.keys()])
     for (let rest = Math.abs(missing); repairs.length > 0; repairs.pop()) {
       rest -= gains.get(repairs.at(-1) as Precedence) as number

@@ -1,7 +1,8 @@
 /**
- * Derives the constraints of causal consistency, where a read must see the writes of all ancestors of its transaction.
- * The graph is covered with paths, and a vector clock says how much of each path precedes a transaction. Without
- * sessions there can be thousands of paths, so one pass handles only some of them.
+ * Derives the constraints of causal consistency, where a read must see the writes of all causal ancestors of its
+ * transaction. The transactions are split into chains (paths of the dependency graph), and a vector clock says how much
+ * of each chain precedes a transaction. Without sessions there can be thousands of chains, so one pass handles only
+ * some of them.
  */
 import type { Meter } from '../budget.ts'
 import { firstIndex } from '../first-index.ts'
@@ -25,8 +26,8 @@ export function showAncestors(
   meter: Meter,
 ): void {
   const { starts } = observation.indexed.writes.written
-  // Take a snapshot of the causal edges now. The edges that `demands` adds later only order the commits, and must not
-  // count as causality.
+  // Take a snapshot of the edges now, while the graph holds only session and read-from edges. The edges between writers
+  // that are added below constrain the commit order, but must not count as causality.
   const causes = graph.links()
   const cost = graph.nodes + graph.edges + observation.indexed.readCount
   const ancestors = marked(causes.from.subarray(0, graph.edges), graph.nodes)
@@ -43,8 +44,8 @@ export function showAncestors(
 }
 
 /**
- * Applies the causal visibility rule for the writers on a batch of the graph's paths. It numbers those writers path by
- * path, from 1, and that number is a writer's rank.
+ * Makes each read see its causal ancestors, considering only the writers on a few chains (paths of the dependency
+ * graph). Those writers are numbered from 1, chain by chain and in causal order. That number is a writer's rank.
  */
 class Pass {
   readonly #observation: Observation
@@ -53,31 +54,32 @@ class Pass {
   readonly #meter: Meter
   readonly #width: number
   /**
-   * These two arrays are indexed by a writer's number in this pass (its rank): its transaction, and the graph path that
-   * it lies on.
+   * Writers are numbered from 1 in this pass. `#writers` maps such a number to the transaction's index in the history,
+   * and `#pathOf` to the vector clock entry of the chain of transactions that it belongs to.
    */
   readonly #writers = [INITIAL]
   readonly #pathOf: Uint8Array
   /**
-   * For each transaction, its number among the writers on the graph paths that this pass handles, or 0 if it is not one
-   * of them.
+   * Maps a transaction's index in the history to its index in `#writers` (its rank), or to 0 if this pass does not
+   * handle it as a writer.
    */
   readonly #rankOf: Int32Array
   /**
-   * The vector clocks: for each transaction and graph path, the number (rank) of the last writer on that path that is
-   * an ancestor of the transaction. They are indexed by transaction plus 1, so that INITIAL has the first clock.
+   * The vector clocks, one for each transaction, with one entry for each chain of writers. An entry holds the index in
+   * `#writers` of the chain's last writer that causally precedes the transaction. The clock of transaction `t` is in
+   * row `t + 1`, and row 0 is for INITIAL.
    */
   readonly #clocks: Int32Array
   /**
-   * The numbers (ranks) of the writers of each key, in descending order. Those of a key run from `#firsts[key]` up to,
-   * but not including, `#ends[key]`.
+   * The writers of each key, as indexes into `#writers`, in descending order. Those of a key run from `#firsts[key]` up
+   * to, but not including, `#ends[key]`.
    */
   readonly #ranks: Int32Array
   readonly #firsts: Int32Array
   readonly #ends: Int32Array
   /**
-   * For each entry in the list of writers by key (`#ranks`), the index of the next entry that belongs to another graph
-   * path or key.
+   * In `#ranks`, the writers of one key that belong to the same chain of transactions are adjacent. For each entry,
+   * this holds the index at which its group ends, so that a loop can skip the group.
    */
   readonly #pathEnds: Int32Array
 
@@ -90,7 +92,8 @@ class Pass {
     this.#width = paths.length
     this.#pathOf = new Uint8Array(history.length + 1)
     this.#rankOf = new Int32Array(history.length)
-    // A page that is read before it is written takes two page faults, so the clocks are filled first.
+    // Fill the clocks before using them, although they are already zero. A fresh memory page costs two page faults if
+    // it is read first, and only one if it is written first.
     this.#clocks = new Int32Array((history.length + 1) * paths.length).fill(0)
     this.#ranks = new Int32Array(writes.count)
     this.#pathEnds = new Int32Array(writes.count)
@@ -163,11 +166,11 @@ class Pass {
         const highest = ranks[first] as number
         const lowest = ranks[(pathEnds[first] as number) - 1] as number
         const visible = clocks[reader + (pathOf[highest] as number)] as number
-        // This is the last writer on the path that is an ancestor of the writer whose value was read. Writers up to it
-        // already precede that writer, so they need no new edge.
+        // This is the last writer in this chain of transactions that causally precedes the writer whose value was read.
+        // It and its predecessors are already ordered before that writer, so they need no new edge.
         const replaced = clocks[source + (pathOf[highest] as number)] as number
-        // Skip the path if its writers all precede the version that was read, or if none is an ancestor of the reader.
-        // That is nearly always so, and one test of two sign bits covers both cases.
+        // Skip this chain's writers of the key if they all causally precede the writer whose value was read, or if none
+        // precedes the reader. That is nearly always so, and one test of two sign bits covers both cases.
         if (((highest - replaced - 1) | (visible - lowest)) >= 0 && highest !== sourceRank)
           this.#showOfPath(read, first, replaced, visible)
       }
@@ -175,8 +178,9 @@ class Pass {
   }
 
   /**
-   * Requires the read to see the last writer on one path whose number is above `replaced` and at most `visible`. For a
-   * set or counter, it must see all writers in that range.
+   * Requires the read to see the latest writer of its key in one chain of transactions, among those that causally
+   * precede the reader (rank at most `visible`) but not the writer that it read from (rank above `replaced`). A read of
+   * a set or counter must see all of them.
    */
   #showOfPath(read: number, first: number, replaced: number, visible: number): void {
     const { columns, writes } = this.#observation.indexed

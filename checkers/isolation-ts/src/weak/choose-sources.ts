@@ -1,7 +1,8 @@
 /**
- * Decides the weak levels when values do not identify their writers, by a backtracking search over the writers that
- * each such read saw. More reads only add constraints, so a binary search finds the first choice that fails, and the
- * earlier choices that the failure depends on. The search jumps back to those.
+ * Decides the levels from read committed to causal when the values of some reads do not identify their writers. A
+ * backtracking search guesses the writers of each such read. Each guess only adds constraints, so a binary search finds
+ * the first guess that causes a violation, and the earlier guesses that contribute to it. The search jumps back to
+ * those.
  */
 import type { Meter } from '../budget.ts'
 import { type Decision, isRefutation, type Witness } from '../decision.ts'
@@ -17,8 +18,9 @@ import { decideWeak } from './weak.ts'
 type Places = ReadonlyMap<number, number>
 
 /**
- * The search's choice of the writers that one read saw. `causes` holds the earlier choices that have made its options
- * fail so far.
+ * One level of the backtracking search. `read` holds the writers currently guessed for one read, and `options` yields
+ * the remaining guesses. `causes` holds the indexes of the earlier levels that contributed to the failure of its
+ * guesses so far.
  */
 type Choice = { readonly options: Iterator<readonly number[]>; read: Read; readonly causes: Set<number> }
 
@@ -29,7 +31,7 @@ const SOURCE_BYTES = 40
 
 /**
  * Searches for writers to assign to the reads that have several possible ones, such that the guarantee holds. `guess`
- * is an order that explains all other reads.
+ * is a commit order that is valid for the reads with known writers, and decides which writers are tried first.
  */
 export function chooseSources(observation: Observation, guarantee: Guarantee, guess: Witness, meter: Meter): Decision {
   const places = placesOf(guess)
@@ -126,7 +128,8 @@ function* sourcesOf(read: AmbiguousRead, history: History, places: Places, meter
   const writers = [...read.candidates].filter((txn) => txn !== read.txn).sort((a, b) => placeOf(a) - placeOf(b))
   const earlier = firstIndex(0, writers.length, (at) => placeOf(writers[at] as number) > placeOf(read.txn))
   if (read.key.kind === 'counter') {
-    // The search varies the last writers first, so the writers that overlap the reader or are near it are sorted last.
+    // Sort the increments that are concurrent with the reader or close to it to the end. The subset search changes its
+    // mind about the last ones first, and these are the most doubtful.
     const distance = (txn: number) => Math.abs(placeOf(txn) - placeOf(read.txn))
     const overlaps = (txn: number) => Number(!endsBefore(history, txn, read.txn) && !endsBefore(history, read.txn, txn))
     writers.sort((a, b) => overlaps(a) - overlaps(b) || distance(b) - distance(a))
@@ -144,7 +147,10 @@ function* subsetsWithSum(
   meter: Meter,
 ): Generator<readonly number[]> {
   const amounts = writers.map((txn) => key.amounts?.get(txn) ?? 0)
-  /** The smallest and the largest sum that the writers from each index on can add. */
+  /**
+   * `least[i]` and `most[i]` bound the sum of any subset of the increments from index `i` on. They prune the subset
+   * search.
+   */
   const least = new Float64Array(writers.length + 1)
   const most = new Float64Array(writers.length + 1)
   for (let at = writers.length - 1; at >= 0; at--) {

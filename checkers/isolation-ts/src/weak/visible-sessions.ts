@@ -12,7 +12,10 @@ export class VisibleSessions {
   readonly #observation: Observation
   readonly #demands: Demands
   readonly #meter: Meter
-  /** Writes are numbered session by session. The writes of each key form a linked list, latest first. */
+  /**
+   * The writes seen so far, as one linked list for each key, latest first. Sessions are processed one after another, so
+   * the writes numbered from `#firstOfSession` on belong to the current session.
+   */
   readonly #latestWrite: Int32Array
   readonly #earlierWrite: Int32Array
   readonly #writerOf: Int32Array

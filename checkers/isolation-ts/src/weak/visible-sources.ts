@@ -8,7 +8,10 @@ import type { Observation } from '../reads/observe.ts'
 import { NO_READ } from '../reads/reads.ts'
 import type { Demands } from './demands.ts'
 
-/** A binary search among the writers of a key costs about as much as looking at this many keys. */
+/**
+ * One binary search among the writers of a key costs about as much as iterating over this many keys that a transaction
+ * wrote. The ratio decides which of the two is used.
+ */
 const SEARCH_COST = 8
 
 export class VisibleSources {
@@ -18,7 +21,10 @@ export class VisibleSources {
   readonly #meter: Meter
   /** For each writer, the last transaction that saw it. */
   readonly #seenBy: Int32Array
-  /** The reads of each key form a linked list, latest first. */
+  /**
+   * The reads processed so far, as one linked list for each key: start at `#latestRead[key]`, then follow
+   * `#earlierRead[read]`.
+   */
   readonly #latestRead: Int32Array
   readonly #earlierRead: Int32Array
 
@@ -57,15 +63,16 @@ export class VisibleSources {
   }
 
   /**
-   * Requires the reads in the rows [first, end) to see the writes of this writer. It may skip the read that saw the
-   * writer. Returns the cost in steps.
+   * Requires a transaction's reads from operation `first` up to, but not including, `end` to see what `writer` wrote to
+   * their keys. The read `seenAt` already saw that writer, and may be skipped. Returns the cost in budget steps.
    */
   #show(writer: number, first: number, end: number, seenAt: number): number {
     const { starts, items } = this.#observation.indexed.writes.written
     const itemsEnd = starts[writer + 1] as number
     const size = itemsEnd - (starts[writer] as number)
-    // If the writer has far more writes than there are reads, look up each read's key instead. A transaction that fills
-    // the whole database must not be scanned once for each reader.
+    // If the writer wrote far more keys than the reader reads, iterate over the reads instead, and check whether the
+    // writer wrote each one's key. A transaction that fills the whole database must not be scanned once for each
+    // reader.
     if (size > SEARCH_COST * (end - first)) return this.#showBySearch(writer, first, end)
     let cost = size
     for (let item = itemsEnd - size; item < itemsEnd; item++) {

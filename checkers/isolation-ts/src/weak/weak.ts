@@ -35,8 +35,8 @@ export function decideWeak(observation: Observation, guarantee: Guarantee, meter
   if (demands.refutation !== undefined) return demands.refutation
   events.addVersionOrders(observation)
   if (realTime) events.addRealTime()
-  // If some reads have several possible writers, guess an order close to the real one, because the search for those
-  // writers starts from it.
+  // If some reads have several possible writers, estimate the order in which the transactions really ran. The later
+  // search for those reads' writers uses it as its first guess.
   const order = ambiguous.length > 0 ? events.likelyOrder() : events.order()
   return isRefutation(order) ? order : events.witness(order)
 }
@@ -44,8 +44,9 @@ export function decideWeak(observation: Observation, guarantee: Guarantee, meter
 function addEarlierSources(graph: Graph, { indexed, reads }: Observation, isCausal: boolean): void {
   const { txns, keys } = indexed.columns
   reads.earlierCounts.forEach((count, read) => {
-    // Skip the edges from a list's earlier writers to the reader, since they already precede its last writer. Only
-    // causal consistency needs an edge from each of them.
+    // A list read needs an edge only from the last appender that it saw, since the version order puts the earlier
+    // appenders before that one. Causal consistency is the exception: it needs an edge from each, because version order
+    // is not causality.
     if (!isCausal && indexed.writes.kinds[keys[read] as number] === LIST) return
     for (let at = 0; at < count; at++) graph.add(reads.earlierSource(read, at), txns[read] as number)
   })

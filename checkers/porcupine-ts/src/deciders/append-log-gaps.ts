@@ -12,16 +12,16 @@ import type { Operation } from '../operation.ts'
 import type { Columns } from './history.ts'
 
 /**
- * An offset that no append returned. `value` is absent if nobody read it. `due` is the first operation to return among
- * those that must follow it.
+ * A log offset that a crashed append must have filled, since no completed append got it. `value` is absent if nobody
+ * read it. `due` is the earliest-returning operation that shows that the log had grown past this offset.
  */
 export type Gap = { readonly offset: number; readonly due: number; readonly value?: unknown }
 
 type Appends = readonly Operation<{ readonly value: unknown }, unknown>[]
 
 /**
- * The crashed appends of one value whose offset is unknown. `appends` is in order of call, and `called` holds the
- * unused ones that have been called so far.
+ * The crashed appends of one value whose offset is unknown, in order of call. `called` is a stack of those that were
+ * called early enough to fill the current gap and have not been assigned to a gap yet.
  */
 type Class = { readonly appends: number[]; next: number; readonly called: number[] }
 

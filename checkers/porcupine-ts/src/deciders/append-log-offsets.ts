@@ -47,7 +47,10 @@ export class LogOffsets {
     return NOBODY
   }
 
-  /** Records that the log had at least this length, which must be positive, when the operation returned. */
+  /**
+   * Records that the operation shows the log to have had at least `length` entries by the time it returned. `length`
+   * must be positive.
+   */
   reach(operation: number, length: number): void {
     const soonest = this.#soonest[length - 1] as number
     if (soonest === NOBODY || (this.#end[operation] as number) < (this.#end[soonest] as number))

@@ -67,7 +67,10 @@ class BagOrder {
     else if (this.#ranks.end[index] !== this.#ranks.events) this.#empties.push(index)
   }
 
-  /** Appends an operation to the order when it returns. Returns false if it cannot take effect there. */
+  /**
+   * Handles the return of an operation that is not in the linearization yet, by appending it. A dequeue may first need
+   * a pending enqueue of its value. Returns false if the operation cannot take effect now.
+   */
   #finish(index: number): boolean {
     const { input, output } = this.#operations[index] as HeldOperations[number]
     if (input.f === this.#put) {
@@ -88,8 +91,8 @@ class BagOrder {
   }
 
   /**
-   * If the open dequeues can empty the queue, this appends them to the order, followed by the open dequeues that
-   * answered "empty".
+   * Tries to linearize the pending dequeues that answered "empty". If the other pending dequeues can take every item in
+   * the queue, it appends those to the order first, and then the empty ones. Otherwise it does nothing.
    */
   #clear(): void {
     let missing = 0

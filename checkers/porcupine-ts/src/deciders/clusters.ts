@@ -11,14 +11,14 @@ const BEFORE_ALL = Number.NEGATIVE_INFINITY
 export type Inversion = { readonly early: number; readonly late: number }
 
 /**
- * Visits clusters (a write and its reads) in their required order, and tracks the first return and the last call among
- * them.
+ * Checks a sequence of writes whose order is already known, each followed by the reads of its value, against real time.
+ * It also tracks the earliest return and the latest call in the sequence.
  */
 export class Run {
   readonly #columns: Columns
   /**
-   * `f` is the time of the first return and `g` that of the last call, each with its operation. Operation -1 is the
-   * initial value.
+   * `f` is the earliest return time in the sequence, that of the operation `firstReturned`. `g` is the latest call
+   * time, that of `lastCalled`. Operation -1 is the initial value.
    */
   f = Number.POSITIVE_INFINITY
   firstReturned = -1
@@ -32,7 +32,7 @@ export class Run {
     this.#columns = columns
   }
 
-  /** Resets the tracked first return and last call, to start a new sequence of writes and their reads. */
+  /** Forgets all operations added so far, to start a new sequence of writes and their reads. */
   begin(): void {
     this.f = Number.POSITIVE_INFINITY
     this.firstReturned = -1
@@ -44,8 +44,8 @@ export class Run {
   }
 
   /**
-   * Records the next write in the required order, to be followed by its reads. Returns a pair of operations that
-   * conflicts with real time, if there is one.
+   * Adds the next write of the sequence, after which the caller adds the reads of its value. If the write returned
+   * before an earlier operation of the sequence was called, it returns those two operations.
    */
   write(writer: number): Inversion | undefined {
     this.#gBefore = this.g

@@ -89,7 +89,7 @@ class CounterDecider {
 
   #finish(index: number): Decision | undefined {
     const { input, output } = this.#operations[index] as Operation<CounterInput, unknown>
-    // This increment returns first of all the open ones, so it is the one to count.
+    // Count the returning increment. All increments that return earlier have been counted already.
     if (input.f === 'add') this.#countOne(index)
     else {
       if (!((output as number) > this.#count)) return this.#violation(index, 'had to be counted before it began')

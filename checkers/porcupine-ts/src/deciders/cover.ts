@@ -3,7 +3,10 @@
  * consecutive calls or returns (ranks.ts).
  */
 
-/** One time interval for each item, given by its first and its last gap (span between consecutive events). */
+/**
+ * The first and the last time of each item's interval, both inclusive. Time t is the span between event t (a call or
+ * return) and the next one.
+ */
 export type Stretches = { readonly from: Int32Array; readonly to: Int32Array }
 
 /**

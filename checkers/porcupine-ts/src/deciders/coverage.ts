@@ -1,6 +1,6 @@
 /**
- * Counts how many intervals cover each cell (span of time) while intervals are removed. It is a segment tree with lazy
- * sums and minimum counts. A cell that is no longer covered is reported once.
+ * Divides time into numbered cells, and counts how many intervals cover each cell while intervals are removed one by
+ * one. A cell whose count drops to 0 is reported once. It is a segment tree with lazy sums and minimum counts.
  */
 
 /**
@@ -12,8 +12,8 @@ const TOLD = 1 << 29
 export class Coverage {
   readonly #leaves: number
   /**
-   * For each tree node, the minimum count below it. That includes what was added to the node as a whole, but not what
-   * was added to its ancestors.
+   * For each node of the segment tree, the least number of intervals that cover any time cell below it. That includes
+   * the lazy addition stored at the node, but not those of its ancestors.
    */
   readonly #least: Int32Array
   readonly #added: Int32Array
@@ -59,8 +59,8 @@ export class Coverage {
   }
 
   /**
-   * Collects the cells (spans of time) below a tree node that no interval covers. `above` is the sum of what was added
-   * to the node's ancestors.
+   * Appends to `cells` the time cells below this node of the segment tree that no interval covers, and marks them as
+   * reported. `above` is the sum of the lazy additions stored at the node's ancestors.
    */
   #tell(node: number, above: number, cells: number[]): void {
     if ((this.#least[node] as number) + above !== 0) return

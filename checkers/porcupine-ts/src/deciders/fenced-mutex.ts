@@ -1,8 +1,8 @@
 /**
- * Decides the fencing tokens of a lock, where each acquire must get a greater token than all before it. The tokens give
- * the order of the acquires, with one layer each. Releases, which the model does not check, may come anywhere. The
- * theorem of layers.ts then decides, with tokens in the role of the revisions of versioned-register.ts, but without
- * values. There is no precondition, and the cost is O(n log n).
+ * Decides linearizability of a lock's fencing tokens, where each acquire must get a greater token than all before it.
+ * The acquires are sorted by token. The history is legal iff the tokens are valid and distinct, and no acquire returned
+ * before one with a lower token was called (the theorem of layers.ts). Releases, which the model does not check, may
+ * come anywhere. There is no precondition, and the cost is O(n log n).
  *
  * An acquire of unknown outcome is dropped even if its token is known, because dropping it cannot make another token
  * wrong.

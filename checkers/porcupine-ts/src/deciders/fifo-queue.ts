@@ -46,8 +46,8 @@ class QueueOrder {
   readonly #operations: HeldOperations
   readonly #values: QueueValues
   /**
-   * For each value, `#behind` is the later-enqueued value that was dequeued first, or -1. `due` is the time at which
-   * that dequeue returned.
+   * For each value v, `#behind` is the value whose dequeue returned first among those definitely enqueued after v, or
+   * -1 if there are none. `due` is the time of that return, by which v must have left the FIFO queue.
    */
   readonly #behind: Int32Array
   readonly due: Float64Array
@@ -96,7 +96,10 @@ class QueueOrder {
   }
 }
 
-/** Returns for each value the later-enqueued value whose dequeue returned first, or -1. */
+/**
+ * Returns for each value v the value whose dequeue returned first among those definitely enqueued after v, or -1 if
+ * there are none.
+ */
 function firstBehind({ enqueueFrom, enqueueTo, dequeueTo, byEnqueueTo }: QueueValues): Int32Array {
   const first = new Int32Array(enqueueTo.length)
   let later = enqueueTo.length - 1

@@ -36,8 +36,8 @@ class Guesses {
   readonly #valueOf = new Map<number, number>()
   readonly #free: Set<number>
   /**
-   * For each value, the event before which a dequeue or pop must have been called to still be tried as the one that
-   * removed it.
+   * For each value, a limit on guessing which crashed dequeue or pop removed it: only those called before this event
+   * are still tried. Each guess lowers the limit, so none is repeated.
    */
   readonly #before: Int32Array
 
@@ -52,8 +52,9 @@ class Guesses {
   }
 
   /**
-   * Changes the guess after a violation: one of the values involved is assigned to a dequeue or pop of unknown answer,
-   * or to an earlier one than before. Returns false if that is impossible.
+   * Revises the guess of which values the dequeues or pops of unknown answer removed, after it led to a violation among
+   * `operations`. One of their values that nobody definitely removed is assigned to the last unused such dequeue or pop
+   * that was called in time. Returns false if there is none.
    */
   change(operations: readonly number[]): boolean {
     const { call, end, events } = this.#ranks

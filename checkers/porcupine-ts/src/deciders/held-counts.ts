@@ -28,8 +28,9 @@ export function miscounted(operations: HeldOperations, columns: Columns, object:
 }
 
 /**
- * Matches each value's insertion with its removal, using `heldValuesOf`. If that cannot handle the history, this looks
- * for a value that was removed more often than inserted, or an impossible "empty" answer.
+ * Matches each value's enqueue or push with its dequeue or pop, or returns a violation. If matching is impossible, as
+ * when a value is inserted twice, this looks for a value that was removed more often than inserted, or an impossible
+ * "empty" answer. If it finds neither, it declines the history.
  */
 export function countedValuesOf(
   operations: HeldOperations,
@@ -41,13 +42,15 @@ export function countedValuesOf(
 }
 
 /**
- * A value with the number of its copies that must be in the queue or stack in each gap between events. `sum` totals
- * these numbers, and measures how much the value keeps the object from being empty.
+ * A value that is in the queue or stack during an "empty" answer. `surplus` gives the number of its copies that are
+ * definitely present between each two events of that operation. `sum` totals these numbers, so that a proof can prefer
+ * the values that are present longest.
  */
 type Held = { readonly value: number; readonly surplus: Int32Array; readonly sum: number }
 
 /**
- * This stands for a number of copies of a value that is too large for the dequeues or pops of unknown answer to remove.
+ * This large number replaces a value's count of present copies if one of them must stay for a later dequeue or pop that
+ * returned it. Dequeues or pops of unknown answer then cannot have emptied the object, however many there are.
  */
 const MANY = 1 << 20
 
@@ -58,7 +61,10 @@ class HeldCounts {
   readonly #operations: HeldOperations
   readonly #object: HeldObject
   readonly #ranks: Ranks
-  /** For each operation, the number of the value that it puts in or takes out, or else EMPTY or UNKNOWN. */
+  /**
+   * For each operation, the id of the value that it inserts or removes. A dequeue or pop has EMPTY if it found nothing,
+   * and UNKNOWN if its answer is unknown.
+   */
   readonly #valueOf: Int32Array
   /** For each value, its operations in order of call. */
   readonly #byValue: Lists
@@ -168,8 +174,8 @@ class HeldCounts {
     for (let index = 0; index < call.length; index++)
       if (this.#valueOf[index] === UNKNOWN && (call[index] as number) < until) unknown.push(index)
     /**
-     * For each gap between events during the "empty" answer, the number of further values that must be present to rule
-     * out that the object is empty.
+     * For each moment of the dequeue or pop that answered "empty", how many more present values the proof must name. It
+     * needs one more than the dequeues or pops of unknown answer can have removed by then.
      */
     const lacking = new Int32Array(until - from)
     for (let gap = from; gap < until; gap++)
@@ -196,8 +202,9 @@ class HeldCounts {
   }
 
   /**
-   * Returns for each value, and each gap between events in the range, how many more copies were put in than taken out.
-   * A surplus that dequeues or pops of unknown answer may not remove in full counts as MANY.
+   * Returns the values that are definitely present at some time from event `from` to event `until`, each with its
+   * number of copies after every event. That number is MANY if a copy must stay for a later dequeue or pop that
+   * returned it.
    */
   #heldValues(from: number, until: number): Held[] {
     const { call, end } = this.#ranks

@@ -23,7 +23,8 @@ export type HeldValues = {
   /** For each value, the operation that put it in. Values are numbered in the order in which their puts were called. */
   readonly put: Int32Array
   /**
-   * For each value, the operation that took it (possibly a crashed one with a known answer), or NOBODY, or LEFT_OUT.
+   * For each value, the dequeue or pop that returned it, which may be a crashed one with a known answer. If there is
+   * none, the entry is NOBODY, or LEFT_OUT if the value's insertion crashed and is ignored.
    */
   readonly take: Int32Array
   /**
@@ -36,14 +37,15 @@ export type HeldValues = {
 }
 
 export type HeldObject = {
-  /** The name of the function that puts a value in. Every other function takes a value out. */
+  /** The `f` of the operations that insert a value, such as 'enqueue' or 'push'. Every other operation removes one. */
   readonly put: string
   isValue(value: unknown): boolean
 }
 
 /**
- * Matches the operation that inserted each value with the one that removed it, in O(n). It returns a decision instead
- * if the history must be declined, or is wrong in whatever order the object releases its values.
+ * Matches the operation that inserted each value with the one that removed it, in O(n). It returns a violation if a
+ * value is removed twice, too early or without being inserted. It declines the history if a value is inserted twice or
+ * cannot be compared.
  */
 export function heldValuesOf(operations: HeldOperations, columns: Columns, object: HeldObject): HeldValues | Decision {
   const puts = putsOf(operations, columns, object)

@@ -23,8 +23,8 @@ type KvOperations = readonly Operation<KvInput, KvOutput>[]
 const LENGTHS_MAX = 16
 
 /**
- * These stand in for the write that came before an append: NOTHING is the initial empty string, and UNSEEN means that
- * no get showed that write.
+ * These replace the index of the put or append that directly preceded an append. NOTHING means that the string was
+ * still empty, and UNSEEN that no get saw the append.
  */
 const NOTHING = -1
 const UNSEEN = -2
@@ -49,7 +49,10 @@ export function decideKv(operations: KvOperations): Decision {
   return decideRegister(register, true, (index) => say(operations, index))
 }
 
-/** Translates an operation into one on a register. The value that an operation writes is its own index. */
+/**
+ * Translates a get, put or append into a register's read, write or compare-and-set. The register holds the index of the
+ * last put or append, in place of the string.
+ */
 function asRegister(
   { call, return: end, input }: KvOperations[number],
   index: number,
@@ -73,11 +76,17 @@ class Strings {
   readonly #operations: KvOperations
   readonly #pieces: ReadonlyMap<string, number>
   readonly #lengths: readonly number[]
-  /** For each append, the operation that built the string before it, or NOTHING, or UNSEEN. */
+  /**
+   * For each append, the put or append that directly preceded it, as a get showed. It is NOTHING if the string was
+   * empty, and UNSEEN if no get saw the append.
+   */
   readonly before: Int32Array
   /** For each append, the get whose result showed which write came just before it. */
   readonly #witness: Int32Array
-  /** The string that was read last, and the operation that completed it. The next string often begins with it. */
+  /**
+   * The result of the get that was parsed last, and the put or append that wrote its end. The next result often begins
+   * with it, and then only the rest is parsed.
+   */
   #known = ''
   #madeBy = NOTHING
 

@@ -38,8 +38,9 @@ export class Layers {
   }
 
   /**
-   * Assigns an operation to one layer (step of the required order), or lets it take effect anywhere in the layers from
-   * `lo` to `hi`. An operation that is never assigned is left out of the order.
+   * Requires an operation to follow all operations confined to layers below `lo`, and to precede all those confined to
+   * layers above `hi`. Layers are numbered groups of operations, such as one for each fencing token. An operation that
+   * is never assigned is left out of the order.
    */
   put(operation: number, lo: number, hi = lo): void {
     this.#lo[operation] = lo
@@ -48,24 +49,25 @@ export class Layers {
   }
 
   /**
-   * Lets an operation take effect in layer (step of the required order) `lo` or any later one. By default it may be
-   * anywhere.
+   * Requires an operation to follow all operations of the groups (layers) numbered below `lo`, and sets no upper bound.
+   * By default it may come anywhere in the order.
    */
   putFrom(operation: number, lo = 0): void {
     this.put(operation, lo, this.#count)
   }
 
   /**
-   * Returns an order of the operations that respects both real time and the layers (the order that the answers
-   * require), or a pair on which the two conflict. Within a layer it prefers the order of call.
+   * Returns an order that respects real time and puts lower-numbered groups of operations (layers) before higher ones.
+   * If there is none, it returns a pair in which the operation of the higher layer returned before the other was
+   * called. Within a layer it prefers the order of call.
    */
   order(): readonly number[] | Inversion {
     const { call, end, byCall } = this.#columns
     const latest = this.#latestBelow()
     const moments = new Float64Array(call.length)
     /**
-     * `single` lists for each layer (step of the required order) the operations confined to it, and `wide` those that
-     * span several layers. Both are in order of call.
+     * `single` lists for each layer (numbered group of operations) those that must be in exactly that layer. `wide`
+     * lists those that may be in any of several. Both are in order of call.
      */
     const single = new Lists(this.#count + 1, call.length)
     const wide: number[] = []
@@ -84,9 +86,9 @@ export class Layers {
   }
 
   /**
-   * Merges the operations confined to one layer (step of the required order) with those that span several, by the
-   * earliest time at which each can take effect. The former are already in that order, because each layer bounds the
-   * times of those above it.
+   * Builds the final order by merging two lists by `moments`, the earliest time at which each operation can take
+   * effect. `single` holds the operations that belong to exactly one layer (numbered group), which are sorted already
+   * when read layer by layer. `wide` holds those that may be in any of several layers.
    */
   #merged(single: Lists, wide: readonly number[], moments: Float64Array): readonly number[] {
     const { call } = this.#columns
@@ -116,8 +118,8 @@ export class Layers {
   }
 
   /**
-   * Returns for each layer (step of the required order) the last-called operation among those that must precede it, or
-   * -1 if there is none.
+   * Returns for each layer (numbered group of operations) the last-called operation of all lower layers, or -1 if there
+   * is none. Nothing in the layer can take effect before that call.
    */
   #latestBelow(): Int32Array {
     const { call } = this.#columns

@@ -93,8 +93,9 @@ class ListPlaces {
   }
 
   /**
-   * Finds the position in the list of the transactions that no read of their own locates. Returns 'once' if every value
-   * was appended once, so that there was no choice, and otherwise 'repeated'. Returns a decision if that fails.
+   * Assigns a position in the list to each transaction that appended without reading, by matching its values against
+   * the longest list that was read. Returns 'once' if no value repeats, so that there was no choice, and otherwise
+   * 'repeated'. If no assignment is found, it returns a violation, or declines if values repeat.
    */
   #placeOthers(): 'once' | 'repeated' | Decision {
     const appenders = this.#appenders()
@@ -136,7 +137,10 @@ class ListPlaces {
     return appenders
   }
 
-  /** Returns for each position in the list the first return among the transactions known to come after it. */
+  /**
+   * Returns for each position in the list the time by which its value must have been appended: the earliest return of a
+   * transaction that found the value already there.
+   */
   #dueTimes(): Float64Array {
     const due = new Float64Array(this.#list.length + 1).fill(Number.POSITIVE_INFINITY)
     for (const [index, place] of this.#places)

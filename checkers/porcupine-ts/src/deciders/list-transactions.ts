@@ -22,7 +22,8 @@ export type ListTransaction = {
 }
 
 /**
- * Summarizes a transaction. Returns a decision instead if it contradicts itself or has values that cannot be compared.
+ * Returns what a transaction appended and what list it read. It returns a violation if the transaction contradicts
+ * itself, and declines the history if it appends a value that is not a JSON scalar.
  */
 export function listTransactionOf(operations: ListOperations, index: number): ListTransaction | Decision {
   const { input, output } = operations[index] as ListOperations[number]

@@ -48,7 +48,7 @@ export function decideMultiRegister(operations: MultiOperations): Decision {
   return orderAll(operations, [...registers.values()])
 }
 
-/** Searches for one order of all transactions, once each register alone is known to have a legal order. */
+/** Searches for one serial order of all transactions, after no violation was found on any single register. */
 function orderAll(operations: MultiOperations, registers: readonly Register[]): Decision {
   const values = registers.map(valuesOf)
   if (values.includes(undefined) || operations.length > TRANSACTIONS_MAX)
@@ -94,8 +94,8 @@ function valuesOf({ source, operations }: Register): Written[] | undefined {
     const seen = input.f === 'cas' ? input.value[0] : (output as Scalar | null)
     readers.set(seen, [...(readers.get(seen) ?? []), index])
   }
-  // If nobody wrote a value, its readers must be crashed transactions that did not happen. That case is left to the
-  // general search.
+  // Give up if a transaction read a value that nobody wrote, and leave the history to the general search. Such a reader
+  // must have crashed, since a completed one was already reported as a violation.
   for (const value of readers.keys()) if (!writers.has(value)) return undefined
   const all = [...writers.values()].filter((writer) => writer >= 0)
   return [...writers].map(([value, writer]) => {

@@ -22,7 +22,7 @@ export class Numbering {
   }
 
   #isInTable(value: unknown): value is number {
-    // This also accepts -0, which acts as the index 0.
+    // The test for an integer also accepts -0, which is harmless: as an array index it is the same as 0.
     return typeof value === 'number' && value >= 0 && value < this.#integers.length && (value | 0) === value
   }
 }

@@ -21,8 +21,9 @@ export type Peeled = {
    */
   readonly order: readonly number[]
   /**
-   * `freed` lists the cells (spans of time) in the order in which eliminating values left nothing definitely on the
-   * stack in them. `freedBefore` gives for each value of `order` how many were listed before it was eliminated.
+   * The algorithm eliminates values from the bottom of the stack up. `freed` lists the cells (spans of time) in which
+   * no remaining value is definitely on the stack, in the order in which they became so. `freedBefore[i]` is the length
+   * of that list when the value `order[i]` was eliminated.
    */
   readonly freed: readonly number[]
   readonly freedBefore: readonly number[]
@@ -37,7 +38,8 @@ export function peelStack(windows: StackWindows, cells: Cells): Peeled {
   const size = values.length
   const coverage = new Coverage(cells.counts)
   const cell = (gap: number) => cells.of[gap] as number
-  // The time windows of the pushes fill the first half of these arrays, and those of the pops the second half.
+  // Each value has two time ranges, one in which it can be pushed and one in which it can be popped. Those of the
+  // pushes fill the first half of `from` and `to`, and those of the pops the second half.
   const from = new Int32Array(2 * size)
   const to = new Int32Array(2 * size)
   for (let place = 0; place < size; place++) {
@@ -71,8 +73,9 @@ export function peelStack(windows: StackWindows, cells: Cells): Peeled {
 }
 
 /**
- * Returns for each value the cells (spans of time) in which to push and pop it: the nearest ones before and after it
- * that had no value definitely on the stack when it was eliminated. It undoes the eliminations in reverse order.
+ * Chooses when each value is pushed and popped in the legal order. These are the nearest cells (spans of time) before
+ * and after its definite stay on the stack in which only values that lie below it are definitely there. It finds them
+ * by replaying the steps of `peelStack` backwards.
  */
 export function nearestFree({ values, on, off }: StackWindows, cells: Cells, { order, freed, freedBefore }: Peeled) {
   const before = new Int32Array(values.length)

@@ -7,8 +7,9 @@ import { type HeldOperations, type HeldValues, LEFT_OUT } from './held-values.ts
 import type { Ranks } from './ranks.ts'
 
 /**
- * A dequeue or "empty" answer that cannot take effect at any time from `from` to `to`, because one of the `greater`
- * greatest values is definitely in the queue throughout.
+ * A dequeue that cannot take effect at any time from `from` to `to`, because a value greater than its answer is always
+ * definitely in the priority queue. `greater` is the number of enqueued values that are greater. For an "empty" answer,
+ * that is all of them.
  */
 export type Stuck = { readonly operation: number; readonly from: number; readonly to: number; readonly greater: number }
 
@@ -50,8 +51,9 @@ export class PriorityPlaces {
   }
 
   /**
-   * Chooses a time for every dequeue and "empty" answer to take effect, and returns the first for which there is none.
-   * From the event `goneAt` on, values that nobody definitely dequeued count as gone.
+   * Chooses for every dequeue the first time at which no value greater than its answer is definitely in the queue, or
+   * no value at all if it answered "empty". Returns the first completed dequeue that has no such time. Values that
+   * nobody definitely dequeued count as gone from the event number `goneAt` on.
    */
   place(goneAt: number): Stuck | undefined {
     const { call, end, events } = this.#ranks

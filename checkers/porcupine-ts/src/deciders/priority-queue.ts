@@ -66,8 +66,8 @@ class PriorityDecider {
   }
 
   /**
-   * Decides on the assumption that dequeues of unknown answer take nothing, except the values that were assigned to
-   * them.
+   * Decides linearizability on the assumption that dequeues of unknown answer removed nothing, unless the caller has
+   * already guessed a value for them.
    */
   decideAsKnown(): Decision {
     const stuck = this.#places.place(this.#ranks.events)
@@ -114,15 +114,18 @@ class PriorityDecider {
   }
 
   /**
-   * Returns the fewest of the `greater` greatest values such that, at every time from `from` to `to`, one of them is
-   * definitely in the queue.
+   * Returns a smallest set of values of which one is definitely in the priority queue at every time from `from` to
+   * `to`. Only the first `greater` values, in descending order, are considered.
    */
   #cover(greater: number, from: number, to: number): readonly number[] {
     const starts = Float64Array.from(this.#places.from.subarray(0, greater))
     return fewestCover(this.#places, sortedBy(starts), from, to) ?? []
   }
 
-  /** Adds to `values` the greater values that kept crashed dequeues from removing them. */
+  /**
+   * Completes the list of values that a proof names. If a value's crashed dequeue cannot have taken effect because a
+   * greater value was always in the queue, those greater values are added.
+   */
   #withReasons(values: readonly number[]): readonly number[] {
     const { take, takenAt } = this.#places
     const all = [...values]

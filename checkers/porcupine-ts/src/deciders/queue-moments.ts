@@ -16,7 +16,10 @@ import type { QueueValues } from './queue-values.ts'
 type Moment = {
   readonly at: number
   readonly used: number
-  /** The number of values enqueued by then that no completed dequeue returned. */
+  /**
+   * The number of values that were enqueued before this moment and that no completed dequeue returned. Crashed dequeues
+   * must have removed them all for the queue to be empty.
+   */
   readonly gone: number
   readonly before: Moment | undefined
 }
@@ -37,8 +40,8 @@ export function chosenMoments(
   const known = [START]
   let returned = 0
   /**
-   * The latest call among the dequeues that have answered "empty" so far. A moment of emptiness at or after that call
-   * must already have been chosen.
+   * The latest call among the dequeues that have returned "empty" so far. The queue must have been empty at some moment
+   * since that call, so earlier moments cannot be the last one chosen.
    */
   let since = Number.NEGATIVE_INFINITY
   let first = 0

@@ -51,8 +51,8 @@ function orderValues({ enqueueFrom, enqueueTo, dequeueFrom, dequeueTo, byEnqueue
   const isDone = new Uint8Array(size)
   const byDequeueTo = sortedBy(dequeueTo)
   /**
-   * `called` holds the values that the enqueue order allows next, and `ready` those that the dequeue order allows as
-   * well.
+   * `called` holds the remaining values whose enqueue need not follow that of another remaining value. They move to
+   * `ready` once the same is true of their dequeue, and can then come next in the queue.
    */
   const called = new MinHeap(dequeueFrom)
   const ready = new MinHeap(enqueueTo)
@@ -74,7 +74,8 @@ function orderValues({ enqueueFrom, enqueueTo, dequeueFrom, dequeueTo, byEnqueue
 }
 
 /**
- * Returns for each "empty" answer a moment within its interval at which the queue is empty. `putAt` must be ascending.
+ * Returns for each dequeue that answered "empty" a moment between its call and return at which the queue is empty, or
+ * undefined if one has no such moment. `putAt` must be ascending.
  */
 function momentsOfEmptiness(
   putAt: Float64Array,
@@ -116,7 +117,7 @@ function placed(
   const at = (times: Float64Array, i: number) => times[i] ?? Number.POSITIVE_INFINITY
   const total = order.length
   for (;;) {
-    // A value can be dequeued only if its enqueue has been placed, even if both happen at the same moment.
+    // Add a value's dequeue to the order only after its enqueue, even if both take effect at the same moment.
     const isIn = taken < put
     const nextTaken =
       taken < total && (dequeue[order[taken] as number] as number) >= 0 ? at(takenAt, taken) : Number.POSITIVE_INFINITY

@@ -10,7 +10,10 @@
 import type { Columns } from './history.ts'
 import { dequeueBy, type QueueValues } from './queue-values.ts'
 
-/** `gone` values are out of the queue, and `used` dequeues of unknown answer were needed to remove them. */
+/**
+ * Of the values that no completed dequeue returned, the first `gone` have left the queue. That needed `used` crashed
+ * dequeues of unknown answer.
+ */
 type Reached = { readonly gone: number; readonly used: number }
 
 export class QueueTakers {
@@ -23,8 +26,8 @@ export class QueueTakers {
   /** The values that no dequeue definitely took, in order of the returns of their enqueues. */
   readonly open: readonly number[]
   /**
-   * The values that were assigned to dequeues of unknown answer. For the last of them there may have been no dequeue
-   * left.
+   * The values that crashed dequeues of unknown answer are assumed to have removed, in order. If those dequeues ran
+   * out, the last entry is the value for which none was left.
    */
   readonly #taken: number[] = []
 
@@ -47,8 +50,8 @@ export class QueueTakers {
   }
 
   /**
-   * Returns true if the choice of the queue's empty moments matters. That is so if a value may be taken either by its
-   * own crashed dequeue or by one of unknown answer.
+   * Returns true if it matters at which moment of an "empty" answer the queue is assumed empty. That needs such an
+   * answer, and a value that either a crashed dequeue known to name it or one of unknown answer may have removed.
    */
   isChoice(empties: readonly number[]): boolean {
     if (this.#unknown.length === 0 || empties.length === 0) return false
@@ -56,8 +59,9 @@ export class QueueTakers {
   }
 
   /**
-   * Given the counts at one moment when the queue was empty, returns how many values must be gone and how many dequeues
-   * of unknown answer must be used to empty it again at `moment`. Returns undefined if there are too few such dequeues.
+   * Computes what it takes for the queue to be empty at `moment`, given the same counts for an earlier empty moment:
+   * how many values crashed dequeues have removed in total (`gone`), and how many of those dequeues have an unknown
+   * answer (`used`). Returns undefined if too few of them were called in time.
    */
   reach({ gone, used }: Reached, moment: number): Reached | undefined {
     let place = gone
@@ -96,8 +100,8 @@ export class QueueTakers {
   }
 
   /**
-   * Returns the other values that dequeues of unknown answer had to take before the given ones. Call it only after
-   * `assign`.
+   * Returns the values that were assigned to dequeues of unknown answer before the last of `values` was, and so used up
+   * those dequeues. `values` themselves are left out. Call it only after `assign`.
    */
   before(values: readonly number[]): readonly number[] {
     const last = this.#taken.findLastIndex((value) => values.includes(value))

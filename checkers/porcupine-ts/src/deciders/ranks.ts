@@ -18,7 +18,10 @@ export type Ranks = {
    * `events`.
    */
   readonly end: Int32Array
-  /** The number of calls and returns. Each is followed by one gap of time, so this is also the number of gaps. */
+  /**
+   * The total number of calls and returns in the history. This is also the number of gaps, the spans of time that
+   * follow each of them.
+   */
   readonly events: number
 }
 

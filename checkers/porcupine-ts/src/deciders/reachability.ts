@@ -39,7 +39,10 @@ export class Reachability {
     this.#rows[at] = (this.#rows[at] as number) | (1 << (after & 31))
   }
 
-  /** Returns a topological order, by putting the items with more successors first. */
+  /**
+   * Returns a topological order, by sorting the items by their number of successors, most first. In a transitively
+   * closed relation, an item has more successors than any item that follows it.
+   */
   order(): readonly number[] {
     const behind = Array.from({ length: this.#size }, (_, item) => {
       let count = 0

@@ -29,13 +29,17 @@ export type RegisterHistory = {
   readonly reads: Lists
 }
 
-/** These stand in for a value: NONE means no value, and NOBODY means a value that nobody wrote. */
+/**
+ * These replace the id of the value that a write expected to find. NONE marks a plain write, which expects nothing, and
+ * NOBODY a compare-and-set from a value that nobody wrote. NONE also means "no operation".
+ */
 export const NONE = -1
 export const NOBODY = -3
 
 /**
- * Indexes the history in O(n), or returns a violation if a read saw a value that nobody wrote. `hasCas` is false for a
- * register without compare-and-set.
+ * Finds the writer and the readers of each value, in O(n). It returns a violation if a read saw a value that nobody
+ * wrote, and declines a history with a repeated or non-scalar value or a refused compare-and-set. `hasCas` is false for
+ * a register without compare-and-set.
  */
 export function registerHistoryOf(
   operations: RegisterOperations,

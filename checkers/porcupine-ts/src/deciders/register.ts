@@ -40,7 +40,7 @@ export function decideRegister(
 
 /**
  * Returns for each value 1 if its write must have happened: it returned, its value was read, or a compare-and-set that
- * happened replaced its value.
+ * happened replaced its value. Returns a violation if such a compare-and-set expected a value that nobody wrote.
  */
 function happenedOf(history: RegisterHistory): Uint8Array | Decision {
   const { say, columns, writer, from, reads } = history

@@ -21,8 +21,8 @@ export function misreadElement(history: SetHistory): Decision | undefined {
   const { call, end } = columns
   const isBefore = (a: number, b: number) => (end[a] as number) < (call[b] as number)
   /**
-   * Returns true if one of `those` can be the last change before the read, because none of `others` definitely came in
-   * between.
+   * Returns true if one of `those` (say, an element's adds) can be its last change before the read: it was not called
+   * after the read returned, and none of `others` (its removes) definitely came in between.
    */
   const canBeLast = (those: readonly number[], others: readonly number[], read: number) =>
     those.some(

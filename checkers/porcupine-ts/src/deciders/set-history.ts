@@ -38,8 +38,9 @@ export type SetHistory = {
 type Numbered = Pick<SetHistory, 'elements' | 'elementOf' | 'isRemove'> & { readonly numbers: Numbering }
 
 /**
- * Indexes the history in linear time. It returns a decision instead if a read is wrong in every order, or the history
- * must be declined.
+ * Numbers the elements and records which of them each read saw, in linear time. It returns a violation if a read
+ * returned no list, a duplicate, or an element that nobody added. It declines the history if an element is not a JSON
+ * scalar.
  */
 export function setHistoryOf(operations: SetOperations): SetHistory | Decision {
   const numbered = numberedOf(operations)

@@ -73,8 +73,8 @@ type Times = {
 
 function stagesOf(history: SetHistory, { remove, there, going }: Times): Float64Array | Decision {
   const { columns, reads, starts, seen, elements } = history
-  // Sort the elements by the time from which they are definitely present. For elements that are never removed that time
-  // is set to infinity, so they come last.
+  // Sort the elements that get removed by the time from which they are definitely in the set. The others have an
+  // infinite time here, so they come last.
   const byThere = sortedBy(there)
   const firstGoing = new Float64Array(byThere.length + 1).fill(Number.POSITIVE_INFINITY)
   for (let i = byThere.length - 1; i >= 0; i--) {

@@ -1,9 +1,10 @@
 /**
- * Groups the reads of a set into ordered layers, and finds when each element was first and last seen. Reads are sorted
- * by the sum of their stages: for each element 0 before its add, 1 while present, and 2 after its removal
- * (set-lifetimes.ts). If the read with the lower sum has a higher stage of some element, it also has a lower stage of
- * another, and then each of the two reads would have to precede the other. Apart from the sort, the cost is linear in
- * the elements that the reads returned.
+ * Sorts the reads of a set into the order in which they must have happened, and groups those that saw the same state
+ * into one layer. It also finds the first and last layer that saw each element.
+ * The sort key is a sum over all elements: 0 before the element's add, 1 while it is present, and 2 after its removal
+ * (set-lifetimes.ts). If one read is further along for one element and another read for another, each would have to
+ * precede the other, which is a violation. Apart from the sort, the cost is linear in the elements that the reads
+ * returned.
  */
 import type { Decision } from '../decision.ts'
 import { sortedBy } from '../nearly-sorted.ts'
@@ -13,13 +14,17 @@ import type { Lifetimes } from './set-lifetimes.ts'
 export type ReadLayers = {
   readonly count: number
   readonly layerOf: ReadonlyMap<number, number>
-  /** For each element, the first and the last layer (group of reads of the same state) that saw it, or -1. */
+  /**
+   * For each element of the set, the first and the last group of reads that saw it, or -1. Reads that saw the same
+   * state form one group (layer), and the groups are numbered in the order in which they happened.
+   */
   readonly firstSeen: Int32Array
   readonly lastSeen: Int32Array
   /**
-   * For each layer (group of reads of the same state), the latest call among its first read and the first reads of
-   * earlier layers. The first read can stand for its layer: if two reads saw the same elements, but only one was called
-   * after an unseen element had been added, they are in different layers.
+   * For each group of reads that saw the same state, a time before which it cannot have taken effect: the latest call
+   * among the first reads of this group and of all earlier ones. One read can stand for its group, because two reads
+   * with the same result are in different groups if only one was called after an element that both missed had been
+   * added.
    */
   readonly lastCall: readonly number[]
 }
@@ -61,8 +66,9 @@ export function readLayers(history: SetHistory, lifetimes: Lifetimes): ReadLayer
     for (let i = fromBefore; i < toBefore; i++) {
       const element = seen[i] as number
       if (lastSeen[element] === layer) continue
-      // Report a violation if an element that an earlier read saw is missing here but cannot have been removed yet. For
-      // an element that nobody removes, `there` is infinite, so that is always the case.
+      // An element that the previous read saw is missing from this one. Report a violation unless the element has a
+      // remove and was definitely present before this read was called. `there` is infinite for an element without a
+      // remove.
       if ((there[element] as number) >= (columns.call[read] as number)) return opposed(first, place)
       goneAt[element] = place
     }

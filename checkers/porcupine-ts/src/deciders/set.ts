@@ -49,8 +49,8 @@ function layersOf(
   const { adds, remove, there } = lifetimes
   const { count, layerOf, firstSeen, lastSeen, lastCall } = reads
   const isOver = (index: number) => columns.end[index] !== Number.POSITIVE_INFINITY
-  // An element that no read saw is added and removed just before the first reads that were called after it had been
-  // added.
+  // Find where to order the add and remove of an element that no read saw. Both go just before the first group of reads
+  // that began after the add returned, or last if there is none or the element is never removed.
   const unseen = (element: number) =>
     countBelow(count, (layer) => !((lastCall[layer] as number) > (there[element] as number)))
   const layers = new Layers(columns, 2 * count + 1)

@@ -6,11 +6,14 @@ import type { StackWindows } from './stack-windows.ts'
 
 export type Cells = {
   readonly count: number
-  /** For each gap between two events, the cell (longer span of time) that it belongs to. */
+  /**
+   * Maps each gap (the time between two consecutive calls or returns) to its cell, a run of gaps in which the same
+   * values are definitely on the stack.
+   */
   readonly of: Int32Array
   /**
-   * For each cell (span of time), the first gap between events that it includes. An extra entry marks the end of the
-   * last cell.
+   * For each cell (a period in which the same values are definitely on the stack), the number of the call or return at
+   * which it begins. An extra entry marks the end of the last cell.
    */
   readonly first: Int32Array
   /** For each cell (span of time), the number of values that are definitely on the stack during it. */

@@ -35,8 +35,8 @@ export class StackProofs {
   }
 
   /**
-   * Builds the proof of a violation from the values that peel-stack.ts left over, none of which can have been at the
-   * bottom of the stack.
+   * Builds the proof of a violation after `peelStack` got stuck. It names the fewest remaining values that together
+   * keep the stack non-empty for a period, although none of them can have been at the bottom throughout.
    */
   ofUnpeeled({ order }: Peeled): Decision {
     const isPeeled = new Uint8Array(this.#windows.values.length)

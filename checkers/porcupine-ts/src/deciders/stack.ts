@@ -45,8 +45,9 @@ export function decideStack(operations: HeldOperations): Decision {
 }
 
 /**
- * Decides the stack's history, assuming that values that nobody popped may vanish from the event `goneAt` on. It builds
- * an order only if `goneAt` is after all events.
+ * Decides linearizability of the stack's history, assuming that values that nobody popped may disappear from the event
+ * number `goneAt` on, as if crashed pops had removed them. A legal result includes an order only if `goneAt` is after
+ * all events, so that nothing disappears.
  */
 function decideWith(operations: HeldOperations, values: HeldValues, ranks: Ranks, goneAt: number): Decision {
   const windows = stackWindowsOf(values, ranks, goneAt)
@@ -63,7 +64,10 @@ function decideWith(operations: HeldOperations, values: HeldValues, ranks: Ranks
   return { type: 'linearizable', order: lists.order() }
 }
 
-/** This marks an "empty" answer during which the stack cannot have been empty at any time. */
+/**
+ * This replaces the time at which a pop found the stack empty, if the stack cannot have been empty at any time during
+ * that pop.
+ */
 const NEVER = -1
 
 /**

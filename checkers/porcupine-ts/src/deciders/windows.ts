@@ -1,6 +1,6 @@
 /**
- * A set of time intervals, in which those that contain a given cell (span of time) can be found and removed. It is a
- * tree of maximum ends over the intervals sorted by start.
+ * A set of intervals over numbered time cells, in which those that contain a given cell can be found and removed. The
+ * intervals are the leaves of a binary tree, sorted by start, and each node stores the greatest end below it.
  */
 const GONE = -1
 
@@ -9,8 +9,8 @@ export class Windows {
   /** For each tree node, the furthest end of any interval below it. */
   readonly #furthest: Int32Array
   /**
-   * `#items` lists the intervals in order of their start. `#begun` gives for each cell (span of time) the number of
-   * intervals that start in it or earlier.
+   * `#items` lists the intervals in order of their start. `#begun[t]` is the number of intervals that start at time
+   * cell t or earlier.
    */
   readonly #items: Int32Array
   readonly #begun: Int32Array
@@ -41,7 +41,10 @@ export class Windows {
     for (let node = this.#leaves - 1; node > 0; node--) this.#refresh(node)
   }
 
-  /** Removes the intervals that contain `cell` and appends them to `windows`. Each costs O(log windows). */
+  /**
+   * Removes the intervals that contain the time `cell`, and appends their indexes to `windows`. Each costs O(log
+   * intervals).
+   */
   take(cell: number, windows: number[]): void {
     this.#take(1, 0, this.#leaves, cell, this.#begun[cell] as number, windows)
   }

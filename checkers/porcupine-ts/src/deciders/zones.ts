@@ -34,8 +34,9 @@ export function orderZones({
   let last = -1
   for (let place = 0; place < order.length; place++) {
     const block = order[place] as number
-    // Report a clash if this block of operations and an earlier one must each precede the other. Only the last earlier
-    // block with a forward zone (first return before last call) can reach far enough for that.
+    // Report a clash if this block of operations and an earlier one must each precede the other. It suffices to test
+    // the most recent block whose first return is before its last call, because such blocks do not overlap and so that
+    // one ends latest.
     if (last >= 0 && (f[block] as number) < (g[last] as number) && (f[last] as number) < (g[block] as number))
       return { clash: [last, block] }
     if (isForward(block)) last = block

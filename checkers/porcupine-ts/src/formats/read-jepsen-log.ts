@@ -44,7 +44,7 @@ export function readJepsenLog(text: string): readonly RecordedEvent[] {
   let hadError = false
   for (const [nth, line] of text.split('\n').entries()) {
     const { message, ms } = line.startsWith('{"') ? loggedAsJson(line) : { message: line, ms: clockOf(line) }
-    if (!Number.isNaN(ms)) time = ms // An op may be on the line after its date.
+    if (!Number.isNaN(ms)) time = ms // A line without a date gets that of the previous dated line.
     const words = (isLog ? withoutPrefix(message) : message).trimEnd()
     const op = opIn(words, nth + 1)
     if (op === undefined) {
@@ -93,8 +93,8 @@ export function isCutOp(line: string, before: string): boolean {
   const found = CUT.exec(words)
   if (found !== null) {
     const end = words.search(/\s:\w+\s+:\S+$/)
-    // The line does not count as truncated if an earlier, complete line ends the same way, because some tests log no
-    // values at all.
+    // A line that ends after its type and function, such as `:invoke :read`, is not truncated if an earlier line ends
+    // with the same two words. Some tests log no values at all.
     const isUsual = end !== -1 && before.includes(`${words.slice(end)}\n`)
     return isTypeBegun(found[1] ?? '') && !isUsual
   }

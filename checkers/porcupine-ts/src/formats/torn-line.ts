@@ -23,7 +23,7 @@ const WORDS = ['null', 'true', 'false'].flatMap((word) => [...word].map((_, at) 
 
 /** Returns true if the text is a truncated JSON object, which means that some added text would complete it. */
 export function isCutObject(text: string): boolean {
-  if (text.endsWith('\0')) return true // A power failure leaves zero bytes in place of the unwritten rest.
+  if (text.endsWith('\0')) return true // After a power failure, a file's unwritten end may read as zero bytes.
   const start = text.trimStart()
   if (!start.startsWith('{') || isJson(start)) return false
   const open: string[] = []

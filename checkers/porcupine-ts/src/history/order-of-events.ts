@@ -8,16 +8,16 @@ import { malformed, type RecordedEvent } from './recorded-event.ts'
 
 export type Positions = {
   /**
-   * The position of each event. An earlier event has a lower position, and events whose order is unknown have equal
-   * positions.
+   * For each event, a number that orders it in time. An earlier event has a lower number, and events whose order is
+   * unknown have equal ones.
    */
   readonly at: Float64Array
   /** This is true if the timestamps go backwards in the file, and were therefore used instead of the order of lines. */
   readonly isByTime: boolean
   /**
-   * Event positions that assume only what is certain. They are present only if `at` involved a guess: if several
-   * processes end one operation and begin the next at the same timestamp, no positions express exactly what is known.
-   * `at` then follows the order of lines, whereas these positions make the operations concurrent.
+   * A second numbering of the events, which orders two of them only if their order is certain. It is present only if
+   * several processes end one operation and begin the next at the same timestamp, which no numbering expresses exactly.
+   * `at` then guesses from the order of lines, whereas this numbering makes those operations concurrent.
    */
   readonly sure?: Float64Array
 }

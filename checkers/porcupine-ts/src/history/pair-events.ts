@@ -16,8 +16,8 @@ export type PairedOperation = {
   readonly call: number
   readonly return?: number
   /**
-   * The operation's interval, widened so that it assumes only what is certain. It is present if the file leaves the
-   * order of events or the last value uncertain.
+   * A wider interval for the operation, which relies on no guess. It is present if tied timestamps leave the order of
+   * events open. It is also present, without a return, if the file may end in the middle of this operation's answer.
    */
   readonly sure?: { readonly call: number; readonly return?: number }
 }

@@ -170,8 +170,8 @@ function keyingOf(paired: readonly PairedOperation[], shipped: ShippedModel): Ke
 type Shapes = ShippedModel['functions'][string]
 
 /**
- * Returns true if the value is a valid invocation. An invocation that repeats the answer is accepted only if that
- * answer is valid and carries information.
+ * Returns true if `asked` is a valid invocation value for this function. An invocation may also repeat its completion's
+ * value, as in `:invoke :read 2`, if that is a valid result and not a mere acknowledgement.
  */
 function fits(shapes: Shapes, asked: Value, answered: Value | undefined): boolean {
   if (shapes.asked.fits(asked)) return true
@@ -183,7 +183,10 @@ function fits(shapes: Shapes, asked: Value, answered: Value | undefined): boolea
   )
 }
 
-/** Returns true if an answer of this shape says more than that the operation happened. */
+/**
+ * Returns true if an `ok` completion of this type must carry a result, as that of a read does. It is false where any
+ * value is accepted, as for a write.
+ */
 function saysMore(answered: Shape): boolean {
   return answered !== acknowledged && answered !== anything
 }
@@ -236,7 +239,10 @@ function longNumber(value: Value): string {
   return found === undefined ? '' : `: ${plainDigits(found)} is too large or too precise for this model`
 }
 
-/** Replaces a mere acknowledgement by null, so that equal operations look equal to the search. */
+/**
+ * Returns null in place of a completion's value if it only acknowledges the operation, as that of a write does. Equal
+ * operations then look equal to the search.
+ */
 function answer(answered: Value | undefined, shapes: { readonly answered: Shape }): Value | undefined {
   return answered !== undefined && shapes.answered === acknowledged ? null : answered
 }

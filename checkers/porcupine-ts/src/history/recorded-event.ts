@@ -19,8 +19,8 @@ export type RecordedEvent = {
   /** This is set if the file gives no value for the event. `value` is then null. */
   readonly hasNoValue?: true
   /**
-   * This is set if the event's value may be truncated: it ends the file without a newline, and longer values in the
-   * file begin the same way.
+   * This is set if the event's value may be truncated: it ends the file without a newline, and is the beginning of
+   * `nil`, `true`, `false` or a longer value in the file.
    */
   readonly mayBeCut?: true
   /** The object that the operation acts on, if the file gives it in a separate field. */

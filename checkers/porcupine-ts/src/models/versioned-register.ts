@@ -85,10 +85,10 @@ function leastNext(state: VersionedState): number {
 }
 
 /**
- * Applies a blind write of unknown revision. If the previous change also has an unknown revision, the bound is not
- * raised again, since the order without that change is legal too and allows more. (Raising it would be correct, but
- * then no two crashed writes would lead to the same state, and the memo could not forget which of them were
- * linearized.)
+ * Applies a crashed write, whose revision is unknown, so that the state holds only a lower bound for it. If the
+ * revision already is a lower bound, it is not raised again, since the order without the previous change is legal too
+ * and allows more. (Raising it would be correct, but then no two crashed writes would lead to the same state, and the
+ * search could not merge orders that differ only in them.)
  */
 function overwriteUnseen(state: VersionedState, value: Scalar): VersionedState {
   return { value, revision: state.exact ? leastNext(state) : state.revision, exact: false }

@@ -91,8 +91,9 @@ export function frontierAfter<State, Input, Output>(
 }
 
 /**
- * An operation that may be linearized. If it has no answer, `before` is the bit of the previous identical operation
- * without an answer, which must go first. Otherwise it is 0.
+ * An open operation that may be linearized next. Identical operations without an answer are tried only in order of
+ * call, so `before` is the mask bit of the previous such operation, which must be linearized first. It is 0 if there is
+ * none or this one has an answer.
  */
 type Candidate<Input, Output> = {
   readonly operation: LiveOperation<Input, Output>

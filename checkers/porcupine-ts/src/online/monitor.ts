@@ -1,8 +1,9 @@
 /**
  * Checks a history online, event by event, while it is recorded. After each event the verdict equals that of
  * `checkEvents` on all events so far, so a violation is reported at the last event of the shortest illegal prefix.
- * Memory is bounded by the open operations, not by the length of the history (see part-monitor.ts). The search is
- * breadth first, so many operations of unknown outcome may cost more here than in a check of the whole history.
+ * Memory depends on the crashed operations and on the events since the oldest open operation was called, not on the
+ * length of the history (see part-monitor.ts). The search is breadth first, so many operations of unknown outcome may
+ * cost more here than in a check of the whole history.
  */
 import type { HistoryEvent } from '../check-events.ts'
 import type { Model } from '../model.ts'
@@ -41,8 +42,8 @@ export type MonitorVerdict =
 export type Monitor<Input, Output> = {
   /**
    * Takes the next event and returns the verdict on all events so far. An id may be reused once its operation has
-   * ended. Throws RangeError for an id that is called while it is open or ends without being open, and passes on
-   * whatever the model throws.
+   * ended. Throws RangeError for an id that is called while it is open or ends without being open, and for a return
+   * without an output. It passes on whatever the model throws.
    */
   feed(event: MonitorEvent<Input, Output>): MonitorVerdict
   readonly verdict: MonitorVerdict

@@ -14,8 +14,8 @@ import { type Allowance, BYTES_PER_CONFIGURATION, frontierAfter, type LiveOperat
 import type { Configuration } from './leading.ts'
 
 /**
- * An operation that the monitor tracks. `since` is the number of returns before its call, or Infinity once it has
- * crashed.
+ * An operation that the monitor tracks. `since` is the number of returns before its call, which is how far back states
+ * must be recomputed when it ends. It is Infinity once the operation has crashed.
  */
 export type Followed<Input, Output> = LiveOperation<Input, Output> & { since: number }
 
@@ -30,11 +30,11 @@ const BYTES_PER_PLACE = 8
 
 export class PartMonitor<State, Input, Output> {
   readonly #model: Model<State, Input, Output>
-  /** The open and the crashed operations, in order of call. */
+  /** The open operations and the crashed ones that may change the state, in order of call. */
   #live: readonly Followed<Input, Output>[] = []
   /**
-   * `#frontiers[i]` holds the possible configurations of the object after `#base + i` returns, and `#returns[i]` is the
-   * return that follows.
+   * `#frontiers[i]` holds the states that are possible after the first `#base + i` returns, each with the open
+   * operations that have taken effect in it. `#returns[i]` is the return that follows.
    */
   #base = 0
   #frontiers: (readonly Configuration<State>[])[]

@@ -31,8 +31,8 @@ export class Enabling {
   readonly #known: Uint8Array | undefined
 
   /**
-   * `live` (the open operations) and `mask` (those already linearized) are shared with the search, so this object
-   * always sees its current position.
+   * `live` (the open operations) and `mask` (those already linearized) are not copied. The search updates them in
+   * place, so this object always reads their current values.
    */
   constructor(
     timeline: Timeline,

@@ -1,10 +1,11 @@
 /**
- * An open-addressing table from hashes to numbers. It only finds candidates, which the caller must compare in full. One
- * lookup runs at a time: `first` begins it, `next` continues it, and `add` ends it if nothing matched.
+ * An open-addressing hash table that stores integer ids, such as those of states, under their hashes. It only finds
+ * candidates, which the caller must compare in full. One lookup runs at a time: `first` begins it, `next` continues it,
+ * and `add` ends it if nothing matched.
  */
 import type { Memory } from './memory.ts'
 
-/** A lookup returns this when no further number has the hash. */
+/** A lookup returns this when no further id is stored under the hash. */
 export const NONE = -1
 
 /**
@@ -15,7 +16,7 @@ const SLOTS = 64
 const FEW_SLOTS = 16
 
 export class HashTable {
-  /** For each slot, the stored number plus 1 (0 for an empty slot), and its hash. */
+  /** For each slot of the hash table, the stored id plus 1 (0 for an empty slot), and its hash. */
   #numbers: Int32Array
   #hashes: Int32Array
   #count = 0
@@ -28,20 +29,20 @@ export class HashTable {
     this.#hashes = memory?.ints(SLOTS) ?? new Int32Array(FEW_SLOTS)
   }
 
-  /** Begins a lookup, and returns the first number with this hash (an int32), or NONE. */
+  /** Begins a lookup, and returns the first id that is stored under this hash (an int32), or NONE. */
   first(hash: number): number {
     this.#hash = hash
     this.#slot = (hash ^ (hash >>> 15)) & (this.#numbers.length - 1)
     return this.#found()
   }
 
-  /** Returns the next number with the hash of the current lookup, or NONE. */
+  /** Continues the current lookup, and returns the next id that is stored under its hash, or NONE. */
   next(): number {
     this.#slot = (this.#slot + 1) & (this.#numbers.length - 1)
     return this.#found()
   }
 
-  /** Stores a number under the hash of the current lookup. Call it only after that lookup has returned NONE. */
+  /** Stores an id under the hash of the current lookup. Call it only after that lookup has returned NONE. */
   add(number: number): void {
     this.#numbers[this.#slot] = number + 1
     this.#hashes[this.#slot] = this.#hash

@@ -17,11 +17,14 @@ export class Live {
   readonly crashed: Int32Array
   readonly readOnly: Int32Array
   /**
-   * For each bit position (slot) of the masks, the open operation that has it. The entry is meaningless for an unused
-   * slot.
+   * Each open operation has one bit in the search's bit masks. This maps a bit's position to that operation, and is
+   * meaningless for an unused bit.
    */
   readonly at: Int32Array
-  /** For each bit position (slot) of the masks, the index of its operation's return among all returns. */
+  /**
+   * Each open operation has one bit in the search's bit masks. This maps a bit's position to the index of that
+   * operation's return among all returns.
+   */
   readonly end: Int32Array
 
   constructor(timeline: Timeline, memory: Memory) {

@@ -16,8 +16,8 @@ export class LookAhead {
   readonly #others: Deed<unknown, unknown>[] = []
 
   /**
-   * `live` (the open operations) and `mask` (those already linearized) are shared with the search, so this object
-   * always sees its current position.
+   * `live` (the open operations) and `mask` (those already linearized) are not copied. The search updates them in
+   * place, so this object always reads their current values.
    */
   constructor(
     timeline: Timeline,
@@ -72,7 +72,8 @@ export class LookAhead {
     for (let operation = calls[layer + 1] as number; operation < (calls[end + 1] as number); operation++)
       if (((flags[operation] as number) & READ_ONLY) === 0)
         others[count++] = this.#transitions.deedOf(kind[operation] as number)
-    // The array is trimmed afterwards instead of emptied first, because an array of length 0 releases its capacity.
+    // Drop the entries left over from the previous call. Emptying the reused array beforehand would be slower, because
+    // an array of length 0 releases its capacity.
     while (others.length > count) others.pop()
   }
 }

@@ -17,8 +17,8 @@ export function nextState<State, Input, Output>(
 }
 
 /**
- * Handles a read-only operation that changed the state. Throws TypeError unless the new state merely refines the old
- * one.
+ * Checks a read-only operation that changed the model's state. Throws TypeError unless the new state is only a more
+ * precise version of the old one (`Model.refines`), as when a read reveals an unknown revision.
  */
 export function assertRefines<State, Input, Output>(
   model: Model<State, Input, Output>,

@@ -10,13 +10,16 @@ import { type Settled, settle } from './settled.ts'
 import { type Timeline, timelineOf } from './timeline.ts'
 import { Transitions } from './transitions.ts'
 
-/** These aliases erase the types of states and operations, which the search does not need to know. */
+/**
+ * The model and its cache of transitions, with `unknown` for the types of states, inputs and outputs. The search does
+ * not depend on those types.
+ */
 type AnyModel = Model<unknown, unknown, unknown>
 type Steps = Transitions<unknown, unknown, unknown>
 
 /**
- * The overlapping operations that are left to search. After a violation, `search` may be replaced by the search of a
- * legal prefix.
+ * The search of everything from the first overlapping or crashed operation on, with the tables that it uses. After a
+ * violation, `search` may be replaced by a search of the longest legal prefix, whose order is then reported.
  */
 type Rest = { readonly timeline: Timeline; readonly transitions: Steps; search: Search }
 

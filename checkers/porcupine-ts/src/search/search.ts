@@ -31,12 +31,18 @@ import { CRASHED, READ_ONLY, type Timeline } from './timeline.ts'
 import { NO_STATE, type Transitions } from './transitions.ts'
 import { FULL, SEEN, Visited } from './visited.ts'
 
-/** The part of the transition table that can be used without knowing the type of the states. */
+/**
+ * The cache of the model's transitions, without its table of actual states. The search refers to states only by integer
+ * ids.
+ */
 type Steps = Omit<Transitions<unknown, unknown, unknown>, 'states'>
 
 export type SearchStatus = 'linearizable' | 'violation' | 'steps' | 'bytes'
 
-/** A cursor value past all others, which means that a search node has no operation left to try. */
+/**
+ * Each search node has a cursor that says which operation to try next. This value is past all of them, and makes the
+ * search backtrack from the node.
+ */
 const NONE_LEFT = 0x7fffffff
 
 /**
@@ -75,8 +81,8 @@ export class Search {
   #told: number[] | undefined
   steps = 0
   /**
-   * This is true if the model's look-ahead cut off a branch. The search may then have stopped short of the end of the
-   * longest legal prefix.
+   * This is true if the search abandoned a branch because `Model.viable` said that a later read could not become legal.
+   * The search may then have stopped short of the end of the longest legal prefix.
    */
   hasPruned = false
 
@@ -212,8 +218,9 @@ export class Search {
   }
 
   /**
-   * If `operation` is a crashed one whose linearization has not yet let the search pass a return or linearize a read,
-   * this returns the state before it. Otherwise it returns NO_STATE.
+   * If `operation` crashed, and linearizing it allowed no other operation to be linearized and no return to be passed,
+   * this returns the state before it. Otherwise it returns NO_STATE. The search then skips any next step that gives the
+   * same result from that earlier state.
    */
   #idleState(parent: number, operation: number): number {
     if (operation < 0 || ((this.#timeline.flags[operation] as number) & CRASHED) === 0) return NO_STATE
@@ -318,8 +325,8 @@ export class Search {
   }
 
   /**
-   * Appends to `order` the legal order that leads to the deepest configuration, as indices into the given operations.
-   * After 'linearizable' it covers the whole history. The search cannot continue afterwards.
+   * Appends to `order` the longest legal order that the search found, as indices into the given operations. After
+   * 'linearizable' it covers the whole history. The search cannot continue afterwards.
    */
   tellOrder(order: number[]): void {
     const nodes = this.#wayToDeepest()
@@ -338,7 +345,7 @@ export class Search {
     }
   }
 
-  /** Returns the path of configurations from the deepest one back to the first. */
+  /** Returns the search nodes on the path from the one that got furthest back to the root. */
   #wayToDeepest(): Int32Array {
     let length = 0
     for (let node = this.#deepest.node; node >= 0; node = this.#visited.parentOf(node)) length++

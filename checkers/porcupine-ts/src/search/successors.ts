@@ -23,8 +23,9 @@ export class Successors {
   readonly #slots: number
 
   /**
-   * `live` (the open operations) and `mask` (those already linearized) are shared with the search. Without `enabling`,
-   * every operation is assumed to be able to make the next return legal.
+   * `live` (the open operations) and `mask` (those already linearized) are not copied, and the search updates them in
+   * place. `enabling` tells which crashed operations can make the next returning operation legal. Without it, all are
+   * assumed to.
    */
   constructor(timeline: Timeline, live: Live, mask: Int32Array, enabling: Enabling | undefined) {
     this.#timeline = timeline
@@ -40,7 +41,10 @@ export class Successors {
     return this.#live.layer - 1
   }
 
-  /** Returns the cursor of the next operation to try, or EXHAUSTED. The cost is O(mask words + open operations). */
+  /**
+   * Advances the cursor, a number that marks the progress through the operations that the search may linearize next.
+   * Returns EXHAUSTED if none is left. The cost is O(mask words + open operations).
+   */
   after(cursor: number): number {
     const helping = this.#layers
     const others = helping + this.#slots
@@ -63,8 +67,9 @@ export class Successors {
   }
 
   /**
-   * Returns the first slot (mask bit) from `begin` on whose crashed operation is not yet linearized, and can or cannot
-   * make the next return legal, as `enables` says.
+   * Finds the next crashed operation that is not yet linearized, from mask bit `begin` on, and returns its bit position
+   * or EXHAUSTED. If `enables` is true, only those that can make the next returning operation legal count, and
+   * otherwise only those that cannot.
    */
   #nextCrashed(begin: number, enables: boolean): number {
     const { crashed, at, layer } = this.#live

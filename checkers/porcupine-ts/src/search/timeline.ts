@@ -23,7 +23,10 @@ export const READ_ONLY = 2
  * return get no number.
  */
 export type Timeline = {
-  /** The completed operations in order of return. Each return ends one layer (stretch of the history). */
+  /**
+   * The completed operations in order of return. The search divides the history at these returns into stretches called
+   * layers.
+   */
   readonly returns: Int32Array
   /**
    * For each layer (stretch of the history up to the next return), the first operation that is called in it. An extra
@@ -32,7 +35,10 @@ export type Timeline = {
   readonly calls: Int32Array
   /** The number of 32-bit words in a bit mask over the operations that are open at once. */
   readonly words: number
-  /** For each numbered operation, its index in the operations that the caller gave. */
+  /**
+   * The search renumbers the operations in order of call. This maps each such number to the operation's index in the
+   * caller's array.
+   */
   readonly source: Int32Array
   readonly kind: Int32Array
   readonly slot: Int32Array
@@ -93,7 +99,7 @@ export function timelineOf<State, Input, Output>(
   return { returns, calls, words, source, kind, slot, flags, twin, layer }
 }
 
-/** Returns the completed operations among the first `count`, in order of return. */
+/** Returns those of the operations 0 to `count` - 1 that did not crash, in order of return. */
 function inOrderOfReturn(returnAt: Float64Array, flags: Uint8Array, count: number, memory: Memory): Int32Array {
   const order = memory.ints(count)
   let returned = 0
@@ -132,8 +138,9 @@ function layersOf(returns: Int32Array, layer: Int32Array): Int32Array {
 }
 
 /**
- * Links each operation to the previous interchangeable one (of the same kind). `newest` is scratch space with one entry
- * for each kind.
+ * Fills `twin` with the previous operation that has the same input and output (kind), or -1. Completed operations that
+ * are not read-only are linked in order of return, and crashed ones separately in order of call. `newest` is scratch
+ * space with one entry for each kind.
  */
 function twinsOf(
   { returns, kind, flags }: Pick<Timeline, 'returns' | 'kind' | 'flags'>,

@@ -13,7 +13,10 @@ import { States } from './states.ts'
 export const NO_STATE = -1
 const EMPTY = -1
 
-/** The dense table stores each state plus SHIFT, so that zero-filled memory reads as UNKNOWN. */
+/**
+ * The array that caches transitions stores the next state's id plus SHIFT, so that a zero entry means "not computed
+ * yet" (UNKNOWN) and differs from an illegal step (-1).
+ */
 const UNKNOWN = 0
 const SHIFT = 2
 
@@ -36,15 +39,15 @@ export class Transitions<State, Input, Output> {
    */
   #table: Int32Array
   /**
-   * The sparse cache of the model's steps, which holds triples of state, kind (the id of an operation's input and
-   * output) and next state.
+   * The hash table that caches transitions once a plain array would be too large. Each entry is three integers: the ids
+   * of the state, of the operation's input and output, and of the next state.
    */
   #sparse: Int32Array | undefined
   #sparseCount = 0
 
   /**
-   * Creates an empty cache of the model's steps. All operations must already be entered in `kinds`. `first` is the
-   * state in which the search begins.
+   * Creates an empty cache of the model's transitions. `kinds` must already have an id for the input and output of
+   * every operation. `first` is the state in which the search begins.
    */
   constructor(model: Model<State, Input, Output>, kinds: Kinds<State, Input, Output>, first: State, memory: Memory) {
     this.#model = model
@@ -63,8 +66,8 @@ export class Transitions<State, Input, Output> {
   }
 
   /**
-   * Returns the state after an operation of this kind, or NO_STATE. Throws if the model throws or makes a false
-   * read-only claim.
+   * Returns the id of the state after an operation, or NO_STATE if it is illegal. `kind` is the id of the operation's
+   * input and output. Throws if the model throws, or if an operation that it calls read-only changes the state.
    */
   step(state: number, kind: number): number {
     if (this.#sparse === undefined) {
@@ -127,8 +130,8 @@ export class Transitions<State, Input, Output> {
   }
 
   /**
-   * Asks the model whether the operation with the id `kind` can make the one with the id `goal` legal. Returns true if
-   * the model has no `enables`.
+   * Asks the model whether one operation can make another (`goal`) legal, as a write can for a read of its value. Both
+   * are given by the id of their input and output. Returns true if the model does not define `enables`.
    */
   enables(kind: number, goal: number): boolean {
     return this.#model.enables?.(this.deedOf(kind), this.deedOf(goal)) ?? true
@@ -139,8 +142,8 @@ export class Transitions<State, Input, Output> {
   }
 
   /**
-   * Asks the model's look-ahead whether `others` can still make the operation with the id `goal` legal. Returns true if
-   * the model has no `viable`.
+   * Asks the model whether some sequence of `others` can lead from `state` to a state in which the read-only operation
+   * `goal` is legal. `state` and `goal` are ids. Returns true if the model does not define `viable`.
    */
   viable(state: number, goal: number, others: readonly Deed<Input, Output>[]): boolean {
     return this.#model.viable?.(this.states.at(state), this.deedOf(goal), others) ?? true
@@ -162,7 +165,8 @@ function emptyTriples(places: number): Int32Array {
 }
 
 /**
- * Returns the offset of the triple for this state and kind in the sparse table, or of the empty slot where it belongs.
+ * Looks up a state and an operation, both given by id, in the hash table of cached transitions. Returns the offset of
+ * their entry, or of the empty slot where it belongs.
  */
 function placeOf(triples: Int32Array, state: number, kind: number): number {
   const mask = triples.length / 3 - 1

@@ -20,8 +20,9 @@ export const SEEN = -1
 export const FULL = -2
 
 /**
- * The record of a visited search node begins with this many fields: layer, state, parent, operation, idle, hash, and
- * the next record in the bucket. The bit mask of its linearized operations follows.
+ * The record of a visited search node begins with this many fields: the number of returns passed, the state, the
+ * parent, the operation that led here, the result of `idleOf`, the hash, and the next record in the bucket. The bit
+ * mask of its linearized operations follows.
  */
 const HEADER = 7
 
@@ -68,8 +69,9 @@ export class Visited {
   }
 
   /**
-   * If the last operation linearized at this search node is a crashed one that has not yet made anything legal, this
-   * returns the state before it, and otherwise -1. See the rule "Idle" in search.ts.
+   * If this search node was reached by linearizing a crashed operation and nothing else, this returns the state before
+   * that operation, and otherwise -1. The search skips any next step that gives the same result from that state, since
+   * the crashed operation was then not needed.
    */
   idleOf(node: number): number {
     return this.#records[node * this.#stride + 4] as number

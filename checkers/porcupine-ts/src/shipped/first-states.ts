@@ -3,7 +3,10 @@ import { isRecord, isScalar, type Value } from '../value.ts'
 import { isName, isNatural, type Shape, scalar } from './shapes.ts'
 import type { EarlierOperation, FirstState } from './shipped-model.ts'
 
-/** Builds the initial state with one operation `f` on the given value. Null means a fresh object. */
+/**
+ * Returns a parser for an initial state that one operation `f` with the given value sets up, such as a write for a
+ * register. Null means a fresh object.
+ */
 export function afterOne(f: string, shape: Shape, example: string): FirstState {
   return {
     says: shape.says,
@@ -12,7 +15,10 @@ export function afterOne(f: string, shape: Shape, example: string): FirstState {
   }
 }
 
-/** Builds the initial state with one operation `f` for each item of a list. */
+/**
+ * Returns a parser for an initial state that is given as a list, and is set up by one operation `f` for each item, such
+ * as an enqueue.
+ */
 export function afterEach(f: string, order: string, shape: Shape = scalar): FirstState {
   return {
     says: `a list, ${order}`,
@@ -24,7 +30,7 @@ export function afterEach(f: string, order: string, shape: Shape = scalar): Firs
   }
 }
 
-/** Builds the initial state with one transaction for each key of a map. */
+/** Returns a parser for an initial state that is given as a map, and is set up by one transaction for each key. */
 export function afterTransactions(
   says: string,
   example: string,
@@ -37,7 +43,8 @@ export function afterTransactions(
       if (!isRecord(value)) return undefined
       const operations: EarlierOperation[] = []
       for (const [key, held] of Object.entries(value)) {
-        // The keys of a parsed map are strings, whereas the history's keys may be numbers.
+        // Use the history's own key if it has the same text, because a parsed map's keys are always strings and the
+        // history's may be numbers.
         const asked = steps(keys.find((one) => String(one) === key) ?? key, held)
         if (asked === undefined) return undefined
         operations.push({ f: 'txn', asked })

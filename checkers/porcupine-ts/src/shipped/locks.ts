@@ -81,7 +81,10 @@ function unlessRefused(translate: (recorded: Recorded) => Translated): (recorded
     recorded.f === 'acquire' && recorded.answered === false ? { refused: true } : translate(recorded)
 }
 
-/** Reduces an answer to the mere fact that the operation happened. */
+/**
+ * Returns the output null for a lock operation that completed, whatever its recorded value, and no output if its
+ * outcome is unknown.
+ */
 function done(answered: Value | undefined): { readonly output?: null } {
   return answered === undefined ? {} : { output: null }
 }

@@ -48,7 +48,10 @@ export type ShippedModel = {
   readonly initial?: FirstState
 }
 
-/** An initial state is expressed as operations before the history, so the model needs no support for it. */
+/**
+ * Converts an initial state that the user gives into synthetic operations that precede the history, so that the model
+ * needs no support for initial states.
+ */
 export type FirstState = {
   /** A description of the expected value and an example of it, for help texts and error messages. */
   readonly says: string

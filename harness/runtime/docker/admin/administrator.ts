@@ -1,4 +1,7 @@
-/** Adds the ports `admin` and `version` to a cluster whose system supports membership changes or upgrades. */
+/**
+ * Lets the nemesis change a cluster's members and upgrade its nodes, if the system supports that. These are the fault
+ * ports `admin` and `version`.
+ */
 import type { AsyncCluster } from '../../../contracts/cluster.ts'
 import type { ClusterPlan, ContainerSystem } from '../../../contracts/container-system.ts'
 import type { AsyncPorts } from '../../../contracts/ports.ts'

@@ -81,8 +81,8 @@ export class MembersPort {
   }
 
   /**
-   * Requests this set of members. It waits only if a node must leave, so that nodes rejoin while the next faults are
-   * active.
+   * Starts changing the cluster to this set of members. It waits for the change only if a node must leave. Nodes that
+   * only rejoin do so in the background, while the next faults are active.
    */
   async #want(nodes: readonly string[]): Promise<Measurement> {
     const leaving = this.#wanted.filter((node) => !nodes.includes(node))
@@ -116,8 +116,8 @@ export class MembersPort {
   }
 
   /**
-   * Makes at most one membership change. Joins come before removals, so the cluster is never smaller than any single
-   * fault requested.
+   * Makes at most one membership change. Pending joins come before removals, so that the removals of successive faults
+   * do not add up and shrink the cluster too far.
    */
   async #change(members: readonly Member[]): Promise<readonly Member[]> {
     const learner = members.find(({ isLearner }) => isLearner)

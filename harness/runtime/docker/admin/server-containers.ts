@@ -51,7 +51,10 @@ export class ServerContainers implements Servers {
     return this.#killed.size + this.#paused.size + this.#partitions.size > 0
   }
 
-  /** Wraps the ports so that their steps and checks wait while a server is being replaced. */
+  /**
+   * Wraps the fault ports, so that a fault that needs a server's container, such as a kill, is not applied or verified
+   * while a container is being replaced. It also tracks which kills, pauses and partitions are active.
+   */
   guard(ports: AsyncPorts): AsyncPorts {
     const inTurn = <Result>(port: PortName, act: () => Promise<Result>) =>
       portFacts(port).usesServer ? this.#turns.take(act) : act()
@@ -95,7 +98,7 @@ export class ServerContainers implements Servers {
     })
   }
 
-  /** Implements AsyncCluster.saveLogs. Each node's file begins with the logs of its earlier containers. */
+  /** Writes each node's output to `directory`/NODE/server.log, beginning with the output of its replaced containers. */
   saveLogs(directory: string): Promise<void> {
     const save = async ({ name, server }: DockerNode) => {
       const file = join(directory, name, 'server.log')

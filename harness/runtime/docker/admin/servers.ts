@@ -14,7 +14,7 @@ export interface Servers {
   /** Returns true if a fault has killed or paused the node. Only that fault may start it again. */
   isDown(node: string): boolean
   isRunning(node: string): Promise<boolean>
-  /** Kills the server, unless the node is down. */
+  /** Kills the server, unless a fault has already killed or paused it. */
   kill(node: string): Promise<void>
   /**
    * Stops the server with SIGTERM and starts a new one at its address. Does nothing and returns false if the node is
@@ -24,7 +24,10 @@ export interface Servers {
 }
 
 export type Timing = {
-  /** Returns how long a step waits for the cluster. No other fault begins or ends meanwhile. */
+  /**
+   * Returns how long the nemesis waits for a membership change or an upgrade to take effect. No other fault begins or
+   * ends meanwhile.
+   */
   patienceMs(): number
   /** The delay between retries. */
   readonly retryMs: number

@@ -56,7 +56,10 @@ export class VersionPort {
     return { holds: false, detail: `other faults have hit every node that runs ${from}` }
   }
 
-  /** Prepares the cluster for a change of version. Like the methods below, it resolves with the reason if it fails. */
+  /**
+   * Prepares the cluster before the first node changes its version, and reverses the direction once all nodes have
+   * changed. Resolves with the reason if it fails, and otherwise with undefined.
+   */
   async #prepare(): Promise<string | undefined> {
     if (this.#done.length === this.#nodes.length) {
       this.#direction = { from: this.#direction.to, to: this.#direction.from }

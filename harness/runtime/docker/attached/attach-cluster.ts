@@ -39,7 +39,10 @@ export type AttachOptions = {
   /** The role of each container, in order. Without roles, clients call all containers. */
   readonly roles?: Roles
   readonly settings: Settings
-  /** The fault ports to provide. The default is all except `wall-clock`. */
+  /**
+   * The mechanisms for injecting faults that the run needs, such as `process` and `links`. The default is all except
+   * `wall-clock`.
+   */
   readonly ports?: readonly PortName[]
   readonly onProgress?: (text: string) => void
   /** Aborting this signal cancels the attachment and restores the containers. */
@@ -146,7 +149,10 @@ function addressOf({ name, address }: AttachedNode): NodeAddress {
   return { name, address }
 }
 
-/** Removes the recovery hook unless the `process` port is available, since recovery restarts hung nodes. */
+/**
+ * Disables the restart of hung nodes after the final heal, unless the run may kill and start the user's containers (the
+ * `process` port).
+ */
 function withoutRestarts(
   { recovery, ...questions }: ReturnType<typeof systemQuestions>,
   names: readonly PortName[],

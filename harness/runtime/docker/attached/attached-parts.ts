@@ -48,7 +48,10 @@ export class AttachedParts {
   readonly #made = Promise.withResolvers<void>()
   #keeper: Keeper | undefined
   #labels: Labels | undefined
-  /** This is set once the run may change the containers. Until then another run may still be using them. */
+  /**
+   * The data needed to restore the user's containers. It is set only once this run has reserved them, because until
+   * then another run may be using them and they must not be touched.
+   */
   #attachment: Attachment | undefined
   #lease: Lease | undefined
   #following: Following | undefined
@@ -122,8 +125,8 @@ export class AttachedParts {
   }
 
   /**
-   * Waits for all attachments to settle before it throws, because a helper that is still starting would escape the
-   * clean-up.
+   * Starts the helpers of all containers. If one fails, it waits for the others before it throws, because a helper that
+   * is still starting would escape the clean-up.
    */
   async #attachAll(labels: Labels, helpers: Helpers): Promise<readonly AttachedNode[]> {
     const { containers } = this.#examined
@@ -161,7 +164,8 @@ export class AttachedParts {
 }
 
 /**
- * Wraps the process port, so that a kill or a start completes only after the run has tracked the container's new state.
+ * Wraps the handler that kills and starts servers, so that it resolves only after the run has seen the container's new
+ * state and reapplied any active faults.
  */
 function followed(processes: ProcessPort, following: Following): ProcessPort {
   return {
@@ -174,8 +178,8 @@ function followed(processes: ProcessPort, following: Following): ProcessPort {
 }
 
 /**
- * Returns the wanted ports that work on these containers. Degrading links assumes one address per peer and the
- * interface eth0, so it needs containers that are on a single network.
+ * Returns the requested fault mechanisms (ports) that work on these containers. Slowing or degrading links assumes one
+ * address per peer and the interface eth0, so it needs containers that are on a single network.
  */
 function namesOf(wanted: readonly PortName[], { isOnlyNetwork }: Examined): readonly PortName[] {
   const possible = portsWhere(
@@ -185,8 +189,8 @@ function namesOf(wanted: readonly PortName[], { isOnlyNetwork }: Examined): read
 }
 
 /**
- * Restricts the ports to those requested. Another port could do something, such as a kill, that the containers were not
- * examined for.
+ * Makes every fault mechanism (port) that is not in `names` throw. The containers were examined only for the requested
+ * ones, so another, such as a kill, might not be safe.
  */
 function only(ports: AsyncPorts, names: readonly PortName[]): AsyncPorts {
   return {

@@ -17,7 +17,8 @@ import { type Examined, examine, type Inspected, nameOf } from './examination.ts
  */
 const RESTORED_WITHIN_MS = 15_000
 /**
- * The time to wait for another run's lease to end, since a process that was just killed still holds it for a moment.
+ * The time to wait if the run that reserved a container still appears to be alive. A process that was just killed keeps
+ * its connection to the engine (its lease) for a moment.
  */
 const LEASE_ENDS_WITHIN_MS = 3_000
 const LOOK_AGAIN_MS = 250

@@ -83,7 +83,7 @@ export class Following {
     try {
       for await (const _ of createInterface({ input: events })) await this.#follow()
     } catch {
-      // The caller reopens the stream.
+      // The event stream broke. Just return, because the caller then reopens it.
     }
   }
 

@@ -58,7 +58,10 @@ export class Keeper {
     return this.#send({ end: true })
   }
 
-  /** Resolves when the message is sent. If the keeper has just exited, `watch` reports that. */
+  /**
+   * Sends a message to the keeper process, and ignores errors. If that process has exited, the method `watch` reports
+   * it.
+   */
   async #send(order: KeeperOrder): Promise<void> {
     if (this.#process.connected) await new Promise((resolve) => this.#process.send(order, resolve))
   }

@@ -2,9 +2,10 @@
 import type { ExecResult } from '../exec.ts'
 
 /**
- * The cleanup script, for bash in the helper image. The link daemon removes its own rules on SIGTERM. The table `raw`
- * is deleted only if it feeds a packet queue, which means that a daemon failed to clean up. Rate limits are attached to
- * the qdisc with handle 1:.
+ * The bash script that removes ordeal's packet rules, run in a helper container. It first sends SIGTERM to
+ * ordeal-links, the daemon that delays and drops packets, which then removes its own rules. The nft table `raw` is
+ * deleted only if it still feeds a packet queue, which means that the daemon failed to clean up. Bandwidth limits are
+ * removed with the qdisc that has the handle 1:.
  */
 const SCRIPT = `
 for dir in /proc/[0-9]*; do

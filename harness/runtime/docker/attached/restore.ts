@@ -66,7 +66,10 @@ async function restoreOne(docker: Docker, attachment: Attachment, attached: Atta
   if (why !== undefined) throw new Error(`could not remove the packet rules: ${why}`)
 }
 
-/** Removes the packet rules through the helper container, or through a temporary one if the helper was removed. */
+/**
+ * Removes the packet rules through the helper container. If that cannot run the command, for example because it was
+ * removed, a temporary helper is used.
+ */
 async function removeRules(docker: Docker, attachment: Attachment, { id, helper }: Attached): Promise<ExecResult> {
   try {
     return await execIn(docker.getContainer(helper), REMOVE_RULES)

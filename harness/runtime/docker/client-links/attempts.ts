@@ -16,8 +16,8 @@ export type Address = { readonly address: string; readonly port: number }
 
 export async function attempt(to: Address, withinMs: number): Promise<Attempt> {
   const { end, socket } = await open(to, withinMs)
-  // Reset an established connection, but just close a pending one. That would be reset only once it connects, which may
-  // be after the fault.
+  // Close an established connection with a TCP reset, and destroy one that is still connecting. Node would delay the
+  // reset until it connects, which may be after the fault.
   if (end === 'connected') socket.resetAndDestroy()
   else socket.destroy()
   return end

@@ -37,7 +37,10 @@ export class ClientLinksPort {
   readonly #way: ClientWay
   readonly #cut: () => Grudge
   readonly #faults: { readonly fault: number; readonly rule: ClientRule; readonly nodes: readonly string[] }[] = []
-  /** The active rules, keyed by rule and node, each with the probe connection that was opened before it. */
+  /**
+   * The installed packet rules, keyed by rule and node. A stall or reset rule maps to the probe connection that was
+   * opened before it was installed.
+   */
   readonly #ruled = new Map<string, Witness | undefined>()
   readonly #turns = new InTurn()
 
@@ -104,7 +107,8 @@ export class ClientLinksPort {
   }
 
   async #look(rule: ClientRule, node: LinkNode): Promise<Finding> {
-    // A connection is reset only once, so packets that matched the reset rule earlier count too.
+    // Count only the packets that match the rule from now on, except for the reset rule. A connection is reset only
+    // once, and that may have happened already.
     const before = rule === 'reset' ? 0 : await packetsMet(rule, node)
     const to = { address: node.address, port: this.#way.port }
     const witness = this.#ruled.get(`${rule} ${node.name}`)

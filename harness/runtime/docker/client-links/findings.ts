@@ -6,7 +6,10 @@ export type Finding = {
   readonly newConnection: Attempt
   readonly oldConnection: 'none' | 'open' | 'reset'
   readonly packetsMet: number
-  /** The peers, and possibly the node itself, that cannot connect either, although no partition explains it. */
+  /**
+   * The nodes that cannot connect to this node although no partition explains it, possibly including itself. A fault
+   * that should affect only clients must leave this empty.
+   */
   readonly unheard: readonly string[]
 }
 

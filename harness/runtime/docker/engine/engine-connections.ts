@@ -123,7 +123,8 @@ function watch(
   let silentMs = 0
   let isOver = false
   const look = async (): Promise<void> => {
-    // First read any data that arrived while this process was busy, so that a late check is not blamed on the engine.
+    // First let the event loop read any data that arrived while this process was busy, so that the engine is not
+    // wrongly considered silent.
     for (let turn = 1; turn <= 2; turn++) await nextTurn()
     const now = moved()
     silentMs = now === before ? silentMs + pingMs : 0

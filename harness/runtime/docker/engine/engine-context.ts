@@ -37,7 +37,7 @@ function currentContext(folder: string): string | undefined {
   try {
     return (readJson(join(folder, 'config.json')) as { readonly currentContext?: string }).currentContext
   } catch {
-    return undefined // The docker command also falls back to the default context here.
+    return undefined // Use the default context if config.json is missing or malformed, as the docker command does.
   }
 }
 

@@ -35,7 +35,7 @@ function connect(args: readonly string[]): Duplex {
     },
   })
   let stderr = ''
-  ssh.stdin.on('error', () => {}) // The close handler reports the reason from ssh's stderr.
+  ssh.stdin.on('error', () => {}) // Ignore write errors. The close handler reports ssh's stderr instead.
   ssh.stdout.on('data', (bytes) => connection.push(bytes) || ssh.stdout.pause())
   ssh.stderr.on('data', (bytes) => {
     stderr = `${stderr}${bytes}`.slice(-ERROR_LENGTH)

@@ -80,7 +80,7 @@ async function assemble(recipe: ImageRecipe, workspace: string, onProgress: (tex
     }
   }
   const dockerfile = join(context, 'Dockerfile')
-  // If there is no Dockerfile, the engine reports that itself.
+  // Label each stage of the Dockerfile. A missing Dockerfile is left for the engine to report.
   if (existsSync(dockerfile)) await writeFile(dockerfile, labelStages(await readFile(dockerfile, 'utf8'), recipe.name))
   return context
 }
@@ -146,8 +146,9 @@ async function build(
   onProgress: (text: string) => void,
 ): Promise<void> {
   const before = await imageId(docker, tag)
-  // tar is started last, because output that it writes before anything reads it is lost. The archive is not compressed,
-  // since it goes through a local socket. If tar fails, the engine gets a truncated archive and reports the error.
+  // Do not await anything between starting tar and passing its output to the engine, because output that nothing reads
+  // yet is lost. The archive is not compressed, since it goes through a local socket. If tar fails, the engine gets a
+  // truncated archive and reports the error.
   const tar = execa('tar', ['-C', context, '-c', '.'], {
     buffer: false,
     reject: false,
@@ -198,7 +199,7 @@ function sentFrom(folder: string, dockerfile: string): readonly string[] {
   const rules = dockerignore.default().add(existsSync(ignore) ? readFileSync(ignore, 'utf8') : '')
   const entries = readdirSync(folder, { recursive: true, withFileTypes: true })
   const pathOf = ({ parentPath, name }: Dirent) => relative(folder, join(parentPath, name))
-  // Node also lists the files below a symlink to a folder, such as runs/latest. The engine rejects such files.
+  // Leave out the files below a symlink to a folder, such as runs/latest. Node lists them, but the engine rejects them.
   const links = entries.filter((entry) => entry.isSymbolicLink()).map((link) => `${pathOf(link)}/`)
   const files = entries.filter((entry) => !entry.isDirectory()).map(pathOf)
   return files.filter(
@@ -282,7 +283,8 @@ function replaceInTar(archive: Readable, path: string, text: string): Readable {
       const isReplaced = entry.header.name === path
       if (isReplaced) {
         entry.resume()
-        // Write the entry as a regular file, even if the archive stored it as a hard link.
+        // Write the replaced file into the new tar archive as a regular file, even if the original was stored as a hard
+        // link.
         const { linkname: _, ...header } = entry.header
         result.entry({ ...header, type: 'file', size: Buffer.byteLength(text) }, text)
       } else await pipeline(entry, result.entry(entry.header))

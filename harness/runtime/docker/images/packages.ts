@@ -28,7 +28,7 @@ export async function packagesIn(container: Docker.Container): Promise<readonly 
 /** Returns an image's packages, by creating a temporary container that is never started. */
 export async function packagesOf(docker: Docker, image: string): Promise<readonly string[]> {
   const Labels = runLabels('images', ownIdentity(), new Date().toISOString())
-  // An image built from scratch has no command, but the engine requires one.
+  // `Cmd` is a placeholder that never runs. The engine requires a command, and an image built from scratch has none.
   const HostConfig = { ...hostRights(CONTAINER_KINDS.files), NetworkMode: 'none' }
   return withContainer(docker, 'packages', { Image: image, Cmd: ['none'], Labels, HostConfig }, packagesIn)
 }

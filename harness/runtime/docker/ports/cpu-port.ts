@@ -31,8 +31,8 @@ function percentOf(limit: CpuLimit): number {
 }
 
 /**
- * Returns the update that limits a container to `percent` of one CPU. Without `percent`, the update restores the
- * original limit.
+ * Returns the container settings that limit it to `percent` of one CPU. Returns its original limit, `own`, if that is
+ * lower or `percent` is undefined.
  */
 export function cpuUpdate(own: CpuLimit | undefined, percent: number | undefined): CpuLimit {
   if (own === undefined)
@@ -138,7 +138,7 @@ type CpuStats = {
   readonly throttling_data?: { readonly throttled_periods?: number }
 }
 
-/** Computes the CPU usage between the engine's two samples. It is exported for its tests. */
+/** Computes a container's CPU usage from the two samples in one `docker stats` reply. It is exported for its tests. */
 export function usage(stats: Stats): Pick<CpuFinding, 'usedPercent' | 'throttledPeriods'> {
   const elapsedNs = (Date.parse(stats.read) - Date.parse(stats.preread)) * 1e6
   const { cpu_stats: after, precpu_stats: before } = stats

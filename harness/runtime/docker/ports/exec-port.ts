@@ -78,7 +78,10 @@ async function isRunning({ server }: ExecNode): Promise<boolean> {
   return (await server.inspect()).State.Running
 }
 
-/** Converts a command's result to a measurement detail. JSON output is parsed, so that numbers stay numbers. */
+/**
+ * Returns what is recorded about a command that verified a fault: its output, parsed if it is JSON so that numbers stay
+ * numbers. Other output of a failed command is prefixed with the exit code.
+ */
 function detailOf(result: ExecResult | undefined): Json {
   if (result === undefined) return 'its server does not run'
   try {

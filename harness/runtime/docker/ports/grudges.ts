@@ -1,4 +1,6 @@
-/** Combines the grudges (partitions) of overlapping faults. They add up, and each ends with its own fault. */
+/**
+ * Combines the grudges of partitions that overlap in time. A link stays cut as long as any active partition cuts it.
+ */
 import type { Grudge } from '../../../core/faults/fault.ts'
 
 /**

@@ -41,7 +41,7 @@ export class LinksPort {
   readonly #seen = new Map<string, Counters>()
   readonly #turns = new InTurn()
 
-  /** `install` must be awaited before the first step. */
+  /** The caller must await `install` before it starts or measures a partition. */
   constructor(nodes: readonly LinkNode[]) {
     this.#nodes = nodes
     this.#names = nodes.map(({ name }) => name)
@@ -115,7 +115,8 @@ export class LinksPort {
 
   async #probeFrom(node: LinkNode, nodes: readonly LinkNode[]): Promise<void> {
     const addresses = peersOf(node, nodes).map(({ address }) => address)
-    // The exit code is ignored, because the receivers' counters show whether a peer is unreachable.
+    // Send one UDP probe to each peer. The command's exit code is ignored, because the receivers' counters show whether
+    // the probes arrived.
     await execIn(node.helper, ['bash', '-c', SEND_PROBES, 'probe', ...addresses])
   }
 }

@@ -49,8 +49,9 @@ export function processPort(nodes: readonly DockerNode[]): ProcessPort {
 }
 
 /**
- * Applies an action idempotently. The engine answers 409 to killing a dead container and 304 to starting a running one.
- * Its answers to other redundant actions vary by version, so for those the state is read first.
+ * Kills, starts, pauses or resumes a server, and does nothing if it is already in that state. The engine answers 409 to
+ * killing a dead container and 304 to starting a running one. Its answers to other redundant calls vary by version, so
+ * for those the state is read first.
  */
 async function doTo(server: Docker.Container, what: 'kill' | 'start' | 'pause' | 'resume'): Promise<void> {
   if (what === 'kill') {

@@ -17,7 +17,10 @@ type LinksCheck = Extract<PortCheck, { port: 'links' }>
 
 export type ProxiedNode = { readonly name: string; readonly helper: Docker.Container }
 
-/** Probes are repeated, because one may arrive while a connection is being refused for another reason. */
+/**
+ * The most rounds of probes. Another round is sent if the proxy counted no probe on some link, which can happen while
+ * it refuses a connection for a reason other than the partition.
+ */
 const ROUNDS = 3
 
 export class ProxiedLinksPort {

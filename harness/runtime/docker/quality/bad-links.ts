@@ -36,7 +36,10 @@ export class BadLinks {
   }
 }
 
-/** The node's address and state are read on each use, because a restart may change both. */
+/**
+ * Pairs a node with its link daemon. `address` and `isOffline` are getters, because a restart of the node may change
+ * both.
+ */
 function probeNode(node: LinkNode): ProbeNode {
   return {
     name: node.name,

@@ -33,11 +33,12 @@ export class LinkDaemon {
     this.#stream ??= this.#start()
     const starting = this.#stream
     const stream = await starting
-    if (this.#stream !== starting) throw this.#failed('it ended') // The daemon exited during the await.
+    if (this.#stream !== starting) throw this.#failed('it ended') // The daemon exited while this call waited for it.
     const answered = Promise.withResolvers<string>()
     this.#waiting.push(answered)
     stream.write(`${line}\n`)
-    // Closing the stream makes the daemon exit if it still can. The read loop then rejects all waiting callers.
+    // If the daemon does not answer in time, close its stream. That makes it exit if it still can, and `#listen` then
+    // rejects all waiting callers.
     const silent = () => stream.destroy(new Error(`it did not answer '${line}' in ${ANSWER_SECONDS} s`))
     const timer = setTimeout(silent, ANSWER_SECONDS * 1_000)
     try {
@@ -54,7 +55,7 @@ export class LinkDaemon {
       const streams = { AttachStdin: true, AttachStdout: true, AttachStderr: true }
       const exec = await this.#node.helper.exec({ Cmd: ['ordeal-links'], ...streams })
       const stream = await exec.start({ hijack: true, stdin: true })
-      stream.on('error', () => {}) // The read loop reports stream errors.
+      stream.on('error', () => {}) // Ignore error events, since `#listen` gets the same errors and reports them.
       void this.#listen(stream)
       return stream
     } catch (cause) {
@@ -79,7 +80,7 @@ export class LinkDaemon {
     } catch (error) {
       why = messageOf(error)
     }
-    this.#stream = undefined // The next command starts a new daemon.
+    this.#stream = undefined // The daemon's output has ended, so the next command starts a new daemon.
     for (const { reject } of this.#waiting.splice(0)) reject(this.#failed(why))
   }
 

@@ -16,8 +16,8 @@ import type { Pair } from './qualities.ts'
 export type ProbedLink = Pair & {
   readonly sent: number
   /**
-   * The number of the sender's packets that reached the receiver's daemon during the probing. Packets held by a clog
-   * show up only here.
+   * The number of the sender's packets that reached the receiver's link daemon during the probing. On a clogged link,
+   * where the daemon holds back every packet, this is the only evidence of traffic.
    */
   readonly seen: number
   /** The statistics of the probes that arrived, or undefined if none did. */
@@ -59,7 +59,10 @@ export function judgeQualities(links: readonly ProbedLink[]): Measurement {
   return { holds: bad.length > 0 && wrong.length === 0, detail }
 }
 
-/** Returns true if another fault clogs the link, so that this fault's effect cannot be observed. */
+/**
+ * Returns true if another fault holds back all packets on the link, so that the delay or loss of the fault being
+ * verified cannot be observed.
+ */
 function isHidden({ wanted, inForce }: ProbedLink): boolean {
   return wanted?.clogged === false && inForce?.clogged === true
 }

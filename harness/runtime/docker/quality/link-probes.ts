@@ -63,7 +63,8 @@ export class LinkProber {
    */
   async probe(pairs: readonly ProbedPair[], sending: Sending): Promise<() => Promise<ReadonlyMap<string, Arrivals>>> {
     const run = ++this.#runs
-    // This starts every daemon, so that all are listening.
+    // Send each node's link daemon a harmless command, which starts it if necessary, so that all are listening before
+    // any probe is sent.
     await Promise.all(this.nodes.map(({ daemon }) => daemon.ask('counters')))
     await Promise.all(
       this.nodes.map(({ name, daemon }) => {

@@ -9,7 +9,10 @@ import { runLabels } from '../labels.ts'
 import { ownIdentity } from '../process-identity.ts'
 import { CONTAINER_KINDS } from '../rights.ts'
 
-/** For each port, the reason why the kernel cannot support it. A port without a known problem is absent. */
+/**
+ * The reasons why the kernel cannot degrade links (`quality`) or limit their bandwidth (`rate`). A field is absent if
+ * no problem is known.
+ */
 export type LinkRefusals = { readonly quality?: string; readonly rate?: string }
 
 const DEADLINE_MS = 20_000
@@ -60,7 +63,7 @@ async function tried(): Promise<string> {
     })
     return stdout
   } catch {
-    return '' // Support is unknown, so a run will reveal any problem.
+    return '' // If the kernel test cannot run, report no problem. A run will reveal any.
   }
 }
 

@@ -24,7 +24,10 @@ export class QualityPort {
   readonly #inForce = new Map<number, QualityFault>()
   /** The quality that was last sent to the daemons, for each degraded link. */
   readonly #applied = new Map<string, LinkQuality>()
-  /** No daemon is started until the first fault needs one. */
+  /**
+   * True once a fault has degraded a link. Until then `renew` does nothing, so that a node's restart starts no link
+   * daemon needlessly.
+   */
   #isUsed = false
 
   constructor(prober: LinkProber) {

@@ -19,8 +19,8 @@ const TOLERANCE = 1.25
 export type RatedLink = {
   readonly link: string
   /**
-   * The link's traffic class at the sender before the probes (`after` has it afterwards), or undefined if there is
-   * none.
+   * The rate and the held-back count that tc reports for the link at its sender, before the probes were sent (`after`
+   * is the same afterwards). It is undefined if tc shows no matching limit.
    */
   readonly before: LimitClass | undefined
   readonly after: LimitClass | undefined

@@ -127,7 +127,10 @@ export class RatePort {
   }
 }
 
-/** The traffic class of each limited link. `wrong` describes the nodes whose limits differ from the requested ones. */
+/**
+ * The bandwidth limits that tc reports, by link name. `wrong` has a sentence for each node whose limits differ from the
+ * requested ones.
+ */
 type Classes = { readonly links: ReadonlyMap<string, LimitClass>; readonly wrong: readonly string[] }
 
 async function classesOf(node: RateNode): Promise<{ node: RateNode; found: readonly LimitClass[] }> {

@@ -21,9 +21,10 @@ export type ContainerProcesses = {
 }
 
 /**
- * Returns access to a running container's processes. Throws EnvironmentError WALL_CLOCK_REFUSED if the container does
- * not belong to the run, or its processes are not visible from here. `run` is undefined for a container that the user
- * named. `current` returns the container's replacement, if any, whose control group differs only in the id.
+ * Returns an object that lists the host pids of a running container's processes. Throws EnvironmentError
+ * WALL_CLOCK_REFUSED if the container does not belong to `run`, or its processes are not visible from here. `run` is
+ * undefined for a container that the user named. If the container is later recreated, as in an upgrade, `current` must
+ * return the new one, whose processes are then listed.
  */
 export async function processesOf(
   container: Docker.Container,

@@ -31,7 +31,7 @@ export function lineOf(skews: readonly SkewSince[], nowUs: number): Line {
   return lineFrom(BigInt(offsetAt(skews, nowUs)) * 1_000n, rateOf(skews), BigInt(nowUs) * 1_000n)
 }
 
-/** Returns the skew that has the offset `off` at `nowNs` and drifts at this rate from then on. */
+/** Returns a linear clock skew whose offset is `off` ns at `nowNs`, and which drifts by `ratePpm` from then on. */
 export function lineFrom(off: bigint, ratePpm: number, nowNs: bigint): Line {
   const rate = BigInt(Math.round((ratePpm / 1_000_000) * RATE_ONE))
   return { off, rate, t0: rate === 0n ? 0n : nowNs }
@@ -67,12 +67,15 @@ export function decodeSlot(bytes: Buffer): Slot {
   return { wall: lineAt(0), monotonic: lineAt(LINE_BYTES) }
 }
 
-/** Returns the position of the slot that `sel` points to. */
+/** Returns the byte offset, within the injected clock code, of the slot of clock settings that `sel` selects. */
 export function slotAt(sel: number): number {
   return SLOTS_AT + sel
 }
 
-/** Returns the selector of the next slot, which no thread is reading. */
+/**
+ * Returns the value of `sel` for the next slot in the ring of four slots of clock settings. No thread is reading that
+ * slot, so it can be overwritten.
+ */
 export function nextSel(sel: number): number {
   return (sel + SLOT_BYTES) % (SLOT_BYTES * SLOT_COUNT)
 }

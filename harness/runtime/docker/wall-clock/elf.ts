@@ -14,7 +14,10 @@ const DT_STRTAB = 5
 const DT_SYMTAB = 6
 const PROGRAM_HEADER_BYTES = 56
 const SYMBOL_BYTES = 24
-/** The usable padding begins on a cache line of its own. */
+/**
+ * Code that is injected into the padding at the end of the vDSO starts at a multiple of this many bytes, on a cache
+ * line of its own.
+ */
 const ALIGNMENT = 64
 
 /**

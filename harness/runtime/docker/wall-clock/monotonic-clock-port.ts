@@ -33,7 +33,10 @@ export class MonotonicClockPort {
     else for (const name of step.nodes) change(this.#node(name), step.do === 'set' ? step.ratePpm : 0, 0)
   }
 
-  /** Verifies a clock fault. The detail has the rates in parts per million, or the jumps in microseconds. */
+  /**
+   * Verifies a fault of the monotonic clocks, and reports each node's measured rates in parts per million or its jump
+   * in microseconds.
+   */
   measure(check: ClockCheck): Measurement {
     if ('jumpedBy' in check) {
       const jump = this.#jumps.get(check.jumpedBy)
@@ -57,7 +60,7 @@ export class MonotonicClockPort {
       const beforeUs = offsetUs()
       change(node, ratePpmOf(node.monotonic), jumpUs)
       const jumpedUs = offsetUs() - beforeUs
-      measuredUs[name] = Number.isFinite(jumpedUs) ? jumpedUs : 0 // A dead node has no clock to read.
+      measuredUs[name] = Number.isFinite(jumpedUs) ? jumpedUs : 0 // A dead node has no clock to read, so record 0.
     }
     this.#jumps.set(fault, { askedUs: jumpUs, measuredUs })
   }

@@ -8,8 +8,9 @@ import { type Line, lineFrom, offsetNsOf, ratePpmOf } from './control-block.ts'
 const MOMENT_NS = 5_000_000n
 
 /**
- * Returns the skew that continues from the clock's current reading after a forward jump. A clock that slows down
- * continues from its reading a moment later, so that it cannot go back.
+ * Returns the new skew of a monotonic clock that jumps forward by `jumpUs` and then drifts by `ratePpm`. A lower rate
+ * is counted from 5 ms after `nowNs`, because the clock keeps its old rate until the change is written and would
+ * otherwise go back.
  */
 export function continuedLine(line: Line, ratePpm: number, jumpUs: number, nowNs: bigint): Line {
   const fromNs = ratePpm < ratePpmOf(line) ? nowNs + MOMENT_NS : nowNs

@@ -8,7 +8,7 @@ import { type Line, lineOf, offsetNsOf, offsetUsOf, ratePpmOf, type Slot, TRUE_T
 import { ProcessClock } from './process-clock.ts'
 import { isGone, refusalOf } from './refusal.ts'
 
-/** The delay before a process that could not be patched is tried again. */
+/** If the clock code could not be injected into a process, the next attempt waits this long. */
 const RETRY_MS = 1_000
 
 /** A clock's offset and drift rate, as read from a process. */

@@ -48,7 +48,8 @@ export function planPatch(image: Buffer): Patch {
   for (const [i, { at, originalAt }] of found.entries()) {
     writeSaved(stub, i, { at, bytes: image.subarray(at, at + 8) })
     if (originalAt === undefined) continue
-    // If the prologue cannot be relocated, the stub falls back to its slower system call.
+    // Copy the function's first instructions into the injected code, so that it can still call the original. If they
+    // cannot be relocated, it reads the true time with a slower system call.
     movedPrologue(image, at, stubAt + originalAt, ORIGINAL_BYTES)?.copy(stub, originalAt)
   }
   return {
@@ -58,7 +59,10 @@ export function planPatch(image: Buffer): Patch {
   }
 }
 
-/** Reconstructs the patch from an image that already contains the stub. Returns undefined if it has no stub. */
+/**
+ * Reads back the patch from a vDSO that was patched earlier, possibly by another ordeal process, so that it can be
+ * reused or undone. Returns undefined if the vDSO contains no injected code.
+ */
 export function presentPatch(image: Buffer): Patch | undefined {
   const stubAt = image.indexOf(MAGIC)
   if (stubAt < 0) return undefined

@@ -68,7 +68,10 @@ export class ProcessClock {
     return decodeSlot(this.#memory.read(this.#patch.stub.at + slotAt(this.#sel()), SLOT_BYTES))
   }
 
-  /** Returns true if the process still runs the program that was patched. */
+  /**
+   * Returns true if the injected clock code is still in the process's memory. It is gone once the process has exited or
+   * executed another program.
+   */
   isLive(): boolean {
     try {
       return this.#memory.read(this.#patch.stub.at, MAGIC.length).equals(MAGIC)
@@ -78,7 +81,8 @@ export class ProcessClock {
   }
 
   /**
-   * Restores the original clock functions. The stub stays and shows true time, because threads may still be inside it.
+   * Restores the vDSO's original clock functions. The injected code stays in memory and returns true time, because
+   * threads may still be executing it.
    */
   revert(): void {
     this.set(TRUE_TIMES)
@@ -98,7 +102,10 @@ function hook(pid: number, memory: VdsoMemory, patch: Patch, before: readonly Wr
   writeStopped(pid, memory, patch, [...before, ...patch.hooks])
 }
 
-/** Writes while all threads are stopped and none of them is inside the bytes of a hook. */
+/**
+ * Writes into the vDSO while all threads are stopped. It retries while a thread is stopped within the first five bytes
+ * of a clock function, which the patch overwrites with a jump.
+ */
 function writeStopped(pid: number, memory: VdsoMemory, patch: Patch, writes: readonly Write[]): void {
   for (let tries = 0; tries < TRIES; tries++) {
     const isDone = whileStopped(pid, (counters) => {

@@ -63,7 +63,7 @@ function decode(image: Buffer, from: number): Instruction | undefined {
   if (immediate === undefined && !WITH_MODRM.has(code)) return undefined
   const modRm = byte(image, at++)
   const [mode, register] = [modRm >> 6, modRm & 7]
-  if (mode !== 3 && register === 4) return undefined // An SIB byte follows, which is not supported.
+  if (mode !== 3 && register === 4) return undefined // Instructions with an x86 SIB byte are not decoded.
   const isRelative = mode === 0 && register === 5
   const displacementAt = at - from
   at += isRelative ? 4 : ([0, 1, 4, 0][mode] ?? 0)

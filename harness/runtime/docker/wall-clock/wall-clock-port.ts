@@ -62,7 +62,10 @@ export class WallClockPort {
     throw new EnvironmentError('WALL_CLOCK_REFUSED', failures.join('; '))
   }
 
-  /** Patches the clocks of processes that have started since the last call. */
+  /**
+   * Injects the clock code into the node processes that have started since the last call, so that clock faults affect
+   * them too.
+   */
   follow(): void {
     for (const node of this.#nodes.values()) node.follow()
   }
@@ -118,7 +121,8 @@ async function measureNode(node: NodeClock, { skew, fault }: WallClockCheck): Pr
   const periodsUs = [skew, ...others].map(({ periodUs }) => periodUs)
   const endMs = performance.now() + (Math.max(...periodsUs) * 2) / 1_000 + PATIENCE_MS
   const sinceUs = node.skews.get(fault)?.sinceUs
-  // The clock must be seen skewed, and for a strobe also without the skew.
+  // The states that must be observed: true is the clock with this fault's skew, and false is the clock without it. A
+  // strobe alternates, so it must show both.
   const wanted = skew.periodUs === 0 ? [true] : [true, false]
   const seen = new Map<boolean, readonly Reading[]>()
   for (;;) {
@@ -135,7 +139,8 @@ async function measureNode(node: NodeClock, { skew, fault }: WallClockCheck): Pr
 }
 
 /**
- * Returns true if all readings match the skews. A node without a running process has no readings and does not match.
+ * Returns true if the clock of each of a node's processes has the offset and rate that these skews add up to. Returns
+ * false if there are no readings, as for a dead node.
  */
 function areClose(readings: readonly Reading[], skews: readonly SkewSince[], nowUs: number): boolean {
   const [offsetUs, ratePpm] = [offsetAt(skews, nowUs), rateOf(skews)]

@@ -77,7 +77,10 @@ type Edit = {
   readonly name: string
   /** The pattern that the error message must match if the edited file is rejected. */
   readonly cause: RegExp
-  /** Returns the file's text for every way of making this edit. */
+  /**
+   * Returns one edited file's text for each way of applying this edit, for example one for each event that it could
+   * change.
+   */
   readonly edits: (events: readonly Event[], format: Format) => readonly string[]
 }
 

@@ -41,7 +41,7 @@ describe('the timestamps in a history', () => {
     const own = [...write, ...read.map((line) => line.replace('process 1', 'process 0'))]
     const other = ['{:process 1, :type :invoke, :f :read, :value nil}', '{:process 1, :type :ok, :f :read, :value nil}']
     expect(check(at([5, 5, 5, 5, 4, 5], [...own, ...other])).verdict).toBe('violation')
-    // The other process's read ends at the same timestamp as these events, so it may see either nil or 1.
+    // Process 1's read ends at time 5, when process 0 also writes 1, so that read may see either nil or 1.
     const legal = [...own.with(3, own[3]?.replace('nil', '1') ?? ''), ...other]
     for (const seen of ['nil', '1'])
       expect(check(at([5, 5, 5, 5, 4, 5], legal).replace(/nil(?=[^n]*$)/, seen)).verdict).toBe('linearizable')

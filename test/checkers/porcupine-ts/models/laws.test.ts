@@ -78,7 +78,8 @@ function drawn(model: string): fc.Arbitrary<Drawn> {
     fc.record({ f: fc.constant(f), asked, answered, process }) as fc.Arbitrary<Drawn>
   const any = fc.oneof(...Object.entries(VALUES[model] ?? {}).map(one))
   if (model !== 'versioned-register') return any
-  // The reply to a write is made to repeat the written value, which this model requires.
+  // The versioned register requires a write's reply to be [revision, written value], so put the written value into the
+  // random reply.
   return any.map((each) => (each.f === 'write' ? { ...each, answered: [each.answered, each.asked] } : each))
 }
 
@@ -112,7 +113,8 @@ describe.each(SHIPPED_MODELS.map(({ name }) => name))('the model %s', (name) => 
         const state = after(before)
         const known = input(one, one.answered)
         const next: unknown = model.step(state, known.input, known.output)
-        // Illegal operations are skipped. So are read-only ones, such as a refusal, which equal not happening at all.
+        // Skip this sample if the operation is illegal here, or if it is read-only, like a refused compare-and-set. A
+        // read-only operation is the same as one that never happened.
         if (next === ILLEGAL || model.isReadOnly?.(known.input, known.output) === true) return
         let unknown: unknown = model.step(state, input(one, undefined).input, undefined)
         expect(unknown).not.toBe(ILLEGAL)
@@ -136,8 +138,8 @@ describe.each(SHIPPED_MODELS.map(({ name }) => name))('the model %s', (name) => 
       fc.assert(
         fc.property(fc.array(fc.tuple(drawn(name), interval), { maxLength: 6 }), (drawings) => {
           const history = drawings.map(([one, { call, length, crashed }], at) => {
-            // These call times are all distinct. For owner-mutex they are also spread out, so that the owner of a lock
-            // mostly runs one operation at a time.
+            // Give each operation a distinct call time. For owner-mutex the times are also spread out, so that the
+            // owner of a lock mostly runs one operation at a time.
             const start = 2 * (name === 'owner-mutex' ? 10 * at + call : 20 * call) + at / 8
             if (crashed === 0) return { ...input({ ...one, process: at + 2 }, undefined), call: start }
             return { ...input(one, one.answered), call: start, return: start + 20 * length + 0.01 }

@@ -17,7 +17,7 @@ describe('the online monitor', () => {
     for (const event of events) expect(monitor.feed(event)).toEqual(LEGAL)
     const violation = { type: 'violation', event: 6, id: 'd', states: ['2'] }
     expect(monitor.feed(answer('d', 1))).toEqual(violation)
-    // No later event makes the history legal again.
+    // Once the monitor has reported a violation, it reports the same one for every later event.
     expect(monitor.feed(answer('c', 1))).toEqual(violation)
     expect(monitor.verdict).toEqual(violation)
   })

@@ -1,7 +1,7 @@
 /**
- * Tests the derivation in liveness-bounds.ts against simulated elections. For any settings, quorum and logs, campaigns
- * must fail no more often than derived. Messages are far slower here than in a run, because otherwise hardly any
- * campaign would fail.
+ * Tests the probabilities derived in liveness-bounds.ts against simulated Raft elections. For any settings, quorum and
+ * logs, election attempts must fail no more often than derived. Messages are far slower here than in a run, because
+ * otherwise hardly any attempt would fail.
  */
 import { describe, expect, it } from 'vitest'
 import { livenessBounds } from '../../../../checkers/raft/monitor/liveness-bounds.ts'
@@ -39,7 +39,10 @@ function simulate(which: (typeof CASES)[number]) {
   }
 }
 
-/** Returns the share of the counted campaigns that elected no leader. */
+/**
+ * Returns the share of Raft election attempts that elected no leader. In each simulation, all attempts but the last
+ * have failed.
+ */
 function failing(outcomes: readonly Outcome[]): number {
   const counted = outcomes.filter(({ campaigns }) => campaigns > 0)
   const campaigns = counted.reduce((sum, outcome) => sum + outcome.campaigns, 0)

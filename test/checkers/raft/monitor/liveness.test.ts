@@ -26,7 +26,10 @@ const LIVE: LivenessRecord = {
   logsEqualAtUs: HEALED + 2_400_000,
 }
 
-/** Returns a record of a full observation in which the named events never happened. */
+/**
+ * Returns a copy of the record of a recovered cluster without the named milestones, such as the election of a leader or
+ * the first client's successful write. The observation lasts long enough for their absence to count.
+ */
 function without(...conditions: readonly ('leaderAtUs' | 'logsEqualAtUs' | 'writeOkAtUs' | 'readOkAtUs')[]) {
   const drop = <Value extends object>(value: Value): Value =>
     Object.fromEntries(

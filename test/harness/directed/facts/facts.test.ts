@@ -1,6 +1,6 @@
 /**
- * Tests every fact of the Raft scenarios: valid evidence proves it, altered evidence refutes it, and incomplete
- * evidence leaves it unknown. A scenario never counts as held unless all its facts are proved.
+ * Tests every assertion (fact) of the Raft scenarios: valid evidence proves it, altered evidence refutes it, and
+ * incomplete evidence leaves it unknown. A scenario never counts as held unless all its facts are proved.
  */
 import { describe, expect, it } from 'vitest'
 import { concludeFacts, type FactStatus } from '../../../../harness/core/fact.ts'
@@ -69,8 +69,8 @@ type Table = {
   readonly valid: Forgery
   readonly refuted: readonly Case[]
   /**
-   * The facts that need no refuting case in this table, because the table for another form of the same scenario has
-   * one.
+   * The names of the facts that need no test with refuting evidence in this table, because the table for another
+   * variant of the same scenario has one.
    */
   readonly elsewhere?: readonly string[]
   readonly unknown: readonly Case[]

@@ -1,6 +1,6 @@
 /**
- * Small, valid evidence for each scenario and form. As (term, index), entry (1, 1) writes the old value, and entry (1,
- * 2) is the one under test.
+ * Small, made-up histories and node logs that satisfy each variant of each directed scenario. The entry at index 1 of
+ * term 1 writes the old value, and the entry at index 2 of term 1 is the one under test.
  */
 import type { ForgedOp, Forgery } from '../../../support/raft-evidence.ts'
 

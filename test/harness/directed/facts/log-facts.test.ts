@@ -1,6 +1,6 @@
 /**
- * Tests the facts of acknowledged-record-survives: valid evidence proves them, altered evidence refutes them, and
- * incomplete evidence leaves them unknown.
+ * Tests the assertions (facts) of the scenario acknowledged-record-survives: valid evidence proves them, altered
+ * evidence refutes them, and incomplete evidence leaves them unknown.
  */
 import { describe, expect, it } from 'vitest'
 import { acknowledgedRecordSurvives } from '../../../../harness/directed/acknowledged-record-survives.ts'

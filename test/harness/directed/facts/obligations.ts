@@ -1,4 +1,7 @@
-/** Shared tests for the facts of a scenario. They use valid evidence, and variants of it that each change one thing. */
+/**
+ * Shared tests for the assertions (facts) of a directed scenario. They use valid evidence, and variants of it that each
+ * change one thing.
+ */
 import { expect, it } from 'vitest'
 import type { DirectedScenario } from '../../../../harness/contracts/script.ts'
 import { concludeFacts } from '../../../../harness/core/fact.ts'
@@ -36,7 +39,10 @@ export function judging({ facts: factsOf }: DirectedScenario, form: string, vali
   }
 }
 
-/** Declares the tests that are the same for every scenario. */
+/**
+ * Declares the tests that every scenario gets: valid evidence proves all its facts, and each listed change refutes a
+ * fact or leaves it unknown.
+ */
 export function obligations(judged: ReturnType<typeof judging>, refuted: Forgeries, unknown: Forgeries): void {
   it('holds on valid evidence, with every fact proved', () => {
     const { outcome, status } = judged()

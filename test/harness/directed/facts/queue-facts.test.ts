@@ -1,6 +1,6 @@
 /**
- * Tests the facts of confirmed-message-survives: valid evidence proves them, altered evidence refutes them, and missing
- * evidence leaves them unknown.
+ * Tests the assertions (facts) of the scenario confirmed-message-survives: valid evidence proves them, altered evidence
+ * refutes them, and missing evidence leaves them unknown.
  */
 import { describe, expect, it } from 'vitest'
 import type { Json } from '../../../../harness/core/json.ts'

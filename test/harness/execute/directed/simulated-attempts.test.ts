@@ -91,7 +91,8 @@ describe('simulated attempts', () => {
       { onProgress, signal: stop.signal },
     ).next()
     await expect(running).rejects.toThrow('interrupted')
-    // Many attempts run in worker threads, which report whole batches, so more than one may finish before the abort.
+    // With 200 attempts or more, they run in worker threads that report in batches, so more than one may finish before
+    // the abort.
     expect(finished).toBeLessThan(repeat < 200 ? 2 : repeat)
   })
 })

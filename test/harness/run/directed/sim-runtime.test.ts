@@ -143,7 +143,7 @@ describe('the script runtime for the simulator', () => {
     run(function* () {
       yield* ready(['n1', 'n2', 'n3'], 1_000)
     })
-    // All three nodes are asked twice. Each round of reads takes 2 ms, and the retry waits 50 ms.
+    // Each of the three nodes gets two readiness reads. Each round of reads takes 2 ms, with 50 ms between the rounds.
     expect([asked, cluster.nowNs()]).toEqual([6, 54 * MS])
   })
 

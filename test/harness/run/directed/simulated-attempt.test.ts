@@ -98,7 +98,7 @@ describe('a simulated attempt', () => {
   })
 
   it('reports its duration in simulated time, and repeats identically', () => {
-    expect(attempt(sampleScript).details.timings.scriptMs).toBe(16) // Eight sequential calls take 2 ms each.
+    expect(attempt(sampleScript).details.timings.scriptMs).toBe(16) // Eight sequential requests take 2 ms each.
     expect(attempt(sampleScript).details).toEqual(attempt(sampleScript).details)
   })
 

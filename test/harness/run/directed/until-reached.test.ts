@@ -22,7 +22,7 @@ describe('a directed scenario', () => {
     ['held', 'valid'],
     ['violated', 'invalid'],
     ['undecided', 'unknown'],
-    ['not reached', 'invalid'], // The script missed its situation, but the history has a violation.
+    ['not reached', 'invalid'], // The intended situation never arose, but the history has a violation.
   ])('with the outcome %s and the verdict %s is not tried again', async (outcome, verdict) => {
     const last = { record: recordOf(outcome, verdict) }
     const attempts = await tryUntilReached(async (attempt) => (attempt === 3 ? last : missed))

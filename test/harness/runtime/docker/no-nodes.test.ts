@@ -1,4 +1,4 @@
-/** A verification that covers no node must not confirm a fault. */
+/** Measuring a fault on an empty list of nodes must not confirm that the fault is in force. */
 import { expect, it } from 'vitest'
 import { CpuPort } from '../../../../harness/runtime/docker/ports/cpu-port.ts'
 import { ExecPort } from '../../../../harness/runtime/docker/ports/exec-port.ts'

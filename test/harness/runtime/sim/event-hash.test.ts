@@ -50,7 +50,10 @@ describe('the event hash', () => {
 })
 
 describe('the event hash of a run', () => {
-  /** Simulates requests relayed between nodes, with a kill and restart in the middle, and returns the event hash. */
+  /**
+   * Simulates requests relayed between nodes, with a kill and restart in the middle, and returns the hash of all the
+   * simulation's events.
+   */
   function run(options: Partial<SimOptions> = {}, killed = 'n2', killMs = 50): string {
     const cluster = createSimCluster(ECHO, { nodes: 3, seed: 1, settings: {}, ...options })
     for (let i = 0; i < 40; i++)

@@ -108,7 +108,7 @@ describe('a degraded link', () => {
   it('holds messages back so that later ones overtake them, even on a fifo link', () => {
     const times = firsts(sent({ reorderPpm: 100_000, reorderUs: 20_000 }))
     expect(isSorted(times)).toBe(false)
-    // About a tenth of the messages are late, and the others stay in order.
+    // `sorted` keeps the messages that overtook no earlier one. More than 100 of the 2000 must have overtaken one.
     const sorted = times.filter((time, i) => times.slice(0, i).every((before) => before <= time))
     expect(sorted.length).toBeLessThan(1900)
     expect(times.every((time, i) => time <= i * 10 + 30_000)).toBe(true)

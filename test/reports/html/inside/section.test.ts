@@ -46,7 +46,7 @@ describe.each(PAGES)('the page of %s', (_, run) => {
     for (const [i] of operations.entries()) expect(inside).toContain(`<span class="badge">${i + 1}</span>`)
     expect(count(inside, '<rect class="strong"') + count(inside, '<path class="strong-open"')).toBe(
       operations.length + 1,
-    ) // Each operation has one bar, and the legend has one more.
+    ) // The timeline has one bar per operation, and one in its legend.
   })
 
   it('has a lane for each node, and names every term in which a node led', () => {

@@ -1,4 +1,4 @@
-/** Tests the peer proxy's real process between minimal fake etcd members. */
+/** Runs the proxy for etcd's peer traffic as a real process, and tests it between minimal fake members. */
 import { once } from 'node:events'
 import { readdirSync, readFileSync } from 'node:fs'
 import { connect, createServer, type Server, type Socket } from 'node:net'

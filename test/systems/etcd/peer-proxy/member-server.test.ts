@@ -1,4 +1,7 @@
-/** Tests the proxy's server that stands in for a member, between a test client and a minimal fake member. */
+/**
+ * Tests the HTTP server with which the peer proxy receives requests on behalf of an etcd member. A test client calls
+ * it, and a minimal fake member is behind it.
+ */
 import { createServer, get, type IncomingMessage, type RequestListener, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterEach, describe, expect, it } from 'vitest'

@@ -33,7 +33,10 @@ const whole = (term: number, index: number, ...indexes: readonly number[]): Peer
   rest: [],
 })
 const wholeFrame = (message: PeerMessage) => Buffer.from(frameOf('msgappv2', encodeMessage(message)))
-/** Builds an `entries` frame, which omits the log position that it continues from. */
+/**
+ * Builds the compact append frame of etcd's msgappv2 stream. It omits the previous term and index, which the receiver
+ * takes from the preceding frame.
+ */
 const entriesFrame = (term: number, commit: number, ...indexes: readonly number[]) =>
   Buffer.concat([
     Buffer.from([1]),

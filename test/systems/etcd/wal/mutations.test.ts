@@ -94,7 +94,7 @@ const MUTATIONS: readonly Mutation[] = [
   },
 ]
 
-/** Serialises events without their file positions, which shift when bytes are repeated. */
+/** Serialises the events read from a WAL without their file positions, which shift when the damage duplicates bytes. */
 const plain = (events: readonly RaftLogEvent[]) =>
   events.map(({ place: _, ...event }) => JSON.stringify({ ...event, oldPlace: 0 }))
 
@@ -141,8 +141,8 @@ describe('a damaged WAL', () => {
           label,
         ).toEqual([end])
         const before = plain(events.slice(0, -1))
-        // A WAL that has lost its first segments is read as starting with a snapshot, so it is no prefix of the intact
-        // one.
+        // Skip the comparison with the intact WAL if the first segments were lost. The rest is then read as starting
+        // with a snapshot, so it is not a prefix.
         const isSuffix = events[0]?.type === 'snapshot'
         if (!isSuffix) expect(before, label).toEqual((wholes[which] ?? []).slice(0, before.length))
       }

@@ -35,7 +35,10 @@ export class BenchDisk {
     for (const file of files) this.#durable.set(file, this.#files.get(file)?.length ?? 0)
   }
 
-  /** Simulates a power loss. Each file keeps its synced records and the first `more` unsynced ones. */
+  /**
+   * Simulates a power loss. Each file keeps its synced records and the first `more` unsynced ones. A file that was
+   * never synced is lost.
+   */
   losePower(more: number): void {
     const kept = [...this.#files].flatMap(([file, records]) => {
       const length = this.#durable.get(file)

@@ -9,7 +9,7 @@ import type { SimEffect, SimEvent, SimRaft, SimSystem } from '../../../../harnes
 import { Random } from '../../../../harness/core/random.ts'
 import { BenchDisk } from './bench-disk.ts'
 
-/** This is longer than any election timeout. */
+/** When an election timer fires, the node sees its clock this far ahead, which is more than any election timeout. */
 const OVERDUE_US = 60_000_000
 
 type Sync = { readonly files: readonly string[]; readonly ticket: number }
@@ -94,8 +94,8 @@ export class Bench {
   }
 
   /**
-   * Fires a node's timer, and makes the node see enough elapsed time for it to be due. It throws if the timer is not
-   * set, because a transcript must not do what could not happen.
+   * Fires a node's timer. For the election timer, the node also sees enough elapsed time for it to be due. It throws if
+   * the timer is not set, because a transcript must not do what could not happen.
    */
   fire(name: string, timer: string): void {
     if (!this.node(name).timers.delete(timer)) throw new Error(`${name} has no timer '${timer}'`)
@@ -108,7 +108,10 @@ export class Bench {
     this.step(name, { type: 'request', request, body })
   }
 
-  /** Cuts the node's power. Each file keeps its synced records and the first `more` unsynced ones. */
+  /**
+   * Cuts the node's power. Each file keeps its synced records and the first `more` unsynced ones. A file that was never
+   * synced is lost.
+   */
   losePower(name: string, more: number): void {
     this.kill(name)
     this.node(name).disk.losePower(more)

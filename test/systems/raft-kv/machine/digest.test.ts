@@ -29,8 +29,8 @@ describe('the state machine’s digest', () => {
   it('is equal for two machines exactly if their contents are equal', () => {
     fc.assert(
       fc.property(log, fc.nat(), fc.nat(), (entries, at, gone) => {
-        // `other` replaces one entry with a no-op. It often ends in the same contents, because a later entry overwrites
-        // the difference.
+        // `other` is the same log with one entry replaced by a no-op. It often leads to the same contents, because a
+        // later entry overwrites the difference.
         const other = entries.map((entry, i) =>
           i === at % entries.length ? { ...entry, command: { type: 'no-op' } as const } : entry,
         )

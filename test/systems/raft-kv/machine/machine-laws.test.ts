@@ -55,7 +55,8 @@ describe('raft-kv’s state machine', () => {
     fc.assert(
       fc.property(commands, repeats, (drawn, again) => {
         const serials = new Map<number, number>()
-        // The original entries are ten indexes apart, so that repeats fit in between without shifting any revision.
+        // The original entries are ten indexes apart, so that duplicates of them fit in between without changing any
+        // revision.
         const once = drawn.flatMap(({ entry, client }, i) => {
           if (entry === undefined) return []
           const serial = (serials.get(client) ?? 0) + 1

@@ -26,8 +26,8 @@ describe('a state machine that exceeds its session limit', () => {
       [
         [stamp('a', 1), 1],
         [stamp('b', 1), 2],
-        // The evicted session's last entry has index 1, so any unknown session that was opened before that index could
-        // be the evicted one.
+        // Session a was evicted, and its last entry has index 1. An unknown session that was opened before that index
+        // could be a, so it is refused.
         [stamp('c', 1, 0, 0), 3],
         [stamp('c', 1, 0, 1), 3],
         [stamp('d', 1, 0, 1), 4],
@@ -52,8 +52,8 @@ describe('a state machine that exceeds its session limit', () => {
   })
 
   /**
-   * Generates repeated entries of many sessions in any order. Each session was opened at some index before its first
-   * entry.
+   * Generates a log with the commands of several client sessions, in any order and with duplicates. Each session was
+   * opened at some index before its first entry.
    */
   const entries = fc.array(
     fc.record({ client: fc.nat(5), serial: fc.nat(3), lag: fc.nat(3), ackLag: fc.option(fc.nat(2)) }),

@@ -20,8 +20,8 @@ export const items = (machine: Machine): Json =>
   (readMachine(machine, { type: 'read-list', key: 'k' }) as Json[])[1] ?? null
 
 /**
- * Applies each step as a log entry that appends the step's value to a list, so that the list shows which steps took
- * effect.
+ * Applies each pair of a session and a value as a log entry that appends the value to a list, so that the list shows
+ * which entries took effect.
  */
 export function applySteps(
   steps: readonly (readonly [session: Session, value: number])[],

@@ -4,7 +4,10 @@
  */
 import { type Execution, has, type Step } from './brute-force.ts'
 
-/** An acknowledgement, with the index up to which it still binds the node, and the term of the entry at that index. */
+/**
+ * A successful append reply that a node sent in the term `inTerm`. The node must keep its log up to `index`, where the
+ * entry has the term `term`.
+ */
 type Promise = { readonly node: string; readonly inTerm: number; index: number; term: number }
 
 export function acknowledgementsBroken({ steps, sent }: Execution): readonly number[] {

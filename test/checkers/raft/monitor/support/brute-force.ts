@@ -10,8 +10,8 @@ import { acknowledgementsBroken } from './brute-force-acknowledgements.ts'
 import type { MonitorEvent } from './views.ts'
 
 /**
- * One step of a node. `before` is its previous view since its last start, and `last` is its previous view even across a
- * restart.
+ * A node's Raft state (`view`) after it handled one event. `before` is its previous state, and is undefined right after
+ * a start. `last` is its previous state even across a restart.
  */
 export type Step = {
   readonly node: string
@@ -44,7 +44,7 @@ export function record(events: readonly MonitorEvent[]): Execution {
 
 type Times = readonly number[]
 
-/** Returns for each contradicting pair the time of its later item. */
+/** Finds all pairs of observations that contradict each other, and returns the later time of each pair. */
 function pairs<Item extends { readonly timeUs: number }>(
   items: readonly Item[],
   contradict: (a: Item, b: Item) => boolean,
@@ -118,8 +118,8 @@ export function firstBroken(execution: Execution, property: MonitorName): number
 }
 
 /**
- * Returns true if all entries that were ever considered committed fit into one log, so that the highest stands for all
- * before it.
+ * Returns true if no two commits of the execution conflict, that is, each committing node's log agrees with every
+ * committed entry that it is long enough to hold. The highest committed entry then implies all earlier ones.
  */
 export function commitsAgree({ steps }: Execution): boolean {
   const all = commits(steps)

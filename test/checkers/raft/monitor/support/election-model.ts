@@ -14,7 +14,10 @@ export type Election = {
   readonly syncUs: number
   readonly preVote: boolean
   readonly checkQuorum: boolean
-  /** The greatest number of different logs. With 1, all logs are equal and any node may win. */
+  /**
+   * Each node's log gets a random rank from 1 to this number, and a higher rank is more up to date. With 1, all logs
+   * are equal and any node may win.
+   */
   readonly ranks: number
   readonly seed: number
 }
@@ -53,8 +56,9 @@ export type Outcome = {
    */
   readonly us: number
   /**
-   * The number of election timeouts of nodes with the best log. Only timers that were set after the healing, and fired
-   * when no leader was protected any more, count.
+   * The number of election attempts by nodes with the most up-to-date log. A timeout counts only if its timer was set
+   * after time 0 and it fired at least one election timeout later, when no node refuses votes for a former leader's
+   * sake any more.
    */
   readonly campaigns: number
 }

@@ -20,7 +20,10 @@ const FINE: Arrivals = {
   bytes: 1,
 }
 
-/** Returns the probe results for the link n2 -> n1, on which this quality was requested. */
+/**
+ * Returns made-up results of 500 probe packets on the link n2 -> n1, for which a fault requested `quality`, such as a
+ * delay or loss.
+ */
 function bad(quality: LinkQuality, arrivals: Partial<Arrivals> | undefined, inForce = quality): ProbedLink {
   const found = arrivals === undefined ? undefined : { ...FINE, ...arrivals }
   return { from: 'n2', to: 'n1', sent: 500, seen: 500, arrivals: found, wanted: quality, inForce }

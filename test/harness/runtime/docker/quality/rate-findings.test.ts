@@ -4,7 +4,10 @@ import { rateFigures, rateObjections } from '../../../../../harness/runtime/dock
 
 const MBIT = 1_000_000
 const FRAME_BITS = 9_936
-/** The arrivals of 81 probes at 1 Mbit/s, each of which waited a little longer than the previous one. */
+/**
+ * The arrival statistics of 81 probe packets on a link limited to 1 Mbit/s. Each packet queued a little longer than the
+ * previous one.
+ */
 const PACED: Arrivals = {
   received: 81,
   duplicates: 0,

@@ -65,8 +65,8 @@ describe('a vDSO patch', () => {
     const { stub } = planPatch(sampleVdso())
     const moved = stub.bytes.subarray(0x2c0, 0x2e0)
     expect(moved.subarray(0, 6).toString('hex')).toBe('554889e54154')
-    // The sample's gettimeofday begins with a call, which cannot be relocated. So the stub keeps "mov eax, 96; syscall;
-    // ret".
+    // The sample's gettimeofday begins with a call, which cannot be relocated. The injected code therefore makes the
+    // system call instead: "mov eax, 96; syscall; ret".
     expect(stub.bytes.subarray(0x2e0, 0x2e8).toString('hex')).toBe('b8600000000f05c3')
   })
 
