@@ -17,7 +17,7 @@ import {
   writeFileSync,
   writeSync,
 } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { dirname, join, relative } from 'node:path'
 import { encodeOp } from '../core/history/history-file.ts'
 import type { Op } from '../core/history/op.ts'
 import type { Json } from '../core/json.ts'
@@ -195,7 +195,7 @@ function makeNew(path: string): string {
  */
 function pointLatest(link: string, directory: string): void {
   const fresh = `${link}.${process.pid}`
-  const target = directory.slice(dirname(link).length + 1)
+  const target = relative(dirname(link), directory)
   try {
     rmSync(fresh, { force: true })
     symlinkSync(target, fresh)

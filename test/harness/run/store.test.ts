@@ -76,6 +76,17 @@ describe('a run’s folder', () => {
     expect(readlinkSync(join(root, 'latest'))).toBe('raft-kv-register-kill/20260805T141312Z-7')
   })
 
+  it('is the target of the link latest when the root is the working folder', () => {
+    const [root, before] = [temporaryFolder(), process.cwd()]
+    process.chdir(root)
+    try {
+      RunStore.create('.', SCENARIO, new Date(0)).close()
+    } finally {
+      process.chdir(before)
+    }
+    expect(existsSync(join(root, 'latest', 'scenario.json'))).toBe(true)
+  })
+
   it('is never shared by runs with the same second and seed, and the link latest points to the newest', () => {
     const root = temporaryFolder()
     const stores = [create(root), create(root), create(root)]
