@@ -8,7 +8,7 @@ import type { BuiltInFamily } from './built-in-family.ts'
 import { integerParameter } from './parameters.ts'
 
 const JUMPS_US = [10_000, 150_000, 1_000_000, 10_000_000] as const
-/** The largest jump is one hour. */
+/** A jump of more than one hour is rejected as an invalid parameter. */
 const JUMP_US_MAX = 3_600_000_000
 
 export const clockJump: BuiltInFamily = {

@@ -17,7 +17,7 @@ export type ObjectCall = {
 
 export type ObjectModel = {
   readonly name: string
-  /** One line that describes the object and its functions. */
+  /** One line that describes the modelled data type, such as a queue, and the operations that it supports. */
   readonly summary: string
   readonly initial: Json
   /**

@@ -155,7 +155,10 @@ function validFor({ campaign, scenario }: CellOptions): readonly string[] {
   return scenario === undefined ? CELL_OPTIONS : OF_SCENARIO
 }
 
-/** Throws UsageError UNKNOWN_OPTION for an option that this kind of cell would ignore. */
+/**
+ * Throws UsageError UNKNOWN_OPTION if a suite's test configuration (a cell) has an option that does not apply to it,
+ * such as `time` for a directed scenario.
+ */
 export function requireFitting(options: CellOptions, cell: CellOptions = options): void {
   const valid = validFor(cell)
   const unfit = Object.keys(options).find((option) => !valid.includes(option))

@@ -37,7 +37,7 @@ export function historyFrom(given: History | readonly (GivenOp | NamedOp | Given
  */
 function requireExact(value: unknown, at: number): void {
   if (value === undefined)
-    throw malformedHistory(`op ${at}`, 'its value is missing', 'Of a read that begins it is null.')
+    throw malformedHistory(`op ${at}`, 'its value is missing', 'The invocation of a read has the value null.')
   JSON.stringify(value, (_, part: unknown) => {
     if (typeof part === 'bigint' || (Number.isInteger(part) && !Number.isSafeInteger(part)))
       throw malformedHistory(`op ${at}`, `a number cannot hold ${part} exactly`, 'Write it as text in every op.')

@@ -45,8 +45,9 @@ function isRecord(record: Json): record is [number, number] {
 }
 
 /**
- * `witness` holds the invocation indexes of the anomaly's operations. Returns undefined if no operation mentions the
- * record.
+ * Returns the timeline of one log record: its send and the polls that covered its offset. It is undefined if no
+ * operation mentions the record. `witness` holds the invocation indexes of the anomaly's operations, which are
+ * preferred when steps must be left out.
  */
 export function recordLine(log: LogTimeline, value: number, witness: ReadonlySet<number>): LifeLine | undefined {
   const send = log.sent.get(value)

@@ -38,7 +38,10 @@ export function guaranteesText(plan: ScriptPlan, attempts: readonly Tries[], col
   return formText(formOf(plan, attempts), colour)
 }
 
-/** Summarizes a form from its attempts, all of whose tries were kept. */
+/**
+ * Summarizes the runs of one variant (form) of a directed scenario. Each attempt may have been retried, and only its
+ * last try counts. Every try must still have its files.
+ */
 export function formOf(plan: ScriptPlan, attempts: readonly Tries[]): FormAttempts {
   const last = attempts.flatMap((tries) => tries.at(-1) ?? [])
   return {

@@ -77,8 +77,8 @@ function viewOf(target: string, layout: Layout): ServerView {
   }
 
   /**
-   * Prepares a transaction whose statements use the key's name instead of an integer, because the proxy recognises
-   * requests by that name.
+   * Prepares an etcd transaction that appends to a list and reads it back. The key is a name instead of the usual
+   * integer, because the proxy recognises requests by that name.
    */
   function prepareTransaction(key: string, element: number): PreparedOperation {
     prepared.set(key, { key: storedKey(key), changes: 0 })

@@ -26,7 +26,10 @@ export type Contents<State, Input, Output> = {
   readonly kind?: 'take' | 'join'
   /** Returns the items put in by an operation that happened or may have happened. */
   put(input: Input, output: Output | undefined): Items
-  /** Returns the items seen by an operation that returned. */
+  /**
+   * Returns the stored values that a completed operation returned, such as the value of a read or the element of a
+   * dequeue.
+   */
   seen(input: Input, output: Output): Items
 }
 

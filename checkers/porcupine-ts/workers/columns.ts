@@ -38,8 +38,8 @@ export function columnsOf(
   parts: readonly Part[],
 ): Columns {
   const size = operations.length
-  // Deduplicate the operations by structure, and not by the model's own `kind`, because a result may quote their exact
-  // values.
+  // Merge only operations with equal inputs and outputs. The model's `kind` function may also merge operations whose
+  // values differ, and the checker's report could then quote the wrong values.
   const kinds = new Kinds({ name: model.name, init: model.init, step: model.step, describe: model.describe })
   const columns = {
     kind: shared(Int32Array, size),

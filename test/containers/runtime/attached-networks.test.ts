@@ -33,7 +33,7 @@ describeWithEngine('partitions of containers that the user started', () => {
     expect(await arrivals('cut')).toBe(0)
   })
 
-  it('can also cut off clients on an internal network', async () => {
+  it('cut off clients even if the containers are on an internal Docker network, which has no route to the outside', async () => {
     const users = await startUsersContainers(1, { isInternal: true })
     onTestFinished(() => users.remove())
     const cluster = await attachCluster(LISTENER, { run: nextRun(), containers: users.names, settings: {} })

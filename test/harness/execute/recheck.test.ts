@@ -46,7 +46,7 @@ describe('the record and the report of an invalid run include a recheck', () => 
     expectRecheckIn(join(folder, 'out'))
   })
 
-  it('when the cell runner of bisect and scenarios() runs it', async () => {
+  it('when it is run through cellRunner(), as `ordeal bisect` and scenarios() do', async () => {
     const out = temporaryFolder()
     await (await cellRunner(STALE_READS)).run(1, { out })
     expectRecheckIn(out)

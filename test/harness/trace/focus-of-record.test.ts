@@ -28,7 +28,7 @@ function focus(anomalies: readonly Anomaly[], findings = [FINDING]) {
   return focusOfRecord(recordOf(SAMPLE, { results, faults: [] }), SAMPLE.history, findings, PUPPET_RAFT)
 }
 
-describe('the focus of a recorder', () => {
+describe('the part of a failed run that is traced in detail', () => {
   it('covers the witness up to its last ok, and does not extend to the timeout of an unknown operation', () => {
     const found = focus([{ name: 'stale-read', sentence: '', ops: OPS }])
     expect(found?.violationNs).toBe(50e6)

@@ -17,7 +17,7 @@ describe('the outcome of a Kafka send', () => {
     ['UNKNOWN_PRODUCER_ID', broker(59), 'info'],
     ['SEND', new NetworkError('Connection closed'), 'info'],
     ['SEND', new Error('something else'), 'info'],
-  ])('after the error %s depends only on the broker’s error code', (name, error, completion) => {
+  ])('follows from the error if the record was sent only once: %s', (name, error, completion) => {
     expect(classify(codesIn(failed(error)), 'single')).toBe(completion)
     expect(errorOf(failed(error), 'SEND').code).toBe(name)
   })

@@ -1,6 +1,4 @@
-/**
- * The name of the image that contains ordeal itself. `ordeal beside` uses it, and so do shards on Swarm and Kubernetes.
- */
+/** Defines the image that contains ordeal itself. `ordeal beside` uses it, and so do shards on Swarm and Kubernetes. */
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { DEBIAN_BASE } from '../../../../systems/debian-base.ts'

@@ -7,7 +7,10 @@ import { offsetAt, rateOf, type SkewSince } from '../../../core/faults/wall-skew
 import { STUB_BASE64 } from './stub-bytes.ts'
 
 export const STUB: Buffer = Buffer.from(STUB_BASE64, 'base64')
-/** The marker that identifies an installed stub, even if the harness process that installed it has died. */
+/**
+ * The first 8 bytes of the machine code that is injected into a server to skew its clock. They show that the code is
+ * already there, even if the harness process that injected it has died.
+ */
 export const MAGIC: Buffer = STUB.subarray(0, 8)
 export const SEL_AT = 8
 const SAVED_AT = 0x10
