@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { Browser, Page } from 'playwright-core'
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import { htmlReport } from '../../../reports/html/page.ts'
 import { launchBrowser, NO_BROWSER } from '../../support/chromium.ts'
 import { invalidRun } from '../../support/sample-run.ts'
@@ -22,30 +22,35 @@ describe.skipIf(NO_BROWSER !== undefined)(
   () => {
     let browser: Browser
     let folder = ''
+    /** The tests share one tab, because a new tab costs more than a test. */
     let page: Page
+    let visits = 0
     const messages: string[] = []
     beforeAll(async () => {
       browser = await launchBrowser()
       folder = mkdtempSync(join(tmpdir(), 'ordeal-charts-'))
       const { record, history } = invalidRun()
       writeFileSync(join(folder, 'report.html'), htmlReport(record, history))
+      const permissions = ['clipboard-read', 'clipboard-write']
+      page = await browser.newPage({ viewport: { width: 1200, height: 900 }, permissions })
+      page.on('console', (message) => messages.push(message.text()))
+      page.on('pageerror', (error) => messages.push(String(error)))
     })
     afterAll(async () => {
       await browser.close()
       rmSync(folder, { recursive: true })
     })
     beforeEach(async () => {
-      const permissions = ['clipboard-read', 'clipboard-write']
-      page = await browser.newPage({ viewport: { width: 1200, height: 900 }, permissions })
-      page.on('console', (message) => messages.push(message.text()))
-      page.on('pageerror', (error) => messages.push(String(error)))
-      await page.goto(pathToFileURL(join(folder, 'report.html')).href)
+      await page.mouse.move(0, 0) // Otherwise the pointer of an earlier test would hover over the new page.
+      await load()
       await until(LIVES)
     })
-    afterEach(async () => {
+    afterEach(() => {
       expect(messages.splice(0)).toEqual([])
-      await page.close()
     })
+
+    /** Loads the report under a new address, so that the browser does not restore the previous scroll position. */
+    const load = () => page.goto(`${pathToFileURL(join(folder, 'report.html'))}?${visits++}`)
 
     /**
      * Polls a condition from outside the page, because the content security policy would block a waiting function
@@ -169,12 +174,13 @@ describe.skipIf(NO_BROWSER !== undefined)(
     })
 
     it('are replaced by static charts when scripts are disabled', async () => {
-      const context = await browser.newContext({ javaScriptEnabled: false })
-      const plain = await context.newPage()
-      await plain.goto(pathToFileURL(join(folder, 'report.html')).href)
-      expect(await plain.locator('.still').isVisible()).toBe(true)
-      expect(await plain.locator('#charts').isVisible()).toBe(false)
-      await context.close()
+      const session = await page.context().newCDPSession(page)
+      const disableScripts = (value: boolean) => session.send('Emulation.setScriptExecutionDisabled', { value })
+      await disableScripts(true)
+      onTestFinished(async () => void (await disableScripts(false)))
+      await load()
+      expect(await page.locator('.still').isVisible()).toBe(true)
+      expect(await page.locator('#charts').isVisible()).toBe(false)
     })
   },
 )

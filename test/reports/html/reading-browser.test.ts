@@ -2,8 +2,8 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import type { Browser } from 'playwright-core'
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import type { Browser, Page } from 'playwright-core'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { htmlReport } from '../../../reports/html/page.ts'
 import { launchBrowser, NO_BROWSER } from '../../support/chromium.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
@@ -16,18 +16,21 @@ const WAIT = { timeout: 20_000 }
 
 describe.skipIf(NO_BROWSER !== undefined)('a reader of the HTML report', () => {
   let browser: Browser
+  /** The tests share one tab, because a new tab costs more than a test. */
+  let tab: Page
   beforeAll(async () => {
     browser = await launchBrowser()
+    tab = await browser.newPage()
   }, 60_000)
   afterAll(() => browser.close())
 
   async function open({ record, history }: SampleRun, width = 1280, hash = '') {
     const file = join(temporaryFolder(), 'report.html')
     writeFileSync(file, htmlReport(record, history))
-    const page = await browser.newPage({ viewport: { width, height: 800 } })
-    onTestFinished(() => page.close())
-    await page.goto(`${pathToFileURL(file)}${hash}`)
-    return page
+    await tab.mouse.move(0, 0) // Otherwise the pointer of an earlier test would hover over the new page.
+    await tab.setViewportSize({ width, height: 800 })
+    await tab.goto(`${pathToFileURL(file)}${hash}`)
+    return tab
   }
 
   it.each([5, 6, 8])('sees a whole cycle of %i transactions on the first screen, clockwise', async (length) => {
