@@ -12,11 +12,14 @@ type Defect = {
   readonly workload: string
   readonly nemesis: { readonly family: string; readonly target?: Target }
   readonly settings?: { readonly [name: string]: string }
+  /** A seed that is known to show the defect. The search tries it first. */
+  readonly seed?: number
 }
 
 /** Returns the names of the anomalies that the checker finds with the first seed for which it finds any. */
-function foundBy(checker: string, { bug, workload, nemesis, settings = {} }: Defect): readonly string[] {
-  for (const seed of SEEDS) {
+function foundBy(checker: string, defect: Defect): readonly string[] {
+  const { bug, workload, nemesis, settings = {} } = defect
+  for (const seed of new Set([defect.seed ?? [], SEEDS].flat())) {
     const { record } = play({
       settings: resolveSettings(raftKv.options, { bug, ...settings }),
       nemeses: [nemesis],
@@ -54,7 +57,7 @@ describe('a deliberate defect of raft-kv', () => {
     [
       'lost-write',
       'acknowledged-writes',
-      { bug: 'log-before-fsync', workload: 'register', nemesis: { family: 'power' } },
+      { bug: 'log-before-fsync', workload: 'register', nemesis: { family: 'power' }, seed: 7 },
     ],
   ])('is reported as %s by the checker %s: %j', (anomaly, checker, defect) => {
     expect(foundBy(checker, defect)).toContain(anomaly)

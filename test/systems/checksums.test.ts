@@ -114,7 +114,10 @@ describe('a downloaded file that does not match its checksum', () => {
     const { exitCode, output } = await run(
       ['sh', 'prepare.sh', '4.3.1', home],
       join(ROOT, 'systems/kafka/image/server'),
-      { MAVEN_OPTS: `-Duser.home=${home} -Dmaven.repo.local=${home}/repository` },
+      // The optimising compiler and the parallel collector only cost CPU time in a JVM that ends so soon.
+      {
+        MAVEN_OPTS: `-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Duser.home=${home} -Dmaven.repo.local=${home}/repository`,
+      },
     )
     expect(exitCode).not.toBe(0)
     expect(output).toContain('Checksum validation failed')

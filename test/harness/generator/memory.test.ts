@@ -58,7 +58,7 @@ const collectGarbage = runInNewContext('gc') as () => void
 
 const WORKERS = clientWorkers(4)
 const ASKS = 10_000
-const ROUNDS = [0, 1, 2, 3]
+const ROUNDS = [1, 2, 3]
 /**
  * The most that the heap may grow per call of `next`. This is less than one object, but more than V8's own occasional
  * allocations.
@@ -87,15 +87,18 @@ function heapBytes(): number {
 
 describe('a generator does not retain its earlier states, so its memory stays constant in a long run:', () => {
   it.each(Object.keys(ENDLESS) as (keyof typeof ENDLESS)[])('%s', (name) => {
-    let generator = ENDLESS[name]()
+    // The first round only warms up the code.
+    let generator = advance(ENDLESS[name](), 0, ASKS)
+    let bytes = heapBytes()
     // Measure the heap's growth several times and use the minimum. V8 allocates once when it recompiles a function, but
     // a leak shows every time.
     const grown = ROUNDS.map((round) => {
-      const before = heapBytes()
+      const before = bytes
       generator = advance(generator, 10 * ASKS * round, ASKS)
-      return (heapBytes() - before) / ASKS
+      bytes = heapBytes()
+      return (bytes - before) / ASKS
     })
-    expect(Math.min(...grown.slice(1))).toBeLessThan(BYTES_PER_ASK_MAX)
+    expect(Math.min(...grown)).toBeLessThan(BYTES_PER_ASK_MAX)
     expect(generator).toBeDefined()
   })
 })

@@ -6,6 +6,16 @@ import { runSeeds, simulate } from '../../../harness/execute/elections/seeds.ts'
 import { type ScenarioOptions, scenarioFromOptions } from '../../../harness/scenario/scenario-options.ts'
 import { ALGORITHMS } from '../../../systems/elections/index.ts'
 
+/**
+ * The first seed that shows each of the rare defects. The search starts there to save time, and goes on if a change to
+ * the simulator makes that seed pass.
+ */
+const FIRST_SEEDS: { readonly [systemAndDefect: string]: number } = {
+  'ring never-repeats': 370,
+  'raft-election vote-without-log-check': 49,
+  'zab ignores-history': 137,
+}
+
 function run(options: ScenarioOptions, seed = 1) {
   const { results } = simulate(scenarioFromOptions({ time: '20s', ...options }, seed))
   expect(results.filter(({ verdict }) => verdict !== 'valid')).toEqual([])
@@ -44,7 +54,8 @@ describe.each(ALGORITHMS)('the election algorithm $name', { timeout: 120_000 }, 
   })
 
   it.each(Object.keys(defects))('violates a guarantee with the defect %s', (defect) => {
-    const { violations } = runSeeds({ system, defect, first: 1, count: DEFECT_SEEDS })
+    const first = FIRST_SEEDS[`${system} ${defect}`] ?? 1
+    const { violations } = runSeeds({ system, defect, first, count: DEFECT_SEEDS })
     expect(violations[0]?.name).toMatch(/leader|two-values|token|lease/)
   })
 })

@@ -2,7 +2,7 @@
  * Reads ten thousand damaged WALs. None may make the reader throw or loop. Each must either be reported as damaged or
  * look like an earlier state of the same log, which no reader can detect.
  */
-import { mkdtempSync, rmSync, unlinkSync, writeFileSync } from 'node:fs'
+import { closeSync, constants, ftruncateSync, mkdtempSync, openSync, rmSync, unlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
@@ -90,7 +90,7 @@ const MUTATIONS: readonly Mutation[] = [
   },
   {
     name: 'a lost segment',
-    apply: (segments, random) => segments.filter((_, i) => i !== random.integer(0, segments.length - 1)),
+    apply: (segments, random) => segments.toSpliced(random.integer(0, segments.length - 1), 1),
   },
 ]
 
@@ -98,15 +98,24 @@ const MUTATIONS: readonly Mutation[] = [
 const plain = (events: readonly RaftLogEvent[]) =>
   events.map(({ place: _, ...event }) => JSON.stringify({ ...event, oldPlace: 0 }))
 
+const isFinal = (event?: RaftLogEvent) => event?.type === 'end' || event?.type === 'corruption'
+
 const directory = mkdtempSync(join(tmpdir(), 'ordeal-wal-'))
 afterAll(() => rmSync(directory, { recursive: true }))
 let onDisk: readonly Segment[] = []
 
+/** Writes over the old content, which is much faster than emptying or replacing the file. */
+function overwrite({ name, content }: Segment): void {
+  const file = openSync(join(directory, name), constants.O_WRONLY | constants.O_CREAT)
+  writeFileSync(file, new Uint8Array(content))
+  ftruncateSync(file, content.length)
+  closeSync(file)
+}
+
 /** Makes the directory hold exactly these segments. It writes only those that changed, because writing takes most of the time. */
 function store(segments: readonly Segment[]): void {
-  for (const old of onDisk) if (!segments.includes(old)) unlinkSync(join(directory, old.name))
-  for (const segment of segments)
-    if (!onDisk.includes(segment)) writeFileSync(join(directory, segment.name), Uint8Array.from(segment.content))
+  for (const old of onDisk) if (!segments.some(({ name }) => name === old.name)) unlinkSync(join(directory, old.name))
+  for (const segment of segments) if (!onDisk.includes(segment)) overwrite(segment)
   onDisk = segments
 }
 
@@ -127,6 +136,7 @@ describe('a damaged WAL', () => {
   it.each(Array.from({ length: CASES / CHUNK }, (_, i) => [i * CHUNK]))(
     'is read up to exactly one end or corruption event, and yields no event that was not written (500 cases from case %i)',
     (first) => {
+      const problems: string[] = []
       for (let n = first; n < first + CHUNK; n++) {
         const random = Random.stream(n, 'wal')
         const which = random.integer(0, ORIGINALS.length - 1)
@@ -135,17 +145,16 @@ describe('a damaged WAL', () => {
         if (segments.length === 0) continue
         const label = `case ${n}: ${mutation?.name}`
         const events = eventsOf(segments)
-        const end = events.at(-1)
-        expect(
-          events.filter(({ type }) => type === 'end' || type === 'corruption'),
-          label,
-        ).toEqual([end])
+        if (events.length === 0 || events.findIndex(isFinal) !== events.length - 1)
+          problems.push(`${label}: the events are ${events.map(({ type }) => type)}`)
         const before = plain(events.slice(0, -1))
         // Skip the comparison with the intact WAL if the first segments were lost. The rest is then read as starting
         // with a snapshot, so it is not a prefix.
         const isSuffix = events[0]?.type === 'snapshot'
-        if (!isSuffix) expect(before, label).toEqual((wholes[which] ?? []).slice(0, before.length))
+        const unwritten = before.find((event, i) => event !== wholes[which]?.[i])
+        if (!isSuffix && unwritten !== undefined) problems.push(`${label}: ${unwritten} was not written there`)
       }
+      expect(problems).toEqual([])
     },
     30_000,
   )
@@ -154,18 +163,18 @@ describe('a damaged WAL', () => {
     const segments = sampleWal().segments
     const whole = plain(eventsOf(segments))
     const unseen: string[] = []
+    const unfinished: string[] = []
     for (const [which, segment] of segments.entries())
       for (let at = 0; at < segment.content.length; at++)
         for (let bit = 0; bit < 8; bit++) {
           const flipped = segments.map((each, i) =>
-            i === which
-              ? { ...each, content: each.content.map((byte, b) => (b === at ? byte ^ (1 << bit) : byte)) }
-              : each,
+            i === which ? { ...each, content: each.content.with(at, (each.content[at] ?? 0) ^ (1 << bit)) } : each,
           )
           const events = eventsOf(flipped)
-          if (JSON.stringify(plain(events)) === JSON.stringify(whole)) unseen.push(`${which}:${at}.${bit}`)
-          else expect(events.at(-1)?.type).toMatch(/^(corruption|end)$/)
+          if (events.length === whole.length && plain(events).every((event, i) => event === whole[i]))
+            unseen.push(`${which}:${at}.${bit}`)
+          else if (!isFinal(events.at(-1))) unfinished.push(`${which}:${at}.${bit}`)
         }
-    expect(unseen).toEqual([])
+    expect({ unseen, unfinished }).toEqual({ unseen: [], unfinished: [] })
   })
 })
