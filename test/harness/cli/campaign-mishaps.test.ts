@@ -20,6 +20,8 @@ const TENTH_SNAPSHOT: Patch = {
     ['configuration, machine },', 'configuration, machine, number } as typeof snapshot,'],
   ],
 }
+/** Every worker thread loads the sources again, so these campaigns use only one. */
+const EXPLORE = ['explore', '--workers', '1']
 const SEEDS = ['--set', 'snapshots=30', '--seeds', '4']
 
 const caseIn = (folder: string) => JSON.parse(readFileSync(join(folder, 'case.json'), 'utf8')) as Case
@@ -32,7 +34,7 @@ describe('a simulated node that throws during a campaign', { timeout: TIMEOUT_MS
   it('is reported as a finding whose run can be replayed and shrunk, and the other seeds are still checked', async () => {
     const command = patchedOrdeal([TENTH_SNAPSHOT])
     const out = temporaryFolder()
-    const explored = await runCommand(command, ['explore', '--json', '--out', out, ...SEEDS])
+    const explored = await runCommand(command, [...EXPLORE, '--json', '--out', out, ...SEEDS])
     expect(explored.exitCode).toBe(1)
     const record = JSON.parse(explored.stdout) as CampaignRecord
     expect(record.verdicts).toEqual({ valid: 2, invalid: 2, unknown: 0 })
@@ -60,7 +62,7 @@ describe('a simulated node that throws during a campaign', { timeout: TIMEOUT_MS
       },
     ])
     const out = temporaryFolder()
-    const explored = await runCommand(command, ['explore', '--json', '--out', out, '--seeds', '2'])
+    const explored = await runCommand(command, [...EXPLORE, '--json', '--out', out, '--seeds', '2'])
     const { verdicts, failing } = JSON.parse(explored.stdout) as CampaignRecord
     expect([explored.exitCode, verdicts]).toEqual([1, { valid: 0, invalid: 2, unknown: 0 }])
     expect(failing[0]?.anomaly).toMatchObject({ checker: 'crash', name: 'never-ready' })
@@ -87,7 +89,7 @@ describe('a campaign that cannot continue', { timeout: TIMEOUT_MS }, () => {
         replace: [["  mark(turn, 'log compacted')\n", "  turn.effects.push({ type: 'remove', file: 'none' })\n"]],
       },
     ])
-    const args = ['explore', '--seeds', '50', '--out', temporaryFolder()]
+    const args = [...EXPLORE, '--seeds', '50', '--out', temporaryFolder()]
     const { exitCode, stdout, stderr } = await runCommand(command, args)
     expect([exitCode, stderr]).toEqual([4, expect.stringContaining('SIM_SYSTEM_CONTRACT')])
     expect(stdout).toMatch(/cut off: 50 were wanted/)
@@ -96,7 +98,7 @@ describe('a campaign that cannot continue', { timeout: TIMEOUT_MS }, () => {
   it('still runs all seeds, with a warning, when it cannot write its output folder', async () => {
     const out = join(temporaryFolder(), 'file')
     writeFileSync(out, '')
-    const args = ['explore', '--bug', 'ack-on-leader-write', '--seeds', '4', '--json', '--out', out]
+    const args = [...EXPLORE, '--bug', 'ack-on-leader-write', '--seeds', '4', '--json', '--out', out]
     const { exitCode, stdout, stderr } = await ordealHere(args)
     const { seeds, verdicts } = JSON.parse(stdout) as CampaignRecord
     expect([exitCode, seeds, verdicts.invalid > 0]).toEqual([1, 4, true])

@@ -1,10 +1,11 @@
-import { existsSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { describe, expect, it } from 'vitest'
+import { afterAll, describe, expect, it } from 'vitest'
 import type { Case } from '../../../harness/core/case.ts'
 import type { CampaignRecord } from '../../../harness/core/results/campaign-record.ts'
 import { BUGS } from '../../../systems/raft-kv/bugs/index.ts'
-import { ordeal, ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
+import { type Ended, ordeal, ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 
 /** The deliberate bug of raft-kv that these tests use, because nearly every seed finds it. */
 const BUG = 'ack-on-leader-write'
@@ -14,12 +15,21 @@ async function campaign(...args: readonly string[]): Promise<CampaignRecord> {
   return JSON.parse(stdout) as CampaignRecord
 }
 
-/** Runs a campaign until it finds the bug, and returns the folder of the failing run. */
+/** Every worker thread loads the sources again, so the tests that are not about threads use only one. */
+const ONE_WORKER = ['--workers', '1']
+const UNTIL_BUG = ['explore', '--bug', BUG, '--seeds', '50', '--until-failure', ...ONE_WORKER]
+
+const sharedOut = mkdtempSync(join(tmpdir(), 'ordeal-test-'))
+afterAll(() => rmSync(sharedOut, { recursive: true, force: true }))
+let sharedCampaign: Promise<Ended> | undefined
+
+/** Returns a folder with a fresh copy of a failing run. The campaign that finds the bug runs only once. */
 async function failing(): Promise<string> {
-  const out = temporaryFolder()
-  const args = ['explore', '--bug', BUG, '--seeds', '50', '--until-failure', '--expect', 'invalid', '--out', out]
-  expect((await ordealHere(args)).exitCode).toBe(0)
-  return realpathSync(join(out, `raft-kv-${BUG}`, 'latest'))
+  sharedCampaign ??= ordealHere([...UNTIL_BUG, '--expect', 'invalid', '--out', sharedOut])
+  expect((await sharedCampaign).exitCode).toBe(0)
+  const copy = temporaryFolder()
+  cpSync(realpathSync(join(sharedOut, `raft-kv-${BUG}`, 'latest')), copy, { recursive: true })
+  return copy
 }
 
 const caseIn = (run: string) => JSON.parse(readFileSync(join(run, 'case.json'), 'utf8')) as Case
@@ -38,8 +48,7 @@ describe('ordeal explore', () => {
 
   it('fails with a planted bug, keeps all files of the run, and lists the coverage marks that were never hit', async () => {
     const out = temporaryFolder()
-    const args = ['explore', '--bug', BUG, '--seeds', '50', '--until-failure', '--out', out]
-    const { exitCode, stdout } = await ordealHere(args)
+    const { exitCode, stdout } = await ordealHere([...UNTIL_BUG, '--out', out])
     expect(exitCode).toBe(1)
     expect(stdout).toMatch(/^✗ INVALID {2}[A-Z].*\n +raft-kv · bug=ack-on-leader-write · \d+ seeds?/m)
     // Lines with a path are exempt from the limit of 80 columns, because paths are never wrapped.
@@ -92,7 +101,7 @@ describe('ordeal shrink', () => {
 
 describe('ordeal bugs', () => {
   it('catches every planted bug by its script and by its known seed, and both pass without the bug', async () => {
-    const { exitCode, stdout } = await ordealHere(['bugs'])
+    const { exitCode, stdout } = await ordealHere(['bugs', ...ONE_WORKER])
     expect(stdout).toContain(`${BUGS.length} of ${BUGS.length} bugs caught by script and by seed, and silent without`)
     expect(stdout).not.toContain('✗')
     expect(exitCode).toBe(0)

@@ -1,24 +1,20 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { describe, expect, it, vi } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { figuresOf } from '../../../harness/core/election.ts'
-import { EnvironmentError } from '../../../harness/core/errors.ts'
 import type { ElectionRow, ElectionTable } from '../../../harness/core/results/election-table.ts'
 import { sumOfRows } from '../../../harness/execute/elections/rows.ts'
-import { runTraced } from '../../../harness/execute/trace-run.ts'
 import { defineSystem } from '../../../harness/plugins/define-system.ts'
 import { cellsOf } from '../../../reports/elections/columns.ts'
 import { electionsPage } from '../../../reports/elections/page.ts'
 import { electionsMarkdown, electionsText } from '../../../reports/elections/tables.ts'
-import { ordeal, ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
-
-vi.mock('../../../harness/execute/trace-run.ts', { spy: true })
+import { ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 
 describe('ordeal elections', { timeout: 180_000 }, () => {
   it('writes a table whose commands reproduce its figures and findings', async () => {
     const out = temporaryFolder()
     const run = async (command = '') =>
-      JSON.parse((await ordeal([...command.split(' ').slice(1), '--out', out, '--json'])).stdout)
+      JSON.parse((await ordealHere([...command.split(' ').slice(1), '--out', out, '--json'])).stdout)
     const table: ElectionTable = await run(
       'ordeal elections multi-paxos --faults mixed,partition --seeds 30 --time 20s',
     )
@@ -33,17 +29,6 @@ describe('ordeal elections', { timeout: 180_000 }, () => {
     expect((await run(mixed?.command)).rows).toEqual([mixed])
     expect(figuresOf((await run(single?.command)).results)).toEqual(single?.figures)
     expect((await run(first?.found?.command)).results[0].anomalies[0].sentence).toBe(first?.found?.sentence)
-  })
-
-  it('keeps the log lines of a node that did not start, without secrets', async () => {
-    const out = temporaryFolder()
-    vi.mocked(runTraced).mockRejectedValueOnce(new EnvironmentError('NODE_DIED', 'n2 refused sesame\n  no table'))
-    const args = ['elections', 'bully', '--faults', 'kill', '--out', out]
-    expect(await ordealHere(args, { DB_PASSWORD: 'sesame' })).toMatchObject({ exitCode: 5 })
-    for (const file of ['elections.html', 'elections.json']) {
-      const text = readFileSync(join(out, file), 'utf8')
-      expect([text.includes('no table'), text.includes('sesame')], file).toEqual([true, false])
-    }
   })
 
   it.each([

@@ -1,15 +1,21 @@
+/**
+ * These tests inject errors into suites and other commands by mocking modules. They share one file, because each file
+ * that mocks modules has to load all sources again.
+ */
 import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { EnvironmentError, PluginError } from '../../../harness/core/errors.ts'
 import type { SuiteResult } from '../../../harness/core/results/suite-result.ts'
 import { runTraced } from '../../../harness/execute/trace-run.ts'
+import { writeBundle } from '../../../harness/run/bundle.ts'
 import { runContainerAttempt } from '../../../harness/run/directed/container-attempt.ts'
 import { runScenario } from '../../../harness/run/run-scenario.ts'
 import { removeDeadRuns } from '../../../harness/runtime/start.ts'
 import { ordeal, ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 
 vi.mock('../../../harness/execute/trace-run.ts', { spy: true })
+vi.mock('../../../harness/run/bundle.ts', { spy: true })
 vi.mock('../../../harness/run/directed/container-attempt.ts', { spy: true })
 vi.mock('../../../harness/runtime/start.ts', { spy: true })
 
@@ -181,4 +187,28 @@ describe('the output folder of a suite', { timeout: 300_000 }, () => {
     expect(await spawned(repeat.replace('ordeal ', '').replace(/'.*'/, 'mine'))).toMatchObject({ exitCode: 1 })
     expect(read('runs/suite/result.json')).toBe(before)
   })
+})
+
+describe('ordeal elections', { timeout: 180_000 }, () => {
+  it('keeps the log lines of a node that did not start, without secrets', async () => {
+    const out = temporaryFolder()
+    vi.mocked(runTraced).mockRejectedValueOnce(new EnvironmentError('NODE_DIED', 'n2 refused sesame\n  no table'))
+    const args = ['elections', 'bully', '--faults', 'kill', '--out', out]
+    expect(await ordealHere(args, { DB_PASSWORD: 'sesame' })).toMatchObject({ exitCode: 5 })
+    for (const file of ['elections.html', 'elections.json']) {
+      const text = readFileSync(join(out, file), 'utf8')
+      expect([text.includes('no table'), text.includes('sesame')], file).toEqual([true, false])
+    }
+  })
+})
+
+it('a bundle that cannot be written causes a warning and does not change the verdict', async () => {
+  vi.mocked(writeBundle).mockRejectedValue(new EnvironmentError('STORE_FULL', 'no space left'))
+  const args = ['--system', 'raft-kv', '--set', 'reads=serializable', '--nemesis', 'none', '--time', '2s']
+  const out = temporaryFolder()
+  const run = await ordealHere(['run', ...args, '--seed', '1', '--confirm', '1', '--out', out])
+  expect(run.exitCode).toBe(1)
+  expect(run.stdout).toContain('✗ INVALID')
+  expect(run.stdout).not.toContain('bundle')
+  expect(run.stderr).toContain('warning: the bundle was not written: no space left')
 })
