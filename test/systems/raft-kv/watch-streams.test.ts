@@ -14,7 +14,8 @@ describe('the deliberate bugs in raft-kv’s watches', () => {
   })
 
   it.each(Object.entries(PLANTED_IN_WATCHES))('include %s, which is detected as the anomaly %s', (bug, anomaly) => {
-    const { results } = play(watchScenario(bug)).record
+    // Only a lagging node installs a snapshot, so those bugs need a longer run than the others.
+    const { results } = play(watchScenario(bug, bug.includes('snapshot') ? {} : { timeMs: 12_000 })).record
     expect(results.flatMap(({ anomalies }) => anomalies.map(({ name }) => name))).toContain(anomaly)
   })
 })
