@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import type { Browser, Page } from 'playwright-core'
+import type { Browser, CDPSession, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { indexPage } from '../../../reports/html/index-page.ts'
 import { htmlReport } from '../../../reports/html/page.ts'
@@ -100,23 +100,15 @@ describe.skipIf(NO_BROWSER !== undefined)(
   `an HTML report in a browser${NO_BROWSER === undefined ? '' : ` (${NO_BROWSER})`}`,
   () => {
     let browser: Browser
-    /** The accessibility tests share one tab, because a new tab costs as much as the test itself. */
-    let shared: { readonly page: Page; readonly noise: string[] }
+    /** The tests share one tab, because a new tab costs as much as a test. */
+    let page: Page
+    let session: CDPSession
+    /** Every console message, error, dialog and request of the current page. A report must cause none of these. */
+    const noise: string[] = []
     beforeAll(async () => {
       browser = await launchBrowser()
-      // bypassCSP lets axe in. A later test shows that the page works under its own policy.
-      shared = await openTab({ bypassCSP: true })
-    })
-    afterAll(() => browser.close())
-
-    /**
-     * Opens a tab, and records every console message, error, dialog and request in `noise`. A report must cause none of
-     * these.
-     */
-    async function openTab(options: Parameters<Browser['newContext']>[0] = {}) {
-      const context = await browser.newContext(options)
-      const page = await context.newPage()
-      const noise: string[] = []
+      page = await browser.newPage()
+      session = await page.context().newCDPSession(page)
       page.on('console', (message) => noise.push(message.text()))
       page.on('pageerror', (error) => noise.push(String(error)))
       page.on('request', (request) => noise.push(request.url()))
@@ -124,21 +116,26 @@ describe.skipIf(NO_BROWSER !== undefined)(
         noise.push(dialog.message())
         void dialog.dismiss()
       })
-      return { context, page, noise }
+    }, 60_000)
+    afterAll(() => browser.close())
+
+    /** Shows a page under its own content security policy. */
+    async function show(html = '', colorScheme: 'light' | 'dark' = 'light', width = 1200) {
+      await page.goto('about:blank') // setContent alone would keep the globals and listeners of the previous page.
+      await page.setViewportSize({ width, height: 900 })
+      await page.emulateMedia({ colorScheme })
+      noise.length = 0
+      await page.setContent(html)
     }
 
     it.each(CASES)(
       'for the sample "%s", in the %s scheme and %i px wide, is accessible, fits the width, and logs and requests nothing',
       async (name, colorScheme, width) => {
-        const { page, noise } = shared
-        await page.goto('about:blank') // setContent alone would keep the globals and listeners of the previous page.
-        await page.setViewportSize({ width, height: 900 })
-        await page.emulateMedia({ colorScheme })
-        noise.length = 0
-        await page.setContent(PAGES[name] ?? '')
+        await show(PAGES[name], colorScheme, width)
         await expect.poll(() => page.evaluate(LIVE_OR_STILL), { timeout: 20_000 }).toBe(true)
         expect(await page.evaluate(SIDEWAYS)).toBe(0)
-        await page.evaluate(AXE)
+        // Unlike page.evaluate, this lets the browser reuse the code that it has compiled for the previous page.
+        await session.send('Runtime.evaluate', { expression: AXE })
         const { violations, passes } = (await page.evaluate(VIOLATIONS)) as { violations: string[]; passes: number }
         expect(violations).toEqual([])
         expect(passes).toBeGreaterThan(15)
@@ -147,8 +144,7 @@ describe.skipIf(NO_BROWSER !== undefined)(
     )
 
     it('lets the reader of the index filter runs by verdict, search them, and compare two of them', async () => {
-      const { page, context, noise } = await openTab()
-      await page.setContent(PAGES['index'] ?? '')
+      await show(PAGES['index'])
       const shown = () => page.locator('#runs tbody tr:visible').count()
       const all = await shown()
       await page.locator('[value=valid]').check()
@@ -169,12 +165,10 @@ describe.skipIf(NO_BROWSER !== undefined)(
       await boxes.nth(1).check()
       expect(await boxes.first().isChecked()).toBe(false)
       expect(noise).toEqual([])
-      await context.close()
     })
 
     it('works under its content security policy: injected markup stays text, nothing is fetched, and only our script runs', async () => {
-      const { page, noise, context } = await openTab()
-      await page.setContent(PAGES['hostile with logs'] ?? '')
+      await show(PAGES['hostile with logs'])
       await expect.poll(() => page.evaluate(LIVE_OR_STILL), { timeout: 20_000 }).toBe(true)
       expect(await page.evaluate("document.querySelectorAll('img, iframe, [onerror]').length")).toBe(0)
       expect(await page.evaluate('[...document.scripts].map(({ type, src }) => type + src)')).toEqual([
@@ -186,16 +180,14 @@ describe.skipIf(NO_BROWSER !== undefined)(
       // The charts are drawn, although every label in them is an injection attempt.
       expect(await page.evaluate('document.documentElement.className')).toBe('scripted painted')
       expect(noise).toEqual([])
-      await context.close()
     })
 
     it('comes with a JUnit file that the browser’s XML parser accepts', async () => {
-      const page = await browser.newPage()
+      await show()
       for (const { record } of Object.values(RUNS)) {
         const parse = `(xml) => new DOMParser().parseFromString(xml, 'application/xml').querySelector('parsererror')?.textContent ?? ''`
         expect(await page.evaluate(`(${parse})(${JSON.stringify(junitReport(record))})`)).toBe('')
       }
-      await page.close()
     })
   },
 )
