@@ -17,14 +17,15 @@ const STRONG = ['prefix', 'snapshot-isolation', 'repeatable-read', 'serializable
 
 const subsets = <Item>(items: readonly Item[]) =>
   items.reduce<Item[][]>((all, item) => all.flatMap((some) => [some, [...some, item]]), [[]])
-const written = (ops: readonly Operation[], key: Read['key']) =>
-  ops.filter((op) => op[0] !== 'r' && op[1] === key).map((op) => op[2])
-const writersOf = (txns: History, key: Read['key']) => txns.filter(({ ops }) => written(ops, key).length > 0)
+const isWrite = (op: Operation, key: Read['key']) => op[0] !== 'r' && op[1] === key
+const written = (ops: readonly Operation[], key: Read['key']) => ops.filter((op) => isWrite(op, key)).map((op) => op[2])
+const writersOf = (txns: History, key: Read['key']) => txns.filter(({ ops }) => ops.some((op) => isWrite(op, key)))
 const sum = (values: readonly unknown[]) => values.reduce<number>((total, value) => total + Number(value), 0)
 
 export function keptByEnumeration(history: History, { level, sessionOrder, realTime }: Guarantee): boolean {
   const committed = history.filter(({ status = 'committed' }) => status === 'committed')
-  const reads = new Map(history.map((txn) => [txn, readsOf(history, txn)]))
+  const all = history.flatMap((txn) => txn.ops)
+  const reads = new Map(history.map((txn) => [txn, readsOf(all, txn)]))
   const inSession = (txn: Transaction) =>
     committed.filter(
       (other) =>
@@ -71,17 +72,21 @@ export function keptByEnumeration(history: History, { level, sessionOrder, realT
   )
 }
 
-function readsOf(history: History, { ops }: Transaction): readonly Read[] {
-  const all = history.flatMap((txn) => txn.ops)
-  return ops.flatMap(([f, key, value], at) => {
-    const [kind = 'none'] = all.find((op) => op[0] !== 'r' && op[1] === key) ?? []
-    return f === 'r' && value !== undefined ? [{ key, f: kind, own: written(ops.slice(0, at), key), value }] : []
-  })
+function readsOf(all: readonly Operation[], { ops }: Transaction): readonly Read[] {
+  const reads: Read[] = []
+  for (const [at, [f, key, value]] of ops.entries()) {
+    if (f !== 'r' || value === undefined) continue
+    const kind = all.find((op) => isWrite(op, key))?.[0] ?? 'none'
+    reads.push({ key, f: kind, own: written(ops.slice(0, at), key), value })
+  }
+  return reads
 }
 
 /** Returns true if the writes of `txns`, followed by the reader's own writes, give the value that was read. */
 function gives(txns: History, { key, f, own, value }: Read): boolean {
-  const values = [...txns.flatMap(({ ops }) => written(ops, key)), ...own]
+  const values: unknown[] = []
+  for (const { ops } of txns) for (const op of ops) if (isWrite(op, key)) values.push(op[2])
+  values.push(...own)
   if (f === 'none') return Number(value) === 0
   if (f === 'w') return value === (values.at(-1) ?? null)
   if (f === 'inc') return value === sum(values)

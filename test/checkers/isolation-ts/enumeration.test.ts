@@ -48,10 +48,8 @@ describe.each(OBJECTS)('random histories on objects of the kind %s', (object) =>
         const snapshots = order.map((_, place) => below(place + 1))
         const readsFrom = order.map((txn) => ({ txn, op: below(3), sources: order.filter(() => below(3) === 0) }))
         const witness = { order, snapshots, readsFrom: tries % 3 === 0 ? readsFrom : [] }
-        expect(
-          replay(history, broken, witness, null, { arena: new Arena(), meter: new Meter() }),
-          `${seed}`,
-        ).toBeDefined()
+        const problem = replay(history, broken, witness, null, { arena: new Arena(), meter: new Meter() })
+        if (problem === undefined) expect.fail(`seed ${seed}: the replay accepts ${JSON.stringify(witness)}`)
       }
     }
   })

@@ -28,16 +28,23 @@ function staleHistory(seed: number): Transaction[] {
     if (below(3) === 0) for (const other of replicas[below(replicas.length)] ?? []) replica.add(other)
     const reads = Array.from({ length: below(4) }, (): Operation => {
       const key = below(keys)
-      const seen = below(60) === 0 ? [...replica].filter(() => below(2) === 0) : [...replica]
-      const source = history.findLastIndex((other, at) => seen.includes(at) && writes(other, key))
+      const seen = below(60) === 0 ? new Set([...replica].filter(() => below(2) === 0)) : replica
+      const source = history.findLastIndex((other, at) => seen.has(at) && writes(other, key))
       return ['r', key, source === INITIAL ? null : source]
     })
     const written = Array.from({ length: below(30) === 0 ? 100 : keys }, (_, key): Operation => ['w', key, txn])
     history.push({ ops: [...reads, ...written.filter(() => below(2) === 0)], session })
     replica.add(txn)
   }
-  const isRead = (txn: number) => history.some(({ ops }) => ops.some((op) => op[0] === 'r' && op[2] === txn))
-  return history.map((each, txn) => (below(5) === 0 && isRead(txn) ? { ...each, status: 'unknown' } : each))
+  const read = new Set(history.flatMap(({ ops }) => ops.filter(([f]) => f === 'r').map((op) => op[2])))
+  return history.map((each, txn) => (below(5) === 0 && read.has(txn) ? { ...each, status: 'unknown' } : each))
+}
+
+const histories: (readonly Transaction[])[] = []
+
+function historyOf(seed: number): readonly Transaction[] {
+  histories[seed] ??= staleHistory(seed)
+  return histories[seed]
 }
 
 /**
@@ -45,34 +52,54 @@ function staleHistory(seed: number): Transaction[] {
  * before b.
  */
 function edgesOf(history: readonly Transaction[], { level, sessionOrder }: Guarantee): Edge[] {
-  const ancestors: number[][] = []
-  return history.flatMap(({ ops, session }, txn) => {
+  const ancestors: Set<number>[] = []
+  const edges: Edge[] = []
+  const txns = [...history.keys()]
+  for (const [txn, { ops, session }] of history.entries()) {
     const sources = ops.filter(([f]) => f === 'r').map((op) => Number(op[2] ?? INITIAL))
-    const inSession = [...history.keys()].filter(
+    const inSession = txns.filter(
       (other) => sessionOrder && other < txn && history[other]?.session === session && !history[other]?.status,
     )
     const direct = [...sources, ...inSession]
-    const all = [...new Set(direct.flatMap((other) => [other, ...(ancestors[other] ?? [])]))]
-    ancestors.push(all)
-    const overwritten = sources.flatMap((source, at) =>
-      (level === 'causal' ? all : level === 'read-atomic' ? direct : sources.slice(0, at))
-        .filter((other) => other !== source && writes(history[other] ?? { ops: [] }, (ops[at] as Operation)[1]))
-        .map((other): Edge => [other, source]),
-    )
-    return [...overwritten, ...[INITIAL, ...direct].map((other): Edge => [other, txn])]
-  })
+    if (level === 'causal') ancestors.push(withAncestors(direct, ancestors))
+    for (const [at, source] of sources.entries()) {
+      const key = (ops[at] as Operation)[1]
+      const visible = level === 'causal' ? ancestors[txn] : level === 'read-atomic' ? direct : sources.slice(0, at)
+      for (const other of visible ?? [])
+        if (other !== source && writes(history[other] ?? { ops: [] }, key)) edges.push([other, source])
+    }
+    for (const other of [INITIAL, ...direct]) edges.push([other, txn])
+  }
+  return edges
+}
+
+function withAncestors(txns: readonly number[], ancestors: readonly ReadonlySet<number>[]): Set<number> {
+  const all = new Set<number>()
+  // The latest transaction comes first, because its ancestors usually include most of the others.
+  for (const txn of txns.toSorted((a, b) => b - a)) {
+    if (all.has(txn)) continue
+    all.add(txn)
+    for (const ancestor of ancestors[txn] ?? []) all.add(ancestor)
+  }
+  return all
 }
 
 /** Returns a random order that respects the edges, or undefined if they have a cycle. */
 function orderWith(edges: readonly Edge[], below: (bound: number) => number): number[] | undefined {
-  const waiting = Map.groupBy(edges, ([, after]) => after)
-  if (waiting.has(INITIAL)) return undefined
+  const incoming = Map.groupBy(edges, (edge) => edge[1])
+  if (incoming.has(INITIAL)) return undefined
+  const outgoing = Map.groupBy(edges, (edge) => edge[0])
+  const waiting = [...incoming.keys()]
+  const blockers: number[] = []
+  for (const [txn, own] of incoming) blockers[txn] = own.filter((edge) => incoming.has(edge[0])).length
   const order: number[] = []
-  while (waiting.size > 0) {
-    const ready = [...waiting].filter(([, own]) => own.every(([before]) => !waiting.has(before))).map(([txn]) => txn)
+  while (waiting.length > 0) {
+    const ready = waiting.filter((txn) => blockers[txn] === 0)
     if (ready.length === 0) return undefined
-    order.push(ready[below(ready.length)] as number)
-    waiting.delete(order.at(-1) as number)
+    const next = ready[below(ready.length)] as number
+    order.push(next)
+    waiting.splice(waiting.indexOf(next), 1)
+    for (const [, after] of outgoing.get(next) ?? []) blockers[after] = (blockers[after] as number) - 1
   }
   return order
 }
@@ -84,7 +111,7 @@ describe.each(['monotonic-read-committed', 'read-atomic', 'causal'] as const)(
 
     it('get the same verdict as from a direct computation of the axioms', () => {
       const verdicts = SEEDS.map((seed) => {
-        const history = staleHistory(seed).map(({ status: _, ...committed }) => committed)
+        const history = historyOf(seed).map(({ status: _, ...committed }) => committed)
         const verdict = orderWith(edgesOf(history, guaranteeOf(seed)), draws(seed)) ? 'kept' : 'violated'
         expect(checkIsolation(history, guaranteeOf(seed)).verdict, `seed ${seed}`).toBe(verdict)
         return verdict
@@ -94,14 +121,15 @@ describe.each(['monotonic-read-committed', 'read-atomic', 'causal'] as const)(
 
     it('pass the replay in exactly the commit orders that the axioms allow', () => {
       const results = SEEDS.flatMap((seed) => {
-        const history = staleHistory(seed)
+        const history = historyOf(seed)
         const edges = edgesOf(history, guaranteeOf(seed))
         const below = draws(seed)
         const first = orderWith(edges, below) ?? [...history.keys()]
         return Array.from({ length: 10 }, () => {
           const at = below(first.length - 1)
           const order = first.toSpliced(at, 2, ...first.slice(at, at + 2).reverse())
-          const isRight = edges.every(([before, after]) => order.indexOf(before) < order.indexOf(after))
+          const places = new Map(order.map((txn, place) => [txn, place]))
+          const isRight = edges.every((edge) => (places.get(edge[0]) ?? -1) < (places.get(edge[1]) ?? -1))
           expect(replayProblem(history, guaranteeOf(seed), { order }) === undefined, `seed ${seed}`).toBe(isRight)
           return isRight
         })

@@ -2,6 +2,7 @@
  * Compares the search with brute-force implementations on random histories. Its verdict must always be right, and both
  * legal and illegal histories must be frequent.
  */
+import assert from 'node:assert/strict'
 import {
   casRegister,
   checkOperations,
@@ -35,16 +36,15 @@ function compare<State, Input, Output>(
   const outcome = checkOperations(model, operations)
   const wanted = expected ? 'linearizable' : 'violation'
   if (outcome.type !== wanted) expect.fail(`${outcome.type}, not ${wanted}: ${JSON.stringify(operations)}`)
-  if (outcome.type === 'linearizable') expect(replayProblem(model, operations, outcome.order)).toBe(undefined)
+  if (outcome.type === 'linearizable') assert.equal(replayProblem(model, operations, outcome.order), undefined)
   if (outcome.type === 'violation') {
     // This checks that the search blames the right return: the history is linearizable up to just before that return,
     // and not linearizable with it.
     const end = operations[outcome.failed]?.return as number
-    expect(isLinearizableByBruteForce(model, cutAt(operations, end - 0.5))).toBe(true)
-    expect(isLinearizableByBruteForce(model, cutAt(operations, end))).toBe(false)
-    expect(replayProblem(model, cutAt(operations, end - 0.5), reindex(operations, end - 0.5, outcome.deepest))).toBe(
-      undefined,
-    )
+    const before = cutAt(operations, end - 0.5)
+    assert.equal(isLinearizableByBruteForce(model, before), true)
+    assert.equal(isLinearizableByBruteForce(model, cutAt(operations, end)), false)
+    assert.equal(replayProblem(model, before, reindex(operations, end - 0.5, outcome.deepest)), undefined)
   }
   counts[wanted]++
   if (operations.some((operation) => operation.return === undefined)) counts.crashed++

@@ -12,10 +12,9 @@ export function isLinearizableByBruteForce<State, Input, Output>(
   function explore(state: State, left: readonly Operation<Input, Output>[]): boolean {
     if (left.every((operation) => operation.return === undefined)) return true
     return left.some((next) => {
-      const rest = left.filter((operation) => operation !== next)
-      if (rest.some((other) => other.return !== undefined && other.return < next.call)) return false
+      if (mustWait(next, left)) return false
       const after = model.step(state, next.input, next.output)
-      return after !== ILLEGAL && explore(after, rest)
+      return after !== ILLEGAL && explore(after, without(next, left))
     })
   }
   return explore(model.init, operations)
@@ -30,12 +29,15 @@ export function isVersionedLinearizableByBruteForce(
   revisionMax: number,
 ): boolean {
   type Register = { readonly revision: number; readonly value: number | null }
+  const everyRevision = upTo(revisionMax)
   function explore(register: Register, left: readonly ConcreteOperation[]): boolean {
     if (left.every((operation) => operation.return === undefined)) return true
     return left.some((next) => {
-      const rest = left.filter((operation) => operation !== next)
-      if (rest.some((other) => other.return !== undefined && other.return < next.call)) return false
-      return successors(register, next).some((after) => explore(after, rest))
+      if (mustWait(next, left)) return false
+      const afters = successors(register, next)
+      if (afters.length === 0) return false
+      const rest = without(next, left)
+      return afters.some((after) => explore(after, rest))
     })
   }
   function successors(register: Register, { change, from, revision, seen }: ConcreteOperation): Register[] {
@@ -44,7 +46,7 @@ export function isVersionedLinearizableByBruteForce(
       return refusalHolds && seen.revision === register.revision && seen.value === register.value ? [register] : []
     }
     if (change === undefined || (from !== undefined && register.value !== from)) return []
-    const revisions = revision === undefined ? upTo(revisionMax) : [revision]
+    const revisions = revision === undefined ? everyRevision : [revision]
     return revisions.filter((made) => made > register.revision).map((made) => ({ revision: made, value: change }))
   }
   return explore({ revision: 0, value: null }, operations)
@@ -64,7 +66,20 @@ export type ConcreteOperation = {
 }
 
 function upTo(last: number): number[] {
-  return Array.from({ length: last }, (_, i) => i + 1)
+  const numbers: number[] = []
+  for (let number = 1; number <= last; number++) numbers.push(number)
+  return numbers
+}
+
+type Timed = { readonly call: number; readonly return?: number | undefined }
+
+/** Returns true if another operation in `left` returned before `next` was called. */
+function mustWait(next: Timed, left: readonly Timed[]): boolean {
+  return left.some((other) => other !== next && other.return !== undefined && other.return < next.call)
+}
+
+function without<Item>(item: Item, items: readonly Item[]): Item[] {
+  return items.filter((other) => other !== item)
 }
 
 /**

@@ -44,9 +44,10 @@ function bent(random: Random, victim: number) {
   }
 }
 
-function coarse({ call, return: end, ...operation }: Operation<unknown, unknown>): Operation<unknown, unknown> {
+function coarse({ input, output, call, return: end }: Operation<unknown, unknown>): Operation<unknown, unknown> {
   const from = Math.floor(call / 2)
-  return { ...operation, call: from, ...(end === undefined ? {} : { return: Math.max(from + 1, Math.floor(end / 2)) }) }
+  if (end === undefined) return output === undefined ? { input, call: from } : { input, call: from, output }
+  return { input, call: from, output, return: Math.max(from + 1, Math.floor(end / 2)) }
 }
 
 export function* ofObject(object: AnyObject, count: number): Generator<AnyOperations> {

@@ -31,11 +31,8 @@ export function objectHistory<State, Input, Output>(
   shape: Shape,
 ): readonly Operation<Input, Output>[] {
   const operations: Operation<Input, Output>[] = []
-  const clients = Array.from({ length: shape.clients }, (_, name) => ({
-    name,
-    running: undefined as Running<Input, Output> | undefined,
-    last: undefined as Input | undefined,
-  }))
+  const clients: { name: number; running: Running<Input, Output> | undefined; last: Input | undefined }[] = []
+  for (let name = 0; name < shape.clients; name++) clients.push({ name, running: undefined, last: undefined })
   let names = shape.clients
   let state = object.model.init
   let values = 0
@@ -77,7 +74,8 @@ export function objectHistory<State, Input, Output>(
       const truth = running.answer.output
       const range = Math.max(3, shape.values, values)
       const output = random.fraction() < shape.lieRate ? object.falsify(random, running.input, truth, range) : truth
-      operations[running.index] = { ...(operations[running.index] as Operation<Input, Output>), output, return: at }
+      const { input, call } = operations[running.index] as Operation<Input, Output>
+      operations[running.index] = { input, call, output, return: at }
       client.running = undefined
       client.last = running.input
     }

@@ -86,11 +86,11 @@ export const queueObject: TestObject<string, QueueInput, number | null> = {
     name: 'queue',
     init: '',
     step(state, { f, value }, output) {
-      const items = state === '' ? [] : state.split(',')
-      if (f === 'enqueue') return [...items, value].join()
-      if (output === undefined) return items.slice(1).join()
-      if (output === null) return state === '' ? state : ILLEGAL
-      return items[0] === String(output) ? items.slice(1).join() : ILLEGAL
+      if (f === 'enqueue') return state === '' ? `${value}` : `${state},${value}`
+      if (state === '') return output === undefined || output === null ? state : ILLEGAL
+      if (output !== undefined && output !== Number.parseInt(state, 10)) return ILLEGAL
+      const comma = state.indexOf(',')
+      return comma === -1 ? '' : state.slice(comma + 1)
     },
     isReadOnly: ({ f }, output) => f === 'dequeue' && output === null,
     describe: ({ f, value }, output) => `${f} ${value ?? output}`,

@@ -35,8 +35,8 @@ export class Leading<State> {
       this.count++
       return true
     }
-    if (alike.some((other) => (other.done & ~done) === 0n)) return false
-    const left = alike.filter((other) => (done & ~other.done) !== 0n)
+    if (alike.some((other) => (other.done & done) === other.done)) return false
+    const left = alike.filter((other) => (other.done & done) !== done)
     left.push(configuration)
     this.count += left.length - alike.length
     this.#alike.set(name, left)
