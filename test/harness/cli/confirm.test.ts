@@ -9,7 +9,7 @@ import { invalidRun, validRun } from '../../support/sample-run.ts'
 import { unpacked } from '../../support/unpacked.ts'
 
 /** This simulated run allows stale reads, so its verdict is invalid. */
-const STALE = ['run', '--system', 'raft-kv', '--set', 'reads=serializable', '--nemesis', 'partition', '--time', '3s']
+const STALE = 'run --system raft-kv --set reads=serializable --nemesis partition --time 3s --rate 200'.split(' ')
 
 function folderWith(history: string): string {
   const directory = join(temporaryFolder(), 'run')

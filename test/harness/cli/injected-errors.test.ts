@@ -206,7 +206,7 @@ it('a bundle that cannot be written causes a warning and does not change the ver
   vi.mocked(writeBundle).mockRejectedValue(new EnvironmentError('STORE_FULL', 'no space left'))
   const args = ['--system', 'raft-kv', '--set', 'reads=serializable', '--nemesis', 'none', '--time', '2s']
   const out = temporaryFolder()
-  const run = await ordealHere(['run', ...args, '--seed', '1', '--confirm', '1', '--out', out])
+  const run = await ordealHere(['run', ...args, '--rate', '100', '--seed', '1', '--confirm', '1', '--out', out])
   expect(run.exitCode).toBe(1)
   expect(run.stdout).toContain('✗ INVALID')
   expect(run.stdout).not.toContain('bundle')
