@@ -30,6 +30,8 @@ const RUN = [
   'kill,partition',
   '--time',
   '10s',
+  '--rate',
+  '100',
   '--seed',
   '7',
 ]

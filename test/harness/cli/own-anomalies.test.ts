@@ -13,7 +13,7 @@ const OVERDRAFT = {
   meaning: MEANING,
   samples: [{ invalid: [{ f: 'read', returns: -1 }], valid: [{ f: 'read', returns: 0 }] }],
 }
-const RUN = ['run', '--workload', './ledger.mjs', '--nemesis', 'none', '--time', '1s']
+const RUN = ['run', '--workload', './ledger.mjs', '--nemesis', 'none', '--time', '1s', '--rate', '50']
 
 function folderWith(anomalies: object | undefined): string {
   const folder = temporaryFolder()

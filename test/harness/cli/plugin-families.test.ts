@@ -9,7 +9,7 @@ import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
 const family = (fields = '') => `import { FAULT_FAMILIES } from 'ordeal'
 const pause = FAULT_FAMILIES.find(({ type }) => type === 'pause')
 export default { ...pause, type: 'nap', plan: (...given) => ({ ...pause.plan(...given), type: 'nap' }), ${fields} }`
-const RUN = ['run', '--time', '5s', '--seed', '1', '--nemesis']
+const RUN = ['run', '--time', '5s', '--rate', '50', '--seed', '1', '--nemesis']
 
 describe('a fault family of a plugin', () => {
   it.each(['nap:leader', './nap.mjs'])(

@@ -14,7 +14,7 @@ function run([f, key, value]) {
 }
 
 createServer((request, response) => {
-  if (READ_ONLY === 'yes' && request.method === 'PUT') return request.destroy()
+  if (READ_ONLY === 'yes' && request.method === 'PUT') return response.writeHead(403).end('null')
   let body = ''
   request.on('data', (text) => {
     body += text
