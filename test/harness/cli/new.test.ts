@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process'
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { ordeal, temporaryFolder } from '../../support/ordeal-command.ts'
+import { type Ended, ordeal, ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 import { type Snippet, typeErrors } from '../../support/snippets.ts'
 import { ROOT } from '../../support/source-files.ts'
 import { installFromHere, typeLine } from '../../support/typed-lines.ts'
@@ -13,10 +13,22 @@ const KINDS = ['system', 'workload', 'checker', 'model', 'nemesis', 'scenario']
 const VITEST_CONFIG = `const resolve = { conditions: ['ordeal-source', 'node', 'import', 'module', 'default'] }
 export default { resolve, ssr: { resolve }, test: { server: { deps: { external: [/\\/harness\\//] } } } }`
 
-/** Runs vitest on the generated test in this folder, after shortening its runs from 10 s to 3 s. */
+/** Runs `ordeal new` in this folder. The command loads no plugin, so it needs no process of its own. */
+async function newIn(folder: string, ...args: readonly string[]): Promise<Ended> {
+  const before = process.cwd()
+  process.chdir(folder)
+  try {
+    return await ordealHere(['new', ...args])
+  } finally {
+    process.chdir(before)
+  }
+}
+
+/** Runs vitest on the generated test in this folder, after lowering the rate of its runs and shortening those of 10 s. */
 function testsIn(folder: string) {
   const test = join(folder, 'mine.test.ts')
-  writeFileSync(test, readFileSync(test, 'utf8').replace("time: '10s'", "time: '3s'"))
+  const code = readFileSync(test, 'utf8').replace("time: '10s'", "time: '3s'")
+  writeFileSync(test, code.replace('time: ', 'rate: 200, time: '))
   symlinkSync(join(ROOT, 'node_modules/vitest'), join(folder, 'node_modules/vitest'))
   writeFileSync(join(folder, 'vitest.config.mjs'), VITEST_CONFIG)
   const args = [join(ROOT, 'node_modules/vitest/vitest.mjs'), 'run', '--root', folder, '--reporter=verbose']
@@ -31,7 +43,7 @@ describe('ordeal new', () => {
     const written: Snippet[] = []
     for (const kind of KINDS) {
       const name = `my-${kind}`
-      const made = await ordeal(['new', kind, name], { cwd: folder })
+      const made = await newIn(folder, kind, name)
       const more = kind === 'system' ? `${name}.server.mjs\n${name}.client.mjs\n` : ''
       expect([made.exitCode, made.stdout], made.stderr).toEqual([0, `${name}.ts\n${name}.test.ts\n${more}`])
       for (const file of [`${name}.ts`, `${name}.test.ts`])
@@ -41,7 +53,7 @@ describe('ordeal new', () => {
     for (const { code } of written) {
       const [line] = /npx ordeal (run|guarantees) .*--system raft-kv.*/.exec(code) ?? []
       if (line !== undefined)
-        expect(typeLine(line.replace('--time 10s', '--time 2s'), folder)).toMatch(/VALID|held 1\/1/)
+        expect(typeLine(line.replace('--time 10s', '--time 2s --rate 200'), folder)).toMatch(/VALID|held 1\/1/)
     }
   }, 180_000)
 
@@ -55,7 +67,7 @@ describe('ordeal new', () => {
   ])('generates a %s with a test that passes', async (kind, test) => {
     const folder = temporaryFolder()
     installFromHere(folder)
-    await ordeal(['new', kind, 'mine'], { cwd: folder })
+    await newIn(folder, kind, 'mine')
     const { status, stdout, stderr } = testsIn(folder)
     expect(status, stdout + stderr).toBe(0)
     expect(stdout).toContain(test)
@@ -79,7 +91,7 @@ describe('ordeal new', () => {
   it('generates a scenario whose test, once the scenario is broken, fails and names the fact that does not hold', async () => {
     const folder = temporaryFolder()
     installFromHere(folder)
-    await ordeal(['new', 'scenario', 'mine'], { cwd: folder })
+    await newIn(folder, 'scenario', 'mine')
     const file = join(folder, 'mine.ts')
     writeFileSync(file, readFileSync(file, 'utf8').replace("['read'], VALUE", "['read'], VALUE + 1"))
     const { status, stdout, stderr } = testsIn(folder)
@@ -89,7 +101,7 @@ describe('ordeal new', () => {
 
   it('generates a model that a run checks its history against, so that a wrong model makes the run invalid', async () => {
     const folder = temporaryFolder()
-    await ordeal(['new', 'model', 'my-model'], { cwd: folder })
+    await newIn(folder, 'model', 'my-model')
     const file = join(folder, 'my-model.ts')
     // The wrong model forgets every element that is a multiple of ten, but raft-kv keeps them.
     const wrong = readFileSync(file, 'utf8').replace(
@@ -105,6 +117,8 @@ describe('ordeal new', () => {
       'none',
       '--time',
       '2s',
+      '--rate',
+      '200',
       '--seed',
       '3',
       '--expect',
@@ -117,7 +131,7 @@ describe('ordeal new', () => {
 
   it('generates a checker that detects a duplicate element', async () => {
     const folder = temporaryFolder()
-    await ordeal(['new', 'checker', 'my-checker'], { cwd: folder })
+    await newIn(folder, 'checker', 'my-checker')
     const file = join(folder, 'my-checker.ts')
     writeFileSync(
       file,
@@ -127,7 +141,7 @@ describe('ordeal new', () => {
       ),
     )
     const args = ['run', '--workload', file, '--nemesis', 'none', '--time', '2s', '--expect', 'invalid:added-twice']
-    const { exitCode, stderr } = await ordeal(args, { cwd: folder })
+    const { exitCode, stderr } = await ordeal([...args, '--rate', '200'], { cwd: folder })
     expect(exitCode, stderr).toBe(0)
     writeFileSync(join(folder, 'alone.jsonl'), readFileSync(join(folder, 'runs/latest/history.jsonl')))
     const alone = await ordeal(['check', 'alone.jsonl', '--plugin', file, '--checker', 'my-checker'], { cwd: folder })
@@ -138,7 +152,7 @@ describe('ordeal new', () => {
     [['sistem', 'x'], "Did you mean 'system'?"],
     [['system', 'My KV'], 'small letters'],
   ])('rejects the arguments %j with a usage error', async (args, why) => {
-    const { exitCode, stderr } = await ordeal(['new', ...args], { cwd: temporaryFolder() })
+    const { exitCode, stderr } = await newIn(temporaryFolder(), ...args)
     expect([exitCode, stderr]).toEqual([2, expect.stringContaining(why)])
   })
 

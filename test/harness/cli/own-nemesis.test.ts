@@ -130,7 +130,7 @@ describe('a nemesis from a user’s file', () => {
     const file = written(code)
     const out = temporaryFolder()
     const args = ['--set', 'reads=serializable', '--nemesis', `${file},partition`, '--time', '3s', '--seed', '1']
-    const first = await ordeal(['run', ...args, '--confirm', '1', '--out', out])
+    const first = await ordeal(['run', ...args, '--rate', '200', '--confirm', '1', '--out', out])
     expect([first.exitCode, first.stdout]).toEqual([1, expect.stringContaining('the same history byte for byte')])
     rmSync(file)
 
