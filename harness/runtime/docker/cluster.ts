@@ -109,8 +109,7 @@ export async function startCluster(system: ContainerSystem, options: ClusterOpti
   let proxy: PeerProxy | undefined
   let wallClocks: WallClockPort | undefined
   let limits: LimitWatch | undefined
-  // The cleanup waits for the start to settle, since a container that is still being created when a signal arrives
-  // would escape it.
+  // The cleanup waits for the start to settle, or it would miss a container that is being created when a signal comes.
   const stop = undoLater(async () => {
     await started.promise
     limits?.stop()
@@ -126,8 +125,7 @@ export async function startCluster(system: ContainerSystem, options: ClusterOpti
     const own = await createLease(engine.docker, helperImage, labels)
     lease = own
     const taken = own.take()
-    // Avoid an unhandled rejection. The promise is awaited only after `proxy` is set, so that the cleanup after a
-    // failure stops the proxy too.
+    // This avoids an unhandled rejection. `taken` is awaited after `proxy` is set, so a failure also stops the proxy.
     taken.catch(() => {})
     const planned = await planNodes(system, options, engine, labels)
     proxy = planned.proxy
