@@ -8,6 +8,7 @@ import { createServer } from 'node:http'
 import { delimiter, dirname, join } from 'node:path'
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { temporaryFolder } from '../support/ordeal-command.ts'
+import { processIdsIn } from '../support/process-ids.ts'
 import { ROOT } from '../support/source-files.ts'
 
 /** These tools are taken from the real machine. They change only the files that they are given. */
@@ -111,11 +112,9 @@ class Machine {
   }
 
   endEngines(): void {
-    const file = join(this.root, 'started')
-    const pids = existsSync(file) ? readFileSync(file, 'utf8').trim().split('\n') : []
-    for (const pid of pids) {
+    for (const pid of processIdsIn(join(this.root, 'started'))) {
       try {
-        process.kill(Number(pid))
+        process.kill(pid)
       } catch {
         // The process has already ended.
       }
@@ -266,7 +265,7 @@ describe('scripts/engine where no engine is installed', () => {
     const announced = /will be changed.*\n.*install packages by apt-get.*: docker\.io mmdebstrap\n/
     await vi.waitFor(() => expect(output.text).toMatch(announced))
     expect(machine.files()).toEqual(before)
-    process.kill(-(child.pid ?? 0), 'SIGKILL')
+    process.kill(-Number(child.pid), 'SIGKILL')
     await ended
     expect(machine.files()).toEqual(before)
     expect(readFileSync(join(machine.root, 'usr/sbin/policy-rc.d'), 'utf8')).toBe('of the owner')

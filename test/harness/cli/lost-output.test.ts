@@ -2,11 +2,12 @@
  * These tests run a command that can no longer write its output, because its terminal was closed or the disk is full.
  */
 import { spawn, spawnSync } from 'node:child_process'
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { lookAt } from '../../../harness/runtime/docker/process-identity.ts'
 import { SHIM, temporaryFolder } from '../../support/ordeal-command.ts'
+import { processIdsIn } from '../../support/process-ids.ts'
 
 const COMMAND = [process.execPath, SHIM]
 
@@ -31,7 +32,7 @@ it('a run ends when its terminal is closed', async () => {
   terminal.stdout.on('data', (text) => (screen += String(text)))
   await expect.poll(() => screen, { timeout: 20_000 }).toContain('main')
   expect(existsSync(file)).toBe(true)
-  const pid = Number(readFileSync(file, 'utf8'))
+  const pid = Number(processIdsIn(file)[0])
   onTestFinished(() => {
     if (lookAt(pid) !== 'none') process.kill(pid, 'SIGKILL')
   })

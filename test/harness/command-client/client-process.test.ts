@@ -3,13 +3,13 @@
  * client.
  */
 import { spawn } from 'node:child_process'
-import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as later } from 'node:timers/promises'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { commandClients } from '../../../harness/command-client/command-client.ts'
 import { lookAt } from '../../../harness/runtime/docker/process-identity.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
+import { processIdsIn } from '../../support/process-ids.ts'
 
 /** Clients that write their own and their children's process ids to a file, and do not exit when their input closes. */
 const STUBBORN = {
@@ -32,9 +32,8 @@ const STUBBORN = {
 const WITHIN_MS = 5_000
 
 async function processesIn(file: string, count: number): Promise<readonly number[]> {
-  const read = () => (existsSync(file) ? readFileSync(file, 'utf8').trim().split('\n').map(Number) : [])
-  await expect.poll(() => read().length, { timeout: 20_000 }).toBe(count)
-  const pids = read()
+  await expect.poll(() => processIdsIn(file).length, { timeout: 20_000 }).toBe(count)
+  const pids = processIdsIn(file)
   onTestFinished(() => {
     for (const pid of pids.filter(isRunning)) process.kill(pid, 'SIGKILL')
   })
