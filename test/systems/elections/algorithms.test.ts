@@ -7,8 +7,8 @@ import { type ScenarioOptions, scenarioFromOptions } from '../../../harness/scen
 import { ALGORITHMS } from '../../../systems/elections/index.ts'
 
 /**
- * The first seed that shows each of the rare defects. The search starts there to save time, and goes on if a change to
- * the simulator makes that seed pass.
+ * The first seed that shows each of the rare defects. The search starts there to save time. If that seed passes, it
+ * continues up to seed DEFECT_SEEDS, which is the last one that `ordeal elections` tries by default.
  */
 const FIRST_SEEDS: { readonly [systemAndDefect: string]: number } = {
   'ring never-repeats': 370,
@@ -55,7 +55,7 @@ describe.each(ALGORITHMS)('the election algorithm $name', { timeout: 120_000 }, 
 
   it.each(Object.keys(defects))('violates a guarantee with the defect %s', (defect) => {
     const first = FIRST_SEEDS[`${system} ${defect}`] ?? 1
-    const { violations } = runSeeds({ system, defect, first, count: DEFECT_SEEDS })
+    const { violations } = runSeeds({ system, defect, first, count: DEFECT_SEEDS - first + 1 })
     expect(violations[0]?.name).toMatch(/leader|two-values|token|lease/)
   })
 })
