@@ -53,6 +53,8 @@ export type ContainerSpec = {
    * The paths in the container whose data survives a kill and restart. Each becomes a volume that lasts for the run.
    */
   readonly dataPaths: readonly string[]
+  /** The user that runs the server, as in `docker run --user`. The default is the image's user. */
+  readonly user?: string
   /** The privileges of the server. The default is what the engine grants every container. */
   readonly rights?: ContainerRights
   /**
@@ -139,6 +141,16 @@ export type ContainerSystem = SystemFacts & {
   /** The versions for which ordeal can build an image. The first is the default. */
   readonly versions: readonly string[]
   image(version: string): ImageRecipe
+  /**
+   * Returns the name under which the vendor publishes this version, such as 'rabbitmq:4.1.0-management'. The version
+   * need not be one of `versions`. `container` must be able to start that image as well as ordeal's own.
+   */
+  vendorImage?(version: string): string
+  /**
+   * A command that prints the server's version, which is the first number in its output that has a dot. It runs once in
+   * an image that the user names, so that `container` knows which options that server accepts.
+   */
+  readonly versionCommand?: readonly string[]
   /** The image of a system that has no `versions`. */
   readonly ownImage?: ImageSource
   /**

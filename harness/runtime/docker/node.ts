@@ -123,6 +123,7 @@ async function startServer(
     .withEnvironment({ ...spec.environment })
     .withRights(spec.rights)
     .withLimits({ ...(spec.memoryLimit !== undefined && { memoryBytes: spec.memoryLimit }), ...setting.limits })
+  if (spec.user !== undefined) container.withUser(spec.user)
   for (const { name, path } of volumes) container.withVolume(name, path)
   return (await container.start()).getId()
 }
