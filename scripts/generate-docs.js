@@ -3,16 +3,12 @@
  * the sources directly, so it needs no build.
  */
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
-import { registerHooks } from 'node:module'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 const FOLDER = join(dirname(dirname(fileURLToPath(import.meta.url))), 'docs', 'generated')
 
-registerHooks({
-  resolve: (specifier, context, nextResolve) =>
-    nextResolve(specifier, { ...context, conditions: [...context.conditions, 'ordeal-source'] }),
-})
+await import('../harness/from-source.js')
 const { referencePages } = await import('./docs/reference-pages.ts')
 
 mkdirSync(FOLDER, { recursive: true })

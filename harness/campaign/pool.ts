@@ -22,7 +22,7 @@ export type PoolOptions = {
    */
   readonly lookAhead?: number
   /** On abort, the stream throws the signal's reason, and the workers are terminated even in the middle of a task. */
-  readonly signal?: AbortSignal
+  readonly signal?: AbortSignal | undefined
 }
 
 /**

@@ -11,7 +11,7 @@ import { EVERY_TARGET } from '../core/faults/fault.ts'
 import { ISOLATION_NAMES } from '../core/isolation.ts'
 import { serverAt } from '../core/server-address.ts'
 import { takesConnections } from '../runtime/takes-connections.ts'
-import { requireShape } from './shape.ts'
+import { nonEmpty, requireShape } from './shape.ts'
 import type { LocalSystemDefinition, SystemDefinition } from './system-definition.ts'
 
 /** The read that tests whether a node is ready. Its key is never written, so it disturbs no workload. */
@@ -22,7 +22,6 @@ const MOST_NODES = 9
  */
 const NO_COMMAND = /exit code 12[67]\b/
 
-const nonEmpty = v.pipe(v.string(), v.minLength(1))
 const func = v.function()
 const name = v.pipe(v.string(), v.regex(/^[a-z][a-z0-9-]*$/, 'small letters, digits and dashes, a letter first'))
 const image = v.union(

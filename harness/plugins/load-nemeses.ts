@@ -3,6 +3,7 @@
  * them. The families are validated before a run starts, and the results of their functions at every call, so that a bug
  * in them is reported as the plugin's.
  */
+
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import * as v from 'valibot'
@@ -13,7 +14,7 @@ import { PluginError, UsageError } from '../core/errors.ts'
 import { EVERY_TARGET } from '../core/faults/fault.ts'
 import { nearestName } from '../core/nearest.ts'
 import { importPlugin, isScript } from './import-plugin.ts'
-import { requireShape } from './shape.ts'
+import { nonEmpty, requireShape } from './shape.ts'
 
 /** The fault families that each of the user's files exports, keyed by the path as the user typed it. */
 export type OwnNemeses = ReadonlyMap<string, readonly FaultFamily[]>
@@ -80,7 +81,6 @@ function requireScript(path: string, file: string): void {
   if (!existsSync(file)) throw new UsageError('NEMESIS_FILE_MISSING', `there is no file ${file}`, { facts: { file } })
 }
 
-const nonEmpty = v.pipe(v.string(), v.minLength(1))
 const port = v.pipe(
   v.string(),
   v.check(

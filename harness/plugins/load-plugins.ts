@@ -3,6 +3,7 @@
  * `--system ./mine.ts`, `--workload ./mine.ts` and `--plugin ./mine.ts`. A file's default export is one such part or an
  * array of them. Each part is validated before anything starts.
  */
+
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import * as v from 'valibot'
@@ -13,7 +14,7 @@ import { SCENARIOS } from '../directed/index.ts'
 import { WORKLOADS } from '../workloads/index.ts'
 import { importPlugin, isPluginPath, type UserCode } from './import-plugin.ts'
 import { addFamily } from './load-nemeses.ts'
-import { requireShape } from './shape.ts'
+import { nonEmpty, requireShape } from './shape.ts'
 
 export type LoadedPlugin = UserCode & {
   /** The names of the systems, workloads and scenarios that the plugin added. */
@@ -36,7 +37,6 @@ type Kind = {
 }
 
 const name = v.pipe(v.string(), v.regex(/^[a-z][a-z0-9-]*$/, 'small letters, digits and dashes, a letter first'))
-const nonEmpty = v.pipe(v.string(), v.minLength(1))
 const func = v.function()
 
 const sampleOperation = v.strictObject({

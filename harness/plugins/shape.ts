@@ -3,6 +3,8 @@ import * as v from 'valibot'
 import { PluginError } from '../core/errors.ts'
 import { nearestName } from '../core/nearest.ts'
 
+export const nonEmpty: v.GenericSchema<string> = v.pipe(v.string(), v.minLength(1))
+
 type Blame = {
   readonly code: string
   /** The origin of the value, with which the error message begins. */

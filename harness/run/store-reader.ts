@@ -1,11 +1,12 @@
 /** Reads the files of a run's folder. Histories are read in chunks. */
+
 import { closeSync, existsSync, openSync, readFileSync, readSync } from 'node:fs'
 import { join } from 'node:path'
 import { EnvironmentError, UsageError } from '../core/errors.ts'
 import { HistoryParser, type ParsedHistory } from '../core/history/history-file.ts'
 import { RECORD_FORMAT, type RunRecord, type Schedule } from '../core/results/record.ts'
 import { parseScenario, type Scenario } from '../core/scenario.ts'
-import { HISTORY_FILE, RECORD_FILE, SCENARIO_FILE, SCHEDULE_FILE } from './store.ts'
+import { HISTORY_FILE, isRun, RECORD_FILE, SCENARIO_FILE, SCHEDULE_FILE } from './store.ts'
 
 const CHUNK_BYTES = 1 << 20
 
@@ -34,11 +35,6 @@ export type StoredRun = {
   readonly scenario: Scenario
   readonly schedule?: Schedule
   readonly record?: RunRecord
-}
-
-/** Returns true if the folder holds a run. */
-export function isRun(directory: string): boolean {
-  return existsSync(join(directory, SCENARIO_FILE))
 }
 
 /** Reads a run's folder. Throws UsageError NOT_A_RUN, SCENARIO_FORMAT or RECORD_FORMAT. */

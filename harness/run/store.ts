@@ -212,3 +212,8 @@ function guarded<Result>(path: string, write: () => Result): Result {
     throw storeError(path, error)
   }
 }
+
+/** Returns true if the folder holds a run. */
+export function isRun(directory: string): boolean {
+  return existsSync(join(directory, SCENARIO_FILE))
+}

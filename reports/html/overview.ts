@@ -21,7 +21,7 @@ import { liveCharts } from './charts/live-charts.ts'
 import type { BandColour } from './lanes.ts'
 import type { Content, Markup } from './markup.ts'
 import { html, joined, lines, NEWLINE } from './markup.ts'
-import { boxEntry, legend, lineEntry, WITNESS_END_ENTRY } from './svg.ts'
+import { boxEntry, legend, lineEntry, path, WITNESS_END_ENTRY } from './svg.ts'
 
 const MOST_FOUND_MARKS = 40
 
@@ -98,9 +98,9 @@ function rates({ binNs, ok, fail, info }: Bins, frame: Frame): Markup {
   const failTop = okTop.map((rate, i) => rate + (fail[i] ?? 0) * perSecond)
   return joined(
     valueAxis(frame, marks, 'ops/s'),
-    html`<path class="ok" d="${area(zero, okTop, binNs, frame, y)}"/>`,
-    html`<path class="fail" d="${area(okTop, failTop, binNs, frame, y)}"/>`,
-    html`<path class="info" d="${area(failTop, sums, binNs, frame, y)}"/>`,
+    path('ok', area(zero, okTop, binNs, frame, y)),
+    path('fail', area(okTop, failTop, binNs, frame, y)),
+    path('info', area(failTop, sums, binNs, frame, y)),
   )
 }
 

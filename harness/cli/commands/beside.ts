@@ -62,7 +62,7 @@ export async function beside(
       printMessage(`starting ${image}${files.length === 0 ? '' : ` with ${files.map(displayPath).join(', ')}`}`)
       return runInRunner(docker, {
         image,
-        args: args,
+        args,
         variables,
         files,
         out: out && resolve(out),

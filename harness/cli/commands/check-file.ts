@@ -2,14 +2,15 @@
  * This part of `ordeal check` decides who judges a file. All checkers judge a register history in ordeal's own format.
  * porcupine-ts alone judges files in other formats, and histories of other objects.
  */
+
 import { closeSync, openSync, readSync } from 'node:fs'
 import { checkFileText, checkFileTextInWorkers, formatOfFile, readFileText } from '../../../checkers/history-file.ts'
 import { MODELS } from '../../../checkers/linearizability/models/index.ts'
-import { OWN_MODELS } from '../../../checkers/linearizability/models/own.ts'
 import { EnvironmentError, UsageError } from '../../core/errors.ts'
 import { integer } from '../../scenario/option-values.ts'
 import { print } from '../terminal/output.ts'
 import type { CheckOptions } from './check-options.ts'
+import { isOwnModel } from './check-options.ts'
 
 /** This many bytes at the start of a file are enough to detect its format. */
 const START_BYTES = 1 << 16
@@ -30,11 +31,6 @@ export function isOwnHistory(path: string, { model, format, initial }: CheckOpti
     isOwnModel(model) ||
     MODELS.some(({ name, effect }) => name === model && effect !== undefined)
   )
-}
-
-/** Returns true if a plugin defined the model. */
-export function isOwnModel(model: string | undefined): boolean {
-  return OWN_MODELS.some(({ name }) => name === model)
 }
 
 /**

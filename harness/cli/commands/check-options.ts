@@ -1,5 +1,7 @@
 /** The options of `ordeal check`, and the steps that all kinds of input share. */
+
 import { assertNames, budgetIn, showProgress } from '../../../checkers/history-file.ts'
+import { OWN_MODELS } from '../../../checkers/linearizability/models/own.ts'
 import { type Budget, DEFAULT_BUDGET } from '../../contracts/checker.ts'
 import { UsageError } from '../../core/errors.ts'
 import type { History } from '../../core/history/history.ts'
@@ -39,9 +41,9 @@ export type CheckOptions = {
 }
 
 /** Throws if `--model` or `--format` has an unknown name, so that a typo is reported before a long history is read. */
-export function assertOptionNames(options: CheckOptions, hasOwnModel: boolean): void {
-  const { model: _, ...others } = options
-  assertNames(hasOwnModel ? others : options)
+export function assertOptionNames(options: CheckOptions): void {
+  const { model, ...others } = options
+  assertNames(isOwnModel(model) ? others : options)
 }
 
 /** Calls `check` with the limits from `--steps`, `--memory` and `--time-limit`, and shows progress if it takes long. */
@@ -86,4 +88,9 @@ export function wholeLines(path: string, { history, tornBytes }: ParsedHistory):
       `note: the last line of ${path} is torn (${tornBytes} bytes): the run was cut off. The ops before it are judged.`,
     )
   return history
+}
+
+/** Returns true if a plugin defined the model. */
+export function isOwnModel(model: string | undefined): boolean {
+  return OWN_MODELS.some(({ name }) => name === model)
 }

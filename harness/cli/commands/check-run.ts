@@ -19,12 +19,11 @@ import { codeKeptIn } from '../../plugins/plugin-files.ts'
 import { loadNamed } from '../../plugins/plugins-of-options.ts'
 import { isTrusted, requireTrust } from '../../plugins/trust.ts'
 import { isScriptRun, readAttempt } from '../../run/directed/attempt-files.ts'
-import { HISTORY_FILE } from '../../run/store.ts'
-import { isRun, readHistoryFile, readRun, type StoredRun } from '../../run/store-reader.ts'
+import { HISTORY_FILE, isRun } from '../../run/store.ts'
+import { readHistoryFile, readRun, type StoredRun } from '../../run/store-reader.ts'
 import { isKnownWorkload, workloadNamed } from '../../workloads/index.ts'
 import { EXIT, exitCodeOf } from '../exit-codes.ts'
 import { coloursOn, print, printColoured, printMessage } from '../terminal/output.ts'
-import { isOwnModel } from './check-file.ts'
 import { assertOptionNames, type CheckOptions, refuseWorkers, wholeLines, withinBudget } from './check-options.ts'
 
 /** Checks a stored run or attempt, or returns undefined if the path is neither. */
@@ -37,7 +36,7 @@ export async function checkStored(given: string, options: CheckOptions): Promise
   if (options.isolation !== undefined && !isRun(directory)) return undefined
   const run = readRun(directory)
   if (options.plugin?.length) await loadNamed({ plugin: options.plugin })
-  assertOptionNames(options, isOwnModel(options.model))
+  assertOptionNames(options)
   return withinBudget(given, options, (budget) =>
     checkRun(run, isFolder ? join(given, HISTORY_FILE) : given, options, budget),
   )

@@ -2,18 +2,19 @@
  * `ordeal check` judges a recorded history. It needs no engine and changes no file. Loading modules takes longer than
  * checking a small file, so each kind of input loads only its own part.
  */
-import { existsSync, statSync } from 'node:fs'
-import { basename, dirname, join } from 'node:path'
+
+import { statSync } from 'node:fs'
+import { basename, dirname } from 'node:path'
 import { UsageError } from '../../core/errors.ts'
 import { configFile } from '../../plugins/config-file.ts'
-import { HISTORY_FILE, SCENARIO_FILE } from '../../run/store.ts'
-import { checkFile, isOwnHistory, isOwnModel } from './check-file.ts'
+import { HISTORY_FILE, isRun } from '../../run/store.ts'
+import { checkFile, isOwnHistory } from './check-file.ts'
 import { assertOptionNames, type CheckOptions, withinBudget } from './check-options.ts'
 
 export async function check(given: string, options: CheckOptions): Promise<number> {
   const stats = statSync(given, { throwIfNoEntry: false })
   if (stats === undefined) throw new UsageError('NOT_FOUND', `there is no file ${given}`, { facts: { path: given } })
-  if (stats.isDirectory() || (basename(given) === HISTORY_FILE && existsSync(join(dirname(given), SCENARIO_FILE)))) {
+  if (stats.isDirectory() || (basename(given) === HISTORY_FILE && isRun(dirname(given)))) {
     const exitCode = await (await import('./check-run.ts')).checkStored(given, options)
     if (exitCode !== undefined) return exitCode
   }
@@ -31,9 +32,9 @@ export async function check(given: string, options: CheckOptions): Promise<numbe
 }
 
 async function loadAndAssertNames(options: CheckOptions): Promise<void> {
-  const { plugin = [], checker, model } = options
+  const { plugin = [], checker } = options
   if (plugin.length > 0 || configFile() !== undefined)
     await (await import('../../plugins/plugins-of-options.ts')).loadNamed({ plugin })
   if (checker !== undefined) checker.forEach((await import('../../../checkers/index.ts')).checkerNamed)
-  assertOptionNames(options, isOwnModel(model))
+  assertOptionNames(options)
 }

@@ -38,8 +38,8 @@ const WORKERS_MAX = 256
 export async function explore(options: ExploreOptions): Promise<number> {
   const campaign = campaignOf(options)
   const expected = options.expect === undefined ? undefined : expectationOf(options.expect)
-  const { system, settings, firstSeed, seeds, workers } = campaign
-  const tally = new Tally({ system, settings, firstSeed, marks: simulatedSystem(system).marks })
+  const { system, draw, firstSeed, seeds, workers } = campaign
+  const tally = new Tally({ system, settings: draw.settings, firstSeed, marks: simulatedSystem(system).marks })
   const started = performance.now()
   const printTally = () => {
     const { record } = tally
@@ -72,8 +72,7 @@ function campaignOf(options: ExploreOptions): Campaign {
     options.nodes === undefined ? {} : { nodes: integer('nodes', options.nodes, system.nodes.min, system.nodes.max) }
   return {
     system: system.name,
-    settings: settingsFromOptions(system, options.set ?? [], options.bug),
-    ...nodes,
+    draw: { settings: settingsFromOptions(system, options.set ?? [], options.bug), ...nodes },
     firstSeed,
     seeds: integer('seeds', options.seeds ?? SEEDS_DEFAULT, 1, Math.min(SEEDS_MAX, SEED_MAX - firstSeed + 1)),
     workers:

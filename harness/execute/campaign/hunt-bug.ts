@@ -61,7 +61,7 @@ async function searchSeeds(
   { budget, workers }: SeedSearch,
   observer: Observer,
 ): Promise<Pick<KillRow, 'seed' | 'searched'>> {
-  const campaign = { system: SYSTEM, settings: settingsWith(bug), firstSeed: 0, seeds: budget, workers }
+  const campaign = { system: SYSTEM, draw: { settings: settingsWith(bug) }, firstSeed: 0, seeds: budget, workers }
   let searched = 0
   for await (const { seed, result } of exploreSeeds(campaign, observer.signal)) {
     searched = seed + 1

@@ -15,8 +15,9 @@ import { partsOf, subjectOf } from './campaign-parts.ts'
 import type { Explored, ExploreTask } from './explore-seed.ts'
 import { keepCase } from './stored-case.ts'
 
-export type Campaign = DrawOptions & {
+export type Campaign = {
   readonly system: string
+  readonly draw: DrawOptions
   readonly firstSeed: number
   readonly seeds: number
   readonly workers: number
@@ -44,7 +45,7 @@ export async function runCampaign(
   tally: Tally,
   observer: Observer,
 ): Promise<void> {
-  const { system, firstSeed: _, seeds, workers: __, ...draw } = campaign
+  const { system, seeds, draw } = campaign
   const started = performance.now()
   let kept = 0
   for await (const { seed, result } of exploreSeeds(campaign, observer.signal)) {
@@ -65,12 +66,12 @@ export async function runCampaign(
 
 /** Yields the result of each seed of the campaign, in order, and writes no files. */
 export function exploreSeeds(campaign: Campaign, signal: AbortSignal | undefined): AsyncIterable<Explored> {
-  const { system, firstSeed, seeds, workers, ...draw } = campaign
+  const { system, firstSeed, seeds, workers, draw } = campaign
   function* tasks(): Generator<ExploreTask> {
     for (let i = 0; i < seeds; i++) yield { system, seed: firstSeed + i, draw }
   }
   const module = workerModule(import.meta.url, './explore-worker')
-  return inOrder<ExploreTask, Explored>(tasks(), { module, workers, ...(signal && { signal }) })
+  return inOrder<ExploreTask, Explored>(tasks(), { module, workers, signal })
 }
 
 /**

@@ -66,9 +66,9 @@ export async function* simulatedForms(
   }
 }
 
-function keepAttempt(plans: AttemptPlan, tries: number, out: string, observer: Observer): Tries {
+function keepAttempt(attemptPlan: AttemptPlan, tries: number, out: string, observer: Observer): Tries {
   return Array.from({ length: tries }, (_, i) =>
-    simulateAndKeep({ ...plans, plan: { ...plans.plan, attempt: i + 1 } }, out, observer),
+    simulateAndKeep({ ...attemptPlan, plan: { ...attemptPlan.plan, attempt: i + 1 } }, out, observer),
   )
 }
 
@@ -80,7 +80,7 @@ async function* attemptsOf(plans: readonly AttemptPlan[], repeat: number, signal
       : inOrder<SimulationTask, readonly SimulatedAttempt[]>(tasksOf(plans, repeat, PARCEL), {
           module: workerModule(import.meta.url, './simulated-attempts-worker'),
           workers: availableParallelism(),
-          ...(signal && { signal }),
+          signal,
         })
   for await (const parcel of parcels) yield* parcel
 }

@@ -31,7 +31,7 @@ export async function runMixed(plan: MixedPlan, { signal, onProgress }: Observer
     module,
     workers,
     lookAhead: 50 * workers,
-    ...(signal && { signal }),
+    signal,
   })) {
     const { system, defect, first, count } = tasks[done++] as SeedsTask
     if (defect === undefined) {

@@ -13,8 +13,8 @@ import { describe, expect, it } from 'vitest'
 import { EnvironmentError } from '../../../harness/core/errors.ts'
 import type { ClientOp } from '../../../harness/core/history/op.ts'
 import type { Scenario } from '../../../harness/core/scenario.ts'
-import { RunStore, type WriteBytes } from '../../../harness/run/store.ts'
-import { isRun, readHistoryFile, readRun } from '../../../harness/run/store-reader.ts'
+import { isRun, RunStore, type WriteBytes } from '../../../harness/run/store.ts'
+import { readHistoryFile, readRun } from '../../../harness/run/store-reader.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 
 const SCENARIO: Scenario = {
