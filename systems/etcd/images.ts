@@ -1,11 +1,12 @@
 /**
- * Lists the etcd versions whose images ordeal can build. One comes from Debian, and the others from the Go module
- * proxy.
+ * Names etcd's own images, and lists the versions whose images ordeal can build. One of these comes from Debian, and
+ * the others from the Go module proxy.
  */
 
 import type { ImageRecipe } from '../../harness/contracts/container-system.ts'
 import { unknownName } from '../../harness/core/nearest.ts'
 import { DEBIAN_BASE } from '../debian-base.ts'
+import { minorOf } from './admin/minor-version.ts'
 
 function fromGo(version: string): ImageRecipe {
   return {
@@ -48,4 +49,12 @@ export function image(version: string): ImageRecipe {
   const recipe = RECIPES.find((candidate) => candidate.version === version)
   if (recipe === undefined) throw unknownName('UNKNOWN_VERSION', 'version of etcd', version, versions)
   return recipe
+}
+
+/**
+ * etcd's releases are pushed to gcr.io, and copied to registry.k8s.io, which lacks most of the older ones. The project
+ * plans to use only the second from 3.8 on (etcd-io/etcd#20928).
+ */
+export function vendorImage(version: string): string {
+  return `${minorOf(version) < 8 ? 'gcr.io/etcd-development' : 'registry.k8s.io'}/etcd:v${version}`
 }

@@ -10,7 +10,7 @@ import { TRANSACTION } from '../../harness/core/isolation.ts'
 import { CHANGE, WATCH_STREAM } from '../../harness/core/watch.ts'
 import { upgradeRefusal } from './admin/minor-version.ts'
 import { CLIENT_PORT, container } from './container.ts'
-import { image, versions } from './images.ts'
+import { image, vendorImage, versions } from './images.ts'
 import { options } from './options.ts'
 import { outcomes } from './outcomes.ts'
 import { election, promises } from './promises.ts'
@@ -49,6 +49,8 @@ export const etcd: ContainerSystem = {
   clientPort: CLIENT_PORT,
   versions,
   image,
+  vendorImage,
+  versionCommand: ['etcd', '--version'],
   container,
   ready: async ({ address }, deadlineMs) =>
     (await import('./status.ts')).ready(`${address}:${CLIENT_PORT}`, deadlineMs),

@@ -12,7 +12,9 @@ trap 'rm -rf "$work"' EXIT
 trap 'exit 1' INT TERM
 cd "$work"
 
-export GOFLAGS='-buildvcs=false -mod=mod' GOWORK=off GO111MODULE=on CGO_ENABLED=0 GOOS=linux
+export GOFLAGS='-buildvcs=false -mod=mod' GOWORK=off GO111MODULE=on CGO_ENABLED=0
+# The binary runs on the engine's processor, which may be of another kind or older than this machine's.
+export GOOS=linux GOARCH="${ORDEAL_ARCHITECTURE:-$(go env GOHOSTARCH)}" GOAMD64=v1 GOARM64=v8.0
 go mod init ordeal.invalid/etcd-image
 # go refuses a module that differs from its line here, whatever GOSUMDB and GONOSUMDB say.
 cp "$sums" go.sum
