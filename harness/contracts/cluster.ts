@@ -25,7 +25,8 @@ export interface AsyncCluster {
   /** Opens a new client that is pinned to the node. */
   open(node: string): AsyncClient
   /**
-   * Resolves when every node answers a real client call. Rejects with EnvironmentError NOT_READY after the deadline.
+   * Resolves when every node answers a real client call. Rejects with EnvironmentError NOT_READY after the deadline, which
+   * moves while the nodes' logs show progress, and with NODE_DIED if a node has crashed.
    */
   ready(deadlineMs: number): Promise<void>
   /**
@@ -69,6 +70,8 @@ export interface AsyncCluster {
 }
 
 export interface Recovery {
+  /** Begins a wait that lasts longer than `withinMs` while the nodes' logs show progress. */
+  patience?(): { leftMs(): Promise<number> }
   /** The time that the cluster gets to recover by itself. It gets the same time again after each restart of a node. */
   readonly withinMs: number
   /**

@@ -1,4 +1,7 @@
-/** Waits until the cluster is available again, for at most the recovery time that its system declares. */
+/**
+ * Waits until the cluster is available again, for the recovery time that its system declares. Nodes that show progress
+ * get longer, since a restart would only throw their work away.
+ */
 import type { Standing } from '../conductor/nemesis-script.ts'
 import type { Recovery } from '../contracts/cluster.ts'
 
@@ -20,10 +23,13 @@ export async function awaitAvailable(
 ): Promise<Standing> {
   const { withinMs } = recovery
   const askedNs = nowNs()
+  const patience = recovery.patience?.()
   for (;;) {
     const stuck = await recovery.stuck(QUESTION_MS)
     const standing = { withinMs, askedNs, nowNs: nowNs(), stuck }
-    if (stuck.length === 0 || standing.nowNs - askedNs >= withinMs * 1e6) return standing
+    if (stuck.length === 0) return standing
+    const isProgressing = ((await patience?.leftMs()) ?? 0) > 0
+    if (!isProgressing && standing.nowNs - askedNs >= withinMs * 1e6) return standing
     await sleep(INTERVAL_MS)
   }
 }

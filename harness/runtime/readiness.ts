@@ -2,19 +2,24 @@
  * Waits until every node answers a real client call. It works for any runtime, because the caller supplies the probes.
  */
 import type { NodeAddress } from '../contracts/container-system.ts'
-import { EnvironmentError, messageOf, PluginError } from '../core/errors.ts'
+import { parseDurationMs } from '../core/duration.ts'
+import { EnvironmentError, messageOf, PluginError, UsageError } from '../core/errors.ts'
+import { Patience } from '../core/patience.ts'
 
 export type ReadinessQuestions = {
   /** Resolves if the node answers, and otherwise rejects or hangs. */
   readonly answers: (node: NodeAddress, deadlineMs: number) => Promise<void>
   /** Rejects if the node has died, so that waiting for it is pointless. */
   readonly checkAlive?: (node: NodeAddress) => Promise<void>
-  /** Returns the last log lines of a node that did not become ready, for the error message. */
+  /** Returns the last log lines of a node. They show its progress, and go into the error message. */
   readonly lastLines: (node: NodeAddress) => Promise<readonly string[]>
 }
 
 export type ReadinessOptions = {
+  /** The time that the nodes get without any progress in their logs. */
   readonly deadlineMs: number
+  /** The time that the nodes get in all, in place of the user's limit. */
+  readonly limitMs?: number | undefined
   readonly signal?: AbortSignal | undefined
   readonly intervalMs?: number
   readonly nowMs?: () => number
@@ -24,14 +29,45 @@ export type ReadinessOptions = {
 
 const INTERVAL_MS = 100
 /**
- * The timeout of one readiness probe. It allows a slow answer, but keeps a hanging probe from using up the deadline.
+ * The timeout of one readiness probe. It is short at first, so that a hanging probe does not hide a node that has become
+ * ready. It grows with the wait, because on a busy machine every answer may be slow.
  */
-const QUESTION_MS = 2_000
+const QUESTION_MS = { first: 2_000, longest: 10_000 }
 const REPORT_EVERY_MS = 5_000
+const DEFAULT_LIMIT_MS = 600_000
+
+/** Returns the longest wait for nodes that show progress. `--ready-limit` sets the variable. */
+export function readyLimitMs(): number {
+  const text = process.env['ORDEAL_READY_LIMIT']?.trim() ?? ''
+  const limitMs = text === '' ? DEFAULT_LIMIT_MS : parseDurationMs(text)
+  if (limitMs !== undefined) return limitMs
+  throw new UsageError(
+    'BAD_OPTION',
+    `--ready-limit (ORDEAL_READY_LIMIT) is '${text}': expected a time such as 90s or 20m`,
+  )
+}
 
 /**
- * Resolves when all nodes are ready. Rejects with EnvironmentError NOT_READY after the deadline. It rejects earlier
- * with the error of `checkAlive`, a PluginError from a probe, or the signal's reason.
+ * Begins a wait for these nodes. A limit above the default also lengthens the time without progress, by the same factor,
+ * so that one setting helps a server that starts slowly and silently.
+ */
+export function patienceWith(
+  nodes: readonly NodeAddress[],
+  { lastLines }: Pick<ReadinessQuestions, 'lastLines'>,
+  { deadlineMs, limitMs, nowMs = () => performance.now() }: Pick<ReadinessOptions, 'deadlineMs' | 'limitMs' | 'nowMs'>,
+): Patience {
+  return new Patience({
+    quietMs: deadlineMs * Math.max(1, limitMs === undefined ? readyLimitMs() / DEFAULT_LIMIT_MS : 1),
+    limitMs: limitMs ?? readyLimitMs(),
+    logs: () => Promise.all(nodes.map(lastLines)),
+    nowMs,
+  })
+}
+
+/**
+ * Resolves when all nodes are ready. Rejects with EnvironmentError NOT_READY when their logs have shown no progress for
+ * `deadlineMs`, or at the limit. It rejects earlier with the error of `checkAlive`, a PluginError from a probe, or the
+ * signal's reason.
  */
 export async function awaitReady(
   nodes: readonly NodeAddress[],
@@ -40,16 +76,15 @@ export async function awaitReady(
 ): Promise<void> {
   const giveUp = new AbortController()
   const signal = options.signal === undefined ? giveUp.signal : AbortSignal.any([giveUp.signal, options.signal])
-  const nowMs = options.nowMs ?? (() => performance.now())
-  const start = nowMs()
+  const patience = patienceWith(nodes, questions, options)
   const awaitNode = async (node: NodeAddress): Promise<void> => {
     let answer = 'nothing was asked'
-    let reportedMs = start
+    let reportedMs = 0
     for (;;) {
       signal.throwIfAborted()
-      const leftMs = options.deadlineMs - (nowMs() - start)
-      if (leftMs <= 0) throw await notReady(node, answer, questions, options.deadlineMs)
-      const questionMs = Math.min(QUESTION_MS, leftMs)
+      const leftMs = await patience.leftMs()
+      if (leftMs <= 0) throw await notReady(node, answer, questions, Math.round(patience.allowedMs))
+      const questionMs = Math.min(Math.max(QUESTION_MS.first, patience.waitedMs / 10), QUESTION_MS.longest, leftMs)
       try {
         await within(questionMs, questions.answers(node, questionMs))
         return
@@ -57,8 +92,8 @@ export async function awaitReady(
         if (error instanceof PluginError) throw error // Do not retry after a plugin's bug, which waiting cannot fix.
         answer = messageOf(error)
       }
-      if (nowMs() - reportedMs >= REPORT_EVERY_MS) {
-        reportedMs = nowMs()
+      if (patience.waitedMs - reportedMs >= REPORT_EVERY_MS) {
+        reportedMs = patience.waitedMs
         options.onProgress?.(`${node.name} is not ready: ${answer}`)
       }
       await questions.checkAlive?.(node)
@@ -80,11 +115,12 @@ async function notReady(
 ): Promise<EnvironmentError> {
   const lines = await questions.lastLines(node).catch((error) => [`(no log: ${messageOf(error)})`])
   const message = `node ${node.name} was not ready within ${deadlineMs} ms (its last answer: ${answer})`
+  const advice =
+    lines.length === 0
+      ? 'Check the address, the port and the client. `ordeal client-check` tries a client by itself.'
+      : 'The lines above are the last of its log.'
   return new EnvironmentError('NOT_READY', [message, ...lines.map((line) => `  ${line}`)].join('\n'), {
-    hint:
-      lines.length === 0
-        ? 'Check the address, the port and the client. `ordeal client-check` tries a client by itself.'
-        : 'The lines above are the last of its log. A busy machine needs fewer nodes.',
+    hint: `${advice}\nIf the node is only slow, give it more time, for example with --ready-limit 30m.`,
     facts: { node: node.name, deadlineMs, answer, lines },
   })
 }

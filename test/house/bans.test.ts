@@ -55,6 +55,7 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
       'harness/runtime/docker/',
       'harness/runtime/local/',
       'harness/runtime/servers/',
+      'harness/runtime/readiness.ts',
       'harness/plugins/',
     ],
   },

@@ -36,7 +36,7 @@ import { type ProcessPort, processPort } from './ports/process-port.ts'
 import { removeCluster } from './reaper.ts'
 import { assertReachable, routeQuestions } from './routes.ts'
 import { requireRunName } from './run-name.ts'
-import { serverQuestions } from './server-questions.ts'
+import { awaitStart, serverQuestions, withPatience } from './server-questions.ts'
 import { addressIn, freeSubnets, gatewayOf } from './subnets.ts'
 import { systemQuestions } from './system-questions.ts'
 import { WallClockPort } from './wall-clock/wall-clock-port.ts'
@@ -67,8 +67,10 @@ export type ClusterOptions = {
   readonly onProgress?: (text: string) => void
   /** Aborting this signal cancels the start and removes what was created. */
   readonly signal?: AbortSignal
-  /** The time allowed for all nodes to become ready. The default is the system's own limit, or else 60 s. */
+  /** A fixed time for all nodes to become ready. By default they get more time while their logs show progress. */
   readonly readyDeadlineMs?: number
+  /** If the cluster does not start, each node's whole log is kept in this folder, as NODE/server.log. */
+  readonly logs?: string
 }
 
 const OPTIONS: { readonly [name in keyof ClusterOptions]-?: 1 } = {
@@ -84,9 +86,9 @@ const OPTIONS: { readonly [name in keyof ClusterOptions]-?: 1 } = {
   onProgress: 1,
   signal: 1,
   readyDeadlineMs: 1,
+  logs: 1,
 }
 
-const READY_DEADLINE_MS = 60_000
 /** The deadline for the system's `examine` call, which runs once the nodes are ready. */
 const EXAMINE_DEADLINE_MS = 10_000
 const FEATURES_DEADLINE_MS = 1_000
@@ -141,16 +143,14 @@ export async function startCluster(system: ContainerSystem, options: ClusterOpti
     const created = await make().finally(started.resolve)
     const { plan, nodes } = created
     const cluster = await clusterOf(system, options, engine, created, image, stop)
-    options.onProgress?.(`waiting for ${nodes.map(({ name }) => name).join(', ')} to answer`)
-    const ready = awaitReady(plan.nodes, serverQuestions(system, nodes, 'must live'), {
-      deadlineMs: options.readyDeadlineMs ?? system.startsWithinMs ?? READY_DEADLINE_MS,
-      signal: AbortSignal.any([created.limits.signal, options.signal].filter((signal) => signal !== undefined)),
-      onProgress: options.onProgress,
-    })
-    await ready
+    const signal = AbortSignal.any([created.limits.signal, options.signal ?? []].flat())
+    await awaitStart(system, nodes, cluster, { ...options, signal })
     await system.examine?.(plan, EXAMINE_DEADLINE_MS)
     const versions = { ...cluster.versions, ...(await featuresOf(system, plan)) }
-    return await administrator.administer({ ...cluster, versions }, system, created, options.upgrade)
+    return withPatience(
+      await administrator.administer({ ...cluster, versions }, system, created, options.upgrade),
+      nodes,
+    )
   } catch (error) {
     await stop().catch(() => {}) // Report the error that prevented the start, not a cleanup error.
     throw error

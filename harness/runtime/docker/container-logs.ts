@@ -7,6 +7,7 @@ import { mkdir } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
+import { stripVTControlCharacters } from 'node:util'
 import type Docker from 'dockerode'
 import { logFrames } from './log-frames.ts'
 
@@ -27,7 +28,7 @@ export function logConfig(logBytes: number) {
 }
 
 /**
- * Streams the container's log to a file, with the engine's timestamp on each line. `since`, in Unix seconds, skips
+ * Streams the container's log to a file, with the engine's timestamp on each line and without colour codes. `since`, in Unix seconds, skips
  * earlier output. The flag 'a' appends to the file.
  */
 export async function saveContainerLog(
@@ -39,7 +40,7 @@ export async function saveContainerLog(
   await mkdir(dirname(file), { recursive: true })
   const stream = await openLog(container, { timestamps: true, ...(since !== undefined && { since: String(since) }) })
   await pipeline(
-    Readable.from(payloads(stream), { objectMode: false }),
+    Readable.from(withoutColours(payloads(stream)), { objectMode: false }),
     createWriteStream(file, { flags }), // The pipeline passes backpressure on to the engine.
   )
 }
@@ -48,8 +49,7 @@ export async function saveContainerLog(
 export async function lastLogLines(container: Docker.Container, count: number): Promise<readonly string[]> {
   const parts: Uint8Array[] = []
   for await (const { bytes } of logFrames(await openLog(container, { tail: count }))) parts.push(bytes)
-  return Buffer.concat(parts)
-    .toString('utf8')
+  return stripVTControlCharacters(Buffer.concat(parts).toString('utf8'))
     .split('\n')
     .filter((line) => line.trim() !== '')
     .slice(-count)
@@ -67,6 +67,25 @@ export function followLog(container: Docker.Container, sinceLine?: string): Prom
 
 async function* payloads(stream: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   for await (const { bytes } of logFrames(stream)) yield bytes
+}
+
+/** Matches a colour code, or the start of one at the end of the text. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: A colour code begins with the escape character.
+const COLOUR = /\x1b(?:\[[\d;]{0,40}(?:m|$)|$)/g
+
+/** Removes colour codes, also those that are split between two chunks. All other bytes stay as they are. */
+export async function* withoutColours(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  let begun = ''
+  for await (const chunk of chunks) {
+    const text = begun + Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length).toString('latin1')
+    begun = ''
+    const plain = text.replace(COLOUR, (code) => {
+      if (!code.endsWith('m')) begun = code
+      return ''
+    })
+    yield Buffer.from(plain, 'latin1')
+  }
+  yield Buffer.from(begun, 'latin1')
 }
 
 /** Opens the log as a stream. dockerode's container.logs() would collect a log that is not followed in memory. */

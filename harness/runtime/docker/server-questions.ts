@@ -1,21 +1,63 @@
 /**
- * Provides what readiness.ts needs to wait for servers in containers: whether a server answers, whether it has exited,
- * and its last log lines.
+ * Waits for servers in containers, and provides what readiness.ts needs for that: whether a server answers, whether it
+ * has exited, and its last log lines.
  */
 import type Docker from 'dockerode'
+import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { ContainerSystem, NodeAddress } from '../../contracts/container-system.ts'
 import { EnvironmentError } from '../../core/errors.ts'
-import type { ReadinessQuestions } from '../readiness.ts'
+import { awaitReady, patienceWith, type ReadinessOptions, type ReadinessQuestions } from '../readiness.ts'
 import { lastLogLines } from './container-logs.ts'
+import { statusOf } from './engine/engine-errors.ts'
 import { limitsThatEnded } from './limit-watch.ts'
 import type { DockerNode } from './node.ts'
 import { nodeNamed } from './node-named.ts'
 
+type Server = NodeAddress & Pick<DockerNode, 'server'>
+type StartOptions = Pick<ReadinessOptions, 'signal' | 'onProgress'> & {
+  readonly readyDeadlineMs?: number
+  readonly logs?: string
+}
+
+/** A starting cluster gets this much time without progress, unless its system asks for more. */
+const QUIET_MS = 60_000
 const LOG_LINES = 20
+/** A server that a fault has ended exits with one of these codes: it stopped cleanly, or got SIGKILL or SIGTERM. */
+const ENDED_BY_A_FAULT: readonly number[] = [0, 137, 143]
+
+/** Waits until the servers of a new cluster answer. If they do not, it keeps their whole logs in `options.logs`. */
+export async function awaitStart(
+  system: Pick<ContainerSystem, 'ready' | 'startsWithinMs'>,
+  nodes: readonly Server[],
+  cluster: Pick<AsyncCluster, 'saveLogs'>,
+  { readyDeadlineMs, logs, signal, onProgress }: StartOptions,
+): Promise<void> {
+  onProgress?.(`waiting for ${nodes.map(({ name }) => name).join(', ')} to answer`)
+  const times = { deadlineMs: readyDeadlineMs ?? system.startsWithinMs ?? QUIET_MS, limitMs: readyDeadlineMs }
+  try {
+    await awaitReady(nodes, serverQuestions(system, nodes, 'must live'), { ...times, signal, onProgress })
+  } catch (error) {
+    if (logs === undefined || !(error instanceof EnvironmentError)) throw error
+    // The error that prevented the start matters more than one in saving the logs.
+    await cluster.saveLogs(logs).catch(() => Promise.reject(error))
+    const hint = [error.hint ?? [], `The whole logs are in ${logs}`].flat().join('\n')
+    throw new EnvironmentError(error.code, error.message, { hint, facts: error.facts, cause: error.cause })
+  }
+}
+
+/** Lets the cluster's recovery from its last fault go on while the servers' logs show progress. */
+export function withPatience(cluster: AsyncCluster, nodes: readonly Server[]): AsyncCluster {
+  const { recovery } = cluster
+  if (recovery === undefined) return cluster
+  const lastLines = ({ name }: NodeAddress) => lastLogLines(nodeNamed(nodes, name).server, LOG_LINES)
+  const patience = () => patienceWith(nodes, { lastLines }, { deadlineMs: recovery.withinMs })
+  return { ...cluster, recovery: { ...recovery, patience } }
+}
 
 /**
  * Returns the functions that poll these servers for readiness. With 'must live', which is for a cluster's start, a
- * server that has exited ends the wait at once with EnvironmentError NODE_DIED, since nothing would restart it.
+ * server that has exited ends the wait at once with EnvironmentError NODE_DIED, since nothing would restart it. With
+ * 'may be dead', only a crash does that, because a fault that has ended a server also starts it again.
  */
 export function serverQuestions(
   system: Pick<ContainerSystem, 'ready'>,
@@ -25,11 +67,17 @@ export function serverQuestions(
   const serverOf = (node: NodeAddress): Docker.Container => nodeNamed(nodes, node.name).server
   const lastLines = (node: NodeAddress): Promise<readonly string[]> => lastLogLines(serverOf(node), LOG_LINES)
   const checkAlive = async (node: NodeAddress): Promise<void> => {
-    const inspected = await serverOf(node).inspect()
+    const inspected = await serverOf(node)
+      .inspect()
+      .catch((error: unknown) => {
+        // An upgrade or a change of members replaces the container, so it may be missing for a moment.
+        if (policy === 'must live' || statusOf(error) !== 404) throw error
+      })
+    if (inspected === undefined) return
     const { State } = inspected
-    if (State.Running) return
+    if (State.Running || (policy === 'may be dead' && !hasCrashed(inspected))) return
     const lines = await lastLines(node)
-    const message = `node ${node.name} ended with exit code ${State.ExitCode} while starting`
+    const message = `node ${node.name} ended with exit code ${State.ExitCode} while ${policy === 'must live' ? 'starting' : 'recovering'}`
     throw new EnvironmentError('NODE_DIED', [message, ...lines.map((line) => `  ${line}`)].join('\n'), {
       hint: ['the lines above are the last of its log', ...limitsThatEnded(node.name, inspected, lines)].join('\n'),
       facts: { node: node.name, exitCode: State.ExitCode, lines },
@@ -42,6 +90,12 @@ export function serverQuestions(
       throw new Error('its container does not run')
     },
     lastLines,
-    ...(policy === 'must live' && { checkAlive }),
+    checkAlive,
   }
+}
+
+/** Returns true if the server has exited by itself, and the engine will not restart it. */
+function hasCrashed({ State, HostConfig }: Docker.ContainerInspectInfo): boolean {
+  const isRestarted = !['', 'no'].includes(HostConfig.RestartPolicy?.Name ?? '')
+  return !isRestarted && !ENDED_BY_A_FAULT.includes(State.ExitCode)
 }

@@ -3,6 +3,7 @@ import { execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { chownSync, closeSync, mkdirSync, openSync, readFileSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { stripVTControlCharacters } from 'node:util'
 import type { LocalNode, ProcessSpec } from '../../contracts/container-system.ts'
 import { EnvironmentError, messageOf } from '../../core/errors.ts'
 import { endTree, killTree, pauseTree, resumeTree, treeOf } from './process-tree.ts'
@@ -101,7 +102,7 @@ export class LocalServer {
   }
 
   lastLines(): readonly string[] {
-    return readFileSync(this.#log, 'utf8')
+    return stripVTControlCharacters(readFileSync(this.#log, 'utf8'))
       .split('\n')
       .filter((line) => line !== '')
       .slice(-LAST_LINES)

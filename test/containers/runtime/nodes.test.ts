@@ -5,6 +5,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest'
 import { startCluster } from '../../../harness/runtime/docker/cluster.ts'
 import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
 import { reap } from '../../../harness/runtime/docker/reaper.ts'
+import { temporaryFolder } from '../../support/ordeal-command.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 import { LISTENER, optionsOf, startListeners, withCommand } from './listener-system.ts'
 
@@ -94,7 +95,7 @@ describeWithEngine('a node in containers', () => {
 })
 
 describeWithEngine('the start of a cluster', () => {
-  const startOf = async (command: readonly string[], options: { readonly readyDeadlineMs?: number } = {}) =>
+  const startOf = async (command: readonly string[], options = {}) =>
     startCluster(withCommand(command), { ...(await optionsOf(2)), ...options })
 
   it('reports a node that dies, with its last 20 log lines', async () => {
@@ -105,6 +106,15 @@ describeWithEngine('the start of a cluster', () => {
         new RegExp(`^node n[12] ended with exit code 7 while starting\n${lines.join('\n')}$`),
       ),
     })
+  })
+
+  it('keeps the whole log of a node that dies, without colour codes', async () => {
+    const logs = temporaryFolder()
+    const script = 'for i in {1..25}; do printf "\\e[31mline $i\\e[0m\\n"; done; exit 7'
+    const error = await startOf(['bash', '-c', script], { logs }).catch((thrown) => thrown)
+    expect(error.hint).toContain(`The whole logs are in ${logs}`)
+    const log = await readFile(join(logs, error.facts.node, 'server.log'), 'utf8')
+    expect(log.replaceAll(/^\S+ /gm, '')).toBe(Array.from({ length: 25 }, (_, i) => `line ${i + 1}\n`).join(''))
   })
 
   it('reports a node that is not ready in time, with its last log lines', async () => {

@@ -21,3 +21,18 @@ it('waiting for availability ends as soon as no node is stuck', async () => {
 it('waiting for availability ends at the time limit, and reports the stuck nodes', async () => {
   expect(await waited(99)).toMatchObject({ nowNs: 2e9, stuck: [{ node: 'n2', reason: 'hangs' }] })
 })
+
+it('a stuck node gets more than the recovery time while its log shows progress', async () => {
+  let nowMs = 0
+  const recovery = {
+    withinMs: 1_000,
+    stuck: async () => [{ node: 'n1', reason: 'booting' }],
+    patience: () => ({ leftMs: async () => 5_000 - nowMs }),
+  }
+  const { nowNs } = await awaitAvailable(
+    recovery,
+    () => nowMs * 1e6,
+    async (ms) => (nowMs += ms),
+  )
+  expect(nowNs).toBe(5e9)
+})

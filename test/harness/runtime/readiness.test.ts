@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest'
+import { afterEach, describe, expect, it, vi } from 'vitest'
 import { EnvironmentError, PluginError } from '../../../harness/core/errors.ts'
 import { awaitReady } from '../../../harness/runtime/readiness.ts'
 
@@ -76,5 +76,65 @@ describe('waiting for readiness', () => {
     )
     await expect(waiting).rejects.toThrow('no such command')
     expect(printed).toEqual(Array(2).fill('n1 is not ready: connection refused'))
+  })
+})
+
+describe('a wait with a deadline of 60 s', () => {
+  afterEach(() => void vi.unstubAllEnvs())
+
+  /** Returns how the wait ends. n2 logs `line(second)` and answers at once, and n1 is silent and answers from `readyAtS` on. */
+  async function waitWhileLogging(line: (second: number) => string, readyAtS: number, limitMs?: number) {
+    let second = 0
+    const questions = {
+      answers: async ({ name }) => {
+        if (name === 'n1' && ++second < readyAtS) throw new Error('still joining')
+      },
+      lastLines: async ({ name }) => (name === 'n2' ? [line(second)] : []),
+    }
+    return awaitReady(NODES, questions, {
+      deadlineMs: 60_000,
+      limitMs,
+      intervalMs: 0,
+      nowMs: () => second * 1_000,
+    }).then(
+      () => 'ready',
+      (error) => `${error.code} after ${error.facts?.deadlineMs / 1_000} s`,
+    )
+  }
+  const newStep = (second: number) => `starting ${'x'.repeat(Math.floor(second / 50) + 1)}`
+
+  it.each([
+    ['logs new steps', newStep, 'ready'],
+    ['logs a growing share', (second) => `replayed ${Math.floor(second / 10)}% of the log`, 'ready'],
+    ['logs "3 of 40"', (second) => `recovered ${Math.floor(second / 10)} of 40 queues`, 'ready'],
+    [
+      'retries in a loop',
+      (second) => `12:00:${second} <0.${second}.0> election at term ${second}, id 9a${second}f`,
+      'NOT_READY after 60 s',
+    ],
+    ['logs one new step after 30 s', (second) => (second < 30 ? 'booting' : 'joining'), 'NOT_READY after 90 s'],
+  ])('for a node that needs 200 s, while another node %s', async (_, line, end) => {
+    expect(await waitWhileLogging(line, 200)).toBe(end)
+  })
+
+  it('ends after ten minutes, even if the log still shows progress', async () => {
+    expect(await waitWhileLogging(newStep, 700)).toBe('NOT_READY after 600 s')
+  })
+
+  it('follows the limit of the user, which also lengthens the time without progress', async () => {
+    vi.stubEnv('ORDEAL_READY_LIMIT', '20m')
+    expect(await waitWhileLogging(newStep, 700)).toBe('ready')
+    expect(await waitWhileLogging(() => 'booting', 700)).toBe('NOT_READY after 120 s')
+    vi.stubEnv('ORDEAL_READY_LIMIT', '20s')
+    expect(await waitWhileLogging(newStep, 700)).toBe('NOT_READY after 20 s')
+  })
+
+  it('keeps a fixed limit that the caller gives', async () => {
+    expect(await waitWhileLogging(newStep, 200, 60_000)).toBe('NOT_READY after 60 s')
+  })
+
+  it('refuses a limit that is not a time', async () => {
+    vi.stubEnv('ORDEAL_READY_LIMIT', 'long')
+    expect(await waitWhileLogging(newStep, 1)).toMatch(/^BAD_OPTION/)
   })
 })

@@ -1,3 +1,4 @@
+import { Readable } from 'node:stream'
 import type Docker from 'dockerode'
 import { expect, it } from 'vitest'
 import { serverQuestions } from '../../../../harness/runtime/docker/server-questions.ts'
@@ -11,3 +12,23 @@ it('a node without clients is ready when its container runs', async () => {
   Running = true
   await expect(answers(node, 10)).resolves.toBeUndefined()
 })
+
+it.each([
+  [2, 'no', 'node n1 ended with exit code 2 while recovering\n  panic: no space'],
+  [2, 'always', undefined],
+  [137, 'no', undefined],
+  [0, 'no', undefined],
+])(
+  'a recovering node with exit code %i and the restart policy %s gives the error %j',
+  async (ExitCode, Name, message) => {
+    const line = Buffer.from('\x1b[31mpanic: no space\x1b[0m\n')
+    const log = Buffer.concat([Buffer.from([1, 0, 0, 0, 0, 0, 0, line.length]), line])
+    const server = {
+      inspect: async () => ({ State: { Running: false, ExitCode }, HostConfig: { RestartPolicy: { Name } } }),
+      modem: { dial: (_, done) => done(null, Readable.from([log])) },
+    } as unknown as Docker.Container
+    const node = { name: 'n1', address: '127.0.0.1' }
+    const { checkAlive } = serverQuestions({ ready: async () => {} }, [{ ...node, server }], 'may be dead')
+    expect(await checkAlive?.(node).catch((error) => error.message)).toBe(message)
+  },
+)
