@@ -9,6 +9,7 @@ import type { Commit, Proposal } from '../../harness/core/election.ts'
 import { electionClient } from '../coordination/client.ts'
 import { type Call, httpConnection } from '../coordination/http.ts'
 import { CLIENT_PORT } from './container.ts'
+import { type Entry, get, isMissing, transact } from './kv.ts'
 
 const LOCK = 'ordeal/leader'
 const TTL_MS = 2_000
@@ -18,13 +19,7 @@ const TTL_MS = 2_000
  */
 const SESSION = { TTL: `${TTL_MS}ms`, LockDelay: '0s', Checks: [], NodeChecks: [] }
 
-type Entry = { readonly ModifyIndex: number; readonly Session?: string }
-
-const isMissing = (status: number) => status === 404
-
-async function readLock(call: Call): Promise<Entry | undefined> {
-  return (await call<Entry[]>(`/v1/kv/${LOCK}?consistent`, { isRefusal: isMissing }))?.[0]
-}
+const readLock = (call: Call) => get(call, LOCK, 'consistent')
 
 export function openLock(node: NodeAddress): AsyncClient {
   const { within, close } = httpConnection(node, CLIENT_PORT)
@@ -67,15 +62,4 @@ async function commit(call: Call, { token, value }: Proposal): Promise<Commit | 
 
 function answerOf(entry: Entry | undefined): LockAnswer {
   return entry === undefined ? { token: null } : { token: entry.ModifyIndex, ttlMs: TTL_MS }
-}
-
-/** Runs the operations in one transaction. Returns the last operation's result, or undefined if Consul rolled back. */
-async function transact(call: Call, ...operations: readonly object[]): Promise<Entry | undefined> {
-  const body = operations.map((operation) => ({ KV: operation }))
-  const reply = await call<{ Results: { KV: Entry }[] }>('/v1/txn', {
-    method: 'PUT',
-    body,
-    isRefusal: (status) => status === 409,
-  })
-  return reply?.Results.at(-1)?.KV
 }

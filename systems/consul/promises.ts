@@ -1,11 +1,48 @@
-/** Lists the guarantees that Consul documents for sessions and locks, with their sources. */
+/** Lists the guarantees that Consul documents for its KV store, sessions and locks, with their sources. */
 import type { PromiseRow } from '../../harness/contracts/system-facts.ts'
 import { STALE_WRITES, WRONG_WALL_CLOCK } from '../coordination/promises.ts'
 import { QUORUM_FAULTS } from '../fault-groups.ts'
 
 const SESSIONS = 'consul.io/docs/dynamic-app-config/sessions'
+const MODES = 'developer.hashicorp.com/consul/api-docs/features/consistency'
+const CONSENSUS = 'website/source/docs/internals/consensus.html.md of Consul 1.7.3'
 
 export const promises: readonly PromiseRow[] = [
+  {
+    guarantee: 'linearizability of write and cas',
+    settings: [],
+    faults: QUORUM_FAULTS,
+    promised: 'promised',
+    citation: `${CONSENSUS}, "Consistency Modes": all writes go through Raft, and an old leader cannot commit`,
+  },
+  {
+    guarantee: 'linearizability of read',
+    settings: ['reads=consistent'],
+    faults: QUORUM_FAULTS,
+    promised: 'promised',
+    citation: `${MODES}: "strongly consistent without caveats", because the leader verifies with a quorum that it still leads`,
+  },
+  {
+    guarantee: 'linearizability of read',
+    settings: ['reads=default'],
+    faults: [],
+    promised: 'not promised',
+    citation: `${MODES}: "there is a small window in which a new leader may be elected during which the old leader may service stale values"`,
+  },
+  {
+    guarantee: 'linearizability of read',
+    settings: ['reads=stale'],
+    faults: [],
+    promised: 'not promised',
+    citation: `${MODES}: any server answers, even without a leader, so "reads can be arbitrarily stale"`,
+  },
+  {
+    guarantee: 'durability of acknowledged writes',
+    settings: [],
+    faults: QUORUM_FAULTS,
+    promised: 'promised',
+    citation: `${CONSENSUS}, "Raft Protocol Overview": an entry is applied only when it is durably stored on a quorum`,
+  },
   {
     guarantee: 'one leader for each index',
     settings: [],

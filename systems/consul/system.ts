@@ -1,20 +1,30 @@
-/** Consul as a lock service. Its current releases are not open source, so the user brings the image. */
+/** Consul as a store of registers and lists and as a lock service, in containers. */
 import type { ContainerSystem } from '../../harness/contracts/container-system.ts'
-import { UsageError } from '../../harness/core/errors.ts'
-import { ELECTION_OUTCOMES } from '../coordination/client.ts'
-import { askOnce, httpConnection } from '../coordination/http.ts'
+import { setting } from '../../harness/contracts/options.ts'
 import { WRONG_WALL_CLOCK } from '../coordination/promises.ts'
+import { openClient } from './client.ts'
 import { CLIENT_PORT, container } from './container.ts'
-import { openLock } from './lock.ts'
+import { image, vendorImage, versions } from './images.ts'
+import type { Reads } from './kv.ts'
+import { outcomes } from './outcomes.ts'
 import { promises } from './promises.ts'
+import { leader, ready, status } from './status.ts'
 
 export const consul: ContainerSystem = {
   name: 'consul',
-  summary: 'sessions and locks of Consul, from your --image',
-  functions: ['leads', 'act', 'commit'],
-  options: {},
+  summary: 'Consul, a KV store with sessions and locks replicated by Raft, in containers',
+  functions: ['read', 'write', 'cas', 'read-list', 'append', 'leads', 'act', 'commit'],
+  options: {
+    reads: {
+      summary:
+        'consistent: the leader asks a quorum before it answers; default: the leader answers without asking a quorum; stale: any server answers from its own copy',
+      values: ['consistent', 'default', 'stale'],
+      default: 'consistent',
+    },
+  },
   promises,
-  outcomes: ELECTION_OUTCOMES,
+  outcomes,
+  readsMayBeOld: ({ reads }) => reads === 'default' || reads === 'stale',
   nodes: { min: 1, max: 5 },
   usual: { workload: 'leadership', nemesis: 'pause:leader' },
   election: () => ({
@@ -30,30 +40,14 @@ export const consul: ContainerSystem = {
   }),
   runtime: 'containers',
   clientPort: CLIENT_PORT,
-  versions: [],
-  image() {
-    throw new UsageError('NO_IMAGE', 'ordeal builds no image of Consul', {
-      hint: 'Pull one, and name it with --image.',
-    })
-  },
+  versions,
+  image,
+  vendorImage,
+  versionCommand: ['consul', 'version'],
   container,
-  // A server can create sessions only once Consul's catalog lists it, so readiness waits for that.
-  ready: (node, deadlineMs) =>
-    askOnce(httpConnection(node, CLIENT_PORT), deadlineMs, async (call) => {
-      const self = await call<{ Config: { NodeName: string } }>('/v1/agent/self')
-      const listed = await call<{ Node: string }[]>('/v1/catalog/nodes?consistent')
-      if (!listed?.some(({ Node }) => Node === self?.Config.NodeName))
-        throw new Error('the catalog does not list it yet')
-    }),
-  async leader(nodes, deadlineMs) {
-    const claims = nodes.map((node) =>
-      askOnce(httpConnection(node, CLIENT_PORT), deadlineMs, (call) => call<string>('/v1/status/leader')).then(
-        (leader) => (leader?.startsWith(`${node.address}:`) ? [node.name] : []),
-        () => [],
-      ),
-    )
-    const leaders = (await Promise.all(claims)).flat()
-    return leaders.length === 1 ? leaders[0] : undefined
-  },
-  open: openLock,
+  ready,
+  leader,
+  status,
+  checkedClient: async () => (await import('./checked-client.ts')).consulClient,
+  open: (node, settings) => openClient(node, setting(settings, 'reads') as Reads),
 }

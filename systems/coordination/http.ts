@@ -56,6 +56,6 @@ export function askOnce<Answer>(
   return question(connection.within(deadlineMs)).finally(connection.close)
 }
 
-function coded(code: string, message: string): Error {
+export function coded(code: string, message: string): Error {
   return Object.assign(new Error(message), { code })
 }

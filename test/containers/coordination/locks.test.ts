@@ -2,32 +2,16 @@
  * Tests the lock clients against real servers. A slow machine may lose a lease at any time, so the test checks only
  * lower bounds on time.
  */
-import { spawnSync } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, it } from 'vitest'
 import type { AsyncClient } from '../../../harness/contracts/client.ts'
-import type { ContainerSystem } from '../../../harness/contracts/container-system.ts'
 import type { LockAnswer } from '../../../harness/contracts/lock-client.ts'
 import type { Commit } from '../../../harness/core/election.ts'
 import { consul } from '../../../systems/consul/system.ts'
-import { DEBIAN_BASE } from '../../../systems/debian-base.ts'
 import { dynamodb } from '../../../systems/dynamodb/system.ts'
 import { zookeeper } from '../../../systems/zookeeper/system.ts'
 import { describeWithEngine } from '../engine-gate.ts'
 import { ask, eventually, open, start } from './clusters.ts'
-
-const consulWithImage: ContainerSystem = {
-  ...consul,
-  versions: ['1.7.3'],
-  image: (version) => ({
-    name: 'consul',
-    version,
-    directory: 'test/containers/coordination/consul',
-    base: DEBIAN_BASE,
-    prepare: { script: 'prepare.sh', tools: ['micromamba'] },
-  }),
-}
-const canGetConsul = process.arch === 'x64' && spawnSync('micromamba', ['--version']).error === undefined
 
 /** Keeps trying to acquire the lock, until its lease can be renewed and a write with its token (`commit`) succeeds. */
 function lead(client: AsyncClient) {
@@ -61,21 +45,18 @@ describeWithEngine('a lock', () => {
   for (const [system, nodes] of [
     [zookeeper, 1],
     [dynamodb, 2],
-    [consulWithImage, 1],
+    [consul, 1],
   ] as const)
-    it.runIf(system !== consulWithImage || canGetConsul)(
-      `in ${system.name} goes to the next holder only after its lease expires, and then rejects the old token`,
-      async () => {
-        const cluster = await start(system, nodes)
-        const client = () => open(cluster, `n${nodes}`)
-        const first = client()
-        const old = await lead(first)
-        const [next, untilMs] = await Promise.all([lead(client()), keep(first, old).finally(() => first.close())])
-        expect(next.sinceMs).toBeGreaterThan(untilMs)
-        expect(next.token).toBeGreaterThan(old.token)
-        expect(next.position).toBeGreaterThan(old.position)
-        expect(await ask(client(), 'commit', { token: old.token, value: 2 })).toBeNull()
-        expect(await ask(first, 'renew', old.token)).toEqual({ token: null })
-      },
-    )
+    it(`in ${system.name} goes to the next holder only after its lease expires, and then rejects the old token`, async () => {
+      const cluster = await start(system, nodes)
+      const client = () => open(cluster, `n${nodes}`)
+      const first = client()
+      const old = await lead(first)
+      const [next, untilMs] = await Promise.all([lead(client()), keep(first, old).finally(() => first.close())])
+      expect(next.sinceMs).toBeGreaterThan(untilMs)
+      expect(next.token).toBeGreaterThan(old.token)
+      expect(next.position).toBeGreaterThan(old.position)
+      expect(await ask(client(), 'commit', { token: old.token, value: 2 })).toBeNull()
+      expect(await ask(first, 'renew', old.token)).toEqual({ token: null })
+    })
 })

@@ -7,6 +7,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { ContainerSystem } from '../../../harness/contracts/container-system.ts'
+import { resolveSettings } from '../../../harness/contracts/options.ts'
 import { consul } from '../../../systems/consul/system.ts'
 import { dynamodb } from '../../../systems/dynamodb/system.ts'
 import { kcl } from '../../../systems/kcl/system.ts'
@@ -21,7 +22,7 @@ async function served(system: ContainerSystem, reply: Reply) {
   })
   await once(server.listen(0, '127.0.0.1'), 'listening')
   const { port } = server.address() as AddressInfo
-  const client = system.open({ name: 'n2', address: '127.0.0.1', port }, {})
+  const client = system.open({ name: 'n2', address: '127.0.0.1', port }, resolveSettings(system.options, {}))
   onTestFinished(() => client.close().finally(() => server.close()))
   const commit = (deadlineMs = 30_000) => client.invoke({ f: 'commit', value: { token: 1, value: 1 } }, deadlineMs)
   return { server, requests, commit }
