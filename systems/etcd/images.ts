@@ -6,7 +6,7 @@
 import type { ImageRecipe } from '../../harness/contracts/container-system.ts'
 import { unknownName } from '../../harness/core/nearest.ts'
 import { DEBIAN_BASE } from '../debian-base.ts'
-import { minorOf } from './admin/minor-version.ts'
+import { isBefore } from '../version-order.ts'
 
 function fromGo(version: string): ImageRecipe {
   return {
@@ -53,8 +53,9 @@ export function image(version: string): ImageRecipe {
 
 /**
  * etcd's releases are pushed to gcr.io, and copied to registry.k8s.io, which lacks most of the older ones. The project
- * plans to use only the second from 3.8 on (etcd-io/etcd#20928).
+ * plans to use only the second from 3.8 on (etcd-io/etcd#20928). Neither keeps a current tag for a minor version.
  */
-export function vendorImage(version: string): string {
-  return `${minorOf(version) < 8 ? 'gcr.io/etcd-development' : 'registry.k8s.io'}/etcd:v${version}`
+export function vendorImage(version: string): string | undefined {
+  if (!/^\d+\.\d+\.\d+(-[a-z]+\.\d+)?$/.test(version)) return undefined
+  return `${isBefore(version, '3.8') ? 'gcr.io/etcd-development' : 'registry.k8s.io'}/etcd:v${version}`
 }

@@ -15,8 +15,9 @@ export const options = {
   },
   snapshots: {
     summary:
-      'rare: as etcd does it by default; often: after 100 entries, 10 kept, so a node that was away gets a snapshot; constantly: after 10, 5 kept',
-    values: ['rare', 'often', 'constantly'],
+      'rare: as etcd does it by default; often: after 100 entries, 10 kept, so a node that was away gets a snapshot; constantly: after 10, 5 kept; ' +
+      'long-log: after 10, the usual 5000 kept; often and constantly need 3.5.14 or later',
+    values: ['rare', 'often', 'constantly', 'long-log'],
     default: 'rare',
   },
   'backend-commits': {

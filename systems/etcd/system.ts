@@ -8,12 +8,12 @@ import { loadedClient } from '../../harness/contracts/loaded-client.ts'
 import { setting } from '../../harness/contracts/options.ts'
 import { TRANSACTION } from '../../harness/core/isolation.ts'
 import { CHANGE, WATCH_STREAM } from '../../harness/core/watch.ts'
-import { upgradeRefusal } from './admin/minor-version.ts'
 import { CLIENT_PORT, container } from './container.ts'
 import { image, vendorImage, versions } from './images.ts'
 import { options } from './options.ts'
 import { outcomes } from './outcomes.ts'
 import { election, promises } from './promises.ts'
+import { refuses } from './refusals.ts'
 import { etcdRaftLog } from './wal/read-wal.ts'
 
 export const etcd: ContainerSystem = {
@@ -60,7 +60,7 @@ export const etcd: ContainerSystem = {
   startPeerProxy: async (plan) => (await import('./peer-proxy/start.ts')).startPeerProxy(plan),
   membership: async (plan) => (await import('./admin/membership.ts')).membership(plan),
   versioning: async (plan) => (await import('./admin/versioning.ts')).versioning(plan),
-  refuses: upgradeRefusal,
+  refuses,
   raftLog: etcdRaftLog,
   bearsMonotonicSkew: true, // etcd is written in Go, whose runtime tolerates a skewed monotonic clock.
   usesPeerProxy: (settings) => setting(settings, 'peers') === 'proxied',

@@ -5,9 +5,9 @@ import { etcd } from '../../../systems/etcd/system.ts'
 
 const NODES = ['n1', 'n2', 'n3'].map((name, i) => ({ name, address: `198.18.7.${11 + i}` }))
 
-function spec(given: Settings = {}, i = 1) {
-  const node = NODES[i] ?? { name: 'n1', address: '198.18.7.11' }
-  return etcd.container({ run: 'run-42', nodes: NODES, settings: resolveSettings(etcd.options, given) }, node)
+function spec(given: Settings = {}, version = '3.7.3') {
+  const node = { name: 'n2', address: '198.18.7.12' }
+  return etcd.container({ run: 'run-42', version, nodes: NODES, settings: resolveSettings(etcd.options, given) }, node)
 }
 
 describe('an etcd node', () => {
@@ -25,8 +25,9 @@ describe('an etcd node', () => {
   })
 
   it('keeps its whole log, on a path that survives a kill and restart', () => {
-    const { command, dataPaths } = spec()
-    expect(command).toEqual(expect.arrayContaining(['--max-wals=0', '--max-snapshots=0']))
+    const { command, dataPaths, environment } = spec()
+    expect(command).toContain('--max-wals=0')
+    expect(environment).toEqual({ ETCD_MAX_SNAPSHOTS: '0' })
     const directory = command.find((word) => word.startsWith('--data-dir='))?.slice('--data-dir='.length)
     expect(dataPaths.some((path) => directory?.startsWith(path))).toBe(true)
   })
@@ -35,10 +36,62 @@ describe('an etcd node', () => {
     const added = (given: Settings) => spec(given).command.filter((word) => !spec().command.includes(word))
     expect(added({ reads: 'serializable' })).toEqual([])
     expect(added({ fsync: 'off' })).toEqual(['--unsafe-no-fsync'])
-    expect(added({ snapshots: 'often' })).toEqual(['--snapshot-count=100'])
-    expect(spec().environment).toEqual({})
-    expect(Object.keys(spec({ snapshots: 'often' }).environment)).toHaveLength(2)
+    expect(added({ snapshots: 'long-log' })).toEqual(['--snapshot-count=10'])
   })
+
+  it.each([
+    ['3.5.16', '--experimental-'],
+    ['3.6.17', '--experimental-'],
+    ['3.7.3', '--'],
+    ['3.8.0-alpha.0', '--'],
+    ['127.0.0.1:5000/my-etcd:3.5', '--'],
+  ])('of version %s gets each renamed flag once, beginning with %s', (version, prefix) => {
+    const { command, environment } = spec(
+      { snapshots: 'often', 'watch-progress': 'often', compaction: 'slow' },
+      version,
+    )
+    expect(command.filter((word) => !spec().command.includes(word))).toEqual([
+      '--snapshot-count=100',
+      `${prefix}snapshot-catchup-entries=10`,
+      `${prefix}watch-progress-notify-interval=100ms`,
+      `${prefix}compaction-batch-limit=1`,
+    ])
+    expect(environment).toEqual(spec().environment)
+  })
+
+  it('does not get --max-snapshots, on which etcd’s main branch exits', () => {
+    expect(spec({}, '3.8.0-alpha.0').command.join(' ')).not.toContain('max-snapshots')
+  })
+})
+
+describe('a run of etcd', () => {
+  const refusal = (version: string | undefined, given: Settings, upgradeTo?: string) =>
+    etcd.refuses?.({ version, upgradeTo, settings: resolveSettings(etcd.options, given), functions: [] })?.message
+
+  it.each([
+    ['3.5.13', { snapshots: 'often' }, undefined, 'snapshots=often needs etcd 3.5.14 or later, not 3.5.13'],
+    ['3.5.16', { snapshots: 'constantly' }, '3.5.2', 'snapshots=constantly needs etcd 3.5.14 or later, not 3.5.2'],
+    ['3.4.9', { fsync: 'off' }, undefined, 'fsync=off needs etcd 3.4.10'],
+    ['3.4.10', { 'watch-progress': 'often' }, undefined, 'watch-progress=often needs etcd 3.4.11'],
+    ['3.3.27', {}, undefined, 'etcd 3.3.27 lacks flags'],
+    ['3.5.16', {}, '3.4.37', '3.4 lacks the downgrade API'],
+  ])('is refused on %s with %j and an upgrade to %s', (version, given, upgradeTo, message) => {
+    expect(refusal(version, given, upgradeTo)).toContain(message)
+  })
+
+  it('is not refused if the version has the setting or is unknown', () => {
+    expect(refusal('3.5.14', { snapshots: 'often' })).toBeUndefined()
+    expect(refusal('3.5.7', { snapshots: 'long-log' })).toBeUndefined()
+    expect(refusal(undefined, { snapshots: 'often' })).toBeUndefined()
+  })
+})
+
+it.each([
+  ['3.5.2', 'gcr.io/etcd-development/etcd:v3.5.2'],
+  ['3.8.0-rc.1', 'registry.k8s.io/etcd:v3.8.0-rc.1'],
+  ['3.6', undefined],
+])('etcd’s own image of %s is %s', (version, name) => {
+  expect(etcd.vendorImage?.(version)).toBe(name)
 })
 
 describe('the image recipe of etcd', () => {
