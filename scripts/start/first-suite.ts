@@ -1,0 +1,88 @@
+/** Defines the suite that `npm start` runs, and the table that it ends with. */
+import type { CellResult, SuiteResult } from '../../harness/core/results/suite-result.ts'
+import type { CellDefinition, SuiteDefinition } from '../../harness/suite/definition.ts'
+import { STATUS_SYMBOL } from '../../reports/suite/rows.ts'
+import { table } from '../../reports/text/table.ts'
+
+/** The reasons why this machine cannot run everything. */
+export type Missing = { readonly engine?: string; readonly clockSkew?: string }
+
+/** `passed` is what the table says if the cell passes. */
+type Step = { readonly cell: CellDefinition; readonly passed: string }
+
+const PLANTED_DEFECT: Step = {
+  cell: {
+    name: 'simulator: a planted defect (a reply before fsync) is found',
+    system: 'raft-kv',
+    settings: { bug: 'log-before-fsync' },
+    nemesis: 'power:all',
+    time: '10s',
+    rate: 500,
+    expect: 'invalid:lost-write',
+  },
+  passed: 'a committed write was lost',
+}
+
+function underFaults(system: string, label: string, workload: string, hasClockSkew: boolean): Step {
+  const name = `${label}: kills, partitions${hasClockSkew ? ', clock skew' : ''}`
+  const nemesis = `kill:leader,partition${hasClockSkew ? ',wall-jump:all' : ''}`
+  return { cell: { name, system, workload, nemesis, time: '20s', rate: 200 }, passed: 'valid' }
+}
+
+function guarantees(system: string, label: string): readonly Step[] {
+  return [
+    ['a committed entry survives its leader', 'leader-crash-after-commit:small'],
+    ['an uncommitted entry is rolled back', 'minority-write-rolled-back:client-deadline'],
+    ['an uncommitted entry is committed later', 'minority-write-committed-later:follower-wins'],
+  ].map(([claim, scenario = '']) => ({ cell: { name: `${label}: ${claim}`, system, scenario }, passed: 'held' }))
+}
+
+function stepsFor({ engine, clockSkew }: Missing): readonly Step[] {
+  if (engine !== undefined)
+    return [
+      PLANTED_DEFECT,
+      underFaults('raft-kv', 'simulator', 'register', true),
+      ...guarantees('raft-kv', 'simulator'),
+    ]
+  const hasClockSkew = clockSkew === undefined
+  // The quickest come first, so that there are verdicts to look at while the images of the brokers are fetched.
+  return [
+    PLANTED_DEFECT,
+    underFaults('etcd', 'etcd', 'register', hasClockSkew),
+    ...guarantees('etcd', 'etcd'),
+    underFaults('rabbitmq', 'RabbitMQ', 'queue', hasClockSkew),
+    underFaults('kafka', 'Kafka', 'log', hasClockSkew),
+  ]
+}
+
+export function firstSuite(missing: Missing): SuiteDefinition {
+  // With this seed the first partition and the first kill do not overlap, so neither is skipped in a short run.
+  return { name: 'npm start', seeds: [8], include: stepsFor(missing).map(({ cell }) => cell) }
+}
+
+/** Returns the last lines of `npm start`: what went wrong, what was left out, the table, and the path of the page. */
+export function closingText({ cells }: SuiteResult, missing: Missing, page: string): string {
+  const steps = stepsFor(missing)
+  const rows = cells.map((cell) => {
+    const outcome = cell.status === 'passed' ? steps.find((step) => step.cell.name === cell.name)?.passed : undefined
+    const [run] = cell.runs
+    const seconds = run === undefined ? '' : `${Math.ceil(run.seconds)} s`
+    return [`${STATUS_SYMBOL[cell.status]} ${cell.name}`, outcome ?? run?.verdict ?? 'not run', seconds]
+  })
+  const paragraphs = [
+    ...cells.flatMap(troubleOf),
+    missing.engine && `etcd, RabbitMQ and Kafka were left out: ${missing.engine}`,
+    missing.clockSkew && `Clock skew was left out: ${missing.clockSkew}`,
+    table(rows).trimEnd(),
+    `report  ${page}`,
+  ]
+  return `\n${paragraphs.filter(Boolean).join('\n\n')}\n`
+}
+
+/** An error may end with many lines of a log. The page has them all. */
+const MOST_LINES = 6
+
+function troubleOf({ name, runs, notRun }: CellResult): readonly string[] {
+  const reasons = [...runs.flatMap(({ failure }) => failure?.cause ?? []), ...notRun.map(({ why }) => why)]
+  return reasons.map((reason) => [name, ...reason.split('\n').slice(0, MOST_LINES)].join('\n  '))
+}

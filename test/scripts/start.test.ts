@@ -1,0 +1,58 @@
+import { spawnSync } from 'node:child_process'
+import { existsSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, it } from 'vitest'
+import { planSuite } from '../../harness/suite/suite-plan.ts'
+import { closingText, firstSuite } from '../../scripts/start/first-suite.ts'
+import { temporaryFolder } from '../support/ordeal-command.ts'
+import { ROOT } from '../support/source-files.ts'
+
+it('npm start without an engine runs the simulator, says what is missing, and ends with a table and a page', () => {
+  const cwd = temporaryFolder()
+  const env = { ...process.env, DOCKER_HOST: `unix://${cwd}/no-engine.sock`, CI_NODE_INDEX: '2', CI_NODE_TOTAL: '2' }
+  const { status, stdout } = spawnSync(process.execPath, [join(ROOT, 'scripts/start.js')], {
+    cwd,
+    env,
+    encoding: 'utf8',
+  })
+  expect(stdout).toContain('etcd, RabbitMQ and Kafka were left out: no container engine answers')
+  expect(stdout.match(/^ {2}✓ simulator: .*/gm)?.map((row) => row.split(/ {2,}/)[2])).toEqual([
+    'a committed write was lost',
+    'valid',
+    'held',
+    'held',
+    'held',
+  ])
+  expect(stdout).toMatch(/\n\nreport {2}runs\/start\/index\.html\n$/)
+  expect([status, existsSync(join(cwd, 'runs/start/index.html'))]).toEqual([0, true])
+})
+
+it.each([
+  [{}, 'kills, partitions, clock skew'],
+  [{ clockSkew: 'not root' }, 'kills, partitions'],
+])('npm start with an engine and the lack %j plans the three real systems under %s', async (missing, faults) => {
+  const file = join(temporaryFolder(), 'suite.json')
+  writeFileSync(file, JSON.stringify(firstSuite(missing)))
+  const names = (await planSuite(file, {})).cells.map(({ name }) => name)
+  expect(names.filter((name) => name.includes('kills'))).toEqual(
+    ['etcd', 'RabbitMQ', 'Kafka'].map((system) => `${system}: ${faults}`),
+  )
+  expect(names.filter((name) => /^etcd: .* entry/.test(name))).toHaveLength(3)
+})
+
+it('npm start shows the reason for each step that did not pass, and never its claim', () => {
+  const [planted, etcd] = firstSuite({}).include ?? []
+  const cells = [
+    {
+      name: planted.name,
+      status: 'failed',
+      runs: [{ verdict: 'valid', seconds: 1, failure: { cause: 'it was not found' } }],
+      notRun: [],
+    },
+    { name: etcd.name, status: 'incomplete', runs: [], notRun: [{ why: `n1 died${'\nlog line'.repeat(50)}` }] },
+  ]
+  const text = closingText({ cells }, {}, 'index.html')
+  expect(text).toMatch(/it was not found[\s\S]+n1 died[\s\S]+✗ simulator: .* valid +1 s\n {2}! etcd: .* not run\n/)
+  expect(text).not.toContain('a committed write was lost')
+  expect(text.split('\n').length).toBeLessThan(20)
+})
