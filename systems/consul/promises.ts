@@ -27,14 +27,14 @@ export const promises: readonly PromiseRow[] = [
     settings: ['reads=default'],
     faults: [],
     promised: 'not promised',
-    citation: `${MODES}: "there is a small window in which a new leader may be elected during which the old leader may service stale values"`,
+    citation: `${MODES}: "a small window in which a new leader may be elected during which the old leader may respond with stale values"`,
   },
   {
     guarantee: 'linearizability of read',
     settings: ['reads=stale'],
     faults: [],
     promised: 'not promised',
-    citation: `${MODES}: any server answers, even without a leader, so "reads can be arbitrarily stale"`,
+    citation: `${MODES}: any server answers, even without a leader, and "there is no upper limit on this staleness"`,
   },
   {
     guarantee: 'durability of acknowledged writes',

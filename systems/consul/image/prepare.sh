@@ -16,10 +16,10 @@ set -- $pinned
 platform=$3 build=$4 checksum=$5
 
 echo "getting consul $version $build from conda-forge"
-# The environment is removed below, so it must not be listed among the user's.
-MAMBA_REGISTER_ENVS=false micromamba create --yes --quiet --always-copy --no-deps --override-channels --channel conda-forge \
+# micromamba lists every environment in the user's home, until it removes that environment itself.
+trap 'micromamba env remove --yes --quiet --prefix "$output/env" >/dev/null 2>&1 || rm -rf "$output/env"' EXIT
+micromamba create --yes --quiet --always-copy --no-deps --override-channels --channel conda-forge \
   --platform "$platform" --prefix "$output/env" "consul=$version=$build"
 # micromamba has compared the download with the checksum that it recorded.
 grep -q "$checksum" "$output/env/conda-meta/consul-$version-$build.json" || { echo "consul has another checksum"; exit 1; }
 mv "$output/env/bin/consul" "$output/"
-rm -r "$output/env"
