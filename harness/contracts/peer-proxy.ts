@@ -7,12 +7,25 @@
 import type { Grudge } from '../core/faults/fault.ts'
 import type { MessageRule } from '../core/faults/message-rule.ts'
 import type { MessagePattern, Trace, TraceRecord } from '../core/raft/message.ts'
+import type { ServerAddress } from '../core/server-address.ts'
 import type { NodeAddress } from './container-system.ts'
 
 export type PeerProxyPlan = {
   readonly nodes: readonly NodeAddress[]
   /** The address at which the nodes reach the proxy, which is the gateway of their network. */
   readonly listenAddress: string
+  /** If it is present, this machine has no route to the nodes, and the proxy listens and connects on loopback only. */
+  readonly tunnel?: PeerTunnel
+}
+
+export interface PeerTunnel {
+  /** Returns a loopback address that leads to this port of a node. */
+  entrance(target: ServerAddress): Promise<ServerAddress>
+  /**
+   * Returns an address that the nodes can reach. A connection to it goes to the loopback port that is given for its
+   * sender's address, since the sender could not be told otherwise.
+   */
+  expose(ports: { readonly [sender: string]: number }): Promise<ServerAddress>
 }
 
 /**

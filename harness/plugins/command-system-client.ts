@@ -4,15 +4,19 @@
  * often hits all clients of a node together, so one spare process is started in advance for each open client.
  */
 import { CommandClient } from '../command-client/command-client.ts'
+import type { AsyncClient } from '../contracts/client.ts'
+import type { ServerAddress } from '../core/server-address.ts'
+import { routeTo } from '../runtime/route-table.ts'
 import type { ClientOpener } from './system-definition.ts'
 
 /**
  * Returns an opener of clients that run this command. The command gets its server's host:port in place of `{target}` in
- * its arguments, and in the environment variable ORDEAL_TARGET.
+ * its arguments, and in the environment variable ORDEAL_TARGET. Behind a tunnel, that is a loopback port which leads to
+ * the server.
  */
 export function commandClient(command: readonly string[]): ClientOpener {
   const nodes = new Map<string, Node>()
-  return ({ host, port }, folder) => {
+  const open = ({ host, port }: ServerAddress, folder: string | undefined): AsyncClient => {
     const target = `${host}:${port}`
     const start = () => new CommandClient(command, process.env, target, undefined, folder)
     const node = nodes.get(target) ?? { open: 0, spares: [] }
@@ -32,6 +36,18 @@ export function commandClient(command: readonly string[]): ClientOpener {
         if (node.open === 0) await Promise.all(node.spares.splice(0).map((spare) => spare.close()))
       },
     }
+  }
+  return (server, folder) => {
+    const entrance = routeTo(server.host)?.entrance(server)
+    return entrance === undefined ? open(server, folder) : onceOpened(entrance.then((near) => open(near, folder)))
+  }
+}
+
+function onceOpened(opened: Promise<AsyncClient>): AsyncClient {
+  const closable = opened.catch(() => undefined) // The first request reports the failure.
+  return {
+    invoke: async (request, deadlineMs) => (await opened).invoke(request, deadlineMs),
+    close: async () => (await closable)?.close(),
   }
 }
 

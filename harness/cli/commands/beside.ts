@@ -1,4 +1,4 @@
-/** `ordeal beside` runs a command in a container on the engine, for engines whose nodes this machine cannot reach. */
+/** `ordeal beside` runs a command in a container on the engine, so that its clients are close to the nodes. */
 
 import { existsSync, realpathSync } from 'node:fs'
 import { resolve } from 'node:path'
@@ -12,7 +12,6 @@ import { fileWithWord } from '../../plugins/import-plugin.ts'
 import { connectEngine } from '../../runtime/docker/engine/engine.ts'
 import { buildImage } from '../../runtime/docker/images/build-image.ts'
 import { runnerImage } from '../../runtime/docker/images/runner-image.ts'
-import type { EngineInfo } from '../../runtime/docker/routes.ts'
 import { engineSocket, runInRunner } from '../../runtime/docker/runner.ts'
 import { removeDeadRuns } from '../../runtime/start.ts'
 import type { ScenarioOptions } from '../../scenario/scenario-options.ts'
@@ -51,9 +50,9 @@ export async function beside(
   const variables = [...PASSED_ON, ...(options.env ?? [])].flatMap((each) =>
     each in process.env ? `${each}=${process.env[each]}` : [],
   )
-  const { docker } = await connectEngine()
-  const socket =
-    options.socket ?? engineSocket((await docker.info()) as EngineInfo, process.env['DOCKER_HOST'], process.platform)
+  const engine = await connectEngine()
+  const { docker } = engine
+  const socket = options.socket ?? engineSocket(engine)
   const { exitCode, stepSummary } = await interruptible(
     async ({ status }) => {
       await removeDeadRuns(printMessage)

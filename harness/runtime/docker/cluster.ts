@@ -1,23 +1,20 @@
 /**
  * Starts a system's nodes in containers and returns the cluster that a run uses. See also node.ts (the two containers
- * of a node), cluster-ports.ts, readiness.ts and reaper.ts.
+ * of a node), cluster-network.ts, cluster-ports.ts, readiness.ts and reaper.ts.
  */
 
-import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
-import type Docker from 'dockerode'
 import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { ClusterPlan, ContainerSystem, NodeAddress } from '../../contracts/container-system.ts'
 import type { Settings } from '../../contracts/options.ts'
-import type { PeerProxy } from '../../contracts/peer-proxy.ts'
 import type { PortName } from '../../contracts/ports.ts'
 import { EnvironmentError, messageOf, UsageError } from '../../core/errors.ts'
 import { refuseUnknown } from '../../core/nearest.ts'
 import { limitsInForce, type NodeLimits } from '../../core/node-limits.ts'
-import { nodeNames } from '../../core/node-names.ts'
 import { awaitReady } from '../readiness.ts'
 import { type AdministeredNodes, Administrator, type Upgrade } from './admin/administrator.ts'
 import { undoLater } from './cleanup.ts'
+import { type ClusterNetwork, makeNetwork } from './cluster-network.ts'
 import { clusterPorts } from './cluster-ports.ts'
 import { saveContainerLog } from './container-logs.ts'
 import { copyFolder } from './copy-folder.ts'
@@ -31,13 +28,10 @@ import { clusterLabels, type Labels } from './labels.ts'
 import { createLease, type Lease } from './lease.ts'
 import { LimitWatch } from './limit-watch.ts'
 import { type DockerNode, type NodeSetting, startNode } from './node.ts'
-import { requireSameEngine } from './node-container.ts'
 import { type ProcessPort, processPort } from './ports/process-port.ts'
 import { removeCluster } from './reaper.ts'
-import { assertReachable, routeQuestions } from './routes.ts'
 import { requireRunName } from './run-name.ts'
 import { awaitStart, serverQuestions, withPatience } from './server-questions.ts'
-import { addressIn, freeSubnets, gatewayOf } from './subnets.ts'
 import { systemQuestions } from './system-questions.ts'
 import { WallClockPort } from './wall-clock/wall-clock-port.ts'
 
@@ -95,8 +89,8 @@ const FEATURES_DEADLINE_MS = 1_000
 
 /**
  * Starts the nodes in containers, and resolves when every node answers. If that fails, it removes what it created and
- * throws EnvironmentError NO_ENGINE, IMAGE_MISSING, RUN_NAME_TAKEN, NODE_NOT_STARTED, NODES_UNREACHABLE, NODE_DIED,
- * WALL_CLOCK_REFUSED or NOT_READY.
+ * throws EnvironmentError NO_ENGINE, IMAGE_MISSING, RUN_NAME_TAKEN, NODE_NOT_STARTED, NODES_UNREACHABLE, TUNNEL_BROKEN,
+ * NODE_DIED, WALL_CLOCK_REFUSED or NOT_READY.
  */
 export async function startCluster(system: ContainerSystem, options: ClusterOptions): Promise<AsyncCluster> {
   refuseUnknown('startCluster()', options, OPTIONS)
@@ -108,7 +102,7 @@ export async function startCluster(system: ContainerSystem, options: ClusterOpti
   const labels = clusterLabels(options.run)
   const started = Promise.withResolvers<void>()
   let lease: Lease | undefined
-  let proxy: PeerProxy | undefined
+  let network: ClusterNetwork | undefined
   let wallClocks: WallClockPort | undefined
   let limits: LimitWatch | undefined
   // The cleanup waits for the start to settle, or it would miss a container that is being created when a signal comes.
@@ -118,8 +112,9 @@ export async function startCluster(system: ContainerSystem, options: ClusterOpti
     lease?.release()
     try {
       wallClocks?.stop()
-      await Promise.all([proxy?.stop(), administrator.stop()])
+      await Promise.all([network?.proxy?.stop(), administrator.stop()])
     } finally {
+      await network?.way.close()
       await removeWhole(engine, labels)
     }
   }, leftOf(options))
@@ -127,15 +122,15 @@ export async function startCluster(system: ContainerSystem, options: ClusterOpti
     const own = await createLease(engine.docker, helperImage, labels)
     lease = own
     const taken = own.take()
-    // This avoids an unhandled rejection. `taken` is awaited after `proxy` is set, so a failure also stops the proxy.
+    // This avoids an unhandled rejection. `taken` is awaited after `network` is set, so a failure also closes that.
     taken.catch(() => {})
-    const planned = await planNodes(system, options, engine, labels)
-    proxy = planned.proxy
+    const planned = await makeNetwork(system, options, engine, { name: prefixOf(options), labels, helperImage })
+    network = planned
     await taken
     const watched = await watchLimits(options, engine, planned.plan)
     limits = watched
     const { nodes, settingOf } = await startNodes(system, options, engine, helperImage, labels, planned.plan)
-    await assertReachable(planned.gateway, nodes, routeQuestions(system.clientPort, engine.docker))
+    await planned.way.confirm(system.clientPort)
     if (options.ports?.some(isClock) === true) wallClocks = await WallClockPort.attach(nodes, options.run)
     return { ...planned, nodes, settingOf, wallClocks, lease: own, limits: watched }
   }
@@ -143,7 +138,7 @@ export async function startCluster(system: ContainerSystem, options: ClusterOpti
     const created = await make().finally(started.resolve)
     const { plan, nodes } = created
     const cluster = await clusterOf(system, options, engine, created, image, stop)
-    const signal = AbortSignal.any([created.limits.signal, options.signal ?? []].flat())
+    const signal = AbortSignal.any([created.limits.signal, created.way.lost, options.signal ?? []].flat())
     await awaitStart(system, nodes, cluster, { ...options, signal })
     await system.examine?.(plan, EXAMINE_DEADLINE_MS)
     const versions = { ...cluster.versions, ...(await featuresOf(system, plan)) }
@@ -157,8 +152,7 @@ export async function startCluster(system: ContainerSystem, options: ClusterOpti
   }
 }
 
-type Planned = { readonly plan: ClusterPlan; readonly gateway: string; readonly proxy: PeerProxy | undefined }
-type Started = Planned &
+type Started = ClusterNetwork &
   AdministeredNodes & {
     readonly wallClocks: WallClockPort | undefined
     readonly lease: Lease
@@ -178,32 +172,6 @@ async function requireImages({ docker }: Engine, options: ClusterOptions, helper
  */
 function isClock(port: PortName): boolean {
   return port === 'wall-clock' || port === 'clock'
-}
-
-/** Creates the network, assigns the nodes' addresses, and starts the peer proxy if the settings ask for one. */
-async function planNodes(
-  system: ContainerSystem,
-  options: ClusterOptions,
-  { docker }: Engine,
-  labels: Labels,
-): Promise<Planned> {
-  const prefix = prefixOf(options)
-  options.onProgress?.(`making the network ${prefix}`)
-  const subnet = await createNetwork(docker, prefix, labels)
-  const nodes = nodeNames(options.nodes).map((name, i) => ({
-    name,
-    address: addressIn(subnet, i),
-    ...system.roles?.[i],
-  }))
-  const { run, version, settings } = options
-  const plan: ClusterPlan = { run, version, nodes, settings }
-  const gateway = gatewayOf(subnet)
-  if (system.usesPeerProxy?.(options.settings) !== true) return { plan, gateway, proxy: undefined }
-  // Check that the network's gateway address belongs to this machine, because the proxy listens on it.
-  await assertReachable(gateway, [], routeQuestions(system.clientPort, docker))
-  const proxy = await system.startPeerProxy?.({ nodes, listenAddress: gateway })
-  const proxied = proxy === undefined ? plan : { ...plan, peerAddresses: proxy.addresses }
-  return { plan: proxied, gateway, proxy }
 }
 
 function watchLimits(options: ClusterOptions, { docker }: Engine, { nodes }: ClusterPlan): Promise<LimitWatch> {
@@ -227,7 +195,6 @@ async function startNodes(
     images: { server: serverImage(options, node), helper },
   })
   options.onProgress?.(`starting ${plan.nodes.length} ${plan.nodes.length === 1 ? 'node' : 'nodes'} of ${system.name}`)
-  await requireSameEngine(docker)
   // Wait for all starts before reporting a failure, since a node that is still starting would escape the cleanup.
   const started = await Promise.allSettled(
     plan.nodes.map((node) => {
@@ -269,7 +236,7 @@ async function clusterOf(
   system: ContainerSystem,
   options: ClusterOptions,
   engine: Engine,
-  { plan, nodes, gateway, proxy, wallClocks, lease, limits }: Started,
+  { plan, nodes, way, proxy, wallClocks, lease, limits }: Started,
   image: string,
   stop: () => Promise<void>,
 ): Promise<AsyncCluster> {
@@ -277,15 +244,16 @@ async function clusterOf(
   const processes = processPort(nodes)
   return {
     nodes: plan.nodes.map(({ name }) => name),
-    ports: await clusterPorts(nodes, { gateway, port: system.clientPort }, processes, proxy, wallClocks),
+    ports: await clusterPorts(nodes, { source: way.source, port: system.clientPort }, processes, proxy, wallClocks),
     versions: {
       [system.name]: options.version,
       image,
       ...Object.fromEntries(Object.entries(options.roleImages ?? {}).map(([role, own]) => [`image of ${role}`, own])),
       ...engine.facts,
+      ...way.facts,
       ...(wallClocks && { clocks: 'vDSO patched through /proc/PID/mem' }),
     },
-    lost: AbortSignal.any([lease.lost, limits.signal]),
+    lost: AbortSignal.any([lease.lost, limits.signal, way.lost]),
     limitsReached: () => limits.reached(),
     open: (name) => system.open(nodeNamed(plan.nodes, name), options.settings),
     ready: (deadlineMs) => awaitReady(plan.nodes, serverQuestions(system, nodes, 'may be dead'), { deadlineMs }),
@@ -330,42 +298,6 @@ function nodeNamed<Node extends NodeAddress>(nodes: readonly Node[], name: strin
   const node = nodes.find((each) => each.name === name)
   if (node === undefined) throw new UsageError('UNKNOWN_NODE', `the cluster has no node '${name}'`)
   return node
-}
-
-/**
- * Creates the run's network and returns its subnet. It uses dockerode, since fixed addresses need a subnet and
- * testcontainers cannot set one. Concurrent runs may pick the same subnet. The engine then refuses the later run, which
- * tries the next subnet.
- */
-async function createNetwork(docker: Docker, name: string, labels: Labels): Promise<string> {
-  const refusals: string[] = []
-  for (const subnet of freeSubnets(await takenSubnets(docker))) {
-    try {
-      await docker.createNetwork({
-        Name: name,
-        Driver: 'bridge',
-        CheckDuplicate: true,
-        Labels: { ...labels },
-        IPAM: { Driver: 'default', Config: [{ Subnet: subnet, Gateway: gatewayOf(subnet) }] },
-      })
-      return subnet
-    } catch (error) {
-      if (!/overlap/i.test(messageOf(error))) throw error
-      refusals.push(messageOf(error))
-    }
-  }
-  throw new EnvironmentError('NO_SUBNET', 'no free /24 network is left in 198.19.0.0/16', {
-    hint: `Remove what killed runs left, of any host: ordeal clean --older-than 2h
-It also lists what it does not remove. Networks of others are in: docker network ls`,
-    facts: { refusals: refusals.slice(0, 5) },
-  })
-}
-
-async function takenSubnets(docker: Docker): Promise<readonly string[]> {
-  const networks = await docker.listNetworks()
-  const ofEngine = networks.flatMap(({ IPAM }) => (IPAM?.Config ?? []).map(({ Subnet }) => Subnet ?? ''))
-  const ofHost = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? [])
-  return [...ofEngine, ...ofHost.flatMap(({ cidr }) => cidr ?? [])]
 }
 
 /**

@@ -39,6 +39,13 @@ export const CONTAINER_KINDS = {
     writableFolders: [],
     shares: 'none; it has no network',
   },
+  relay: {
+    name: 'relay of a tunnel',
+    does: 'makes the connections of clients that cannot reach the network of the nodes, and ends with the run',
+    capabilities: {},
+    writableFolders: [],
+    shares: 'none; it has an address in the network of the nodes',
+  },
   command: {
     name: 'command beside a server',
     does: 'what a fault family runs through the port exec; removed when the command has ended',
@@ -69,6 +76,12 @@ export const CONTAINER_KINDS = {
     does: 'runs ordeal and its clients; it has the socket of the engine, and so all rights of the engine',
     capabilities: { DAC_OVERRIDE: 'uses the files that were sent and the socket, whoever owns them' },
     shares: 'network of the engine',
+  },
+  version: {
+    name: 'version of a server',
+    does: 'prints the version of the server in an image that ordeal does not list; lives for a moment',
+    capabilities: {},
+    shares: 'none; it has no network',
   },
   files: {
     name: 'files of an image',

@@ -1,126 +1,159 @@
 /**
- * Checks that this machine can reach container addresses, since clients connect to each node directly. That works if
- * the engine's bridges are interfaces of this machine. It does not if the engine is rootless, remote, or in a virtual
- * machine as with Docker Desktop.
+ * Decides how clients on this machine reach the nodes: directly if the network's bridge is an interface of this
+ * machine, and otherwise through a tunnel. An address proves nothing here, because another engine on this machine may
+ * use the same subnet. So the direct way needs proof that the bridge is this very network's, and nothing is sent from
+ * this machine to find that out.
  */
-import { createSocket } from 'node:dgram'
+import { readFile } from 'node:fs/promises'
 import { connect } from 'node:net'
+import { networkInterfaces } from 'node:os'
 import type Docker from 'dockerode'
 import type { NodeAddress } from '../../contracts/container-system.ts'
 import { EnvironmentError } from '../../core/errors.ts'
+import { unknownName } from '../../core/nearest.ts'
+import { type Engine, traitsOf } from './engine/engine.ts'
+import { execIn } from './exec.ts'
+import { type RelayContainer, type RelayPlace, startRelay } from './tunnel/relay-container.ts'
+import { Tunnel } from './tunnel/tunnel.ts'
 
-/**
- * The connection timeout. A node's kernel answers at once even if nothing listens, and a lost packet is resent after a
- * second.
- */
+const CHOICES = ['auto', 'always', 'never'] as const
+/** A node's kernel answers at once even if nothing listens, and a lost packet is resent after a second. */
 const ANSWER_MS = 3_000
 
-/** The relevant part of the output of `docker info`. */
-export type EngineInfo = { readonly SecurityOptions?: readonly string[]; readonly OperatingSystem?: string }
+/** Returns the user's choice in ORDEAL_TUNNEL. Throws UsageError BAD_TUNNEL for an unknown value. */
+export function tunnelChoice(): (typeof CHOICES)[number] {
+  const value = process.env['ORDEAL_TUNNEL'] || 'auto'
+  const choice = CHOICES.find((each) => each === value)
+  if (choice === undefined) throw unknownName('BAD_TUNNEL', 'value of ORDEAL_TUNNEL', value, CHOICES)
+  return choice
+}
 
-export type Advice = { readonly reason: string; readonly hint: string }
+/** The way from this machine to the nodes of one network. */
+export type Way = {
+  /** The address from which the nodes see clients connect: the gateway, or the relay's. */
+  readonly source: string
+  readonly tunnel?: Tunnel
+  /** What the run's record says about the way. It says nothing about the direct one. */
+  readonly facts: { readonly clients?: string }
+  /** A signal that is aborted with EnvironmentError TUNNEL_BROKEN if the tunnel fails. */
+  readonly lost: AbortSignal
+  /** Throws EnvironmentError NODES_UNREACHABLE if the user has forbidden the tunnel and no started node answers. */
+  confirm(clientPort: number): Promise<void>
+  /** Ends the tunnel. The relay's container is removed with the cluster, by its labels. */
+  close(): Promise<void>
+}
 
-export const BESIDE =
-  'run the clients in a container on the engine: put `beside` before the command, as in `ordeal beside run`'
+export type WayPlan = RelayPlace & {
+  readonly gateway: string
+  /** Returns the nodes' current addresses. */
+  readonly addresses: () => readonly string[]
+  readonly onProgress?: ((text: string) => void) | undefined
+}
 
-/**
- * Explains why containers are unreachable and what to do. Returns undefined if the engine's information gives no
- * explanation.
- */
-export function adviceFor(
-  { SecurityOptions = [], OperatingSystem = '' }: EngineInfo,
-  { dockerHost = '', platform }: { readonly dockerHost?: string | undefined; readonly platform: string },
-): Advice | undefined {
-  if (/^(tcp|ssh|https?):/.test(dockerHost)) return { reason: `the engine is at ${dockerHost}`, hint: BESIDE }
-  if (SecurityOptions.some((option) => option.includes('name=rootless')))
-    return {
-      reason: 'the engine is rootless, so its networks are in a namespace of their own',
-      hint: `${BESIDE};\nor start an engine as root, and name its socket in DOCKER_HOST`,
-    }
-  const isDesktop = OperatingSystem.includes('Docker Desktop')
-  if (!isDesktop && platform === 'linux') return undefined
-  return {
-    reason: `${isDesktop ? 'Docker Desktop' : 'the engine'} runs containers in a virtual machine`,
-    hint: BESIDE,
+/** Finds the way to a network's nodes, and opens the tunnel if one is needed. */
+export async function openWay({ docker }: Pick<Engine, 'docker'>, plan: WayPlan): Promise<Way> {
+  const choice = tunnelChoice()
+  const direct: Way = {
+    source: plan.gateway,
+    facts: {},
+    lost: new AbortController().signal,
+    confirm: async () => {},
+    close: async () => {},
+  }
+  if (choice !== 'always' && (await hasBridgeOf(plan.network))) return direct
+  if (choice === 'never') return { ...direct, confirm: (port) => requireAnswer(plan.addresses(), port) }
+  plan.onProgress?.('finding a way to the nodes')
+  const started = await startRelay(docker, plan)
+  const { relay, address } = started
+  try {
+    // The relay stays even if it is not needed, because Podman removes a bridge with the last container on it.
+    if (choice === 'auto' && (await isGatewayHere(started, plan.gateway)))
+      return { ...direct, close: async () => relay.close() }
+    const tunnel = await Tunnel.open(relay, address, plan.addresses)
+    const facts = { clients: 'through a tunnel' }
+    return { ...direct, source: address, tunnel, facts, lost: relay.lost, close: () => tunnel.close() }
+  } catch (error) {
+    relay.close()
+    throw error
   }
 }
 
-/** Returns true if the address belongs to this machine, even if its interface is down. It sends no packets. */
-export function isOwnAddress(address: string): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = createSocket('udp4')
-    const end = (isOwn: boolean) => socket.close(() => resolve(isOwn))
-    socket.on('error', () => end(false))
-    socket.bind({ address, port: 0 }, () => end(true))
-  })
+/** Returns true if this machine has the bridge that Docker names after the network's random id. */
+async function hasBridgeOf(network: string): Promise<boolean> {
+  // Unlike networkInterfaces(), this file also lists a bridge that has no container yet.
+  const interfaces = await readFile('/proc/net/dev', 'utf8').catch(() => '')
+  return interfaces.includes(`br-${network.slice(0, 12)}:`)
 }
 
 /**
- * Returns the reason why this machine cannot reach containers, judging by the engine's existing bridge networks, since
- * `ordeal doctor` starts no container. Returns undefined if they are reachable or only a run can show it.
+ * Returns true if the gateway that the relay sees has the random hardware address of one of this machine's interfaces.
+ * This identifies a bridge whose name proves nothing, such as docker0 or podman1.
  */
-export async function whyUnreachable(
-  docker: Pick<Docker, 'listNetworks' | 'info'>,
-  machine: Parameters<typeof adviceFor>[1],
-): Promise<Advice | undefined> {
-  const bridges = (await docker.listNetworks()).filter(({ Driver }) => Driver === 'bridge')
-  const gateways = bridges.flatMap(({ IPAM }) => IPAM?.Config?.[0]?.Gateway ?? [])
-  if ((await Promise.all(gateways.map(isOwnAddress))).includes(true)) return undefined
-  return adviceFor((await docker.info()) as EngineInfo, machine)
+async function isGatewayHere({ container }: RelayContainer, gateway: string): Promise<boolean> {
+  const candidates = Object.values(networkInterfaces())
+    .flatMap((addresses) => addresses ?? [])
+    .filter(({ address }) => address === gateway)
+  if (candidates.length === 0) return false
+  // One datagram to the discard port makes the relay's kernel ask for the gateway's hardware address.
+  const ask = 'echo > /dev/udp/$0/9; for _ in {1..20}; do ip neigh show $0 | grep lladdr && break; sleep 0.05; done'
+  const { stdout } = await execIn(container, ['bash', '-c', ask, gateway])
+  return candidates.some(({ mac }) => stdout.includes(`lladdr ${mac}`))
 }
 
-export type RouteQuestions = {
-  readonly isOwn: (address: string) => Promise<boolean>
-  /** Resolves with true if the kernel of a started node answers a connection attempt. */
-  readonly answers: (node: NodeAddress) => Promise<boolean>
-  readonly advice: () => Promise<Advice | undefined>
-}
-
-/**
- * Throws EnvironmentError NODES_UNREACHABLE if no started node can be reached. If the network's gateway is not on this
- * machine, the nodes are still tried, since the user may have set up a route.
- */
-export async function assertReachable(
-  gateway: string,
-  nodes: readonly NodeAddress[],
-  { isOwn, answers, advice }: RouteQuestions,
-): Promise<void> {
-  if (await isOwn(gateway)) return
-  const answered = await Promise.all(nodes.map(answers))
-  if (answered.includes(true)) return
-  const { reason, hint } = (await advice()) ?? { reason: 'the engine keeps its networks elsewhere', hint: BESIDE }
-  throw new EnvironmentError('NODES_UNREACHABLE', `this machine cannot reach the addresses of containers: ${reason}`, {
-    hint: `Clients connect to each node at its own address. To have that,\n${hint}`,
-    facts: { gateway, nodes: nodes.map(({ address }) => address) },
+async function requireAnswer(addresses: readonly string[], port: number): Promise<void> {
+  if ((await Promise.all(addresses.map((address) => answersAt({ address }, port)))).includes(true)) return
+  throw new EnvironmentError('NODES_UNREACHABLE', 'this machine cannot reach the addresses of containers', {
+    hint: 'ORDEAL_TUNNEL=never forbids the tunnel that ordeal would open. Unset it, or make a route to the nodes.',
+    facts: { nodes: addresses },
   })
-}
-
-/** Returns the reachability probes for servers that accept clients on this port. */
-export function routeQuestions(clientPort: number, docker: Docker): RouteQuestions {
-  return {
-    isOwn: isOwnAddress,
-    answers: (node) => answersAt(node, clientPort),
-    advice: async () =>
-      adviceFor((await docker.info()) as EngineInfo, {
-        dockerHost: process.env['DOCKER_HOST'],
-        platform: process.platform,
-      }),
-  }
 }
 
 /** Resolves with true if the node answers on this port. A refused connection counts as an answer. */
-export function answersAt({ address }: NodeAddress, port: number): Promise<boolean> {
+function answersAt({ address }: Pick<NodeAddress, 'address'>, port: number): Promise<boolean> {
   return new Promise((resolve) => {
-    const socket = connect({ host: address, port })
+    const socket = connect({ host: address, port, timeout: ANSWER_MS })
     const end = (isAnswered: boolean) => {
-      clearTimeout(timer)
       socket.destroy()
       resolve(isAnswered)
     }
-    const timer = setTimeout(() => end(false), ANSWER_MS)
+    socket.on('timeout', () => end(false))
     socket.on('connect', () => end(true))
-    socket.on('error', (error: NodeJS.ErrnoException) =>
-      end(error.code === 'ECONNREFUSED' || error.code === 'ECONNRESET'),
-    )
+    socket.on('error', ({ code }: NodeJS.ErrnoException) => end(code === 'ECONNREFUSED' || code === 'ECONNRESET'))
   })
+}
+
+export type ExpectedWay = {
+  /** `own route` means that a tunnel would be needed, but the user has forbidden it. */
+  readonly way: 'direct' | 'tunnel' | 'own route'
+  readonly sentence: string
+}
+
+/** Predicts the way for `ordeal doctor`, without starting a container. A run decides by `openWay`. */
+export async function expectedWay({ docker, traits }: Pick<Engine, 'docker' | 'traits'>): Promise<ExpectedWay> {
+  const choice = tunnelChoice()
+  const why = choice === 'always' ? 'ORDEAL_TUNNEL=always asks for it' : await whyNotDirect(docker, traits)
+  if (why === undefined) return { way: 'direct', sentence: 'clients reach the nodes directly' }
+  if (choice !== 'never') return { way: 'tunnel', sentence: `clients reach the nodes through a tunnel, because ${why}` }
+  return {
+    way: 'own route',
+    sentence: `clients need your own route to the nodes, because ${why} and ORDEAL_TUNNEL=never forbids the tunnel`,
+  }
+}
+
+async function whyNotDirect(docker: Docker, traits: Engine['traits']): Promise<string | undefined> {
+  const networks = await docker.listNetworks()
+  if ((await Promise.all(networks.map(({ Id = '' }) => hasBridgeOf(Id)))).includes(true)) return undefined
+  if (traits.isRemote) return 'the engine is remote'
+  if (traits.isVirtual) return 'the engine runs in a virtual machine'
+  if (traits.isRootless) return 'the engine is rootless'
+  // In a container that was given the engine's socket, the engine is local but its bridges are out of sight.
+  const hasBridge = /^\s*(docker|podman|cni-podman)\d+:/m.test(await readFile('/proc/net/dev', 'utf8').catch(() => ''))
+  return hasBridge || traits.name.startsWith('Podman') ? undefined : 'the engine’s networks are not on this machine'
+}
+
+/** Returns why clients can neither reach the nodes directly nor use a tunnel. */
+export async function whyUnreachable(docker: Docker, _machine: unknown) {
+  const traits = traitsOf(docker)
+  const expected = traits && (await expectedWay({ docker, traits }))
+  return expected?.way === 'own route' ? { reason: expected.sentence, hint: 'unset ORDEAL_TUNNEL' } : undefined
 }

@@ -9,13 +9,13 @@ import type Docker from 'dockerode'
 import { execa } from 'execa'
 import { EnvironmentError, messageOf } from '../../core/errors.ts'
 import { undoLater } from './cleanup.ts'
+import type { Engine } from './engine/engine.ts'
 import { statusOf, tolerating } from './engine/engine-errors.ts'
 import { textIn } from './images/packages.ts'
 import { runLabels } from './labels.ts'
 import { logFrames } from './log-frames.ts'
 import { ownIdentity } from './process-identity.ts'
 import { CONTAINER_KINDS, hostRights } from './rights.ts'
-import type { EngineInfo } from './routes.ts'
 import { withContainer } from './with-container.ts'
 
 export type RunnerJob = {
@@ -43,14 +43,12 @@ const END_WITH_INPUT = 'exec 3<&0; (cat <&3 >/dev/null; kill -TERM $$) & exec "$
  * Returns the path of the engine's socket on the engine's machine. A local socket path is used as it is, unless it
  * leads into a virtual machine.
  */
-export function engineSocket(
-  { OperatingSystem = '' }: EngineInfo,
-  dockerHost: string | undefined,
-  platform: string,
-): string {
-  const [, local, overSsh] = /^(?:unix:\/\/(.+)|ssh:\/\/[^/]+(\/.+))$/.exec(dockerHost ?? '') ?? []
-  const isVirtual = platform !== 'linux' || OperatingSystem.includes('Docker Desktop')
-  return overSsh ?? (isVirtual ? undefined : local) ?? USUAL_SOCKET
+export function engineSocket({
+  host,
+  traits,
+}: Pick<Engine, 'host'> & { readonly traits: Pick<Engine['traits'], 'isVirtual'> }): string {
+  const [, local, overSsh] = /^(?:unix:\/\/(.+)|ssh:\/\/[^/]+(\/.+))$/.exec(host) ?? []
+  return overSsh ?? (traits.isVirtual ? undefined : local) ?? USUAL_SOCKET
 }
 
 /**

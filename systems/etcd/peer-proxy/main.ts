@@ -3,8 +3,7 @@
  * Raft messages and the event loop that timestamps operations never delay each other. It exits when the harness does.
  */
 import { execFileSync } from 'node:child_process'
-import type { Server } from 'node:http'
-import type { AddressInfo } from 'node:net'
+import { type AddressInfo, createServer, type Server } from 'node:net'
 import type { PeerProxyPlan } from '../../../harness/contracts/peer-proxy.ts'
 import { PEER_PORT } from '../container.ts'
 import { memberServer } from './member-server.ts'
@@ -35,6 +34,7 @@ function answer(answered: Answered): void {
 
 async function carryOut(request: ProxyRequest): Promise<unknown> {
   if (request.do === 'listen') return listen(request.plan)
+  if (request.do === 'listen-by-sender') return listenBySender(request.nodes, request.targets)
   if (traffic === undefined) throw new Error('not yet listening')
   switch (request.do) {
     case 'rules':
@@ -54,17 +54,35 @@ async function carryOut(request: ProxyRequest): Promise<unknown> {
   }
 }
 
-async function listen({ nodes, listenAddress }: PeerProxyPlan): Promise<readonly number[]> {
+function listen({ nodes, listenAddress }: PeerProxyPlan): Promise<readonly number[]> {
+  const targets = nodes.map(({ address }) => (address.includes(':') ? address : `${address}:${PEER_PORT}`))
+  return Promise.all(memberServers(nodes, targets).map((server) => listening(server, listenAddress)))
+}
+
+/**
+ * Behind a tunnel every connection comes from loopback. So each member's server gets one port for each sender, and a
+ * connection to that port is given the sender's address.
+ */
+function listenBySender(nodes: PeerProxyPlan['nodes'], targets: readonly string[]): Promise<readonly object[]> {
+  const portFor = async (server: Server, sender: string) => {
+    const front = createServer({ allowHalfOpen: true }, (socket) => {
+      server.emit('connection', Object.defineProperty(socket, 'remoteAddress', { value: sender }))
+    })
+    return [sender, await listening(front, '127.0.0.1')] as const
+  }
+  return Promise.all(
+    memberServers(nodes, targets).map(async (server) =>
+      Object.fromEntries(await Promise.all(nodes.map(({ address }) => portFor(server, address)))),
+    ),
+  )
+}
+
+function memberServers(nodes: PeerProxyPlan['nodes'], targets: readonly string[]): readonly Server[] {
   const names = nodes.map(({ name }) => name)
   const deciding = new Traffic(names, trace, () => Number(process.hrtime.bigint()))
   traffic = deciding
   const members = new Members(nodes)
-  return Promise.all(
-    nodes.map(({ name, address }) => {
-      const target = address.includes(':') ? address : `${address}:${PEER_PORT}`
-      return listening(memberServer({ name, target, members, traffic: deciding, trace }), listenAddress)
-    }),
-  )
+  return names.map((name, i) => memberServer({ name, target: targets[i] ?? '', members, traffic: deciding, trace }))
 }
 
 function listening(server: Server, address: string): Promise<number> {

@@ -7,7 +7,12 @@ import type { MessagePattern } from '../../../harness/core/raft/message.ts'
 
 export type ProxyRequest =
   /** This must be the first request. The reply lists the port of each node's proxy server, in node order. */
-  | { readonly do: 'listen'; readonly plan: PeerProxyPlan }
+  | { readonly do: 'listen'; readonly plan: Omit<PeerProxyPlan, 'tunnel'> }
+  /**
+   * This takes the place of `listen` behind a tunnel. `targets` has the loopback address of each node. The reply lists,
+   * for each node in order, the loopback port for each sender's address.
+   */
+  | { readonly do: 'listen-by-sender'; readonly nodes: PeerProxyPlan['nodes']; readonly targets: readonly string[] }
   | { readonly do: 'rules'; readonly rules: readonly MessageRule[] }
   | { readonly do: 'grudge'; readonly grudge: Grudge }
   | { readonly do: 'state' }

@@ -4,9 +4,11 @@
  */
 import { type ChildProcess, fork } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
-import type { LinkCount, PeerProxy, PeerProxyPlan } from '../../../harness/contracts/peer-proxy.ts'
+import type { LinkCount, PeerProxy, PeerProxyPlan, PeerTunnel } from '../../../harness/contracts/peer-proxy.ts'
 import { EnvironmentError } from '../../../harness/core/errors.ts'
 import type { Trace, TraceRecord } from '../../../harness/core/raft/message.ts'
+import { type ServerAddress, serverAt } from '../../../harness/core/server-address.ts'
+import { PEER_PORT } from '../container.ts'
 import { PROBE_PATH } from './member-server.ts'
 import type { Answered, ProxyRequest } from './protocol.ts'
 
@@ -17,13 +19,31 @@ const END_MS = 2_000
 export async function startPeerProxy(plan: PeerProxyPlan): Promise<PeerProxy> {
   const child = new ProxyProcess()
   try {
-    const ports = (await child.ask({ do: 'listen', plan })) as readonly number[]
-    const addressOf = new Map(plan.nodes.map(({ name }, i) => [name, `${plan.listenAddress}:${ports[i]}`]))
-    return proxyOf(child, addressOf)
+    const addresses = await (plan.tunnel ? listenBehind(plan.tunnel, child, plan) : listen(child, plan))
+    return proxyOf(child, new Map(plan.nodes.map(({ name }, i) => [name, addresses[i] ?? ''])))
   } catch (error) {
     await child.end()
     throw error
   }
+}
+
+async function listen(child: ProxyProcess, plan: PeerProxyPlan): Promise<readonly string[]> {
+  const ports = (await child.ask({ do: 'listen', plan })) as readonly number[]
+  return ports.map((port) => `${plan.listenAddress}:${port}`)
+}
+
+async function listenBehind(
+  tunnel: PeerTunnel,
+  child: ProxyProcess,
+  { nodes }: PeerProxyPlan,
+): Promise<readonly string[]> {
+  const text = ({ host, port }: ServerAddress) => `${host}:${port}`
+  const entrances = await Promise.all(nodes.map(({ address }) => tunnel.entrance(serverAt(address, PEER_PORT))))
+  const ports = await child.ask({ do: 'listen-by-sender', nodes, targets: entrances.map(text) })
+  const exposed = await Promise.all(
+    (ports as readonly { [sender: string]: number }[]).map((each) => tunnel.expose(each)),
+  )
+  return exposed.map(text)
 }
 
 function proxyOf(child: ProxyProcess, addressOf: ReadonlyMap<string, string>): PeerProxy {
@@ -127,7 +147,7 @@ class ProxyProcess {
       'PEER_PROXY',
       `the proxy between the nodes: ${why}${stderr === '' ? '' : `\n${stderr}`}`,
       {
-        hint: 'Without it members cannot reach one another. If it could not listen, its address is not this machine’s: the engine must run here.',
+        hint: 'Without it members cannot reach one another. If it could not listen, its address is not this machine’s: unset ORDEAL_TUNNEL.',
       },
     )
   }

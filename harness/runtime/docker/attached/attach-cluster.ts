@@ -22,7 +22,7 @@ import { LINKS_IMAGE } from '../images/links-image.ts'
 import { nodeNamed } from '../node-named.ts'
 import { CONTAINER_PORTS } from '../port-names.ts'
 import { requireRunName } from '../run-name.ts'
-import { serverQuestions } from '../server-questions.ts'
+import { awaitStart, serverQuestions, withPatience } from '../server-questions.ts'
 import { type AskedSystem, systemQuestions } from '../system-questions.ts'
 import type { AttachedNode } from './attached-node.ts'
 import { AttachedParts, type Started } from './attached-parts.ts'
@@ -47,8 +47,10 @@ export type AttachOptions = {
   readonly onProgress?: (text: string) => void
   /** Aborting this signal cancels the attachment and restores the containers. */
   readonly signal?: AbortSignal
-  /** The time allowed for all nodes to become ready. The default is 60 s. */
+  /** A fixed time for all nodes to become ready. By default they get more time while their logs show progress. */
   readonly readyDeadlineMs?: number
+  /** If the cluster does not answer, what each node has logged since the run began is kept in this folder. */
+  readonly logs?: string
 }
 
 const OPTIONS: { readonly [name in keyof AttachOptions]-?: 1 } = {
@@ -60,15 +62,14 @@ const OPTIONS: { readonly [name in keyof AttachOptions]-?: 1 } = {
   onProgress: 1,
   signal: 1,
   readyDeadlineMs: 1,
+  logs: 1,
 }
-
-const READY_DEADLINE_MS = 60_000
 
 /**
  * Attaches to the containers and resolves when every node answers. Throws UsageError RUN_NAME, NO_CONTAINER or
  * CANNOT_ATTACH before anything is changed. It restores the containers before it throws EnvironmentError NO_ENGINE,
- * IMAGE_MISSING, RUN_NAME_TAKEN, ALREADY_ATTACHED, NO_KEEPER, NODES_UNREACHABLE, NODE_DIED, WALL_CLOCK_REFUSED or
- * NOT_READY.
+ * IMAGE_MISSING, RUN_NAME_TAKEN, ALREADY_ATTACHED, NO_KEEPER, NODES_UNREACHABLE, TUNNEL_BROKEN, NODE_DIED,
+ * WALL_CLOCK_REFUSED or NOT_READY.
  */
 export async function attachCluster(asked: AttachedSystem, options: AttachOptions): Promise<AsyncCluster> {
   refuseUnknown('attachCluster()', options, OPTIONS)
@@ -85,13 +86,10 @@ export async function attachCluster(asked: AttachedSystem, options: AttachOption
   const system = amongOthers(asked)
   try {
     const started = await parts.start(system.clientPort, wanted)
-    options.onProgress?.(`waiting for ${started.nodes.map(({ name }) => name).join(', ')} to answer`)
-    await awaitReady(started.nodes, serverQuestions(system, started.nodes, 'must live'), {
-      deadlineMs: options.readyDeadlineMs ?? READY_DEADLINE_MS,
-      signal: options.signal,
-      onProgress: options.onProgress,
-    })
-    return await clusterOf(system, options, engine, started, parts)
+    const cluster = await clusterOf(system, options, engine, started, parts)
+    const signal = AbortSignal.any([started.way.lost, options.signal ?? []].flat())
+    await awaitStart(system, started.nodes, cluster, { ...options, signal })
+    return withPatience(cluster, started.nodes)
   } catch (error) {
     await parts.stop().catch(() => {}) // Report the error that prevented the start, not a cleanup error.
     throw error
@@ -115,14 +113,14 @@ async function clusterOf(
   system: AttachedSystem,
   { run, settings, onProgress }: AttachOptions,
   { facts }: Engine,
-  { nodes, ports, lost }: Started,
+  { nodes, ports, lost, way }: Started,
   parts: AttachedParts,
 ): Promise<AsyncCluster> {
   return {
     nodes: nodes.map(({ name }) => name),
     ports,
     lost,
-    versions: { ...(await imagesOf(nodes.map(({ server }) => server))), ...facts },
+    versions: { ...(await imagesOf(nodes.map(({ server }) => server))), ...facts, ...way.facts },
     open: (name) => withOwnKeys(system.open(addressOf(nodeNamed(nodes, name)), settings), run),
     ...withoutRestarts(
       systemQuestions(system, () => nodes.filter(({ clients }) => clients !== false).map(addressOf), settings),

@@ -14,7 +14,7 @@ import { createLease, type Lease } from '../lease.ts'
 import { nodeNamed } from '../node-named.ts'
 import { type ProcessPort, processPort } from '../ports/process-port.ts'
 import { removeCluster } from '../reaper.ts'
-import { assertReachable, routeQuestions } from '../routes.ts'
+import { openWay, type Way } from '../routes.ts'
 import { WallClockPort } from '../wall-clock/wall-clock-port.ts'
 import { AttachedNode, createHelper, type HelperSetting } from './attached-node.ts'
 import type { AttachedContainer, Examined } from './examination.ts'
@@ -32,6 +32,7 @@ export type Started = {
   readonly nodes: readonly AttachedNode[]
   readonly ports: AsyncPorts
   readonly lost: AbortSignal
+  readonly way: Way
 }
 
 type Helpers = ReadonlyMap<AttachedContainer, Docker.Container>
@@ -54,6 +55,7 @@ export class AttachedParts {
    */
   #attachment: Attachment | undefined
   #lease: Lease | undefined
+  #way: Way | undefined
   #following: Following | undefined
   #clocks: WallClockPort | undefined
 
@@ -77,8 +79,6 @@ export class AttachedParts {
 
   async #start(clientPort: number, wanted: readonly PortName[]): Promise<Started> {
     const { docker } = this.#engine
-    const { containers, gateway } = this.#examined
-    await assertReachable(gateway, containers, routeQuestions(clientPort, docker))
     const keeper = Keeper.start()
     this.#keeper = keeper
     const labels = clusterLabels(this.#options.run, keeper.identity)
@@ -90,17 +90,28 @@ export class AttachedParts {
     await Promise.all([keeper.watch(attachment), lease.take()])
     this.#attachment = attachment
     const nodes = await this.#attachAll(labels, helpers)
+    const way = await this.#openWay(labels, nodes)
+    await way.confirm(clientPort)
     if (attachment.hasClocks) this.#clocks = await WallClockPort.attach(nodes, undefined)
     const following = new Following(nodes)
     this.#following = following
-    const way = { gateway, port: clientPort }
-    const ports = await clusterPorts(nodes, way, followed(processPort(nodes), following), undefined, this.#clocks)
+    const clients = { source: way.source, port: clientPort }
+    const ports = await clusterPorts(nodes, clients, followed(processPort(nodes), following), undefined, this.#clocks)
     await following.begin(docker, ports.renew)
     return {
       nodes,
       ports: only(ports, namesOf(wanted, this.#examined)),
-      lost: AbortSignal.any([lease.lost, following.lost]),
+      lost: AbortSignal.any([lease.lost, following.lost, way.lost]),
+      way,
     }
+  }
+
+  async #openWay(labels: Labels, nodes: readonly AttachedNode[]): Promise<Way> {
+    const { networkId: network, gateway } = this.#examined
+    const addresses = () => nodes.flatMap(({ address, otherAddresses }) => [address, ...otherAddresses])
+    const { onProgress } = this.#options
+    this.#way = await openWay(this.#engine, { image: this.#image, labels, network, gateway, addresses, onProgress })
+    return this.#way
   }
 
   /**
@@ -157,6 +168,7 @@ export class AttachedParts {
     await this.#following?.stop()
     this.#lease?.release()
     this.#clocks?.stop()
+    await this.#way?.close()
     const failures = await this.#restore()
     if (failures.length > 0) throw new EnvironmentError('NOT_RESTORED', failures.join('; '))
     await this.#keeper?.end()

@@ -1,9 +1,9 @@
 /**
  * Generates the nft rules between clients and one node. Each kind of fault has its own table, so that it can start and
- * end independently. Clients run on the host, so their packets come from the network's gateway. So do a peer proxy's
- * packets, which is why only the client port is matched.
+ * end independently. Clients run on the host, so their packets come from the network's gateway, or from the tunnel's
+ * relay. So do a peer proxy's packets, which is why only the client port is matched.
  *
- *     packet from the gateway to the client port
+ *     packet from that source to the client port
  *       cut    -> counted and dropped
  *       stall  -> accepted on a new connection, otherwise counted and dropped (the sender retransmits it)
  *       reset  -> accepted on a new connection, otherwise counted and answered with a reset
@@ -18,7 +18,7 @@ import type { ClientMishap } from '../../../core/faults/client-links.ts'
 export type ClientRule = ClientMishap | 'reset'
 
 /** The address from which clients connect, and the server port to which they connect. */
-export type ClientWay = { readonly gateway: string; readonly port: number }
+export type ClientWay = { readonly source: string; readonly port: number }
 
 export function tableOf(rule: ClientRule): string {
   return `ordeal_client_${rule}`
@@ -28,8 +28,8 @@ export function tableOf(rule: ClientRule): string {
  * Returns one nft transaction that installs the rule afresh. All connections opened before it count as existing
  * connections.
  */
-export function addedRule(rule: ClientRule, { gateway, port }: ClientWay): string {
-  const from = `ip saddr ${gateway} tcp dport ${port}`
+export function addedRule(rule: ClientRule, { source, port }: ClientWay): string {
+  const from = `ip saddr ${source} tcp dport ${port}`
   const begun = [
     `  ${from} tcp flags & (syn | ack) == syn add @begun { tcp sport } accept`,
     `  ${from} tcp sport @begun accept`,

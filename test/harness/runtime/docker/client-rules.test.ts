@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { addedRule, endedRule, metPackets, tableOf } from '../../../../harness/runtime/docker/client-links/rules.ts'
 
-const WAY = { gateway: '198.19.0.1', port: 2379 }
+const WAY = { source: '198.19.0.1', port: 2379 }
 
 describe('the packet rules between clients and a node', () => {
   it('match only packets from the gateway to the client port', () => {

@@ -1,0 +1,114 @@
+/**
+ * Carries connections between this machine and the nodes, through the relay. Everything here listens on loopback only.
+ *
+ *     client in this process   -> route-table.ts -> one shared port -+
+ *     client command           -> the node's entrance ---------------+-> engine's API -> relay -> node
+ *     peer proxy               <- `expose` <-------------------------+
+ */
+import { once } from 'node:events'
+import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
+import { constants } from 'node:os'
+import type { PeerTunnel } from '../../../contracts/peer-proxy.ts'
+import type { ServerAddress } from '../../../core/server-address.ts'
+import { addRoute, LOOPBACK, type Route } from '../../route-table.ts'
+import type { Channel } from './channel.ts'
+import { Entrance } from './entrance.ts'
+import type { Relay } from './relay.ts'
+
+/** Linux gives up a connection attempt after this time. */
+const CONNECT_MS = 127_000
+
+export class Tunnel implements Route, PeerTunnel {
+  readonly port: number
+  readonly #relay: Relay
+  readonly #address: string
+  readonly #server: Server
+  readonly #nodeAddresses: () => readonly string[]
+  /** Every address that a node has had. A client may still use an old one, which must not lead anywhere else. */
+  readonly #known = new Set<string>()
+  /** The established connections whose sockets are connecting to the shared port, by the socket's own port. */
+  readonly #expected = new Map<number | undefined, Channel>()
+  readonly #entrances = new Map<string, Promise<Entrance>>()
+  readonly #removeRoute: () => void
+
+  private constructor(relay: Relay, address: string, server: Server, nodeAddresses: () => readonly string[]) {
+    this.#relay = relay
+    this.#address = address
+    this.#server = server
+    this.#nodeAddresses = nodeAddresses
+    this.port = (server.address() as AddressInfo).port
+    server.on('connection', (socket) => this.#pair(socket))
+    server.on('error', (error) => relay.fail(error.message))
+    this.#removeRoute = addRoute(this)
+  }
+
+  /** Diverts connections to the nodes' addresses until `close`. `address` is the relay's own in the nodes' network. */
+  static async open(relay: Relay, address: string, nodeAddresses: () => readonly string[]): Promise<Tunnel> {
+    const server = createServer({ allowHalfOpen: true }).unref()
+    await once(server.listen(0, LOOPBACK), 'listening')
+    return new Tunnel(relay, address, server, nodeAddresses)
+  }
+
+  covers(host: string): boolean {
+    for (const address of this.#nodeAddresses()) if (address !== '') this.#known.add(address)
+    return this.#known.has(host)
+  }
+
+  connect(socket: Socket, target: ServerAddress, proceed: (error?: Error) => void): void {
+    const channel = this.#relay.connect(target)
+    const giveUp = () => channel.destroy()
+    socket.once('close', giveUp).once('connect', () => socket.off('close', giveUp))
+    // The timer also keeps the process alive, as a real attempt would.
+    const timer = setTimeout(() => socket.destroy(connectError('ETIMEDOUT', target)), CONNECT_MS)
+    void channel.failure.then((code) => {
+      clearTimeout(timer)
+      if (code !== undefined) {
+        channel.destroy()
+        return proceed(connectError(code, target))
+      }
+      proceed()
+      const { localPort } = socket
+      this.#expected.set(localPort, channel)
+      channel.once('close', () => this.#expected.get(localPort) === channel && this.#expected.delete(localPort))
+    })
+  }
+
+  async entrance(target: ServerAddress): Promise<ServerAddress> {
+    const key = `${target.host}:${target.port}`
+    const entrance = this.#entrances.get(key) ?? Entrance.open(this.#relay, target)
+    this.#entrances.set(key, entrance)
+    return (await entrance).address()
+  }
+
+  async expose(ports: { readonly [sender: string]: number }): Promise<ServerAddress> {
+    const port = await this.#relay.listen((channel, sender) => {
+      const port = ports[sender]
+      if (port === undefined) channel.destroy()
+      else channel.join(connect({ host: LOOPBACK, port, allowHalfOpen: true }))
+    })
+    return { host: this.#address, port }
+  }
+
+  async close(): Promise<void> {
+    this.#relay.close()
+    this.#removeRoute()
+    this.#server.close()
+    for (const entrance of await Promise.allSettled(this.#entrances.values()))
+      if (entrance.status === 'fulfilled') entrance.value.close()
+  }
+
+  /** Serves only the sockets that `connect` has announced, so no other process can use the shared port. */
+  #pair(socket: Socket): void {
+    const channel = socket.remoteAddress === LOOPBACK ? this.#expected.get(socket.remotePort) : undefined
+    if (channel === undefined) return void socket.destroy()
+    this.#expected.delete(socket.remotePort)
+    channel.join(socket)
+  }
+}
+
+/** Returns the error that Node gives for a failed connection, since client libraries tell outcomes apart by it. */
+function connectError(code: string, { host, port }: ServerAddress): Error {
+  const errno = -(constants.errno[code as keyof typeof constants.errno] ?? 0)
+  const error = new Error(`connect ${code} ${host}:${port}`)
+  return Object.assign(error, { errno, code, syscall: 'connect', address: host, port })
+}
