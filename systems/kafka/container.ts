@@ -8,13 +8,13 @@ import type { ClusterPlan, ContainerSpec, NodeAddress } from '../../harness/cont
 import { type Settings, setting } from '../../harness/contracts/options.ts'
 import type { Refusal } from '../../harness/contracts/system-facts.ts'
 import { UsageError } from '../../harness/core/errors.ts'
+import { SIMPLE_LOGGER, START } from './start.ts'
 
 export const CLIENT_PORT = 9092
 const CONTROLLER_PORT = 9093
 
-const VOLUME = '/var/lib/kafka'
-/** start.sh creates and formats this data directory inside the volume. */
-const DATA = `${VOLUME}/data`
+/** The vendor's image declares a volume at this very path, which would hide the data from a volume at a parent. */
+const DATA = '/var/lib/kafka/data'
 
 /**
  * These JVM flags make a node start as fast as possible, with only the C1 compiler and the serial collector. The
@@ -26,23 +26,18 @@ const JVM: readonly string[] = [
   '-XX:+ExitOnOutOfMemoryError',
   '-XX:TieredStopAtLevel=1',
   '-Xshare:auto',
-  '-Dorg.slf4j.simpleLogger.defaultLogLevel=info',
-  '-Dorg.slf4j.simpleLogger.showDateTime=true',
-  '-Dorg.slf4j.simpleLogger.logFile=System.out',
-  // Kafka would otherwise log 300 lines of configuration five times at each start. The run's record already holds the
-  // settings.
-  '-Dorg.slf4j.simpleLogger.log.org.apache.kafka.common.config.AbstractConfig=warn',
+  ...SIMPLE_LOGGER,
 ]
 
 export function container(plan: ClusterPlan, node: NodeAddress): ContainerSpec {
   const heap = setting(plan.settings, 'heap')
   return {
-    command: ['sh', '/opt/kafka/start.sh', clusterId(plan.run), String(nodeId(plan.nodes, node)), DATA],
+    command: ['sh', '-c', START, 'sh', clusterId(plan.run), String(nodeId(plan.nodes, node)), DATA],
     environment: {
       PROPERTIES: propertiesText(properties(plan, node)),
       JVM: [`-Xms${heap}`, `-Xmx${heap}`, ...JVM].join(' '),
     },
-    dataPaths: [VOLUME],
+    dataPaths: [DATA],
     memoryLimit: 2 ** 31, // -Xmx limits the heap and the direct buffers to at most 512 MB each.
     rights: { capabilities: {}, writableFolders: ['/tmp'] },
   }
@@ -89,8 +84,9 @@ export function properties({ nodes, settings }: ClusterPlan, node: NodeAddress):
       .map((voter) => `${nodeId(nodes, voter)}@${voter.address}:${CONTROLLER_PORT}`)
       .join(','),
     'controller.listener.names': 'CONTROLLER',
-    listeners: `PLAINTEXT://0.0.0.0:${CLIENT_PORT},CONTROLLER://0.0.0.0:${CONTROLLER_PORT}`,
-    'advertised.listeners': `PLAINTEXT://${node.address}:${CLIENT_PORT},CONTROLLER://${node.address}:${CONTROLLER_PORT}`,
+    // Kafka before 3.9 refuses to advertise the controller, and 3.9.0 refuses an unadvertised one on 0.0.0.0 (KAFKA-18281).
+    listeners: `PLAINTEXT://0.0.0.0:${CLIENT_PORT},CONTROLLER://${node.address}:${CONTROLLER_PORT}`,
+    'advertised.listeners': `PLAINTEXT://${node.address}:${CLIENT_PORT}`,
     'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT',
     'inter.broker.listener.name': 'PLAINTEXT',
     'log.dirs': DATA,

@@ -2,7 +2,7 @@
  * Asks Kafka's nodes whether they are serving, who the leader is and which features the cluster has enabled. Each query
  * uses a new connection, because queries are rare and the nodes may be down.
  */
-import { apiVersionsV3, Connection, describeQuorumV2, metadataV12 } from '@platformatic/kafka'
+import { apiVersionsV3, Connection, describeQuorumV0, metadataV12 } from '@platformatic/kafka'
 import type { NodeAddress } from '../../harness/contracts/container-system.ts'
 import { type Settings, setting } from '../../harness/contracts/options.ts'
 import { EnvironmentError } from '../../harness/core/errors.ts'
@@ -66,7 +66,7 @@ async function logClaim(connection: Connection): Promise<Claim | undefined> {
 
 async function controllerClaim(connection: Connection): Promise<Claim | undefined> {
   const asked = [{ topicName: METADATA_LOG, partitions: [{ partitionIndex: 0 }] }]
-  const { topics } = await describeQuorumV2.api.async(connection, asked)
+  const { topics } = await describeQuorumV0.api.async(connection, asked)
   const partition = topics[0]?.partitions[0]
   return partition === undefined ? undefined : { leader: partition.leaderId, epoch: partition.leaderEpoch }
 }

@@ -5,18 +5,23 @@ import { type Settings, setting } from '../../harness/contracts/options.ts'
 import type { Combination, Refusal } from '../../harness/contracts/system-facts.ts'
 import { unknownName } from '../../harness/core/nearest.ts'
 import { JRE } from '../java/runtime.ts'
+import { isBefore } from '../version-order.ts'
 import { CLIENT_PORT, container, replicationRefusal } from './container.ts'
 import { options } from './options.ts'
 import { outcomes } from './outcomes.ts'
 import { promises } from './promises.ts'
 import type { Library } from './sender.ts'
 import type { SessionOptions } from './session.ts'
+import { VERSION_COMMAND } from './start.ts'
 
 /**
  * The versions that ordeal builds, with the default first. An image has the release's jars from Maven Central on
  * Debian's Java runtime.
  */
 const versions: readonly string[] = ['4.3.1']
+
+/** Apache publishes an image for each release from this one on (KIP-975). */
+const FIRST_IMAGE = '3.7'
 
 function image(version: string): ImageRecipe {
   if (!versions.includes(version)) throw unknownName('UNKNOWN_VERSION', 'version of Kafka', version, versions)
@@ -48,6 +53,8 @@ export const kafka: ContainerSystem = {
   clientPort: CLIENT_PORT,
   versions,
   image,
+  vendorImage: (version) => (isBefore(version, FIRST_IMAGE) ? undefined : `apache/kafka:${version}`),
+  versionCommand: VERSION_COMMAND,
   container,
   libraries: ['@platformatic/kafka', 'kafkajs'],
   ready: async ({ address }, deadlineMs) => (await import('./status.ts')).ready(address, deadlineMs),
@@ -77,15 +84,28 @@ function sessionOptions(settings: Settings): SessionOptions {
   }
 }
 
+function refuses({ version, settings, nodes }: Combination): Refusal | undefined {
+  return (
+    ofVersion(version) ??
+    ofProducer(settings) ??
+    (nodes === undefined ? undefined : replicationRefusal(settings, nodes))
+  )
+}
+
+/** KRaft was missing or a preview until 3.3 (KIP-833). */
+function ofVersion(version: string | undefined): Refusal | undefined {
+  if (!isBefore(version, '3.3')) return undefined
+  return {
+    message: `ordeal cannot start Kafka ${version}: it runs Kafka without ZooKeeper (KRaft), which is supported from 3.3 on`,
+    hint: `Take ${FIRST_IMAGE}.0 or a later version, for which Apache publishes an image.`,
+  }
+}
+
 /**
  * Refuses settings that are valid individually but conflict, because the client library would reject them or ignore one
  * of them. Sources: kafkajs 2.2.4 (src/producer/index.js, messageProducer.js) and @platformatic/kafka 2.12.1
  * (clients/producer/producer.js).
  */
-function refuses({ settings, nodes }: Combination): Refusal | undefined {
-  return ofProducer(settings) ?? (nodes === undefined ? undefined : replicationRefusal(settings, nodes))
-}
-
 function ofProducer({ acks, idempotent, retries, client }: Combination['settings']): Refusal | undefined {
   if (idempotent !== 'on') return undefined
   if (acks !== 'all')

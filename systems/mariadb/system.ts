@@ -5,12 +5,13 @@ import { TRANSACTION } from '../../harness/core/isolation.ts'
 import { ACCESS, byIndex } from '../sql/access.ts'
 import type { SqlParts } from '../sql/checked-client.ts'
 import { ask, sqlClient } from '../sql/client.ts'
+import { confirmIsolation } from '../sql/confirm-isolation.ts'
 import { sqlOutcomes } from '../sql/outcomes.ts'
 import { CREATE_TABLES } from '../sql/tables.ts'
 import { transaction } from '../sql/transaction.ts'
 import { mariadbConnection } from './connection.ts'
 import { isolation, promises } from './promises.ts'
-import { CLIENT_PORT, container, image, versions } from './server.ts'
+import { CLIENT_PORT, container, image, refuses, versions } from './server.ts'
 
 export const mariadbParts: SqlParts = {
   connect: mariadbConnection,
@@ -38,14 +39,24 @@ export const mariadb: ContainerSystem = {
   isolation,
   outcomes: sqlOutcomes('the message of error 1213, which has SQLSTATE 40001, asks to restart the transaction'),
   nodes: { min: 1, max: 1 },
+  refuses,
   usual: { workload: 'append', nemesis: 'none' },
   runtime: 'containers',
   clientPort: CLIENT_PORT,
   versions,
   image,
+  vendorImage: (version) => `mariadb:${version}`,
+  versionCommand: ['sh', '-c', 'mariadbd --version 2>/dev/null || mysqld --version'],
   container,
   libraries: ['mysql2'],
   ready: async (node, deadlineMs) => void (await ask(connectTo(node), CREATE_TABLES, deadlineMs)),
+  async examine({ nodes, settings }, deadlineMs) {
+    // The pattern fits both names of the variable, tx_isolation and the newer transaction_isolation.
+    const statement =
+      "SELECT MAX(variable_value) AS val FROM information_schema.session_variables WHERE variable_name LIKE 't%\\_isolation'"
+    const question = { level: setting(settings, 'isolation'), statements: [statement] }
+    for (const node of nodes) await confirmIsolation(connectTo(node), question, deadlineMs)
+  },
   features: async (node, deadlineMs) => ({
     server: String(await ask(connectTo(node), ['SELECT version() AS val'], deadlineMs)),
   }),

@@ -1,10 +1,10 @@
 /**
  * Describes how a RabbitMQ node starts. The cluster has fixed members (classic_config), and each node is named
- * rabbit@HOST.
+ * rabbit@HOST. The image may be ordeal's own or any variant of the official one (docker-library/rabbitmq).
  */
 import type { ClusterPlan, ContainerSpec, NodeAddress } from '../../harness/contracts/container-system.ts'
 import { setting } from '../../harness/contracts/options.ts'
-import { hasKhepriAlone } from './metadata.ts'
+import { featureFlags, hasKhepriAlone } from './metadata.ts'
 
 export const CLIENT_PORT = 5672
 
@@ -21,41 +21,53 @@ const ERLANG = [
 ]
 
 /**
- * These feature flags enable Khepri on RabbitMQ 4.0. A list given at the first boot replaces the default list, so it
- * also names the stable flags of 4.0. Later versions need no list.
+ * Debian's `rabbitmq-server` on the PATH goes through su, so signals would not reach the server. The real script is in
+ * this folder. The official image has the real script on its PATH.
  */
-const KHEPRI = [
-  'detailed_queues_endpoint',
-  'message_containers_deaths_v2',
-  'quorum_queue_non_voters',
-  'rabbit_exchange_type_local_random',
-  'rabbitmq_4.0.0',
-  'khepri_db',
+const FIND_SERVER = 'PATH=/usr/lib/rabbitmq/bin:$PATH'
+
+/**
+ * The official image's entry point is not used, because it changes the user, which a node has no right to do. The
+ * plugins and the configuration are all given here, so that every variant of that image behaves alike.
+ */
+const START = [
+  `mkdir -p ${HOME} /tmp/conf.d && cd ${HOME}`,
+  'printf "%s" "$ORDEAL_CONFIGURATION" > /tmp/rabbitmq.conf',
+  'echo "[rabbitmq_management]." > /tmp/enabled_plugins',
+  '{ test -e .erlang.cookie || { printf "%s" "$ORDEAL_COOKIE" > .erlang.cookie; chmod 400 .erlang.cookie; }; }',
+  FIND_SERVER,
+  'exec rabbitmq-server',
+].join(' && ')
+
+/** The name of the server's own application holds the version. `rabbitmqctl version` would start an Erlang VM. */
+export const VERSION_COMMAND: readonly string[] = [
+  'sh',
+  '-c',
+  `${FIND_SERVER} && server=$(readlink -f "$(command -v rabbitmq-server)") && cd "\${server%/*}/../plugins" && ls -d rabbit-*`,
 ]
 
 /**
- * The script starts the server by its full path. Debian's `rabbitmq-server` on the PATH goes through su, so signals
- * would not reach the server.
+ * A node that has used up its attempts to find its peers starts a cluster of its own, and serves clients. So it gets
+ * more attempts than any start takes, even on a busy machine: these last for over a day.
  */
-const START = [
-  `mkdir -p ${HOME} && cd ${HOME}`,
-  'printf "%s" "$ORDEAL_CONFIGURATION" > /tmp/rabbitmq.conf',
-  '{ test -e .erlang.cookie || { printf "%s" "$ORDEAL_COOKIE" > .erlang.cookie; chmod 400 .erlang.cookie; }; }',
-  'exec /usr/lib/rabbitmq/bin/rabbitmq-server',
-].join(' && ')
+const DISCOVERY_ATTEMPTS = 200_000
 
 export function container(plan: ClusterPlan, node: NodeAddress): ContainerSpec {
+  const flags = featureFlags(plan)
   return {
     command: ['sh', '-c', START],
     environment: {
       HOME,
       LANG: 'C.UTF-8',
+      // With this variable the script replaces itself by the Erlang VM, which so becomes the container's first process.
+      RUNNING_UNDER_SYSTEMD: 'true',
       RABBITMQ_NODENAME: erlangName(node.name),
       RABBITMQ_CONFIG_FILE: '/tmp/rabbitmq.conf',
+      // The official image's conf.d would override that file, and switches off the metrics that management.ts reads.
+      RABBITMQ_CONFIG_FILES: '/tmp/conf.d',
+      RABBITMQ_ENABLED_PLUGINS_FILE: '/tmp/enabled_plugins',
       RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: ERLANG.join(' '),
-      ...(setting(plan.settings, 'metadata') === 'khepri' && !hasKhepriAlone(plan.version)
-        ? { RABBITMQ_FEATURE_FLAGS: KHEPRI.join(',') }
-        : {}),
+      ...(flags !== undefined && { RABBITMQ_FEATURE_FLAGS: flags }),
       ORDEAL_CONFIGURATION: configuration(plan),
       // The cookie is unique to the run, so nodes of another run that reach this address are rejected.
       ORDEAL_COOKIE: `ordeal-${plan.run}`,
@@ -63,7 +75,7 @@ export function container(plan: ClusterPlan, node: NodeAddress): ContainerSpec {
     dataPaths: [HOME],
     memoryLimit: 2 ** 32, // RabbitMQ already blocks publishers at 512 MB (vm_memory_high_watermark below).
     rights: {
-      capabilities: { DAC_OVERRIDE: 'writes to its data folder, which Debian’s package gives to a user of its own' },
+      capabilities: { DAC_OVERRIDE: 'writes to its data folder, which the image gives to a user of its own' },
       writableFolders: ['/tmp'],
     },
   }
@@ -79,7 +91,7 @@ function configuration({ nodes, settings, version }: ClusterPlan): string {
   return [
     'cluster_formation.peer_discovery_backend = classic_config',
     ...nodes.map(({ name }, i) => `cluster_formation.classic_config.nodes.${i + 1} = ${erlangName(name)}`),
-    'cluster_formation.discovery_retry_limit = 30',
+    `cluster_formation.discovery_retry_limit = ${DISCOVERY_ATTEMPTS}`,
     'cluster_formation.discovery_retry_interval = 500',
     ...(hasKhepriAlone(version)
       ? []
@@ -89,6 +101,7 @@ function configuration({ nodes, settings, version }: ClusterPlan): string {
     'loopback_users = none',
     'log.console = true',
     'log.console.level = info',
+    'log.console.use_colors = off',
     'log.file = false',
     'vm_memory_high_watermark.absolute = 512MB',
     'disk_free_limit.absolute = 50MB',

@@ -7,10 +7,9 @@
  */
 import type { Channel } from 'amqplib'
 import { type Settings, setting } from '../../harness/contracts/options.ts'
+import { brokerVersion, deliveryLimit, type QueueArguments } from './delivery-limit.ts'
 
 const EXCHANGE = 'ordeal-dead-letters'
-
-export type QueueArguments = { readonly [argument: string]: string | number }
 
 export function hasDeadLetters(settings: Settings): boolean {
   return setting(settings, 'dead-letter') === 'on' && setting(settings, 'queue-type') === 'quorum'
@@ -41,6 +40,7 @@ export function deadLetterArguments(queue: string): QueueArguments {
 export async function declareDeadLetters(channel: Channel, queue: string): Promise<void> {
   await channel.assertExchange(EXCHANGE, 'direct', { durable: true })
   const dead = deadLetterQueue(queue)
-  await channel.assertQueue(dead, { durable: true, arguments: { 'x-queue-type': 'quorum', 'x-delivery-limit': -1 } })
+  const unlimited = deliveryLimit('none', brokerVersion(channel))
+  await channel.assertQueue(dead, { durable: true, arguments: { 'x-queue-type': 'quorum', ...unlimited } })
   await channel.bindQueue(dead, EXCHANGE, queue)
 }

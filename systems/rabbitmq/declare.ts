@@ -10,7 +10,8 @@ import { invariant } from '../../harness/core/errors.ts'
 import type { Json } from '../../harness/core/json.ts'
 import { ended } from './answers.ts'
 import { type Connection, messageOf } from './connection.ts'
-import { deadLetterArguments, declareDeadLetters, hasDeadLetters, type QueueArguments } from './dead-letter.ts'
+import { deadLetterArguments, declareDeadLetters, hasDeadLetters } from './dead-letter.ts'
+import { brokerVersion, deliveryLimit, type QueueArguments } from './delivery-limit.ts'
 import { queueOf } from './publish.ts'
 import { within } from './timer.ts'
 
@@ -90,17 +91,19 @@ const REFUSAL = /^[^"]*\b4\d\d \([A-Z-]+\)/
 
 async function assertQueue(channel: Channel, settings: Settings, queue: string): Promise<void> {
   if (hasDeadLetters(settings)) await declareDeadLetters(channel, queue)
-  await channel.assertQueue(queue, { durable: true, arguments: queueArguments(settings, queue) })
+  await channel.assertQueue(queue, {
+    durable: true,
+    arguments: queueArguments(settings, queue, brokerVersion(channel)),
+  })
 }
 
 /** Returns the arguments with which a queue is declared. This function is exported for tests. */
-export function queueArguments(settings: Settings, queue: string): QueueArguments {
+export function queueArguments(settings: Settings, queue: string, version?: string): QueueArguments {
   const type = setting(settings, 'queue-type')
   if (type !== 'quorum') return { 'x-queue-type': type }
-  const limit = setting(settings, 'delivery-limit')
   return {
     'x-queue-type': type,
-    'x-delivery-limit': limit === 'none' ? -1 : Number(limit),
+    ...deliveryLimit(setting(settings, 'delivery-limit'), version),
     ...(hasDeadLetters(settings) ? deadLetterArguments(queue) : {}),
   }
 }

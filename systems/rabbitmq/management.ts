@@ -41,6 +41,12 @@ export async function unacknowledged(address: string, queue: string, deadlineMs:
   return messages - ready
 }
 
+/** Returns the Erlang names of all members of the node's cluster, whether they are running or not. */
+export async function clusterMembers(address: string, deadlineMs: number): Promise<readonly string[]> {
+  const reports = await ask<readonly { readonly name: string }[]>(address, '/api/nodes?columns=name', deadlineMs)
+  return reports.map(({ name }) => name)
+}
+
 /** The state of a quorum queue's member, as the queried node sees it. An unreachable member has no numbers. */
 export type MemberReport = {
   readonly 'Node Name': string

@@ -25,14 +25,14 @@ export const options = {
   },
   metadata: {
     summary:
-      'what keeps queues, exchanges and bindings: mnesia, or khepri, on Raft (khepri_db); by-version: mnesia in 4.0; khepri in 4.3, which has no other',
+      'what keeps queues, exchanges and bindings: mnesia, or khepri, on Raft (khepri_db); by-version: mnesia up to 4.1; khepri from 4.2; 4.3 has no other',
     values: ['by-version', 'mnesia', 'khepri'],
     default: 'by-version',
   },
   'partition-handling': {
     summary:
       'what a node does that lost the others (cluster_partition_handling), on which quorum queues do not depend; ' +
-      'by-version: pause_minority in 4.0; 4.3 has none',
+      'by-version: pause_minority with mnesia; khepri has none',
     values: ['by-version', 'pause_minority', 'autoheal', 'ignore'],
     default: 'by-version',
   },

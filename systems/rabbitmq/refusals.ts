@@ -6,7 +6,8 @@
  */
 import type { Settings } from '../../harness/contracts/options.ts'
 import type { Combination, Refusal } from '../../harness/contracts/system-facts.ts'
-import { hasKhepriAlone } from './metadata.ts'
+import { isBefore } from '../version-order.ts'
+import { hasKhepriAlone, prefersKhepri } from './metadata.ts'
 
 const PARTITION_HANDLING = { 'partition-handling': ['pause_minority', 'autoheal', 'ignore'] }
 /** Only clusters that use Mnesia support these setting values. */
@@ -27,7 +28,7 @@ const NOT_FOR_STREAMS = { ack: ['auto'], messages: ['transient'], ...QUORUM_ONLY
 const LOG_FUNCTION = 'send'
 
 export function refuses(combination: Combination): Refusal | undefined {
-  return versionRefusal(combination) ?? queueTypeRefusal(combination)
+  return ageRefusal(combination) ?? versionRefusal(combination) ?? queueTypeRefusal(combination)
 }
 
 function queueTypeRefusal({ settings, functions }: Combination): Refusal | undefined {
@@ -51,8 +52,21 @@ function queueTypeRefusal({ settings, functions }: Combination): Refusal | undef
   }
 }
 
+function ageRefusal({ version, settings }: Combination): Refusal | undefined {
+  if (isBefore(version, '3.13'))
+    return {
+      message: `ordeal cannot start RabbitMQ ${version}: it forms its clusters by the peer discovery that came with 3.13`,
+      hint: 'Take 3.13 or a later version, or start the cluster yourself and give --compose.',
+    }
+  if (!isBefore(version, '4.0') || settings['metadata'] !== 'khepri') return undefined
+  return {
+    message: `RabbitMQ ${version} has no metadata=khepri: Khepri is supported from 4.0 on`,
+    hint: 'Leave out --set metadata, or take --version 4.0.5.',
+  }
+}
+
 function versionRefusal({ version, settings }: Combination): Refusal | undefined {
-  if (!hasKhepriAlone(version)) return storeRefusal(settings)
+  if (!hasKhepriAlone(version)) return storeRefusal(version, settings)
   const name = named(MNESIA_ONLY, settings)
   if (name === undefined) return undefined
   return {
@@ -65,12 +79,19 @@ function versionRefusal({ version, settings }: Combination): Refusal | undefined
  * Rejects partition handling with Khepri: "The strategy used with Khepri is not configurable"
  * (rabbitmq.com/docs/metadata-store/failure-recovery).
  */
-function storeRefusal(settings: Settings): Refusal | undefined {
-  const name = settings['metadata'] === 'khepri' ? named(PARTITION_HANDLING, settings) : undefined
-  if (name === undefined) return undefined
+function storeRefusal(version: string | undefined, settings: Settings): Refusal | undefined {
+  const name = named(PARTITION_HANDLING, settings)
+  if (name === undefined || settings['metadata'] === 'mnesia') return undefined
+  const start = `${name}=${settings[name]} is a setting of Mnesia`
+  if (settings['metadata'] === 'khepri')
+    return {
+      message: `${start}: with metadata=khepri it has no effect`,
+      hint: `Leave out --set ${name}, or --set metadata=khepri.`,
+    }
+  if (!prefersKhepri(version)) return undefined
   return {
-    message: `${name}=${settings[name]} is a setting of Mnesia: with metadata=khepri it has no effect`,
-    hint: `Leave out --set ${name}, or --set metadata=khepri.`,
+    message: `${start}: RabbitMQ ${version} uses Khepri by default, where it has no effect`,
+    hint: `Leave out --set ${name}, or add --set metadata=mnesia.`,
   }
 }
 

@@ -8,7 +8,7 @@ import { EnvironmentError } from '../../harness/core/errors.ts'
 import type { NodeStatus } from '../../harness/core/raft/evidence.ts'
 import { Connection, messageOf } from './connection.ts'
 import { CLIENT_PORT, erlangName } from './container.ts'
-import { type MemberReport, members, type QueueReport, queues } from './management.ts'
+import { clusterMembers, type MemberReport, members, type QueueReport, queues } from './management.ts'
 import { within } from './timer.ts'
 
 /**
@@ -29,6 +29,27 @@ export async function ready({ address }: NodeAddress, deadlineMs: number): Promi
   } finally {
     await connection.close()
   }
+}
+
+/**
+ * Throws EnvironmentError NOT_READY if the nodes have formed more than one cluster. A node joins the oldest peer that
+ * it reaches, so one missed handshake on a busy machine can split them. Each part would then serve a queue of its own,
+ * and the run would report losses that are none. A node that does not answer proves nothing.
+ */
+export async function requireOneCluster(
+  nodes: readonly NodeAddress[],
+  deadlineMs: number,
+  membersOf = clusterMembers,
+): Promise<void> {
+  const check = async ({ name, address }: NodeAddress) => {
+    const known = await membersOf(address, deadlineMs).catch(() => undefined)
+    const missing = nodes.map((node) => node.name).filter((node) => known?.includes(erlangName(node)) === false)
+    if (missing.length === 0) return
+    throw new EnvironmentError('NOT_READY', `RabbitMQ's node ${name} formed a cluster without ${missing.join(', ')}`, {
+      hint: 'The nodes did not all reach each other while they started, which happens on a busy machine. Run again.',
+    })
+  }
+  await Promise.all(nodes.map(check))
 }
 
 /** Returns the node that leads the first queue by name, provided that all nodes that reply agree. */

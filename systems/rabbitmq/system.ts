@@ -6,7 +6,7 @@ import type { ContainerSystem, ImageRecipe } from '../../harness/contracts/conta
 import { loadedClient } from '../../harness/contracts/loaded-client.ts'
 import { unknownName } from '../../harness/core/nearest.ts'
 import { DEBIAN_BASE } from '../debian-base.ts'
-import { CLIENT_PORT, container } from './container.ts'
+import { CLIENT_PORT, container, VERSION_COMMAND } from './container.ts'
 import { bindingsMayLag } from './metadata.ts'
 import { options } from './options.ts'
 import { outcomes } from './outcomes.ts'
@@ -52,9 +52,12 @@ export const rabbitmq: ContainerSystem = {
   clientPort: CLIENT_PORT,
   versions,
   image,
+  vendorImage: (version) => `rabbitmq:${version}`,
+  versionCommand: VERSION_COMMAND,
   container,
   libraries: ['amqplib'],
   ready: async (node, deadlineMs) => (await import('./status.ts')).ready(node, deadlineMs),
+  examine: async ({ nodes }, deadlineMs) => (await import('./status.ts')).requireOneCluster(nodes, deadlineMs),
   recover: {
     withinMs: RECOVERS_WITHIN_MS,
     stuck: async (...question) => (await import('./recover.ts')).stuck(...question),

@@ -1,7 +1,31 @@
-/** Describes how a ZooKeeper server starts. */
+/** Describes how a ZooKeeper server starts, in ordeal's own image or in the official one (31z4/zookeeper-docker). */
 import type { ClusterPlan, ContainerSpec, NodeAddress } from '../../harness/contracts/container-system.ts'
 
 export const CLIENT_PORT = 2181
+
+/** The official image has the release in a folder such as /apache-zookeeper-3.9.5-bin, and its logging set up in /conf. */
+const OFFICIAL_LIBS = '/*zookeeper-*/lib'
+
+/**
+ * The script takes the server's id as its argument. Ordeal's own image has a start.sh that does the same with a class
+ * archive. The official entry point is not used, because it changes the user and writes to /conf, which a node may not.
+ */
+const START = `
+set -eu
+[ ! -f /opt/zookeeper/start.sh ] || exec sh /opt/zookeeper/start.sh "$1"
+ls -d ${OFFICIAL_LIBS} >/dev/null || { echo 'Ordeal starts images with the layout of the official image zookeeper.'; exit 1; }
+echo "$1" >/data/myid
+printf 'dataDir=/data\\nadmin.enableServer=false\\nstandaloneEnabled=false\\n%s\\n' "$CONFIG" >/tmp/zoo.cfg
+exec java -cp "$(printf '%s:' ${OFFICIAL_LIBS}/*.jar)/conf" -Xms64m -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \\
+  -XX:+ExitOnOutOfMemoryError -Djdk.net.hosts.file=/etc/hosts -Dzookeeper.jmx.log4j.disable=true -Dzookeeper.log.dir=/tmp \\
+  org.apache.zookeeper.server.quorum.QuorumPeerMain /tmp/zoo.cfg`
+
+/** The name of the server's jar holds the version, so no JVM has to start. */
+export const VERSION_COMMAND: readonly string[] = [
+  'sh',
+  '-c',
+  `find /opt/zookeeper /*zookeeper-* -name 'zookeeper-[0-9]*.jar' 2>/dev/null | sed 's,.*/,,'`,
+]
 
 export function container({ nodes }: Pick<ClusterPlan, 'nodes'>, node: NodeAddress): ContainerSpec {
   const config = [
@@ -18,10 +42,13 @@ export function container({ nodes }: Pick<ClusterPlan, 'nodes'>, node: NodeAddre
     ...nodes.map(({ address }, at) => `server.${at + 1}=${address}:2888:3888;${CLIENT_PORT}`),
   ]
   return {
-    command: ['sh', '/opt/zookeeper/start.sh', String(nodes.findIndex(({ name }) => name === node.name) + 1)],
+    command: ['sh', '-c', START, 'sh', String(nodes.findIndex(({ name }) => name === node.name) + 1)],
     environment: { CONFIG: config.join('\n') },
     dataPaths: ['/data'],
     memoryLimit: 2 ** 30,
-    rights: { capabilities: {}, writableFolders: ['/tmp'] },
+    rights: {
+      capabilities: { DAC_OVERRIDE: 'writes to its data folder, which the official image gives to a user of its own' },
+      writableFolders: ['/tmp'],
+    },
   }
 }

@@ -3,8 +3,8 @@ import type { ContainerSystem } from '../../harness/contracts/container-system.t
 import { setting } from '../../harness/contracts/options.ts'
 import { WRONG_WALL_CLOCK } from '../coordination/promises.ts'
 import { openClient, type Reads } from './client.ts'
-import { CLIENT_PORT, container } from './container.ts'
-import { image, versions } from './images.ts'
+import { CLIENT_PORT, container, VERSION_COMMAND } from './container.ts'
+import { image, refuses, versions } from './images.ts'
 import { outcomes } from './outcomes.ts'
 import { promises } from './promises.ts'
 import { leader, ready, status, targetOf } from './status.ts'
@@ -24,6 +24,7 @@ export const zookeeper: ContainerSystem = {
   promises,
   outcomes,
   nodes: { min: 1, max: 7 },
+  refuses,
   readsMayBeOld: ({ reads }) => reads === 'sync' || reads === 'local',
   election: () => ({
     token: 'sequence number',
@@ -40,6 +41,8 @@ export const zookeeper: ContainerSystem = {
   clientPort: CLIENT_PORT,
   versions,
   image,
+  vendorImage: (version) => `zookeeper:${version}`,
+  versionCommand: VERSION_COMMAND,
   container,
   ready,
   leader,

@@ -21,14 +21,16 @@ describe('a Kafka node', () => {
     expect(properties(plan(), SECOND)).toMatchObject({
       'node.id': 2,
       'controller.quorum.voters': '1@198.18.7.11:9093,2@198.18.7.12:9093,3@198.18.7.13:9093',
-      'advertised.listeners': 'PLAINTEXT://198.18.7.12:9092,CONTROLLER://198.18.7.12:9093',
+      listeners: 'PLAINTEXT://0.0.0.0:9092,CONTROLLER://198.18.7.12:9093',
+      'advertised.listeners': 'PLAINTEXT://198.18.7.12:9092',
     })
   })
 
-  it('keeps its logs on a path that survives a kill and restart', () => {
+  it('keeps its logs on a path that survives a kill and restart, and replaces the volume that the vendor’s image declares', () => {
     const { command, dataPaths } = kafka.container(plan(), FIRST)
-    expect(dataPaths.some((path) => command.at(-1)?.startsWith(`${path}/`))).toBe(true)
-    expect(properties(plan(), FIRST)['log.dirs']).toBe(command.at(-1))
+    expect([...dataPaths, command.at(-1), properties(plan(), FIRST)['log.dirs']]).toEqual(
+      Array(3).fill('/var/lib/kafka/data'),
+    )
   })
 
   it('has its properties changed only by the settings that concern the broker', () => {

@@ -63,3 +63,22 @@ describe('a RabbitMQ declare', () => {
     expect([completion.type, completion.error?.code]).toEqual([type, code])
   })
 })
+
+describe('a quorum queue without a delivery limit', () => {
+  it.each([
+    ['4.0.5', -1],
+    ['3.13.7', undefined],
+  ])('is declared on RabbitMQ %s with the limit %s, and so is its dead-letter queue', async (version, limit) => {
+    server = await fakeAmqp(() => false, version)
+    const client = openClient(server.target, resolveSettings(options, { 'dead-letter': 'on' }))
+    await client.invoke({ f: 'declare', key: 'k0', value: null }, DEADLINE_MS)
+    await client.close()
+    const declared = server
+      .received('QueueDeclare')
+      .map(({ fields }) => [fields['queue'], fields['arguments']['x-delivery-limit']])
+    expect(declared).toEqual([
+      ['k0-dead', limit],
+      ['k0', limit],
+    ])
+  })
+})

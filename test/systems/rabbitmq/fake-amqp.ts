@@ -70,7 +70,7 @@ export type FakeServer = {
   close(): void
 }
 
-export async function fakeAmqp(script: Script): Promise<FakeServer> {
+export async function fakeAmqp(script: Script, version = '4.0.5'): Promise<FakeServer> {
   const calls: Received[] = []
   const sockets: Socket[] = []
   const peers: Peer[] = []
@@ -88,7 +88,7 @@ export async function fakeAmqp(script: Script): Promise<FakeServer> {
       if (!isGreeted && waiting.length >= PROTOCOL_HEADER_BYTES) {
         isGreeted = true
         waiting = waiting.subarray(PROTOCOL_HEADER_BYTES)
-        peer.send('ConnectionStart', 0, { versionMajor: 0, versionMinor: 9, serverProperties: {} })
+        peer.send('ConnectionStart', 0, { versionMajor: 0, versionMinor: 9, serverProperties: { version } })
       }
       for (let frame = isGreeted && codec.parseFrame(waiting, 0); frame; frame = codec.parseFrame(waiting, 0)) {
         waiting = Buffer.from(frame.rest)

@@ -3,7 +3,7 @@ import { resolveSettings, type Settings } from '../../../harness/contracts/optio
 import { queueArguments } from '../../../systems/rabbitmq/declare.ts'
 import type { QueueReport } from '../../../systems/rabbitmq/management.ts'
 import { withoutQuorum } from '../../../systems/rabbitmq/recover.ts'
-import { leaderAmong, memberStatus } from '../../../systems/rabbitmq/status.ts'
+import { leaderAmong, memberStatus, requireOneCluster } from '../../../systems/rabbitmq/status.ts'
 import { rabbitmq } from '../../../systems/rabbitmq/system.ts'
 
 const NAMES = ['n1', 'n2', 'n3']
@@ -41,6 +41,27 @@ describe('a RabbitMQ node', () => {
 
   it('has an Erlang cookie that is unique to its run', () => {
     expect(environment()['ORDEAL_COOKIE']).not.toBe(environment({}, 'run-43')['ORDEAL_COOKIE'])
+  })
+})
+
+describe('a new RabbitMQ cluster', () => {
+  /** `views` lists the members that each node knows. A node without a view does not answer. */
+  const examined = (...views: (readonly string[] | undefined)[]) =>
+    requireOneCluster(NODES, 1_000, async (address) => {
+      const view = views[NODES.findIndex((node) => node.address === address)]
+      if (view === undefined) throw new Error('no answer')
+      return view.map((name) => `rabbit@${name}`)
+    })
+
+  it('is refused if its nodes have formed two clusters', async () => {
+    await expect(examined(undefined, ['n2', 'n3'], ['n2', 'n3'])).rejects.toMatchObject({
+      code: 'NOT_READY',
+      message: "RabbitMQ's node n2 formed a cluster without n1",
+    })
+  })
+
+  it('is accepted if every node that answers knows all others', async () => {
+    await expect(examined(NAMES, undefined, NAMES)).resolves.toBe(undefined)
   })
 })
 
@@ -98,6 +119,16 @@ describe('the configuration of a RabbitMQ node', () => {
     expect(configuration({ 'failure-detector': '5' })).toContain('raft.adaptive_failure_detector.poll_interval = 5000')
   })
 
+  it.each([
+    ['4.1.6', 'khepri', '+khepri_db'],
+    ['4.1.6', 'mnesia', undefined],
+    ['4.2.1', 'khepri', undefined],
+    ['4.2.1', 'mnesia', '-khepri_db'],
+    ['4.2.1', 'by-version', undefined],
+  ])('on version %s selects metadata=%s with the feature flags %s', (version, metadata, flags) => {
+    expect(environment({ metadata }, 'run-42', version)['RABBITMQ_FEATURE_FLAGS']).toBe(flags)
+  })
+
   it('has no Khepri flag and no partition handling from version 4.3 on', () => {
     expect(environment({ metadata: 'khepri' }, 'run-42', '4.3.6')['RABBITMQ_FEATURE_FLAGS']).toBe(undefined)
     const gone = configuration().filter((line) => !configuration({}, '4.3.6').includes(line))
@@ -152,7 +183,19 @@ describe('the validation of RabbitMQ versions and settings', () => {
     })
   })
 
+  it.each<[string, Settings, string]>([
+    ['3.12.14', {}, 'ordeal cannot start RabbitMQ 3.12.14'],
+    ['3.13.7', { metadata: 'khepri' }, 'Khepri is supported from 4.0 on'],
+    ['4.2.1', { 'partition-handling': 'autoheal' }, 'RabbitMQ 4.2.1 uses Khepri by default'],
+  ])('on version %s refuses %j with a reason', (version, given, reason) => {
+    expect(refusal(version, given)?.message).toContain(reason)
+  })
+
   it.each<[string | undefined, Settings]>([
+    ['3.13.7', {}],
+    ['4.1.6', { 'partition-handling': 'autoheal' }],
+    ['4.2.1', { metadata: 'mnesia', 'partition-handling': 'autoheal' }],
+    ['127.0.0.1:5000/rabbitmq:4.0.5', { metadata: 'mnesia' }],
     ['4.3.6', {}],
     ['4.3.6', { metadata: 'khepri' }],
     ['4.2.9', { metadata: 'mnesia' }],

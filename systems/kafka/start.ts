@@ -1,0 +1,62 @@
+/**
+ * Defines the script that starts a Kafka node, in ordeal's own image and in the vendor's (apache/kafka, docker/jvm). Both
+ * have the release's jars in /opt/kafka/libs and `java` on the PATH. The vendor's own scripts are not used, because they
+ * write to /opt/kafka, which is read-only in a node.
+ */
+
+const LIBS = '/opt/kafka/libs'
+
+/** Kafka would log 300 lines of configuration five times at each start. The run's record already holds the settings. */
+const QUIET_LOGGERS = ['org.apache.kafka.common.config.AbstractConfig', 'kafka.server.KafkaConfig']
+const PATTERN = '[%d] %p %m (%c)%n'
+
+/** Ordeal's own image logs through slf4j-simple, which system properties configure. */
+export const SIMPLE_LOGGER: readonly string[] = [
+  'defaultLogLevel=info',
+  'showDateTime=true',
+  'logFile=System.out',
+  ...QUIET_LOGGERS.map((logger) => `log.${logger}=warn`),
+].map((property) => `-Dorg.slf4j.simpleLogger.${property}`)
+
+/** The releases of Kafka 3 log through reload4j. */
+const LOG4J = [
+  'log4j.rootLogger=INFO,out',
+  'log4j.appender.out=org.apache.log4j.ConsoleAppender',
+  'log4j.appender.out.layout=org.apache.log4j.PatternLayout',
+  `log4j.appender.out.layout.ConversionPattern=${PATTERN}`,
+  ...QUIET_LOGGERS.map((logger) => `log4j.logger.${logger}=WARN`),
+]
+
+/** The releases from Kafka 4 on log through Log4j 2. */
+const LOG4J2 = [
+  'rootLogger.level=INFO',
+  'rootLogger.appenderRef.out.ref=out',
+  'appender.out.type=Console',
+  'appender.out.name=out',
+  'appender.out.layout.type=PatternLayout',
+  `appender.out.layout.pattern=${PATTERN}`,
+  ...QUIET_LOGGERS.flatMap((logger, i) => [`logger.quiet${i}.name=${logger}`, `logger.quiet${i}.level=WARN`]),
+]
+
+/**
+ * The script takes the cluster's id, the node's id and the data directory as arguments, the text of server.properties in
+ * PROPERTIES, and the options of the JVM in JVM. The server takes the script's place, so that it gets the signals.
+ *
+ * Ordeal's own image has a faster start.sh, which needs no JVM to format the storage. The vendor's class archives fit
+ * only if the jars are listed in this order. A JVM ignores an archive that does not fit.
+ */
+export const START = `
+set -eu
+[ ! -f /opt/kafka/start.sh ] || exec sh /opt/kafka/start.sh "$@"
+[ -d ${LIBS} ] || { echo 'This image has no ${LIBS}. Ordeal starts images with the layout of apache/kafka.'; exit 1; }
+printf '%s' "$PROPERTIES" >/tmp/server.properties
+echo '${LOG4J.join('\n')}' >/tmp/log4j.properties
+echo '${LOG4J2.join('\n')}' >/tmp/log4j2.properties
+JVM="$JVM -Dlog4j.configuration=file:/tmp/log4j.properties -Dlog4j2.configurationFile=/tmp/log4j2.properties"
+export CLASSPATH="$(printf '%s:' ${LIBS}/*.jar)"
+[ -f "$3/meta.properties" ] ||
+  java $JVM -XX:SharedArchiveFile=/opt/kafka/storage.jsa kafka.tools.StorageTool format -t "$1" -c /tmp/server.properties
+exec java $JVM -XX:SharedArchiveFile=/opt/kafka/kafka.jsa kafka.Kafka /tmp/server.properties`
+
+/** The name of a jar holds the version, so no JVM has to start. */
+export const VERSION_COMMAND: readonly string[] = ['sh', '-c', `cd ${LIBS} && ls kafka-clients-*.jar`]
