@@ -6,6 +6,6 @@ const resolve = { conditions: ['ordeal-source', 'node', 'import', 'module', 'def
 const config: ViteUserConfig = defineConfig({
   resolve,
   ssr: { resolve },
-  test: { include: [], benchmark: { include: ['test/bench/**/*.bench.ts'] } },
+  test: { env: { ORDEAL_GET_IMAGES: 'build' }, include: [], benchmark: { include: ['test/bench/**/*.bench.ts'] } },
 })
 export default config

@@ -5,7 +5,7 @@
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { defineConfig, type ViteUserConfig } from 'vitest/config'
-import { CONTAINER_TESTS, FROM_SOURCE, HOUSE_TESTS, MAX_WORKERS } from './test/support/vitest-settings.ts'
+import { CONTAINER_TESTS, FROM_SOURCE, HOUSE_TESTS, MAX_WORKERS, NO_IMAGES } from './test/support/vitest-settings.ts'
 
 const ROOT = import.meta.dirname
 const ALL = 'test/**/*.test.ts'
@@ -35,7 +35,7 @@ const common = {
   testTimeout: 60_000,
   maxWorkers: MAX_WORKERS,
   // The workers, and the processes that they start, share the compile cache of the command `ordeal`.
-  env: { NODE_COMPILE_CACHE: join(ROOT, 'node_modules/.cache/ordeal') },
+  env: { ...NO_IMAGES, NODE_COMPILE_CACHE: join(ROOT, 'node_modules/.cache/ordeal') },
   // test/checkers/support/planted.ts loads its copies of porcupine-ts as vm modules.
   execArgv: ['--experimental-vm-modules', '--disable-warning=ExperimentalWarning'],
 }

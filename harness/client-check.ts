@@ -11,9 +11,10 @@ import { honestyOf, honestyText } from './client-check/text.ts'
 import type { CheckedFunction, ServerView } from './contracts/checked-client.ts'
 import type { AsyncClient } from './contracts/client.ts'
 import { resolveSettings } from './contracts/options.ts'
+import { requireVersion } from './contracts/require-version.ts'
 import { UsageError } from './core/errors.ts'
 import { refuseUnknown, unknownName } from './core/nearest.ts'
-import { removeDeadRuns, startContainers } from './runtime/start.ts'
+import { getImages, removeDeadRuns, startContainers } from './runtime/start.ts'
 
 export type { Finding } from './client-check/judge.ts'
 export type { Observation } from './client-check/observation.ts'
@@ -117,8 +118,7 @@ async function serverOf(options: ClientCheckOptions): Promise<Server> {
 async function startServer(name: string, { version, image, signal, onProgress }: ClientCheckOptions): Promise<Server> {
   const { system, plainView } = await checkedClientOf(name)
   const one = addressed(system)
-  // Look up the image only to throw early for a version that ordeal cannot build.
-  if (version !== undefined && image === undefined) system.image(version)
+  if (version !== undefined && image === undefined) requireVersion(system, version)
   const wanted = {
     nodes: 1,
     settings: resolveSettings(system.options, {}),
@@ -127,10 +127,13 @@ async function startServer(name: string, { version, image, signal, onProgress }:
   }
   const report = onProgress ?? (() => {})
   await removeDeadRuns(report)
+  const observer = { ...(signal && { signal }), onStep: report, onMessage: report }
+  const images = await getImages(system, wanted, observer)
   const cluster = await startContainers(one.system, wanted, {
     directory: `client-check-${name}`,
     signal: signal ?? new AbortController().signal,
     onProgress: report,
+    images,
   })
   const view = plainView(one.address())
   return {

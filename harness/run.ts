@@ -49,7 +49,7 @@ export async function run(options: RunOptions = {}): Promise<FinishedRun> {
       ...(onProgress && { onStep: onProgress, onProgress: (text) => onProgress(text()) }),
       ...(onMessage && { onMessage }),
     }
-    const finished = await executeRun(await planner.plan(seed), out, observer)
+    const finished = await executeRun(await planner.plan(seed, observer), out, observer)
     writeRunReports(finished, observer)
     return finished
   })

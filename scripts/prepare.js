@@ -43,8 +43,9 @@ function findEngine() {
   return false
 }
 
+/** The tests ask no registry, so even the Debian base is put together from packages. */
 function buildImages() {
-  const images = [join(ROOT, 'harness', 'cli', 'ordeal.js'), 'images', 'build']
+  const images = [join(ROOT, 'harness', 'cli', 'ordeal.js'), 'images', 'build', '--get-images', 'build']
   const { status } = spawnSync(process.execPath, images, { cwd: ROOT, stdio: ['ignore', 'ignore', 'inherit'] })
   if (status === 0) return
   if (containersRequired) process.exit(status ?? 1)

@@ -1,6 +1,6 @@
 /**
  * The recipe of the Debian base image. Another recipe names it as its `base`, and its Dockerfile starts with `FROM
- * ${BASE}`. The prepare script either builds the base with mmdebstrap or uses a pulled image.
+ * ${BASE}`. It is Debian's own image if that can be pulled. Otherwise mmdebstrap puts it together from packages.
  */
 import type { ImageRecipe } from '../harness/contracts/container-system.ts'
 
@@ -8,5 +8,6 @@ export const DEBIAN_BASE: ImageRecipe = {
   name: 'debian',
   version: 'trixie',
   directory: 'harness/runtime/docker/helpers/debian',
-  prepare: { script: 'prepare', tools: [] },
+  prepare: { script: 'prepare', tools: ['mmdebstrap'] },
+  published: 'debian:trixie-slim',
 }

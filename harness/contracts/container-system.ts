@@ -27,7 +27,7 @@ export type NodeAddress = { readonly name: string; readonly address: string; rea
 export type ClusterPlan<Node = NodeAddress> = {
   /** An id that is unique to the run, and safe to use in container names and cluster tokens. */
   readonly run: string
-  /** The version of the servers, or the name of the user's image. It is absent if it is unknown. */
+  /** The version of the servers, or the name of a user's image whose version is unknown. It may be absent. */
   readonly version?: string
   readonly nodes: readonly Node[]
   readonly settings: Settings
@@ -97,7 +97,7 @@ export type ContainerRights = {
   readonly writableFolders?: readonly string[]
 }
 
-/** The name of an image that the engine already has, or the path of a Dockerfile whose folder is the build context. */
+/** The name of an image, which is pulled if need be, or the path of a Dockerfile whose folder is the build context. */
 export type ImageSource = string | { readonly dockerfile: string }
 
 /** Describes an image that ordeal builds from packages. The image's tag contains a hash of all its inputs. */
@@ -113,9 +113,11 @@ export type ImageRecipe = {
   readonly base?: ImageRecipe
   /**
    * A script in `directory` that first runs on the host as `sh SCRIPT VERSION OUTPUT_DIRECTORY`, and the tools that it
-   * needs. Its output is added to the build context.
+   * needs. Its output is added to the build context. ORDEAL_ARCHITECTURE names the engine's processor, such as `arm64`.
    */
   readonly prepare?: { readonly script: string; readonly tools: readonly string[] }
+  /** An image in a registry that can stand in for this one. If it can be pulled, nothing is built. */
+  readonly published?: string
 }
 
 /**
@@ -143,12 +145,14 @@ export type ContainerSystem = SystemFacts & {
   image(version: string): ImageRecipe
   /**
    * Returns the name under which the vendor publishes this version, such as 'rabbitmq:4.1.0-management'. The version
-   * need not be one of `versions`. `container` must be able to start that image as well as ordeal's own.
+   * need not be one of `versions`. `container` must be able to start that image as well as ordeal's own. It returns
+   * undefined for a version that the vendor does not publish.
    */
-  vendorImage?(version: string): string
+  vendorImage?(version: string): string | undefined
   /**
-   * A command that prints the server's version, which is the first number in its output that has a dot. It runs once in
-   * an image that the user names, so that `container` knows which options that server accepts.
+   * A command that prints the server's version, which is the first number in its output that has a dot. It replaces the
+   * entry point, and runs once in an image whose version is not one of `versions`, so that `container` knows which
+   * options that server accepts.
    */
   readonly versionCommand?: readonly string[]
   /** The image of a system that has no `versions`. */

@@ -53,6 +53,7 @@ export function replayCommand(scenario: Scenario): string {
     args.push('--expect', expect.anomaly === undefined ? expect.verdict : `${expect.verdict}:${expect.anomaly}`)
   }
   if (scenario.name !== scenarioName(scenario)) args.push('--name', scenario.name)
+  args.push(...sameImageArgs(scenario))
   return ['ordeal', 'run', ...args.map(quoted)].join(' ')
 }
 
@@ -74,6 +75,11 @@ function attachedArgs(
     ...(port === undefined ? [] : ['--port', String(port)]),
     ...Object.entries(commands).flatMap(([name, command]) => (command === undefined ? [] : [`--${name}`, command])),
   ]
+}
+
+/** Returns the arguments that name a run's images by digest. They are long, so they belong at the end of a command. */
+export function sameImageArgs({ sameImages = [] }: Pick<Scenario, 'sameImages'>): readonly string[] {
+  return sameImages.flatMap((pin) => ['--same-image', pin])
 }
 
 /** Returns the command-line arguments that set these node limits. */

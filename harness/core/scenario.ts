@@ -12,6 +12,9 @@ import { nodeRoleSchema } from './roles.ts'
 
 export const SCENARIO_FORMAT = 1
 
+/** An image's name with its digest, as in `rabbitmq:4.0.5@sha256:...`. */
+export const IMAGE_PIN: RegExp = /^\w[\w.:/-]*@sha256:[\da-f]{64}$/
+
 /** The levels of how aggressive a fault rotation is. nemesis/intensity.ts defines them. */
 export const INTENSITIES = ['calm', 'normal', 'harsh'] as const
 export type Intensity = (typeof INTENSITIES)[number]
@@ -74,6 +77,11 @@ const scenarioSchema = v.strictObject({
   upgradeTo: v.optional(v.string()),
   /** A container image to use in place of the one built for `version`. */
   image: v.optional(v.string()),
+  /**
+   * The images that the run used, each as NAME@DIGEST. A repeated run uses them if they can still be had, and otherwise
+   * the same version with a note.
+   */
+  sameImages: v.optional(v.array(v.pipe(v.string(), v.regex(IMAGE_PIN)))),
   /** Every setting of the system, defaults included. */
   settings: v.record(v.string(), v.string()),
   nodes: positiveInteger,

@@ -31,26 +31,29 @@ import { type FinishedRun, withRecheck } from './finished-run.ts'
 import type { Observer } from './observer.ts'
 import { runTraced } from './trace-run.ts'
 import { ownVersions } from './version.ts'
+import { withImages } from './with-images.ts'
 
 /**
  * Runs the plan in a new folder below `out`, and returns its finished record. The caller writes the reports, since a
  * suite discards most runs. Rejects as `runScenario` does.
  */
 export async function executeRun(plan: RunPlan, out: string, observer: Observer): Promise<FinishedRun> {
-  const { scenario, own, nemeses, plugins } = plan
+  const { own, nemeses, plugins } = plan
   const { signal = new AbortController().signal, onBegun, onProgress } = observer
   const { onStep = () => {}, onMessage = onStep, compute = async (work) => work() } = observer
   signal.throwIfAborted()
-  const system = systemNamed(scenario.system)
-  const workload = workloadFor(workloadNamed(scenario.workload), system)
+  const system = systemNamed(plan.scenario.system)
+  const workload = workloadFor(workloadNamed(plan.scenario.workload), system)
+  if (system.runtime === 'containers' && !isLocal(system) && plan.scenario.attached?.servers === undefined)
+    await removeDeadRuns(onStep, onMessage)
+  const functions = Object.keys(workload.schema)
+  const { pinned: scenario, images } = await withImages(system, plan.scenario, functions, { ...observer, onMessage })
   await tryWhatIsNeeded(
     system,
     scenario.nemeses.map(({ family }) => faultFamily(family, own)),
   )
   const { families, leftOut } = possibleFamilies(scenario, system, own)
   const watch = scenario.stopOnViolation === true ? watchOf(workload.checkers, runFacts(scenario, workload)) : undefined
-  if (system.runtime === 'containers' && !isLocal(system) && scenario.attached?.servers === undefined)
-    await removeDeadRuns(onStep, onMessage)
   const startedAt = new Date()
   const store = RunStore.create(out, scenario, startedAt)
   const { directory } = store
@@ -60,7 +63,7 @@ export async function executeRun(plan: RunPlan, out: string, observer: Observer)
     scenario,
     workload,
     families,
-    runtime: withClientChecked(runtimeOf(system, scenario, { directory, signal, onProgress: onStep }), {
+    runtime: withClientChecked(runtimeOf(system, scenario, { directory, signal, onProgress: onStep, images }), {
       system,
       schema: workload.schema,
       settings: scenario.settings,

@@ -7,9 +7,14 @@ import { basename, join } from 'node:path'
 import type { AsyncCluster } from '../contracts/cluster.ts'
 import type { ContainerSystem } from '../contracts/container-system.ts'
 import type { PortName } from '../contracts/ports.ts'
-import { UsageError } from '../core/errors.ts'
+import { isLocal, type System } from '../contracts/system.ts'
+import { EnvironmentError, invariant, UsageError } from '../core/errors.ts'
 import type { Scenario } from '../core/scenario.ts'
 import type { ClusterOptions } from './docker/cluster.ts'
+import type { ClusterImages, ImageChoices } from './docker/images/cluster-images.ts'
+import type { ImageObserver } from './docker/images/image-progress.ts'
+import { withHint } from './docker/images/with-hint.ts'
+import { readyLimitMs } from './readiness.ts'
 import { requireLibraries } from './required-libraries.ts'
 import { attachServers } from './servers/attach-servers.ts'
 import { runUserCommand } from './servers/user-command.ts'
@@ -19,10 +24,12 @@ export type RuntimeOptions = {
   readonly directory: string
   readonly signal: AbortSignal
   readonly onProgress: (text: string) => void
+  /** The result of `getImages` for the same system and scenario. */
+  readonly images: ClusterImages | undefined
 }
 
 /** The parts of a scenario that determine how its real cluster is started. */
-type Wanted = Pick<Scenario, 'version' | 'upgradeTo' | 'image' | 'nodes' | 'roles' | 'settings' | 'limits' | 'attached'>
+type Wanted = ImageChoices & Pick<Scenario, 'nodes' | 'roles' | 'settings' | 'limits' | 'attached'>
 
 /**
  * Removes what crashed runs left in the engine. Call it before a run writes anything, because those leftovers may be
@@ -43,13 +50,44 @@ export async function removeDeadRuns(
   for (const failure of failures) onFailure(`not removed, left by a dead run: ${failure.replaceAll(/\s*\n\s*/g, ' ')}`)
 }
 
+/** The errors which say that a server did not come up, for which its image may be the reason. */
+const NOT_STARTED = ['NODE_NOT_STARTED', 'NODE_DIED', 'NOT_READY']
+
+/**
+ * Pulls or builds the images that the cluster needs and the engine lacks. This may take minutes, so it is a step of its
+ * own, which callers keep out of their time limits. It resolves with undefined if ordeal starts no servers in containers.
+ */
+export async function getImages(
+  system: System,
+  scenario: ImageChoices & Pick<Scenario, 'attached'>,
+  observer: ImageObserver,
+): Promise<ClusterImages | undefined> {
+  if (system.runtime === 'sim') return undefined
+  // What is sure to stop the run must do so before the minutes of a build.
+  await requireLibraries(system)
+  readyLimitMs()
+  if (isLocal(system) || scenario.attached?.servers !== undefined) return undefined
+  const [{ getClusterImages, getLinksImage }, { tunnelChoice }] = await Promise.all([
+    import('./docker/images/cluster-images.ts'),
+    import('./docker/routes.ts'),
+  ])
+  tunnelChoice()
+  if (scenario.attached === undefined) return getClusterImages(system, scenario, observer)
+  await getLinksImage(observer)
+  return undefined
+}
+
+/** Builds the image of the helper containers, unless the engine has it. */
+export async function getHelperImage(observer: ImageObserver): Promise<void> {
+  await (await import('./docker/images/cluster-images.ts')).getLinksImage(observer)
+}
+
 export async function startContainers(
   system: ContainerSystem,
   scenario: Wanted,
-  { directory, signal, onProgress }: RuntimeOptions,
+  { directory, signal, onProgress, images }: RuntimeOptions,
   ports: readonly PortName[] = [],
 ): Promise<AsyncCluster> {
-  await requireLibraries(system)
   // Add a random suffix to the name, because CI jobs in separate containers may share one engine and have the same
   // process id.
   const run = `${basename(directory)}-${process.pid}-${randomBytes(2).toString('hex')}`
@@ -70,31 +108,42 @@ export async function startContainers(
     }
     if (containers !== undefined) {
       const { attachCluster } = await import('./docker/attached/attach-cluster.ts')
-      return attachCluster(system, { run, containers, ...(roles && { roles }), settings, ports, onProgress, signal })
+      return attachCluster(system, {
+        run,
+        containers,
+        ...(roles && { roles }),
+        settings,
+        ports,
+        logs,
+        onProgress,
+        signal,
+      })
     }
     const process = kill === undefined || start === undefined ? {} : { process: { kill, start } }
     return attachServers(system, { run, servers: servers ?? [], ...process, settings, logs, signal, onProgress })
   }
-  const [{ imageTag }, { ownImage, roleImages }] = await Promise.all([
-    import('./docker/images/image-tag.ts'),
-    import('./docker/images/own-image.ts'),
-  ])
-  const own = scenario.image === undefined ? await ownImage(system, onProgress) : undefined
-  const version = scenario.version ?? scenario.image ?? own?.name ?? system.versions[0] ?? 'unknown'
-  const { upgradeTo } = scenario
-  return startCluster(system, {
-    run,
-    nodes: scenario.nodes,
-    settings: scenario.settings,
-    ...(scenario.limits && { limits: scenario.limits }),
-    roleImages: await roleImages(system, onProgress),
-    image: scenario.image ?? own?.reference ?? imageTag(system.image(version)),
-    version,
-    ...(upgradeTo !== undefined && { upgrade: { version: upgradeTo, image: imageTag(system.image(upgradeTo)) } }),
-    ports,
-    onProgress,
-    signal,
-  })
+  invariant(images !== undefined, 'the images of a cluster are got before it starts')
+  const { nodes, settings, limits } = scenario
+  const { pins: _, isBuildable, ...chosen } = images
+  try {
+    return await startCluster(system, {
+      run,
+      nodes,
+      settings,
+      ...(limits && { limits }),
+      ...chosen,
+      ports,
+      logs,
+      onProgress,
+      signal,
+    })
+  } catch (error) {
+    if (!isBuildable || !(error instanceof EnvironmentError) || !NOT_STARTED.includes(error.code)) throw error
+    throw withHint(
+      error,
+      `The nodes ran the vendor's image ${chosen.image}. --get-images build builds one from packages instead.`,
+    )
+  }
 }
 
 function refuseContainerOptions({ name }: ContainerSystem, { image, limits, attached }: Wanted): void {

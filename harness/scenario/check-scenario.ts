@@ -11,11 +11,11 @@ import { resolveTarget } from '../../nemesis/targets.ts'
 import { systemNamed } from '../../systems/index.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'
 import { resolveSettings } from '../contracts/options.ts'
+import { requireVersion } from '../contracts/require-version.ts'
 import type { System } from '../contracts/system.ts'
 import type { Combination } from '../contracts/system-facts.ts'
 import { optionsOfRun, unsupported, workloadFor } from '../contracts/workload.ts'
 import { UsageError } from '../core/errors.ts'
-import { unknownName } from '../core/nearest.ts'
 import { LIMIT_OPTIONS } from '../core/node-limits.ts'
 import { nodeNames } from '../core/node-names.ts'
 import { Random } from '../core/random.ts'
@@ -82,7 +82,7 @@ function checkRoles({ roles, attached }: Scenario, system: System): void {
 
 /**
  * Throws UsageError SIMULATED if a simulated system is given a version, an image or limits. Throws UNKNOWN_VERSION for
- * a version that ordeal cannot build.
+ * a version that ordeal can neither build nor ask the vendor for.
  */
 export function checkVersion(
   { version, image, limits }: Pick<Scenario, 'version' | 'image' | 'limits'>,
@@ -99,8 +99,7 @@ export function checkVersion(
       hint: `Leave out --${option}.`,
     })
   }
-  if (version !== undefined && image === undefined && !system.versions.includes(version))
-    throw unknownName('UNKNOWN_VERSION', `version of ${system.name}:`, version, system.versions)
+  if (version !== undefined && image === undefined) requireVersion(system, version)
 }
 
 function checkWorkload(scenario: Scenario, system: System): void {

@@ -3,9 +3,9 @@
  * that version.
  */
 import type { FaultFamily } from '../contracts/nemesis.ts'
+import { requireVersion } from '../contracts/require-version.ts'
 import type { System } from '../contracts/system.ts'
 import { UsageError } from '../core/errors.ts'
-import { unknownName } from '../core/nearest.ts'
 import type { Scenario } from '../core/scenario.ts'
 
 /** `families` are the fault families that the scenario requests. Throws UsageError UPGRADE or UNKNOWN_VERSION. */
@@ -20,7 +20,7 @@ export function checkUpgrade(
     throw refusal(`ordeal cannot upgrade ${system.name}`, 'Leave out --upgrade-to and the nemesis upgrade.')
   if (version === undefined || attached !== undefined)
     throw refusal(
-      'ordeal upgrades only clusters that it starts from its own images',
+      'ordeal upgrades only clusters that it starts in a named version',
       'Name the first version with --version.',
     )
   if (upgradeTo === undefined || upgradeTo === version)
@@ -28,8 +28,7 @@ export function checkUpgrade(
       `an upgrade needs a second version beside ${version}`,
       `Name it with --upgrade-to: ${system.versions.filter((each) => each !== version).join(', ')}`,
     )
-  if (!system.versions.includes(upgradeTo))
-    throw unknownName('UNKNOWN_VERSION', `version of ${system.name}:`, upgradeTo, system.versions)
+  requireVersion(system, upgradeTo)
   if (!isAsked)
     throw refusal('--upgrade-to has no effect without the nemesis upgrade', 'Add it: --nemesis upgrade,kill')
   if (families.some(({ type }) => type === 'members'))

@@ -14,12 +14,14 @@
 import { FAULT_FAMILIES, parseNemesis, targetOf } from '../../nemesis/index.ts'
 import { systemNamed } from '../../systems/index.ts'
 import type { System } from '../contracts/system.ts'
-import { UsageError } from '../core/errors.ts'
+import { EnvironmentError, UsageError } from '../core/errors.ts'
 import { unknownName } from '../core/nearest.ts'
 import { type Roles, roleNames } from '../core/roles.ts'
 import { INTENSITIES, type Intensity, type NemesisRequest, type Scenario } from '../core/scenario.ts'
 import { fileWithWord } from '../plugins/import-plugin.ts'
 import type { OwnNemeses } from '../plugins/load-nemeses.ts'
+import type { ImageObserver } from '../runtime/docker/images/image-progress.ts'
+import { getHelperImage } from '../runtime/start.ts'
 import { allFamilies } from './all-families.ts'
 import { DEFAULTS } from './defaults.ts'
 import { tryWhatIsNeeded } from './possible-families.ts'
@@ -43,8 +45,18 @@ export function asksForAll(text: string): boolean {
 }
 
 /** For `--nemesis all`, probes which faults the engine's kernel supports. Await this before calling `nemesesOf`. */
-export async function tryForAll({ system, nemesis = '' }: { readonly system?: string; readonly nemesis?: string }) {
-  if (asksForAll(nemesis)) await tryWhatIsNeeded(systemNamed(system ?? DEFAULTS.system), FAULT_FAMILIES)
+export async function tryForAll(
+  { system: name = DEFAULTS.system, nemesis = '' }: { readonly system?: string; readonly nemesis?: string },
+  observer: ImageObserver,
+): Promise<void> {
+  if (!asksForAll(nemesis)) return
+  const system = systemNamed(name)
+  // The probes run in the helper image. Without an engine or that image the plan is still made, and its run fails.
+  if (system.runtime === 'containers' && system.ports === undefined)
+    await getHelperImage(observer).catch((error: unknown) => {
+      if (!(error instanceof EnvironmentError && ['NO_ENGINE', 'IMAGE_MISSING'].includes(error.code))) throw error
+    })
+  await tryWhatIsNeeded(system, FAULT_FAMILIES)
 }
 
 /** Throws UsageError for a wrong value, and lists the valid ones. */

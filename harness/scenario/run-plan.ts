@@ -13,6 +13,7 @@ import { loadNamed } from '../plugins/plugins-of-options.ts'
 import { requireTrust, requireTrustedFile } from '../plugins/trust.ts'
 import { SCENARIO_FILE } from '../run/store.ts'
 import { inFile, readScenario } from '../run/store-reader.ts'
+import type { ImageObserver } from '../runtime/docker/images/image-progress.ts'
 import { type AttachOptions, attachedBy } from './attach-option.ts'
 import { checkScenario } from './check-scenario.ts'
 import { nemesisFilesIn, tryForAll } from './nemesis-option.ts'
@@ -34,8 +35,11 @@ export type RunPlanner = Pick<RunPlan, 'nemeses' | 'plugins'> & {
    * all`, it may therefore include faults that the engine's kernel cannot inject.
    */
   draft(): Scenario
-  /** Plans a run with this seed, unless the options name another. For `--nemesis all`, it probes the engine's kernel. */
-  plan(seed: number): Promise<RunPlan>
+  /**
+   * Plans a run with this seed, unless the options name another. For `--nemesis all`, it probes the engine's kernel, and
+   * `observer` follows the build of the image for that.
+   */
+  plan(seed: number, observer?: ImageObserver): Promise<RunPlan>
 }
 
 /** Loads the plugins and fault families that the options name. Rejects with UsageError or PluginError. */
@@ -49,8 +53,8 @@ export async function runPlanner(typed: ScenarioOptions & AttachOptions): Promis
     nemeses,
     plugins,
     draft: () => scenarioFromOptions(options, 0, own, running),
-    async plan(seed) {
-      await tryForAll(options)
+    async plan(seed, observer = {}) {
+      await tryForAll(options, observer)
       const scenario = withSecretsHidden(scenarioFromOptions(options, seed, own, running))
       return { scenario, own: [...own.values()].flat(), nemeses, plugins }
     },

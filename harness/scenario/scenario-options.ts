@@ -13,7 +13,7 @@ import { formatBytes, type NodeLimits, parseBytes } from '../core/node-limits.ts
 import { nodeNames } from '../core/node-names.ts'
 import { scenarioName } from '../core/replay-command.ts'
 import { nodesWithClients, type Roles } from '../core/roles.ts'
-import { type AttachedCluster, SCENARIO_FORMAT, type Scenario } from '../core/scenario.ts'
+import { type AttachedCluster, IMAGE_PIN, SCENARIO_FORMAT, type Scenario } from '../core/scenario.ts'
 import { type OwnNemeses, usersFamilies } from '../plugins/load-nemeses.ts'
 import { workloadOn } from '../workloads/index.ts'
 import { checkScenario } from './check-scenario.ts'
@@ -33,6 +33,7 @@ export type ScenarioOptions = NemesisOptions &
     readonly version?: string
     readonly upgradeTo?: string
     readonly image?: string
+    readonly sameImage?: readonly string[]
     readonly set?: readonly string[]
     readonly workload?: string
     readonly nodes?: string
@@ -102,6 +103,7 @@ export function scenarioFromOptions(
     ...(version === undefined ? {} : { version }),
     ...(options.upgradeTo !== undefined && { upgradeTo: options.upgradeTo }),
     ...(options.image === undefined ? {} : { image: options.image }),
+    ...sameImagesOf(options),
     settings: place.settings,
     ...(TRANSACTION in workload.schema && system.isolation && { isolation: system.isolation(settings) }),
     ...('leads' in workload.schema && system.election && { election: system.election(settings) }),
@@ -152,11 +154,20 @@ export function versionOf(
 ): string | undefined {
   if (version !== undefined && image !== undefined) {
     throw new UsageError('VERSION_AND_IMAGE', '--version and --image exclude each other', {
-      hint: '--version names an image that ordeal builds; --image names any other.',
+      hint: "--version names the vendor's image or one that ordeal builds; --image names any other.",
     })
   }
   if (version !== undefined || image !== undefined || system.runtime === 'sim') return version
   return system.versions[0]
+}
+
+/** Checks the values of `--same-image`, and returns an empty object if there is none. */
+export function sameImagesOf({ sameImage = [] }: Pick<ScenarioOptions, 'sameImage'>): {
+  readonly sameImages?: string[]
+} {
+  const wrong = sameImage.find((pin) => !IMAGE_PIN.test(pin))
+  if (wrong !== undefined) throw malformed('same-image', wrong, 'NAME@sha256:DIGEST, as in the replay command of a run')
+  return sameImage.length === 0 ? {} : { sameImages: [...sameImage] }
 }
 
 /** The container engine refuses a lower memory limit than this. */

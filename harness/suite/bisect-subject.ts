@@ -49,7 +49,7 @@ export async function runnerOf(
       `a stored run makes every choice: leave out ${Object.keys(given).join(', ')}`,
     )
   const plan = await planStoredRun(subjectName, trustPlugins)
-  const { version: _, image: __, expect: ___, ...stored } = plan.scenario
+  const { version: _, image: __, sameImages: ___, expect: ____, ...stored } = plan.scenario
   if (stored.attached !== undefined)
     throw new UsageError(
       'BAD_OPTION',

@@ -25,6 +25,7 @@ import { warnOfUnwritten } from '../execute/write-reports.ts'
 import { codeOf, type UserCode } from '../plugins/import-plugin.ts'
 import { loadNamed, loadNamedScripts } from '../plugins/plugins-of-options.ts'
 import { HISTORY_FILE } from '../run/store.ts'
+import { getImages } from '../runtime/start.ts'
 import { DEFAULTS } from '../scenario/defaults.ts'
 import { expectationOf, integer } from '../scenario/option-values.ts'
 import { type RunPlan, runPlanner } from '../scenario/run-plan.ts'
@@ -55,6 +56,8 @@ export type CellRunner = {
    * with `ordeal suite`, because `ordeal explore` loads no plugins.
    */
   readonly needsSuiteToRepeat?: boolean
+  /** Gets the images that the cell's runs need, so that the caller can keep that out of its time limits. */
+  getImages(observer: Observer): Promise<unknown>
   /** Runs the cell with one seed. Rejects with the errors of `executeRun`, or with the signal's reason. */
   run(seed: number, context: CellContext): Promise<CellRun>
 }
@@ -70,7 +73,8 @@ export async function cellRunner(options: Cell['options']): Promise<CellRunner> 
     system,
     code: [...planner.plugins, ...planner.nemeses],
     leastMs: system.runtime === 'sim' ? 0 : draft.timeMs,
-    run: async (seed, context) => runAsCell(await planner.plan(seed), context),
+    getImages: (observer) => getImages(system, draft, observer),
+    run: async (seed, context) => runAsCell(await planner.plan(seed, context), context),
   }
 }
 
@@ -95,12 +99,14 @@ export async function runAsCell(
 async function scriptRunner(scenario: string, { settings, expect, ...typed }: Cell['options']): Promise<CellRunner> {
   const { names, options } = await loadNamedScripts([scenario], { ...typed, set: settingArgs(settings) })
   const expected = expect === undefined ? undefined : expectationOf(expect)
-  const system = planScripts(names, options, 0)[0]?.system
-  invariant(system !== undefined, 'a scenario has a form')
+  const [first] = planScripts(names, options, 0)
+  invariant(first !== undefined, 'a scenario has a form')
+  const { system, plan } = first
   return {
     system,
     code: codeOf(options.plugin ?? []),
     leastMs: 0,
+    getImages: (observer) => getImages(system, plan, observer),
     async run(seed, { out, keeps = () => true, ...observer }) {
       const forms = await formsUntilInvalid(planScripts(names, options, seed), out, observer)
       const verdict = mergeVerdicts(forms.flatMap(({ results }) => results.map((result) => result.verdict)))
@@ -167,6 +173,7 @@ async function campaignRunner(typed: Cell['options']): Promise<CellRunner> {
     code: plugins,
     needsSuiteToRepeat: plugins.some(({ systems }) => systems.includes(name)),
     leastMs: 0,
+    getImages: async () => {},
     async run(seed, { out, keeps = () => true, ...observer }) {
       const drawn = drawCase(seed, subjectOf(name), draw)
       const ran = runCase(drawn, partsOf(drawn))

@@ -36,38 +36,79 @@ export type Execution = ReadySuite & {
   readonly command: string
 }
 
+/** The clock of a shard's time budget. */
+class Budget {
+  readonly #budgetMs: number
+  #startMs = performance.now()
+  #stoppedAtMs: number | undefined
+  #timeUp: AbortSignal | undefined
+
+  constructor(budgetMs: number = Number.POSITIVE_INFINITY) {
+    this.#budgetMs = budgetMs
+  }
+
+  get nowMs(): number {
+    return (this.#stoppedAtMs ?? performance.now()) - this.#startMs
+  }
+
+  get leftMs(): number {
+    return Math.max(0, this.#budgetMs - this.nowMs)
+  }
+
+  /** This signal aborts at the end of the budget. Stopping the clock replaces it. */
+  get timeUp(): AbortSignal {
+    this.#timeUp ??= AbortSignal.timeout(Math.ceil(Math.min(this.leftMs, TIMER_MAX_MS)))
+    return this.#timeUp
+  }
+
+  /** Stops the clock until `work` settles. */
+  async without(work: Promise<unknown>): Promise<void> {
+    const stoppedAtMs = performance.now()
+    this.#stoppedAtMs = stoppedAtMs
+    try {
+      await work
+    } finally {
+      this.#startMs += performance.now() - stoppedAtMs
+      this.#stoppedAtMs = undefined
+      this.#timeUp = undefined
+    }
+  }
+}
+
 type Abortable = Observer & { readonly signal: AbortSignal }
 
 /**
  * Executes the runs that the scheduler picks until the time budget is spent, and appends each outcome to the shard's
- * journal file.
+ * journal file. A cell's images are got just before its first run, and the budget's clock stands still meanwhile.
  */
 export async function runShard(scheduler: Scheduler, execution: Execution, observer: Abortable): Promise<void> {
   const { cells, budgetMs, directory } = execution
   const { signal, onMessage = () => {} } = observer
-  const startMs = performance.now()
-  const nowMs = () => performance.now() - startMs
-  const timeUp = AbortSignal.timeout(Math.min(budgetMs ?? TIMER_MAX_MS, TIMER_MAX_MS))
-  const limit = AbortSignal.any([signal, timeUp])
+  const budget = new Budget(budgetMs)
+  const withImages = new Set<number>()
   const counts = cells.map(() => ({ passed: 0, failed: 0, unknown: 0 }))
   let done = 0
-  for (let turn = scheduler.next(0); turn !== undefined && !timeUp.aborted; turn = scheduler.next(nowMs())) {
+  for (let turn = scheduler.next(0); turn !== undefined && budget.leftMs > 0; turn = scheduler.next(budget.nowMs)) {
     const label = `${cells[turn.cell]?.name}, seed ${turn.seed}`
-    const left = () =>
-      budgetMs === undefined ? '' : `, ${Math.max(0, Math.round((budgetMs - nowMs()) / 1000))} s left`
-    const cellObserver = {
-      ...prefixed(observer, () => `${counted(done, 'run')} done${left()} · ${label} · `),
-      signal: limit,
-    }
+    const left = () => (budgetMs === undefined ? '' : `, ${Math.round(budget.leftMs / 1000)} s left`)
+    const cellObserver = prefixed(observer, () => `${counted(done, 'run')} done${left()} · ${label} · `)
     cellObserver.onStep?.(turn.errors > 0 ? 'waiting to retry' : 'starting')
     // Wait until the run is due, even if that is now. The await lets signal handlers run, since a simulated run never
     // yields to the event loop.
-    await sleep(Math.max(0, turn.startMs - nowMs()), undefined, { signal })
+    await sleep(Math.max(0, turn.startMs - budget.nowMs), undefined, { signal })
     const seen = counts[turn.cell] as typeof KEPT
-    const { attempt, ending } = await runTurn(turn, seen, execution, cellObserver)
+    const { getImages } = cells[turn.cell] as ReadyCell
+    const images = withImages.has(turn.cell) ? Promise.resolve() : budget.without(getImages(cellObserver))
+    // If an image cannot be got, runTurn records that as the error of this attempt.
+    await images.then(
+      () => withImages.add(turn.cell),
+      () => {},
+    )
+    const limited = { ...cellObserver, signal: AbortSignal.any([signal, budget.timeUp]) }
+    const { attempt, ending } = await runTurn(turn, seen, execution, limited, images)
     signal.throwIfAborted()
     appendToJournal(directory, attempt)
-    scheduler.finish(turn, ending, nowMs())
+    scheduler.finish(turn, ending, budget.nowMs)
     if ('error' in attempt) onMessage(`! ${label}: ${attempt.error.split('\n')[0]}`)
     if (!('status' in attempt)) continue
     done += 1
@@ -84,6 +125,7 @@ async function runTurn(
   seen: typeof KEPT,
   { cells, directory, command }: Execution,
   observer: Abortable,
+  images: Promise<unknown>,
 ): Promise<{ readonly attempt: Attempt; readonly ending: Ending }> {
   const { name, system, run, needsSuiteToRepeat } = cells[cell] as ReadyCell
   const startMs = performance.now()
@@ -91,6 +133,7 @@ async function runTurn(
   const repeat = `${command} --only ${quoted(name)} --seeds ${seed} --out ${REPEAT_OUT}`
   let begun: string | undefined
   try {
+    await images
     const {
       kinds: _,
       folder,

@@ -7,10 +7,12 @@ import { formText } from '../../reports/text/guarantees.ts'
 import { refuseUnknown } from '../core/nearest.ts'
 import { planScripts } from '../execute/directed/plan-attempts.ts'
 import { runForms } from '../execute/directed/run-forms.ts'
+import type { Observer } from '../execute/observer.ts'
 import { loadNamedScripts } from '../plugins/plugins-of-options.ts'
+import { getImages } from '../runtime/start.ts'
 import { settingArgs } from '../suite/cell-options.ts'
 import { declareAtCaller } from './declare.ts'
-import { failure, observerOfTest, removedInTheEnd, SEED, skipWithoutEngine, timeoutOf } from './test-run.ts'
+import { failure, NO_TIMEOUT, runInTest, SEED, skipWithoutEngine, timeoutOf } from './test-run.ts'
 
 /** The options of `ordeal guarantees` by their long names. The defaults are the same, except that the seed is 1. */
 export type GuaranteeTest = {
@@ -50,19 +52,27 @@ export function guarantee(name: string, options: GuaranteeTest): void {
   declareAtCaller(guarantee, (test) => {
     refuseUnknown('guarantee()', options, OPTIONS)
     const { scenario, settings = {}, repeat = 1, seed, out = 'runs', ...others } = options
-    test(name, { timeout: repeat * timeoutOf({ scenario }) }, async ({ skip, signal, onTestFinished }) => {
+    test(name, { timeout: NO_TIMEOUT }, async ({ skip, signal, onTestFinished }) => {
       const set = settingArgs(settings)
       const typed = { ...others, set, ...(seed !== undefined && { seed: String(seed) }) }
       const { names, options: named } = await loadNamedScripts([scenario], typed)
       const plans = planScripts(names, named, SEED)
       for (const { system } of plans) await skipWithoutEngine(system, skip)
-      const runAll = async (): Promise<readonly string[]> => {
+      const run = async (observer: Observer): Promise<readonly string[]> => {
         const failed: string[] = []
-        for await (const { attempts } of runForms(plans, { repeat, out }, observerOfTest(signal)))
+        for await (const { attempts } of runForms(plans, { repeat, out }, observer))
           if (attempts.results.some(({ verdict }) => verdict !== 'valid')) failed.push(formText(attempts, false))
         return failed
       }
-      const failed = await removedInTheEnd(runAll(), onTestFinished)
+      const failed = await runInTest(
+        { signal, onTestFinished },
+        {
+          timeoutMs: repeat * timeoutOf({ scenario }),
+          // The forms of a scenario differ in their settings, but not in their images.
+          getImages: async (observer) => plans[0] && getImages(plans[0].system, plans[0].plan, observer),
+          run,
+        },
+      )
       if (failed.length > 0) throw failure(failed.join('\n'))
     })
   })

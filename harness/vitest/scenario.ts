@@ -10,13 +10,14 @@ import { executeRun } from '../execute/execute-run.ts'
 import { writeRunReports } from '../execute/write-reports.ts'
 import { configFile } from '../plugins/config-file.ts'
 import { isPluginPath } from '../plugins/import-plugin.ts'
+import { getImages } from '../runtime/start.ts'
 import { DEFAULTS } from '../scenario/defaults.ts'
 import { runPlanner } from '../scenario/run-plan.ts'
 import { asTyped, cellOptions } from '../suite/cell-options.ts'
 import { RUN_OPTIONS, type RunDefinition } from '../suite/definition.ts'
 import { declareAtCaller } from './declare.ts'
 import { scenarioText } from './failure-text.ts'
-import { failure, observerOfTest, removedInTheEnd, SEED, skipWithoutEngine, timeoutOf } from './test-run.ts'
+import { failure, NO_TIMEOUT, observerOfTest, runInTest, SEED, skipWithoutEngine, timeoutOf } from './test-run.ts'
 
 /** The options of `ordeal run` by their long names. The defaults are the same, except that the seed is 1. */
 export type ScenarioTest = RunDefinition & {
@@ -26,7 +27,7 @@ export type ScenarioTest = RunDefinition & {
 }
 
 /**
- * Declares the test, with a timeout of the scenario's time plus 3 minutes. If a system in containers finds no engine,
+ * Declares the test, with a timeout of the scenario's time plus 3 minutes, which begins once the engine has the images. If a system in containers finds no engine,
  * the test is skipped, unless ORDEAL_CONTAINERS=required. Throws UsageError UNKNOWN_OPTION, UNKNOWN_SYSTEM, or
  * BAD_OPTION for an invalid time. Any other wrong value makes the test fail with UsageError.
  */
@@ -39,12 +40,20 @@ export function scenario(name: string, given: ScenarioTest = {}): void {
     // A misspelt system is reported before any test runs, unless a plugin may define it. Plugins load only inside the
     // test.
     if (!isPluginPath(system) && plugin === undefined && configFile() === undefined) systemNamed(system)
-    test(name, { timeout: timeoutOf(options) }, async ({ skip, signal, onTestFinished }) => {
+    const timeoutMs = timeoutOf(options)
+    test(name, { timeout: NO_TIMEOUT }, async ({ skip, signal, onTestFinished }) => {
       const planner = await runPlanner({ ...asTyped(options), seed: String(seed) })
-      await skipWithoutEngine(systemNamed(planner.draft().system), skip)
-      const observer = observerOfTest(signal)
-      const finished = await removedInTheEnd(executeRun(await planner.plan(seed), out, observer), onTestFinished)
-      writeRunReports(finished, observer)
+      const draft = planner.draft()
+      await skipWithoutEngine(systemNamed(draft.system), skip)
+      const finished = await runInTest(
+        { signal, onTestFinished },
+        {
+          timeoutMs,
+          getImages: (observer) => getImages(systemNamed(draft.system), draft, observer),
+          run: async (observer) => executeRun(await planner.plan(seed), out, observer),
+        },
+      )
+      writeRunReports(finished, observerOfTest(signal))
       const { record, history, directory } = finished
       const hasPassed = record.expectationMet ?? record.verdict === 'valid'
       if (!hasPassed) throw failure(scenarioText(record, history, displayPath(directory)))

@@ -9,7 +9,7 @@ import { expandSuite } from '../suite/cells.ts'
 import type { SuiteDefinition } from '../suite/definition.ts'
 import { requiredRuns, shardOf } from '../suite/shard.ts'
 import { declareAtCaller } from './declare.ts'
-import { failure, observerOfTest, removedInTheEnd, SEED, skipWithoutEngine, timeoutOf } from './test-run.ts'
+import { failure, NO_TIMEOUT, observerOfTest, runInTest, SEED, skipWithoutEngine, timeoutOf } from './test-run.ts'
 
 /**
  * The same definition that defineSuite() takes. Tests are declared in advance, so `budget` has no effect, and a cell
@@ -28,13 +28,20 @@ export function scenarios(name: string, { out = 'runs', ...definition }: SuiteTe
     const required = requiredRuns(cells, total)
     for (const [i, cell] of cells.entries())
       for (const { seed = SEED, shard } of required[i] ?? []) {
-        const options = { timeout: timeoutOf(cell.options), skip: shard !== index }
+        const timeoutMs = timeoutOf(cell.options)
+        const options = { timeout: NO_TIMEOUT, skip: shard !== index }
         test(`${name}: ${cell.name}, seed ${seed}`, options, async ({ skip, signal, onTestFinished }) => {
           const runner = await cellRunner(cell.options)
           await skipWithoutEngine(runner.system, skip)
-          const observer = observerOfTest(signal)
-          const run = await removedInTheEnd(runner.run(seed, { ...observer, out }), onTestFinished)
-          if (run.folder !== undefined) indexRuns(out, observer)
+          const run = await runInTest(
+            { signal, onTestFinished },
+            {
+              timeoutMs,
+              getImages: runner.getImages,
+              run: (observer) => runner.run(seed, { ...observer, out }),
+            },
+          )
+          if (run.folder !== undefined) indexRuns(out, observerOfTest(signal))
           if (run.failure !== undefined)
             throw failure(visible(`${failureText(run.failure)}\nReport: ${displayPath(run.folder ?? out)}/report.html`))
         })

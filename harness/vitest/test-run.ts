@@ -1,8 +1,9 @@
 /**
- * These helpers surround the run in a vitest test. They skip the test without an engine, and wait until the cluster is
- * removed.
+ * These helpers surround the run in a vitest test. They skip the test without an engine, get its images, limit its time,
+ * and wait until the cluster is removed.
  */
 
+import type { TestContext } from 'vitest'
 import { isLocal, type System } from '../contracts/system.ts'
 import { EnvironmentError } from '../core/errors.ts'
 import { visible } from '../core/visible.ts'
@@ -15,6 +16,9 @@ export const SEED = 1
 export const FAILURE_NAME = 'ScenarioFailure'
 
 const REMOVAL_MS = 120_000
+const PROGRESS_MS = 15_000
+/** Node fires a timer at once if its delay is longer than this. */
+const TIMER_MAX_MS = 2 ** 31 - 1
 /** A test gets this much extra time for starting and removing the cluster, recovery, the final reads and the check. */
 const AROUND_MS = 180_000
 /**
@@ -44,15 +48,40 @@ export async function skipWithoutEngine(system: System, skip: (why: string) => v
 }
 
 /**
- * Makes vitest wait until the cluster is removed. Otherwise a test that timed out would abort the run and move on at
- * once.
+ * Every test is declared without a timeout, because vitest would count the minutes in which an image is pulled or
+ * built. `runInTest` starts the clock afterwards.
  */
-export function removedInTheEnd<Result>(
-  running: Promise<Result>,
-  onTestFinished: (wait: () => Promise<void>, timeoutMs: number) => void,
+export const NO_TIMEOUT = 0
+
+type TestRun<Result> = {
+  readonly timeoutMs: number
+  readonly getImages: (observer: Observer) => Promise<unknown>
+  readonly run: (observer: Observer) => Promise<Result>
+}
+
+/** Gets the images without a time limit, and then runs within `timeoutMs`. */
+export async function runInTest<Result>(
+  { signal, onTestFinished }: Pick<TestContext, 'signal' | 'onTestFinished'>,
+  { timeoutMs, getImages, run }: TestRun<Result>,
 ): Promise<Result> {
+  const observer = observerOfTest(signal)
+  let pause = AbortSignal.timeout(PROGRESS_MS)
+  await getImages({
+    ...observer,
+    onProgress(text) {
+      if (!pause.aborted) return
+      pause = AbortSignal.timeout(PROGRESS_MS)
+      observer.onMessage?.(text())
+    },
+  })
+  const timeUp = AbortSignal.timeout(Math.min(timeoutMs, TIMER_MAX_MS))
+  const timedOut = Promise.withResolvers<never>()
+  const reject = () => timedOut.reject(new Error(`Test timed out in ${timeoutMs}ms.`))
+  timeUp.addEventListener('abort', reject)
+  const running = run(observerOfTest(AbortSignal.any([signal, timeUp])))
+  // Vitest must wait until the cluster is removed. Otherwise a test that timed out would move on at once.
   onTestFinished(() => running.then(nothing, nothing), REMOVAL_MS)
-  return running
+  return Promise.race([timedOut.promise, running]).finally(() => timeUp.removeEventListener('abort', reject))
 }
 
 function nothing(): void {}

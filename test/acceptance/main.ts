@@ -8,6 +8,9 @@ import { currentCommit } from './support/ordeal.ts'
 import { PUBLISHED_RESULTS, RESULTS } from './support/results.ts'
 import { writePages } from './tables/pages.ts'
 
+// No case and none of its child processes may ask a registry. A case that pulls names its own mirror on loopback.
+process.env['ORDEAL_GET_IMAGES'] = 'build'
+
 const names = process.argv.length > 2 ? process.argv.slice(2) : ['*']
 const unknown = names.filter((name) => casesNamed(SUITES, name).length === 0)
 if (unknown.length > 0) {

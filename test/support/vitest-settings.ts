@@ -2,10 +2,19 @@
 import { availableParallelism } from 'node:os'
 import type { ViteUserConfig } from 'vitest/config'
 
+type Variables = { readonly [name: string]: string }
+
 // The checker packages are resolved to their sources, so a clean clone needs no build.
 // 'import' is left out: Node would apply it to require() too, and pg would then load the wrong build of pg-pool.
 const resolve = { conditions: ['ordeal-source', 'node', 'module', 'default'] }
 export const FROM_SOURCE: ViteUserConfig = { resolve, ssr: { resolve } }
+
+/**
+ * No test and none of its child processes may ask a registry, or use a vendor's image that happens to be in the engine.
+ * The tests of pulling name a registry of their own. Only the container tests may build what they lack.
+ */
+export const NO_IMAGES: Variables = { ORDEAL_GET_IMAGES: 'never', ORDEAL_REGISTRY_MIRROR: '' }
+export const BUILT_IMAGES: Variables = { ORDEAL_GET_IMAGES: 'build', ORDEAL_REGISTRY_MIRROR: '' }
 
 export const CONTAINER_TESTS = 'test/containers/**/*.test.ts'
 export const HOUSE_TESTS = 'test/house/**/*.test.ts'

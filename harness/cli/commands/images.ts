@@ -4,6 +4,8 @@
  */
 
 import { table } from '../../../reports/text/table.ts'
+import type { ImageRecipe } from '../../contracts/container-system.ts'
+import { EnvironmentError } from '../../core/errors.ts'
 import { imageRows, recipesToBuild } from '../../execute/machine/image-recipes.ts'
 import { connectEngine } from '../../runtime/docker/engine/engine.ts'
 import { buildImage } from '../../runtime/docker/images/build-image.ts'
@@ -17,6 +19,8 @@ import type { StatusLine } from '../terminal/status-line.ts'
 /** Without a terminal, progress is printed only once in this interval, because a build takes minutes. */
 const PLAIN_INTERVAL_MS = 30_000
 
+const OF_ONE_IMAGE = ['TOOL_MISSING', 'IMAGE_PREPARE_FAILED', 'IMAGE_BUILD_FAILED']
+
 export type BuildOptions = { readonly fresh?: boolean }
 
 /**
@@ -27,16 +31,17 @@ export async function buildImages(names: readonly string[], { fresh = false }: B
   const recipes = recipesToBuild(names)
   const { docker } = await connectEngine()
   await interruptible(
-    async ({ status, signal }) => {
+    async ({ status, signal, onMessage }) => {
       const log = await BuildLog.open()
-      const options = { onProgress: showingOn(status, log) }
+      const options = { onProgress: showingOn(status, log), signal }
       const show = (result: string): void => {
         status.clear()
         print(result)
       }
       try {
         if (fresh) await renewImages(docker, recipes, { ...options, onRenewed: (one) => show(renewedText(one)) })
-        else for (const recipe of recipes) show(`${await buildImage(docker, recipe, options)}\n`)
+        else
+          await buildEach(recipes, async (recipe) => show(`${await buildImage(docker, recipe, options)}\n`), onMessage)
       } catch (error) {
         status.clear()
         // Keep the log of a failed build, unless the user interrupted it.
@@ -49,6 +54,28 @@ export async function buildImages(names: readonly string[], { fresh = false }: B
     () => 'removing what was started',
   )
   return EXIT.valid
+}
+
+/**
+ * Goes on after an image that cannot be built, since each system needs other tools, and then throws the first error. The
+ * helper image comes first. If that fails, the fault lies with the engine or the base image, which all others need too.
+ */
+async function buildEach(
+  recipes: readonly ImageRecipe[],
+  build: (recipe: ImageRecipe) => Promise<void>,
+  onMessage: (line: string) => void,
+): Promise<void> {
+  const errors: EnvironmentError[] = []
+  for (const [i, recipe] of recipes.entries()) {
+    try {
+      await build(recipe)
+    } catch (error) {
+      if (i === 0 || !(error instanceof EnvironmentError) || !OF_ONE_IMAGE.includes(error.code)) throw error
+      errors.push(error)
+      if (recipes.length > 2) onMessage(`not built: ${recipe.name}:${recipe.version}: ${error.message.split('\n')[0]}`)
+    }
+  }
+  if (errors.length > 0) throw errors[0]
 }
 
 /** Returns a callback that writes each line of a build to the log, and shows the newest line as progress. */

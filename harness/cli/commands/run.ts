@@ -61,8 +61,8 @@ async function planFromOptions(options: ScenarioOptions & AttachOptions): Promis
   const seed = randomSeed()
   if (!asksForAll(options.nemesis ?? '')) return planner.plan(seed)
   const plan = await interruptible(
-    () => planner.plan(seed),
-    () => 'removing the container that tries links',
+    (terminal) => planner.plan(seed, terminal),
+    () => 'removing what was started',
   )
   const { scenario } = plan
   printMessage(`fault rotation (${scenario.intensity}): ${scenario.nemeses.map(({ family }) => family).join(', ')}`)
@@ -77,13 +77,15 @@ function refuseTogether(options: ScenarioOptions): void {
   )
   if (given.length === 0) return
   throw new UsageError('SCENARIO_AND_OPTIONS', `a scenario file makes every choice: leave out ${given.join(', ')}`, {
-    hint: 'Only --out, --json, --verbose and --confirm may go with it. To change a choice, copy the replay command and change it there.',
+    hint: 'Only --out, --json, --verbose, --confirm and the options of this machine may go with it. To change a choice, copy the replay command and change it there.',
     facts: { given },
   })
 }
 
 async function confirmAndPrint(plan: RunPlan, first: FinishedRun, times: number, output: Output): Promise<void> {
-  const confirmed = await confirmRun(first, times, (root) => executeAtTerminal(plan, root), MESSAGES)
+  // The record's scenario names the images that the first run used.
+  const again = { ...plan, scenario: first.record.scenario }
+  const confirmed = await confirmRun(first, times, (root) => executeAtTerminal(again, root), MESSAGES)
   const reportPath = writeRunReports(confirmed, MESSAGES)
   printRun(confirmed, output, reportPath, await tryToBundle(confirmed.directory))
 }

@@ -1,9 +1,10 @@
 /** Declares the options and help of `ordeal client-check`, which ../commands/client-check.ts implements. */
 import type { Command } from 'commander'
 import type { Ended } from './ended.ts'
+import { addMachineOptions } from './machine-options.ts'
 
 export function addClientCheck(program: Command, ended: Ended): void {
-  program
+  const command = program
     .command('client-check')
     .summary('test your own client: does it report outcomes correctly when the network fails?')
     .description(
@@ -24,4 +25,5 @@ export function addClientCheck(program: Command, ended: Ended): void {
     .action(async (command, options) =>
       ended(await (await import('../commands/client-check.ts')).clientCheck(command, options)),
     )
+  addMachineOptions(command)
 }

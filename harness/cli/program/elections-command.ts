@@ -1,9 +1,10 @@
 /** Declares the options and help of `ordeal elections`, which ../commands/elections.ts implements. */
 import type { Command } from 'commander'
 import type { Ended } from './ended.ts'
+import { addMachineOptions } from './machine-options.ts'
 
 export function addElections(program: Command, ended: Ended): void {
-  program
+  const command = program
     .command('elections')
     .summary('compare election algorithms and tools under the same faults')
     .description(
@@ -26,4 +27,5 @@ export function addElections(program: Command, ended: Ended): void {
     .action(async (systems, options) =>
       ended(await (await import('../commands/elections.ts')).elections(systems, options)),
     )
+  addMachineOptions(command)
 }

@@ -3,9 +3,10 @@ import type { Command } from 'commander'
 import { LIMITS_HELP } from '../../scenario/defaults.ts'
 import { collect } from './collect.ts'
 import type { Ended } from './ended.ts'
+import { addMachineOptions } from './machine-options.ts'
 
 export function addGuarantees(program: Command, ended: Ended): void {
-  program
+  const command = program
     .command('guarantees')
     .summary('force situations such as a leader crash right after a commit')
     .description(
@@ -18,8 +19,12 @@ export function addGuarantees(program: Command, ended: Ended): void {
     )
     .option('--system <name>', 'system to test, or the file of your own (default: etcd)')
     .option('--plugin <file>', 'file with scenarios or systems of your own; repeatable', collect)
-    .option('--version <version>', 'version to test (default: the newest that ordeal builds)')
+    .option(
+      '--version <version>',
+      'version to test, also one that only the vendor has (default: see `ordeal list systems`)',
+    )
     .option('--image <reference>', 'container image to test instead')
+    .option('--same-image <name@digest>', 'image of an earlier run, used if it can still be had; repeatable', collect)
     .option('--set <name=value>', 'setting of the system; repeatable', collect)
     .option('--by <way>', 'only forms that use messages (a proxy between the nodes), packets, or clients')
     .option('--repeat <count>', 'attempts of each form (default: 1)')
@@ -36,4 +41,5 @@ export function addGuarantees(program: Command, ended: Ended): void {
     .action(async (scenarios, options) =>
       ended(await (await import('../commands/guarantees.ts')).guarantees(scenarios, options)),
     )
+  addMachineOptions(command)
 }

@@ -1,6 +1,7 @@
 /** Declares the options and help of the commands list, new, images, doctor and clean. */
 import { type Command, Option } from 'commander'
 import type { Ended } from './ended.ts'
+import { addImageOptions } from './machine-options.ts'
 
 export function addList(program: Command, ended: Ended): void {
   program
@@ -30,12 +31,15 @@ export function addImages(program: Command, ended: Ended): void {
     .command('images')
     .summary('build and list container images')
     .description('Builds and lists container images.')
-  images
+  const build = images
     .command('build')
-    .description('Builds the images that the container engine lacks.')
+    .description(
+      'Builds the images that the container engine lacks from packages. Only their Debian base may be pulled.',
+    )
     .argument('[names...]', 'such as etcd or etcd:3.5.16 (default: the default version of every system)')
     .option('--fresh', 'also rebuild images that are there, with the newest packages, and list what changed')
     .action(async (names, options) => ended(await (await import('../commands/images.ts')).buildImages(names, options)))
+  addImageOptions(build)
   images
     .command('list')
     .description('Lists the images, and whether the container engine has them.')

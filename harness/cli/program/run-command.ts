@@ -3,6 +3,7 @@ import { type Command, Help } from 'commander'
 import { DEFAULTS, LIMITS_HELP } from '../../scenario/defaults.ts'
 import { collect } from './collect.ts'
 import type { Ended } from './ended.ts'
+import { addMachineOptions } from './machine-options.ts'
 
 export function addRun(program: Command, ended: Ended): void {
   const command = program
@@ -16,6 +17,7 @@ export function addRun(program: Command, ended: Ended): void {
   addLoad(command, 'repeats all random choices (default: a random seed, which is printed)')
   addOutcome(command)
   addNodeLimits(command)
+  addMachineOptions(command)
   shortenHelp(command)
   command.action(async (scenarios, options) =>
     ended(await (await import('../commands/run.ts')).run(scenarios, options)),
@@ -26,9 +28,13 @@ function addTested(command: Command): void {
   command
     .optionsGroup('System:')
     .option('--system <name>', `name or ./file.ts; see \`ordeal list systems\` (default: ${DEFAULTS.system})`)
-    .option('--version <version>', 'version to test (default: the newest that ordeal builds)')
+    .option(
+      '--version <version>',
+      'version to test, also one that only the vendor has (default: see `ordeal list systems`)',
+    )
     .option('--upgrade-to <version>', 'second version, newer or older, for --nemesis upgrade')
     .option('--image <reference>', 'container image to test instead')
+    .option('--same-image <name@digest>', 'image of an earlier run, used if it can still be had; repeatable', collect)
     .option('--nodes <count>', `number of nodes (default: ${DEFAULTS.nodes})`)
     .option('--set <name=value>', 'setting of the system; repeatable; see `ordeal list systems NAME`', collect)
     .option('--plugin <file>', 'file with systems, workloads or checkers of your own; repeatable', collect)

@@ -2,6 +2,7 @@
 import type { Command } from 'commander'
 import { collect } from './collect.ts'
 import type { Ended } from './ended.ts'
+import { addMachineOptions } from './machine-options.ts'
 import { addFaults, addLoad } from './run-command.ts'
 
 export function addSuite(program: Command, ended: Ended): void {
@@ -36,6 +37,7 @@ export function addSuite(program: Command, ended: Ended): void {
       .option('--baseline <folder>', 'say what is new since the result in this folder')
       .option('--out <folder>', 'where the result is kept', 'runs/suite')
       .option('--json', 'print the result as JSON')
+  addMachineOptions(suite)
 }
 
 export function addBisect(program: Command, ended: Ended): void {
@@ -71,6 +73,7 @@ export function addBisect(program: Command, ended: Ended): void {
     command,
     'of the first attempt at each version; the next ones count up (default: 1, or that of the stored run)',
   )
+  addMachineOptions(command)
 }
 
 export function addBeside(program: Command, ended: Ended): void {

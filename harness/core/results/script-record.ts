@@ -24,6 +24,8 @@ export type ScriptPlan = {
   readonly system: string
   readonly version?: string
   readonly image?: string
+  /** The images that the attempt used, each as NAME@DIGEST. */
+  readonly sameImages?: string[]
   readonly settings: { readonly [name: string]: string }
   readonly nodes: number
   /** The resource limits of each node, if the user set any. */

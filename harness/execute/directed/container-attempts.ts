@@ -18,6 +18,7 @@ import { removeDeadRuns, startContainers } from '../../runtime/start.ts'
 import { displayPath } from '../display-path.ts'
 import type { Observer } from '../observer.ts'
 import { ownVersions } from '../version.ts'
+import { withImages } from '../with-images.ts'
 import { warnOfUnwritten } from '../write-reports.ts'
 import { type AttemptPlan, replayOf } from './plan-attempts.ts'
 
@@ -37,9 +38,15 @@ export function attemptInContainers(
   })
 }
 
-async function tryOnce({ scenario, plan }: AttemptPlan, system: ContainerSystem, out: string, observer: Observer) {
+async function tryOnce(
+  { scenario, plan: given }: AttemptPlan,
+  system: ContainerSystem,
+  out: string,
+  observer: Observer,
+) {
   const { onStep = () => {}, onBegun, signal = new AbortController().signal } = observer
   if (!isLocal(system)) await removeDeadRuns(onStep)
+  const { pinned: plan, images } = await withImages(system, given, scenario.functions, observer)
   const startedAt = new Date()
   const store = RunStore.createNamed(out, `${scenario.name}-${plan.form}`, `try${plan.attempt}`, startedAt)
   writePlan(store, plan)
@@ -51,7 +58,7 @@ async function tryOnce({ scenario, plan }: AttemptPlan, system: ContainerSystem,
     plan,
     store,
     startedAt,
-    start: () => startContainers(system, plan, { directory: store.directory, signal, onProgress: onStep }),
+    start: () => startContainers(system, plan, { directory: store.directory, signal, onProgress: onStep, images }),
     versions: ownVersions(),
     replay: replayOf(plan),
     monotonicNs: () => process.hrtime.bigint(),

@@ -10,12 +10,12 @@ import type { System } from '../../contracts/system.ts'
 import { acceptsAnyFunction, unsupported } from '../../contracts/workload.ts'
 import { UsageError } from '../../core/errors.ts'
 import { unknownName } from '../../core/nearest.ts'
-import { limitArgs } from '../../core/replay-command.ts'
+import { limitArgs, sameImageArgs } from '../../core/replay-command.ts'
 import { SCRIPT_RECORD_FORMAT, type ScriptPlan } from '../../core/results/script-record.ts'
 import { SCENARIOS } from '../../directed/index.ts'
 import { checkCombination, checkVersion } from '../../scenario/check-scenario.ts'
 import { integer, parseSettings, SEED_MAX } from '../../scenario/option-values.ts'
-import { type LimitOptions, limitsOf, versionOf } from '../../scenario/scenario-options.ts'
+import { type LimitOptions, limitsOf, sameImagesOf, versionOf } from '../../scenario/scenario-options.ts'
 import { workloadNamed } from '../../workloads/index.ts'
 
 export type ScriptOptions = LimitOptions & {
@@ -24,6 +24,7 @@ export type ScriptOptions = LimitOptions & {
   readonly system?: string
   readonly version?: string
   readonly image?: string
+  readonly sameImage?: readonly string[]
   readonly set?: readonly string[]
   readonly by?: string
   readonly seed?: string
@@ -80,7 +81,7 @@ export function replayOf(plan: ScriptPlan): string {
   for (const [name, value] of Object.entries(settings)) args.push('--set', `${name}=${value}`)
   args.push(...limitArgs(limits))
   if (seed !== undefined) args.push('--seed', String(seed))
-  return args.join(' ')
+  return [...args, ...sameImageArgs(plan)].join(' ')
 }
 
 /**
@@ -145,12 +146,13 @@ function choicesOf(
   system: System,
   options: ScriptOptions,
   randomSeed: number,
-): Pick<ScriptPlan, 'version' | 'image' | 'limits' | 'seed'> {
+): Pick<ScriptPlan, 'version' | 'image' | 'sameImages' | 'limits' | 'seed'> {
   const { image, seed } = options
   const version = versionOf(system, options)
   const runs = {
     ...(version === undefined ? {} : { version }),
     ...(image === undefined ? {} : { image }),
+    ...sameImagesOf(options),
     ...limitsOf(options),
   }
   checkVersion(runs, system)
@@ -167,7 +169,7 @@ function planAttempt(
   scenario: DirectedScenario,
   form: ScenarioForm,
   options: ScriptOptions,
-  choices: Pick<ScriptPlan, 'version' | 'image' | 'limits' | 'seed'>,
+  choices: Pick<ScriptPlan, 'version' | 'image' | 'sameImages' | 'limits' | 'seed'>,
 ): AttemptPlan {
   const why = whyNot(system, scenario, form)
   if (why !== undefined)

@@ -6,22 +6,24 @@
 
 import { type Dirent, existsSync, readdirSync, readFileSync } from 'node:fs'
 import { cp, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
-import { dirname, join, relative } from 'node:path'
+import { join, relative } from 'node:path'
 import type { Readable } from 'node:stream'
-import { pipeline } from 'node:stream/promises'
 import dockerignore from '@balena/dockerignore'
 import type Docker from 'dockerode'
-import { execa } from 'execa'
-import { extract, pack } from 'tar-stream'
 import type { ImageRecipe } from '../../../contracts/container-system.ts'
 import { EnvironmentError, messageOf, UsageError } from '../../../core/errors.ts'
 import { undoLater } from '../cleanup.ts'
-import { PATIENCE } from '../engine/engine-connections.ts'
 import { packageRoot } from '../package-root.ts'
 import { makeTemporaryFolder } from '../temporary-folders.ts'
 import { requireTools } from '../tools.ts'
+import { mirrored, parseImageName } from './image-name.ts'
+import { imagePolicy, mayPull } from './image-policy.ts'
 import { imageTag } from './image-tag.ts'
-import { imageExists, imageId } from './images.ts'
+import { imageExists } from './images.ts'
+import { runPrepareScript } from './prepare-script.ts'
+import { pullImage } from './pull-image.ts'
+import { tarOf } from './tar-of.ts'
+import { Transcript } from './transcript.ts'
 import { labelStages } from './unused-images.ts'
 
 export type BuildOptions = {
@@ -32,48 +34,89 @@ export type BuildOptions = {
    * ready. The set collects the rebuilt tags, so that a shared base image is rebuilt only once.
    */
   readonly renewed?: Set<string>
+  /** Aborting this signal ends the build, which then rejects with the signal's reason. */
+  readonly signal?: AbortSignal | undefined
 }
-
-const LAST_LINES = 20
 
 /** Builds the image and its bases unless the engine already has them, and returns its tag. */
 export async function buildImage(docker: Docker, recipe: ImageRecipe, options: BuildOptions = {}): Promise<string> {
   const tag = imageTag(recipe)
-  const { renewed } = options
-  if (renewed === undefined ? await imageExists(docker, tag) : renewed.has(tag)) return tag
-  const onProgress = options.onProgress ?? (() => {})
-  const base = recipe.base === undefined ? undefined : await buildImage(docker, recipe.base, options)
-  if (recipe.prepare !== undefined) requireTools(recipe.prepare.tools, `building the image '${recipe.name}'`)
-
-  const workspace = await makeTemporaryFolder('image')
-  const removeWorkspace = undoLater(() => rm(workspace, { recursive: true, force: true }))
-  try {
-    onProgress(`building ${tag}`)
-    const context = await assemble(recipe, workspace, onProgress)
-    const how = {
-      buildargs: { VERSION: recipe.version, ...(base && { BASE: base }) },
-      ...(renewed && { nocache: true, pull: base === undefined }),
+  const { renewed, onProgress } = options
+  const isDone = async () => (renewed === undefined ? imageExists(docker, tag) : renewed.has(tag))
+  if (await isDone()) return tag
+  const { published, prepare, name } = recipe
+  const notPulled = published === undefined ? [] : await takePublished(docker, published, tag, options)
+  if (notPulled !== undefined) {
+    // The tools are checked before the base is built, which takes minutes.
+    requireTools(prepare?.tools ?? [], `building the image '${name}'`, notPulled)
+    const base = recipe.base === undefined ? undefined : await buildImage(docker, recipe.base, options)
+    const workspace = await makeTemporaryFolder('image')
+    const removeWorkspace = undoLater(() => rm(workspace, { recursive: true, force: true }))
+    try {
+      onProgress?.(`building ${tag}`)
+      const context = await assemble(docker, recipe, workspace, options)
+      const buildargs = { VERSION: recipe.version, ...(base && { BASE: base }) }
+      // Another process may have built the image meanwhile, and its cluster may already run on it.
+      if (!(await isDone())) await build(docker, tag, tarOf(context), { buildargs, nocache: !!renewed }, options)
+    } finally {
+      await removeWorkspace()
     }
-    await build(docker, tag, context, how, onProgress)
-    renewed?.add(tag)
-    return tag
-  } finally {
-    await removeWorkspace()
   }
+  renewed?.add(tag)
+  return tag
+}
+
+/**
+ * Gives the tag of a recipe to the published image that can stand in for it, which is pulled if need be. Resolves with
+ * undefined if that is done, and otherwise with advice on how the image could be pulled.
+ */
+async function takePublished(
+  docker: Docker,
+  published: string,
+  tag: string,
+  { renewed, signal, onProgress = () => {} }: BuildOptions,
+): Promise<readonly string[] | undefined> {
+  const policy = imagePolicy()
+  if (!mayPull(policy))
+    return [`Or let ordeal pull ${published} once in its place: ordeal images build links --get-images auto`]
+  const name = mirrored(published, policy.mirror)
+  if (renewed !== undefined || !(await imageExists(docker, name))) {
+    const failure = await pullImage(docker, name, {
+      signal,
+      onProgress: (text) => onProgress(`pulling ${name}: ${text}`),
+    })
+    if (failure !== undefined) {
+      const why = `${name} could not be pulled: ${failure.why}`
+      onProgress(why)
+      return [
+        `Or name a registry that has ${published} with --registry-mirror, or load that image with docker load.`,
+        why,
+      ]
+    }
+  }
+  const { repository: repo, tag: version = '' } = parseImageName(tag)
+  await docker.getImage(name).tag({ repo, tag: version })
+  return undefined
 }
 
 /**
  * Assembles the build context from the recipe's folder and the prepare script's output. The script's files take
  * precedence, including a Dockerfile.
  */
-async function assemble(recipe: ImageRecipe, workspace: string, onProgress: (text: string) => void): Promise<string> {
+async function assemble(
+  docker: Docker,
+  recipe: ImageRecipe,
+  workspace: string,
+  options: BuildOptions,
+): Promise<string> {
   const folder = join(packageRoot(), recipe.directory)
   const context = join(workspace, 'context')
   const output = join(workspace, 'output')
-  await cp(folder, context, { recursive: true })
+  await cp(folder, context, { recursive: true, verbatimSymlinks: true })
   if (recipe.prepare !== undefined) {
     await mkdir(output)
-    await prepare(recipe.name, folder, [recipe.prepare.script, recipe.version, output], onProgress)
+    const { Arch: architecture } = await docker.version()
+    await runPrepareScript({ ...recipe, script: recipe.prepare.script, folder, output, architecture }, options)
     for (const entry of await readdir(output)) {
       await rm(join(context, entry), { recursive: true, force: true })
       await rename(join(output, entry), join(context, entry))
@@ -83,83 +126,6 @@ async function assemble(recipe: ImageRecipe, workspace: string, onProgress: (tex
   // Label each stage of the Dockerfile. A missing Dockerfile is left for the engine to report.
   if (existsSync(dockerfile)) await writeFile(dockerfile, labelStages(await readFile(dockerfile, 'utf8'), recipe.name))
   return context
-}
-
-async function prepare(
-  name: string,
-  folder: string,
-  command: readonly string[],
-  onProgress: (text: string) => void,
-): Promise<void> {
-  // The script's temporary files go into our workspace, so that they are removed even if the script is killed.
-  const env = { TMPDIR: dirname(command.at(-1) ?? '') }
-  // The script gets its own process group, so that all its children can be ended before the workspace is removed.
-  const options = { cwd: folder, env, all: true, reject: false, stdin: 'ignore', detached: true } as const
-  const subprocess = execa('sh', command, options)
-  const end = undoLater(() => endGroup(subprocess))
-  const lines: string[] = []
-  const silent = setTimeout(() => {
-    lines.push(`stopped, since it printed nothing for ${PATIENCE.buildMs / 60_000} min`)
-    void end()
-  }, PATIENCE.buildMs)
-  for await (const line of subprocess.iterable({ from: 'all' })) {
-    silent.refresh()
-    keep(lines, line, onProgress)
-  }
-  clearTimeout(silent)
-  const { failed, shortMessage } = await subprocess
-  await end()
-  if (!failed) return
-  throw new EnvironmentError('IMAGE_PREPARE_FAILED', `preparing the image '${name}' failed:\n${lines.join('\n')}`, {
-    hint: 'the lines above are the last of its script; it needs the network for packages',
-    facts: { script: shortMessage ?? command.join(' '), lines },
-  })
-}
-
-const END_MS = 5_000
-
-/** A subprocess that leads a process group. The promise settles when it exits. */
-type GroupLeader = PromiseLike<unknown> & { readonly pid?: number | undefined }
-
-/** Sends SIGTERM so that the script and its children can clean up after themselves, then kills any that remain. */
-async function endGroup(leader: GroupLeader): Promise<void> {
-  signalGroup(leader, 'SIGTERM')
-  const timer = setTimeout(() => signalGroup(leader, 'SIGKILL'), END_MS)
-  await leader
-  clearTimeout(timer)
-  signalGroup(leader, 'SIGKILL')
-}
-
-function signalGroup({ pid }: GroupLeader, signal: NodeJS.Signals): void {
-  try {
-    if (pid !== undefined) process.kill(-pid, signal)
-  } catch {
-    // The process group has already exited.
-  }
-}
-
-async function build(
-  docker: Docker,
-  tag: string,
-  context: string,
-  how: Docker.ImageBuildOptions,
-  onProgress: (text: string) => void,
-): Promise<void> {
-  const before = await imageId(docker, tag)
-  // Do not await anything between starting tar and passing its output to the engine, because output that nothing reads
-  // yet is lost. The archive is not compressed, since it goes through a local socket. If tar fails, the engine gets a
-  // truncated archive and reports the error.
-  const tar = execa('tar', ['-C', context, '-c', '.'], {
-    buffer: false,
-    reject: false,
-    env: { COPYFILE_DISABLE: '1' },
-  })
-  try {
-    await askFor(docker, tag, tar.stdout, how, onProgress)
-    if ((await imageId(docker, tag)) === before) throw failed(tag, ['the build ended without an image'])
-  } finally {
-    tar.kill()
-  }
 }
 
 /** A user's folder to build. `name` goes into the labels of the image and its build stages. */
@@ -173,21 +139,15 @@ export async function buildFolder(
   docker: Docker,
   tag: string,
   { folder, dockerfile, name }: OwnFolder,
+  options: BuildOptions = {},
 ): Promise<string> {
   const path = join(folder, dockerfile)
   if (!existsSync(path)) throw new UsageError('NO_DOCKERFILE', `there is no file ${path}`)
   const labelled = labelStages(readFileSync(path, 'utf8'), name)
-  const files = sentFrom(folder, dockerfile)
-  const input = files.map((file) => `${file}\0`).join('')
-  const tar = execa('tar', ['-C', folder, '--null', '-T', '-', '-c'], { input, buffer: false, reject: false })
-  try {
-    const context = replaceInTar(tar.stdout, dockerfile, labelled)
-    const id = await askFor(docker, tag, context, { dockerfile }, () => {})
-    if (id === undefined) throw failed(tag, ['the engine did not report the id of the image'])
-    return id
-  } finally {
-    tar.kill()
-  }
+  const context = tarOf(folder, sentFrom(folder, dockerfile), { [dockerfile]: labelled })
+  const id = await build(docker, tag, context, { dockerfile }, options)
+  if (id === undefined) throw failed(tag, ['the engine did not report the id of the image'])
+  return id
 }
 
 /**
@@ -208,22 +168,28 @@ function sentFrom(folder: string, dockerfile: string): readonly string[] {
 }
 
 /** Sends the build context to the engine and waits for the build. Returns the image's id, if the engine reports one. */
-async function askFor(
+async function build(
   docker: Docker,
   tag: string,
-  context: NodeJS.ReadableStream,
+  context: Readable,
   how: Docker.ImageBuildOptions,
-  onProgress: (text: string) => void,
+  { onProgress, signal }: BuildOptions,
 ): Promise<string | undefined> {
-  const lines: string[] = []
+  const transcript = new Transcript(onProgress)
   try {
-    const stream = await docker.buildImage(context, { ...how, t: tag, forcerm: true })
-    const { error, id } = await follow(docker, stream, (line) => keep(lines, line, onProgress))
+    const request = { ...how, t: tag, forcerm: true, ...(signal && { abortSignal: signal }) }
+    const { error, id } = await follow(docker, await docker.buildImage(context, request), (line) =>
+      transcript.add(line),
+    )
     if (error !== undefined) throw new Error(error)
+    if (!(await imageExists(docker, tag))) throw new Error('the build ended without an image')
     return id
   } catch (cause) {
-    if (lines.at(-1) !== messageOf(cause)) lines.push(messageOf(cause))
-    throw failed(tag, lines, cause)
+    signal?.throwIfAborted()
+    const { lastLines } = transcript
+    throw failed(tag, lastLines.at(-1) === messageOf(cause) ? lastLines : [...lastLines, messageOf(cause)], cause)
+  } finally {
+    context.destroy()
   }
 }
 
@@ -261,38 +227,4 @@ function follow(docker: Docker, stream: NodeJS.ReadableStream, onLine: (line: st
       },
     )
   })
-}
-
-function keep(lines: string[], text: string, onProgress: (text: string) => void): void {
-  const line = text.trim()
-  if (line === '') return
-  onProgress(line)
-  lines.push(line)
-  if (lines.length > LAST_LINES) lines.shift()
-}
-
-/**
- * Returns a tar stream in which the file at `path` has this text, so that the source folder need not be modified.
- * Errors of `archive` propagate to the result.
- */
-function replaceInTar(archive: Readable, path: string, text: string): Readable {
-  const entries = extract()
-  const result = pack()
-  const copy = async (): Promise<void> => {
-    for await (const entry of entries) {
-      const isReplaced = entry.header.name === path
-      if (isReplaced) {
-        entry.resume()
-        // Write the replaced file into the new tar archive as a regular file, even if the original was stored as a hard
-        // link.
-        const { linkname: _, ...header } = entry.header
-        result.entry({ ...header, type: 'file', size: Buffer.byteLength(text) }, text)
-      } else await pipeline(entry, result.entry(entry.header))
-    }
-    result.finalize()
-  }
-  archive.on('error', (error) => entries.destroy(error))
-  archive.pipe(entries)
-  copy().catch((error: Error) => result.destroy(error))
-  return result as unknown as Readable
 }

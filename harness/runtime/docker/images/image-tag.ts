@@ -30,6 +30,11 @@ export function imageTag(recipe: ImageRecipe): string {
   return `ordeal/${recipe.name}:${recipe.version}-${hash.digest('hex').slice(0, DIGITS)}`
 }
 
+/** Returns true if this is the tag of the recipe's name and version, from this or any other release of ordeal. */
+export function isTagOf({ name, version }: ImageRecipe, tag: string): boolean {
+  return tag.slice(0, -DIGITS) === `ordeal/${name}:${version}-`
+}
+
 /** Returns the sorted relative paths of all files below the folder. */
 function filesOf(folder: string): readonly string[] {
   return readdirSync(folder, { recursive: true, withFileTypes: true })

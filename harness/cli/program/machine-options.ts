@@ -1,0 +1,53 @@
+/**
+ * Declares the options that describe the machine rather than a test. Each only sets its environment variable, so it is
+ * no part of a scenario or a replay command, and the variable does the same for `run()` and vitest.
+ */
+import { type Command, Option } from 'commander'
+import { GET_IMAGES, imagePolicy, REGISTRY_MIRROR } from '../../runtime/docker/images/image-policy.ts'
+import { readyLimitMs } from '../../runtime/readiness.ts'
+
+type MachineOption = { readonly flags: string; readonly variable: string; readonly help: string }
+
+const IMAGE_OPTIONS: readonly MachineOption[] = [
+  {
+    flags: '--get-images <how>',
+    variable: GET_IMAGES,
+    help: "auto: pull the vendor's image, else build one; or pull, build, never (default: auto)",
+  },
+  { flags: '--registry-mirror <host>', variable: REGISTRY_MIRROR, help: 'pull only from this HOST[:PORT][/PATH]' },
+]
+
+const READY_LIMIT: MachineOption = {
+  flags: '--ready-limit <time>',
+  variable: 'ORDEAL_READY_LIMIT',
+  help: 'longest wait for nodes that start or recover and show progress (default: 10m)',
+}
+
+/** Adds the options of a command that starts clusters. */
+export function addMachineOptions(command: Command): void {
+  add(command.optionsGroup('This machine:'), [...IMAGE_OPTIONS, READY_LIMIT])
+}
+
+export function addImageOptions(command: Command): void {
+  add(command, IMAGE_OPTIONS)
+}
+
+function add(command: Command, options: readonly MachineOption[]): void {
+  const declared = options.map(({ flags, variable, help }) => ({
+    variable,
+    option: new Option(flags, `${help}; also ${variable}`),
+  }))
+  for (const { option } of declared) command.addOption(option)
+  command.hook('preAction', () => {
+    const values = command.opts<{ [name: string]: string }>()
+    const given = declared.filter(({ option }) => option.attributeName() in values)
+    for (const { option, variable } of given) {
+      process.env[variable] = values[option.attributeName()]
+      delete values[option.attributeName()]
+    }
+    if (given.length === 0) return
+    // A wrong value is refused at once, even if this command will not need it.
+    imagePolicy()
+    readyLimitMs()
+  })
+}

@@ -1,0 +1,120 @@
+/** Gets all images that one cluster needs: those of its servers and roles, that of an upgrade, and that of the helpers. */
+import type Docker from 'dockerode'
+import type { ContainerSystem, ImageSource } from '../../../contracts/container-system.ts'
+import { EnvironmentError, UsageError } from '../../../core/errors.ts'
+import { nearestName } from '../../../core/nearest.ts'
+import type { Scenario } from '../../../core/scenario.ts'
+import type { ClusterOptions } from '../cluster.ts'
+import { connectEngine } from '../engine/engine.ts'
+import { getImage, type WantedImage } from './get-image.ts'
+import { imagePolicy } from './image-policy.ts'
+import type { ImageObserver } from './image-progress.ts'
+import { LINKS_IMAGE } from './links-image.ts'
+import { buildOwnImage } from './own-image.ts'
+import { getSameImage, type PinnedImage } from './same-image.ts'
+import { serverVersion } from './server-version.ts'
+import { withHint } from './with-hint.ts'
+
+export type ImageChoices = Pick<Scenario, 'version' | 'upgradeTo' | 'image' | 'sameImages'>
+
+export type ClusterImages = Pick<ClusterOptions, 'image' | 'version' | 'roleImages' | 'upgrade'> & {
+  /** The name and digest of each image, with which a later run finds the same one (same-image.ts). */
+  readonly pins: readonly string[]
+  /** True if the servers' image is the vendor's, and ordeal could build that version instead. */
+  readonly isBuildable: boolean
+}
+
+/** Builds the image of the helper containers unless the engine has it. No vendor publishes that one. */
+export async function getLinksImage(observer: ImageObserver): Promise<void> {
+  const { docker } = await connectEngine()
+  await getImage(docker, { title: 'the helper containers', recipe: LINKS_IMAGE }, observer)
+}
+
+/** Throws the errors of `getImage`, and UsageError UNKNOWN_VERSION if neither ordeal nor the vendor has a version. */
+export async function getClusterImages(
+  system: ContainerSystem,
+  choices: ImageChoices,
+  observer: ImageObserver,
+): Promise<ClusterImages> {
+  const { docker } = await connectEngine()
+  const { upgradeTo, sameImages = [] } = choices
+  const pins = new Set<string>()
+  const get = async (wanted: WantedImage): Promise<PinnedImage> => {
+    const image = await getSameImage(docker, wanted, sameImages, observer)
+    if (image.pin !== undefined) pins.add(image.pin)
+    return image
+  }
+  const ofSource = (source: ImageSource, name: string): Promise<PinnedImage> =>
+    typeof source === 'string' ? get({ title: name, published: source }) : buildOwnImage(docker, source, name, observer)
+  const source = choices.image ?? system.ownImage
+  const wanted = choices.version ?? system.versions[0]
+  const server = await (source === undefined ? ofVersion(system, wanted, get) : ofSource(source, system.name))
+  const upgrade = upgradeTo && { version: upgradeTo, image: (await ofVersion(system, upgradeTo, get)).reference }
+  const roleImages: { [role: string]: string } = {}
+  for (const [role, image] of Object.entries(system.roleImages ?? {}))
+    roleImages[role] = (await ofSource(image, `${system.name}-${role}`)).reference
+  await getLinksImage(observer)
+  for (const pin of sameImages.filter((each) => !pins.has(each)))
+    observer.onMessage?.(`note: the earlier image ${pin} is not available for this run, which uses ${usedText(pins)}`)
+  const listed = source === undefined ? system.versions.find((each) => each === wanted) : undefined
+  const version = listed ?? (await versionIn(docker, system, server, observer)) ?? choices.version ?? server.name
+  const isBuildable = listed !== undefined && server.name === system.vendorImage?.(listed)
+  return { image: server.reference, version, roleImages, ...(upgrade && { upgrade }), pins: [...pins], isBuildable }
+}
+
+function usedText(pins: ReadonlySet<string>): string {
+  return [...pins].join(' and ') || 'another one'
+}
+
+async function ofVersion(
+  system: ContainerSystem,
+  version: string | undefined,
+  get: (wanted: WantedImage) => Promise<PinnedImage>,
+): Promise<PinnedImage> {
+  const published = version === undefined ? undefined : system.vendorImage?.(version)
+  // If there is no way to the version, `image` throws the system's own explanation.
+  const isBuilt = published === undefined || system.versions.includes(version ?? '')
+  const recipe = isBuilt ? system.image(version ?? 'unknown') : undefined
+  try {
+    return await get({ title: `${system.name} ${version}`, recipe, published })
+  } catch (error) {
+    if (!(error instanceof EnvironmentError)) throw error
+    if (error.code === 'TOOL_MISSING') throw withHint(error, ...waysWithoutTools(system, published))
+    throw error.code === 'IMAGE_MISSING' && recipe === undefined ? notListed(system, version ?? '', error) : error
+  }
+}
+
+function waysWithoutTools({ versions, image }: ContainerSystem, published: string | undefined): readonly string[] {
+  const plain = versions.find((version) => (image(version).prepare?.tools ?? []).length === 0)
+  const pull = imagePolicy().mode === 'build' ? '--get-images auto' : '--registry-mirror with a registry that has it'
+  return [
+    ...(published === undefined ? [] : [`The vendor's image ${published} needs no build: use ${pull}.`]),
+    ...(plain === undefined ? [] : [`--version ${plain} is built from Debian's packages alone.`]),
+    '--image names a ready image.',
+  ]
+}
+
+/** A version that ordeal does not list, and whose image cannot be had, may well be a typo. */
+function notListed({ name, versions }: ContainerSystem, version: string, error: EnvironmentError): Error {
+  const nearest = nearestName(version, versions)
+  const guess = nearest === undefined ? '' : `Did you mean '${nearest}'? `
+  const hint = `${guess}The versions of ${name} that ordeal can build: ${versions.join(', ') || 'none'}`
+  if (error.facts['isNotFound'] !== true) return withHint(error, hint)
+  return new UsageError('UNKNOWN_VERSION', `unknown version of ${name}: '${version}'`, {
+    hint: `${error.message}\n${hint}`,
+    facts: { got: version, legal: versions, nearest: nearest ?? null },
+  })
+}
+
+async function versionIn(
+  docker: Docker,
+  { name, versionCommand }: ContainerSystem,
+  { reference }: PinnedImage,
+  { onMessage }: ImageObserver,
+): Promise<string | undefined> {
+  if (versionCommand === undefined) return undefined
+  const version = await serverVersion(docker, reference, versionCommand)
+  if (version === undefined)
+    onMessage?.(`note: ${reference} does not tell its version of ${name}: ${versionCommand.join(' ')} printed none`)
+  return version
+}

@@ -1,0 +1,32 @@
+/** Shows the progress of a pull or a build, which may take minutes and be silent for most of them. */
+
+/** The part of a command's observer that follows how images are got. */
+export type ImageObserver = {
+  readonly signal?: AbortSignal
+  /** This callback receives one line for each image that is pulled or built. */
+  readonly onMessage?: (line: string) => void
+  readonly onStep?: (text: string) => void
+  readonly onProgress?: (text: () => string) => void
+}
+
+const TICK_MS = 1_000
+
+/** Runs `work`, and shows its newest line with the time so far, for each line and once a second. */
+export async function showing<Result>(
+  what: string,
+  { onProgress }: ImageObserver,
+  work: (onLine: (line: string) => void) => Promise<Result>,
+): Promise<Result> {
+  const startMs = performance.now()
+  let newest = ''
+  const show = () => onProgress?.(() => `${what}, ${Math.round((performance.now() - startMs) / 1000)} s: ${newest}`)
+  const ticks = setInterval(show, TICK_MS)
+  try {
+    return await work((line) => {
+      newest = line
+      show()
+    })
+  } finally {
+    clearInterval(ticks)
+  }
+}

@@ -1,0 +1,105 @@
+/**
+ * Pulls an image through the engine. It uses dockerode, because the pull of testcontainers 12.2 shows no progress,
+ * cannot be aborted, and ignores an error that arrives in the stream.
+ */
+import { createInterface } from 'node:readline'
+import type Docker from 'dockerode'
+import { messageOf } from '../../../core/errors.ts'
+import { parseImageName } from './image-name.ts'
+
+export type PullOptions = {
+  readonly onProgress: (text: string) => void
+  /** This is called once, when the registry has shown that it has the image. */
+  readonly onAnswer?: () => void
+  readonly signal?: AbortSignal | undefined
+  /** The time in which the registry must begin to answer. After that, only a pull that stands still is ended. */
+  readonly answerMs?: number
+}
+
+/** A pull that fails is no error, since the caller may have another way to the image. */
+export type PullFailure = { readonly why: string; readonly isNotFound: boolean }
+
+const ANSWER_MS = 10_000
+/** A registry that did not answer is not asked again for this long, which outlasts the builds of one command. */
+const SILENT_FOR_MS = 1_800_000
+const NOT_FOUND = /manifest unknown|manifest for .* not found|: not found$/
+
+const silentUntilMs = new Map<string, number>()
+
+/** Resolves with undefined when the engine has the image, and otherwise with the reason. It rejects only if aborted. */
+export async function pullImage(docker: Docker, name: string, options: PullOptions): Promise<PullFailure | undefined> {
+  const { onProgress, onAnswer, signal, answerMs = ANSWER_MS } = options
+  const { registry, repository, tag = 'latest', digest } = parseImageName(name)
+  const host = registry ?? 'the default registry'
+  const silent = { why: `${host} did not answer within ${answerMs / 1000} s`, isNotFound: false }
+  if (performance.now() < (silentUntilMs.get(host) ?? 0)) return silent
+  onProgress(`asking ${host}`)
+  const authconfig = await credentialsFor(docker, registry)
+  const giveUp = new AbortController()
+  const timer = setTimeout(() => giveUp.abort(), answerMs)
+  const abortSignal = AbortSignal.any(signal === undefined ? [giveUp.signal] : [giveUp.signal, signal])
+  try {
+    const request = { fromImage: repository, tag: digest ?? tag, abortSignal, ...(authconfig && { authconfig }) }
+    const layers = new Layers()
+    let hasAnswered = false
+    for await (const line of createInterface({ input: await docker.createImage(request) })) {
+      const event = JSON.parse(line || '{}') as PullEvent
+      const error = event.errorDetail?.message ?? event.error
+      if (error !== undefined) throw new Error(error)
+      // An event about a tag or a layer proves that the registry has sent the manifest.
+      if (event.id === undefined) continue
+      if (!hasAnswered) onAnswer?.()
+      hasAnswered = true
+      clearTimeout(timer)
+      onProgress(layers.after(event))
+    }
+    await docker.getImage(digest === undefined ? `${repository}:${tag}` : `${repository}@${digest}`).inspect()
+    return undefined
+  } catch (error) {
+    signal?.throwIfAborted()
+    if (!giveUp.signal.aborted) return failureOf(error)
+    silentUntilMs.set(host, performance.now() + SILENT_FOR_MS)
+    return silent
+  } finally {
+    clearTimeout(timer)
+  }
+}
+
+function failureOf(error: unknown): PullFailure {
+  const why = messageOf(error).replaceAll(/\s+/g, ' ').trim()
+  return { why, isNotFound: NOT_FOUND.test(why) }
+}
+
+/**
+ * Returns what `docker login` stored for the registry. A credential helper that fails does not prevent the pull, since
+ * most images are public.
+ */
+async function credentialsFor(docker: Docker, registry: string | undefined): Promise<object | undefined> {
+  try {
+    const { getAuthConfig } = await import('testcontainers/build/container-runtime/auth/get-auth-config.js')
+    const server = registry ?? ((await docker.info()) as { readonly IndexServerAddress?: string }).IndexServerAddress
+    return server ? await getAuthConfig(server) : undefined
+  } catch {
+    return undefined
+  }
+}
+
+type PullEvent = {
+  readonly id?: string
+  readonly status?: string
+  readonly error?: string
+  readonly errorDetail?: { readonly message?: string }
+  readonly progressDetail?: { readonly current?: number }
+}
+
+/** Sums up the engine's events, each of which is about one layer. */
+class Layers {
+  readonly #bytes = new Map<string, number>()
+
+  /** Returns the progress of the whole pull after this event. */
+  after({ id = '', status = '', progressDetail }: PullEvent): string {
+    if (status === 'Downloading') this.#bytes.set(id, progressDetail?.current ?? 0)
+    const megabytes = [...this.#bytes.values()].reduce((sum, bytes) => sum + bytes, 0) / 1e6
+    return `${Math.round(megabytes)} MB received${status === 'Extracting' ? ', unpacking' : ''}`
+  }
+}
