@@ -1,21 +1,19 @@
 /**
  * Runs ordeal in a container on the engine's host network. Its clients then reach the nodes through their network's
- * gateway, just as with a local engine, so faults and timestamps work in the same way. Files are copied through the
- * engine's API, since a remote engine cannot mount them.
+ * gateway, just as with a local engine, so faults and timestamps work in the same way.
  */
-import { mkdirSync } from 'node:fs'
-import { type Duplex, PassThrough, type Readable } from 'node:stream'
+import type { Duplex } from 'node:stream'
 import type Docker from 'dockerode'
-import { execa } from 'execa'
 import { EnvironmentError, messageOf } from '../../core/errors.ts'
 import { undoLater } from './cleanup.ts'
 import type { Engine } from './engine/engine.ts'
-import { statusOf, tolerating } from './engine/engine-errors.ts'
+import { tolerating } from './engine/engine-errors.ts'
 import { textIn } from './images/packages.ts'
 import { runLabels } from './labels.ts'
 import { logFrames } from './log-frames.ts'
 import { ownIdentity } from './process-identity.ts'
 import { CONTAINER_KINDS, hostRights } from './rights.ts'
+import { fetchFolder, sendFiles } from './runner-files.ts'
 import { withContainer } from './with-container.ts'
 
 export type RunnerJob = {
@@ -88,7 +86,7 @@ export async function runInRunner(
 }
 
 async function runToEnd(container: Docker.Container, job: RunnerJob) {
-  if (job.files.length > 0) await send(container, job.files)
+  if (job.files.length > 0) await sendFiles(container, job.files)
   const stream = (await container.attach({
     stream: true,
     stdin: true,
@@ -113,25 +111,4 @@ async function collect(container: Docker.Container, stream: Duplex, { out, onOut
   const { StatusCode } = await container.wait()
   if (out !== undefined) await fetchFolder(container, out)
   return { exitCode: StatusCode as number, stepSummary: await textIn(container, STEP_SUMMARY) }
-}
-
-async function send(container: Docker.Container, files: readonly string[]): Promise<void> {
-  const input = files.map((file) => `.${file}\0`).join('')
-  const tar = execa('tar', ['-C', '/', '--exclude', '.git', '--null', '-T', '-', '-c'], {
-    input,
-    buffer: { stdout: false },
-    env: { COPYFILE_DISABLE: '1' },
-  })
-  // The output is piped at once, because execa discards output that nothing reads.
-  await Promise.all([container.putArchive(tar.stdout.pipe(new PassThrough()), { path: '/' }), tar])
-}
-
-async function fetchFolder(container: Docker.Container, path: string): Promise<void> {
-  try {
-    const input = (await container.getArchive({ path })) as unknown as Readable
-    mkdirSync(path, { recursive: true })
-    await execa('tar', ['-x', '-C', path, '--no-same-owner', '--strip-components', '1'], { input })
-  } catch (error) {
-    if (statusOf(error) !== 404) throw error // A 404 means that the command wrote no output folder.
-  }
 }
