@@ -15,6 +15,7 @@ export type ContainerKind = ContainerRights & {
 const LINKS = {
   NET_ADMIN: 'packet rules, queues and rates of its own network',
   NET_RAW: 'packets that a bad link held back are sent on by a raw socket',
+  NET_BIND_SERVICE: 'binds the low ports of the probes, which Podman reserves',
 }
 
 export const CONTAINER_KINDS = {

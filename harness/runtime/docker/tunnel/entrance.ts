@@ -35,7 +35,7 @@ export class Entrance {
   static async open(relay: Relay, target: ServerAddress): Promise<Entrance> {
     const entrance = new Entrance(relay, target)
     await entrance.#reservePort()
-    await entrance.#catchUp()
+    await entrance.#catchUp(SILENCE_MS)
     void entrance.#watch()
     return entrance
   }
@@ -80,14 +80,14 @@ export class Entrance {
   async #watch(): Promise<void> {
     while (!this.#isClosed && !this.#relay.lost.aborted) {
       await later(PROBE_EVERY_MS, undefined, { ref: false })
-      await this.#catchUp(false)
+      await Promise.race([this.#probe(), later(WAIT_MS, undefined, { ref: false })])
     }
   }
 
-  async #catchUp(keepsProcessAlive = true): Promise<void> {
+  /** Probes the node, and waits a short time for the result. */
+  async #catchUp(withinMs = WAIT_MS): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>()
-    const timer = setTimeout(resolve, WAIT_MS)
-    if (!keepsProcessAlive) timer.unref()
+    const timer = setTimeout(resolve, withinMs)
     await Promise.race([this.#probe(), promise])
     clearTimeout(timer)
   }
@@ -97,6 +97,7 @@ export class Entrance {
     const probe = this.#relay.probe(this.#target)
     const timer = setTimeout(() => probe.destroy(), SILENCE_MS).unref()
     const failure = await probe.failure
+    // A probe that was given up means silence, not refusal.
     const shouldListen = failure === undefined || probe.destroyed
     clearTimeout(timer)
     probe.destroy()
