@@ -41,6 +41,8 @@ type Progress = {
    * the first poll of a log.
    */
   readonly unseen?: readonly Json[]
+  /** True once a poll of this log was ok. A log without acknowledged records needs that too, or it counts as unread. */
+  readonly isAnswered?: boolean
   readonly emptyPolls: number
   readonly notBeforeNs: number
   readonly polling?: Worker
@@ -63,7 +65,8 @@ function pollOn(goals: Goals, progress: Progress): Generator {
       const [key, goal] = [...goals.entries()].sort(([a], [b]) => (a < b ? -1 : 1))[progress.log] ?? []
       if (key === undefined || goal === undefined) return DONE
       const { unseen = valuesOf(goal.withoutOffset) } = progress
-      if ((progress.next >= goal.end && unseen.length === 0) || progress.emptyPolls >= EMPTY_POLLS_MAX)
+      const isRead = progress.isAnswered === true && progress.next >= goal.end && unseen.length === 0
+      if (isRead || progress.emptyPolls >= EMPTY_POLLS_MAX)
         return pollOn(goals, { log: progress.log + 1, next: 0, emptyPolls: 0, notBeforeNs: context.timeNs }).next(
           context,
         )
@@ -80,7 +83,8 @@ function pollOn(goals: Goals, progress: Progress): Generator {
   }
 }
 
-function polled({ polling: _, ...progress }: Progress, { type, value, timeNs }: GeneratorEvent): Progress {
+function polled({ polling: _, ...before }: Progress, { type, value, timeNs }: GeneratorEvent): Progress {
+  const progress = type === 'ok' ? { ...before, isAnswered: true } : before
   const next = type === 'ok' ? nextOf(value) : undefined
   if (next === undefined || next <= progress.next)
     return { ...progress, emptyPolls: progress.emptyPolls + 1, notBeforeNs: timeNs + PAUSE_NS }
@@ -89,10 +93,11 @@ function polled({ polling: _, ...progress }: Progress, { type, value, timeNs }: 
 }
 
 function learn(goals: Goals, { type, f, key, value }: GeneratorEvent): Goals {
-  if (type !== 'ok' || key === undefined) return goals
+  if (key === undefined) return goals
   const known = goals.get(key)
+  if (type !== 'ok') return known === undefined ? new Map(goals).set(key, NOTHING) : goals
   const goal = f === 'send' ? afterSend(known ?? NOTHING, value) : upTo(known ?? NOTHING, nextOf(value))
-  return goal === known || goal === NOTHING ? goals : new Map(goals).set(key, goal)
+  return goal === known ? goals : new Map(goals).set(key, goal)
 }
 
 function afterSend(goal: Goal, answer: Json): Goal {

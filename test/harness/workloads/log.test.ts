@@ -82,6 +82,17 @@ describe('the final polls', () => {
     expect(simulated.length).toBeLessThan(60)
   })
 
+  it('read a log whose only send has an unknown outcome, until one poll is answered', () => {
+    const failed = new Set()
+    const simulated = finalOf((op) => {
+      if (op.f === 'send') return { type: 'info', value: op.value }
+      return failed.has(op.worker) ? server(0)(op) : failed.add(op.worker) && { type: 'fail', value: op.value }
+    })
+    expect(simulated.map((line) => line.replace(/ k\d/, '')).sort()).toEqual(
+      ['0', '0', '1', '1'].map((worker) => `${worker} beginning`),
+    )
+  })
+
   it('give up if every poll fails', () => {
     const simulated = finalOf((op) =>
       op.f === 'send' ? { type: 'ok', value: [9, op.value] } : { type: 'fail', value: op.value },
