@@ -60,6 +60,7 @@ export const IMPORT_TABLE: readonly ImportRow[] = [
       CONTRACTS,
       'harness/runtime/own-keys.ts',
       'harness/runtime/readiness.ts',
+      'harness/runtime/route-table.ts',
       'systems/',
       'testcontainers',
       'dockerode',
@@ -80,6 +81,7 @@ export const IMPORT_TABLE: readonly ImportRow[] = [
   { of: 'harness/runtime/own-keys.ts', may: [CORE, CONTRACTS, 'node:crypto'] },
   { of: 'harness/runtime/takes-connections.ts', may: [CORE, 'node:'] },
   { of: 'harness/runtime/readiness.ts', may: [CORE, CONTRACTS] },
+  { of: 'harness/runtime/route-table.ts', may: [CORE, 'node:net'] },
   { of: 'harness/command-client/', may: [CORE, CONTRACTS, 'node:'] },
   {
     of: 'harness/plugins/',
@@ -87,6 +89,7 @@ export const IMPORT_TABLE: readonly ImportRow[] = [
       CORE,
       CONTRACTS,
       'harness/command-client/',
+      'harness/runtime/route-table.ts',
       'harness/runtime/takes-connections.ts',
       'harness/run/store.ts',
       'harness/directed/index.ts',
