@@ -31,7 +31,8 @@ function expected(error: HarnessError, colours: boolean): string {
   if (reason !== '' && !error.message.includes(reason)) lines.push(`  why: ${reason}`)
   const breaches = error.facts['breaches']
   if (Array.isArray(breaches)) lines.push(...breachLines(breaches as readonly Json[]))
-  if (error.hint !== undefined) lines.push(...error.hint.split('\n').map((line) => `  ${line}`))
+  const hint = error.hint ?? (error.cause instanceof HarnessError ? error.cause.hint : undefined)
+  if (hint !== undefined) lines.push(...hint.split('\n').map((line) => `  ${line}`))
   return `${label('error:', colours)} ${visible(`${lines.join('\n')}\n`)}`
 }
 

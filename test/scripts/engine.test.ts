@@ -3,6 +3,7 @@
  * scripts that log their calls. The real machine's engine is never contacted.
  */
 import { spawn } from 'node:child_process'
+import { hash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { delimiter, dirname, join } from 'node:path'
@@ -93,7 +94,15 @@ class Machine {
   start(env: { readonly [name: string]: string } = {}, command = ['/bin/sh', join(ROOT, 'scripts/engine')]) {
     const [program = '', ...args] = command
     const child = spawn(program, args, {
-      env: { PATH: join(this.root, 'bin'), ORDEAL_ENGINE_ROOT: this.root, MACHINE: this.root, LISTEN, ...env },
+      env: {
+        PATH: join(this.root, 'bin'),
+        HOME: this.root,
+        TMPDIR: this.root,
+        ORDEAL_ENGINE_ROOT: this.root,
+        MACHINE: this.root,
+        LISTEN,
+        ...env,
+      },
       stdio: ['ignore', 'ignore', 'pipe'],
       detached: true,
     })
@@ -151,6 +160,12 @@ function unit(load: string, active: string, enabled: string): { readonly [path: 
   }
 }
 
+const FAR_CONTEXT = {
+  '.docker/config.json': '{ "currentContext": "far" }',
+  [`.docker/contexts/meta/${hash('sha256', 'far')}/meta.json`]:
+    '{ "Endpoints": { "docker": { "Host": "unix://ROOT/far.sock" } } }',
+}
+
 describe('scripts/engine', () => {
   it('uses an engine that already answers, and changes nothing', async () => {
     const machine = machineWith()
@@ -158,6 +173,23 @@ describe('scripts/engine', () => {
     const calls = machine.calls()
     expect(await machine.run()).toEqual({ exitCode: 0, output: 'engine: an engine answers\n' })
     expect(machine.calls()).toEqual(calls)
+  })
+
+  it.each([
+    ['at the socket of Podman', 'run/podman/podman.sock', {}],
+    ['that only the current docker context names', 'far.sock', FAR_CONTEXT],
+  ])('uses an engine %s, even if the service of Docker is stopped', async (_, socket, context) => {
+    const stopped = {
+      ...unit('loaded', 'inactive', 'enabled'),
+      'unit/SubState': 'SubState=listening',
+      'run/podman/x': '',
+    }
+    const machine = machineWith(stopped)
+    for (const [path, text] of Object.entries<string>(context)) machine.write(path, text.replace('ROOT', machine.root))
+    const server = createServer((_, answer) => answer.end('OK')).listen(join(machine.root, socket))
+    onTestFinished(() => void server.close())
+    expect(await machine.run()).toEqual({ exitCode: 0, output: 'engine: an engine answers\n' })
+    expect(machine.calls()).toEqual([])
   })
 
   it('announces and starts an installed dockerd that has no service manager, with networks in the benchmark range', async () => {

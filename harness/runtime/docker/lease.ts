@@ -50,6 +50,7 @@ export class Lease {
       User: '65534:65534',
       OpenStdin: true,
       StdinOnce: true,
+      StopTimeout: 0, // Podman waits for this long even when a container is removed by force.
       HostConfig: {
         ...hostRights(CONTAINER_KINDS.lease),
         NetworkMode: 'none',

@@ -4,19 +4,19 @@
  */
 import type Docker from 'dockerode'
 import {
+  type ContainerRuntimeClient,
   GenericContainer,
-  getContainerRuntimeClient,
-  PullPolicy,
   type StartedTestContainer,
   type WaitStrategy,
 } from 'testcontainers'
+import { DockerContainerClient } from 'testcontainers/build/container-runtime/clients/container/docker-container-client.js'
 import type { ContainerRights } from '../../contracts/container-system.ts'
-import { EnvironmentError, messageOf } from '../../core/errors.ts'
+import { messageOf } from '../../core/errors.ts'
 import type { LimitsInForce } from '../../core/node-limits.ts'
 import { logConfig } from './container-logs.ts'
+import { traitsOf } from './engine/engine.ts'
 import type { Labels } from './labels.ts'
 import { hostRights } from './rights.ts'
-import { BESIDE } from './routes.ts'
 
 /**
  * testcontainers must not wait for a container, since the system has its own readiness probe. The default strategy also
@@ -29,52 +29,30 @@ const NO_WAIT: WaitStrategy = {
   getStartupTimeout: () => 0,
 }
 
-/** The part of a Docker client that is needed to read the engine's id, which `info` returns. */
-type Identified = { readonly info: () => Promise<unknown> }
-
 /**
- * Checks that testcontainers uses the same engine as ordeal. It finds an engine by itself and prefers its settings file
- * to the local socket. Nodes on another engine would have no network and would never be removed.
+ * Returns a client of testcontainers for ordeal's engine. Left to itself, testcontainers looks for an engine by other
+ * rules, cannot use ssh, and shares its choice with the tests of a user who runs ordeal inside vitest. It has no option
+ * for this, so the client is built from its parts, which is why package.json pins its version. Starting a container
+ * that publishes no port needs only these parts.
  */
-export async function requireSameEngine(
-  docker: Docker,
-  theirs: () => Promise<Identified> = engineOfTestcontainers,
-): Promise<void> {
-  const [ours, other] = await Promise.all([idOf(docker), theirs().then(idOf)])
-  if (ours === other) return
-  throw new EnvironmentError(
-    'TWO_ENGINES',
-    'the settings of testcontainers name another container engine than the one in use',
-    {
-      hint: 'name the same engine in DOCKER_HOST and in .testcontainers.properties in your home folder, or remove that file',
-      facts: { dockerHost: process.env['DOCKER_HOST'] ?? 'unset' },
-    },
-  )
-}
-
-async function engineOfTestcontainers(): Promise<Identified> {
-  if (process.env['DOCKER_HOST']?.startsWith('ssh:') === true)
-    throw new EnvironmentError(
-      'NODES_UNREACHABLE',
-      'clients on this machine cannot reach the nodes of an engine behind ssh',
-      { hint: BESIDE },
-    )
-  return (await getContainerRuntimeClient()).container.dockerode
-}
-
-async function idOf(engine: Identified): Promise<unknown> {
-  return ((await engine.info()) as { readonly ID?: unknown }).ID
+function clientOn(docker: Docker): ContainerRuntimeClient {
+  const info = { containerRuntime: { host: 'localhost', hostIps: [] } }
+  return { container: new DockerContainerClient(docker), info } as unknown as ContainerRuntimeClient
 }
 
 export class NodeContainer extends GenericContainer {
-  constructor(image: string, name: string, labels: Labels) {
+  readonly #docker: Docker
+
+  constructor(docker: Docker, image: string, name: string, labels: Labels) {
     super(image)
-    // Ordeal cleans up by labels (reaper.ts). The reaper of testcontainers needs an image pull, and leaves a lock file
-    // even when it is disabled.
+    this.#docker = docker
     this.withName(name)
       .withLabels({ ...labels })
-      .withAutoCleanup(false)
-    this.withPullPolicy(PullPolicy.neverPull()).withWaitStrategy(NO_WAIT)
+      .withWaitStrategy(NO_WAIT)
+    // Podman sends SIGTERM and waits this long even when a container is removed by force.
+    this.createOpts.StopTimeout = 0
+    // An image's health check would run more programs in the node, and ordeal has its own readiness probe.
+    this.createOpts.Healthcheck = { Test: ['NONE'] }
   }
 
   /**
@@ -100,12 +78,13 @@ export class NodeContainer extends GenericContainer {
   }
 
   /**
-   * Sets the resource limits. The log is evidence, so it is kept whole and readable, whatever the engine's default log
+   * Sets the resource limits that the engine can enforce. The log is evidence, so it is kept whole and readable, whatever the engine's default log
    * driver is.
    */
   withLimits({ memoryBytes, processes, logBytes }: LimitsInForce): this {
-    if (memoryBytes !== undefined) this.hostConfig.Memory = memoryBytes
-    this.hostConfig.PidsLimit = processes
+    const { canLimitMemory = true, canLimitProcesses = true } = traitsOf(this.#docker) ?? {}
+    if (canLimitMemory && memoryBytes !== undefined) this.hostConfig.Memory = memoryBytes
+    if (canLimitProcesses) this.hostConfig.PidsLimit = processes
     this.hostConfig.LogConfig = logConfig(logBytes)
     return this
   }
@@ -116,13 +95,19 @@ export class NodeContainer extends GenericContainer {
    */
   override async start(): Promise<StartedTestContainer> {
     try {
-      return await super.start()
+      return await this.#start()
     } catch (error) {
       const { LogConfig } = this.hostConfig
       if (LogConfig?.Type !== 'json-file' || !messageOf(error).includes('max-buffer-size')) throw error
       this.hostConfig.LogConfig = { ...LogConfig, Type: 'local' }
-      return super.start()
+      return this.#start()
     }
+  }
+
+  /** Skips what `GenericContainer.start` does first: finding an engine, pulling the image and starting its reaper. */
+  #start(): Promise<StartedTestContainer> {
+    this.hostConfig.NetworkMode = this.networkMode
+    return this['startContainer'](clientOn(this.#docker))
   }
 
   /** Disables logging, for a container that prints nothing. */

@@ -12,6 +12,7 @@ import type { ContainerSpec, NodeAddress } from '../../contracts/container-syste
 import { EnvironmentError, messageOf } from '../../core/errors.ts'
 import type { LimitsInForce } from '../../core/node-limits.ts'
 import { cpuLimitOf } from './cpu-limit.ts'
+import { remedyFor } from './engine/engine-errors.ts'
 import type { Labels } from './labels.ts'
 import { NodeContainer } from './node-container.ts'
 import { CONTAINER_KINDS } from './rights.ts'
@@ -52,7 +53,7 @@ export async function startNode(setting: NodeSetting, node: NodeAddress, spec: C
       'NODE_NOT_STARTED',
       `the engine could not start node ${node.name}: ${messageOf(cause)}`,
       {
-        hint: `check its image (${setting.images.server}) and command: ${spec.command.join(' ')}`,
+        hint: remedyFor(cause) ?? `check its image (${setting.images.server}) and command: ${spec.command.join(' ')}`,
         facts: { node: node.name, image: setting.images.server, command: spec.command },
         cause,
       },
@@ -88,7 +89,8 @@ export async function replaceServer(
 }
 
 async function startHelper(setting: NodeSetting, node: NodeAddress): Promise<string> {
-  const container = await new NodeContainer(setting.images.helper, `${setting.prefix}-${node.name}-net`, setting.labels)
+  const { docker, images, prefix, labels } = setting
+  const container = await new NodeContainer(docker, images.helper, `${prefix}-${node.name}-net`, labels)
     .withFixedAddress(setting.network, node.address)
     .withHostname(node.name)
     .withExtraHosts(setting.nodes.map(({ name, address }) => ({ host: name, ipAddress: address })))
@@ -117,10 +119,12 @@ async function startServer(
   helper: string,
   volumes: readonly Volume[],
 ): Promise<string> {
-  const container = new NodeContainer(setting.images.server, `${setting.prefix}-${node.name}`, setting.labels)
+  const { docker, images, prefix, labels } = setting
+  const container = new NodeContainer(docker, images.server, `${prefix}-${node.name}`, labels)
     .withNetworkMode(`container:${helper}`)
     .withCommandLine(spec.command)
-    .withEnvironment({ ...spec.environment })
+    // Podman and some images set a proxy, through which traffic between nodes would bypass every partition.
+    .withEnvironment({ NO_PROXY: '*', no_proxy: '*', ...spec.environment })
     .withRights(spec.rights)
     .withLimits({ ...(spec.memoryLimit !== undefined && { memoryBytes: spec.memoryLimit }), ...setting.limits })
   if (spec.user !== undefined) container.withUser(spec.user)

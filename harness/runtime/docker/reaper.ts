@@ -60,6 +60,7 @@ export async function removeClusters(
   const failures: string[] = []
   const gone = new Set<EngineObject>()
   const removeAll = async (objects: readonly EngineObject[], force: boolean): Promise<readonly string[]> => {
+    const neededByOthers: { readonly object: EngineObject; readonly failure: string }[] = []
     const removed = await Promise.all(
       objects.map(async (object) => {
         try {
@@ -67,12 +68,18 @@ export async function removeClusters(
           gone.add(object)
           return [object.name]
         } catch (error) {
+          const failure = `${object.name}: ${messageOf(error)}`
           if (statusOf(error) === 404) gone.add(object)
-          else failures.push(`${object.name}: ${reasonOf(error)}`)
+          else if (failure.includes('has dependent containers')) neededByOthers.push({ object, failure })
+          else failures.push(failure)
           return []
         }
       }),
     )
+    // Podman removes a container only after those that share its namespaces, so it gets another try once they are gone.
+    const left = neededByOthers.map(({ object }) => object)
+    if (left.length < objects.length) return [...removed.flat(), ...(await removeAll(left, force))]
+    failures.push(...neededByOthers.map(({ failure }) => failure))
     return removed.flat()
   }
   const leases = clusters.flatMap(({ leaseContainer }) => leaseContainer ?? [])
@@ -99,11 +106,4 @@ export async function removeClusters(
     folders: [],
     failures,
   }
-}
-
-/** Returns the engine's own error message, without dockerode's prefix. */
-function reasonOf(error: unknown): string {
-  return messageOf(error)
-    .replace(/^\(HTTP code \d+\) .*? - /, '')
-    .trim()
 }

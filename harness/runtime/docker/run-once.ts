@@ -31,7 +31,8 @@ export async function runOnce(docker: Docker, job: OneOffCommand): Promise<ExecR
   const options = {
     Image: image,
     Labels: labels,
-    Cmd: [...command],
+    Entrypoint: command.slice(0, 1),
+    Cmd: command.slice(1),
     // The output is read from the attached stream, so a copy in the engine's log would only use disk space.
     HostConfig: { ...hostRights(rights), ...place, LogConfig: { Type: 'none', Config: {} } },
   }
@@ -72,5 +73,5 @@ export async function outputOf(stream: AsyncIterable<Uint8Array>): Promise<Pick<
 
 /** Returns a client for the engine that runs this container. */
 export function engineOf({ modem }: Docker.Container): Docker {
-  return Object.assign(new Docker(), { modem })
+  return new Docker({ modem } as Docker.DockerOptions)
 }

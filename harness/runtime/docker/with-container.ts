@@ -7,6 +7,9 @@ import { type Labels, RUN_LABEL } from './labels.ts'
 
 export type ShortLived = Omit<Docker.ContainerCreateOptions, 'name' | 'Labels'> & { readonly Labels: Labels }
 
+/** Podman sends SIGTERM and waits for this long even when a container is removed by force. */
+const AT_ONCE = { StopTimeout: 0 }
+
 /**
  * Creates a container named `ordeal-RUN-PURPOSE-XXXXXXXX`, passes it to `use` and removes it. The cleanup is registered
  * first, so that a signal during the creation waits for the container and then removes it.
@@ -25,7 +28,7 @@ export async function withContainer<Result>(
     if (container !== undefined) await tolerating([404, 409], container.remove({ force: true, v: true }))
   }, `the container ${name}; remove it with: docker rm --force --volumes ${name}`)
   try {
-    const container = await docker.createContainer({ ...options, name, Labels: { ...Labels } })
+    const container = await docker.createContainer({ ...AT_ONCE, ...options, name, Labels: { ...Labels } })
     created.resolve(container)
     return await use(container)
   } finally {

@@ -13,7 +13,7 @@ import type { Readable } from 'node:stream'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type Docker from 'dockerode'
 import { EnvironmentError } from '../../../core/errors.ts'
-import { statusOf } from './engine-errors.ts'
+import { engineFailed, statusOf } from './engine-errors.ts'
 
 export type Patience = {
   /**
@@ -41,7 +41,8 @@ type Modem = { dial(call: Call, answered: Answered): void }
 
 /**
  * Patches the client so that its calls and streams fail with EnvironmentError ENGINE_SILENT when the engine stops
- * responding.
+ * responding, and with ENGINE_FAILED when it returns an error or breaks the connection. Every request passes here, so
+ * no error of the engine can be mistaken for a bug in ordeal.
  */
 export function withDeadlines(docker: Docker, patience: Patience = PATIENCE): Docker {
   const modem = docker.modem as Modem
@@ -58,8 +59,10 @@ export function withDeadlines(docker: Docker, patience: Patience = PATIENCE): Do
       if (isOver) return
       isOver = true
       stopWatching()
-      if (error === null && call.isStream === true && call.openStdin !== true)
-        watchStream(answer as Readable, silence, isAlive)
+      if (error === null && call.isStream === true) {
+        blameBreaks(answer as Readable, silence.what)
+        if (call.openStdin !== true) watchStream(answer as Readable, silence, isAlive)
+      }
       answered(error, answer)
     }
     const stopWatching = watch(
@@ -71,7 +74,10 @@ export function withDeadlines(docker: Docker, patience: Patience = PATIENCE): Do
         abort.abort()
       },
     )
-    dial({ ...call, abortSignal: AbortSignal.any([abort.signal, ...signals]) }, settle)
+    dial({ ...call, abortSignal: AbortSignal.any([abort.signal, ...signals]) }, (error, answer) => {
+      const isOfEngine = error !== null && call.abortSignal?.aborted !== true
+      settle(isOfEngine ? engineFailed(silence.what, error) : error, answer)
+    })
   }
   return docker
 }
@@ -140,6 +146,15 @@ function watch(
     clearTimeout(timer)
   }
 }
+
+/** Makes a stream fail with ENGINE_FAILED if its connection breaks. Node reports that by destroying the stream. */
+function blameBreaks(stream: Readable, what: string): void {
+  const destroy = stream.destroy.bind(stream)
+  stream.destroy = (error?: NodeJS.ErrnoException) =>
+    destroy(BROKEN.has(error?.code) ? engineFailed(what, `the connection to the engine broke (${error?.code})`) : error)
+}
+
+const BROKEN: ReadonlySet<string | undefined> = new Set(['ECONNRESET', 'EPIPE', 'ETIMEDOUT'])
 
 function watchStream(stream: Readable, silence: Silence, isAlive: () => Promise<boolean>): void {
   const { socket = stream as Socket } = stream as Partial<http.IncomingMessage>

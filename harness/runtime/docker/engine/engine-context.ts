@@ -5,8 +5,10 @@ import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { EnvironmentError, messageOf } from '../../../core/errors.ts'
 
-type Variables = { readonly [name: string]: string | undefined }
-type Context = { readonly Endpoints?: { readonly docker?: { readonly Host?: string } } }
+export type Variables = { readonly [name: string]: string | undefined }
+type Context = {
+  readonly Endpoints?: { readonly docker?: { readonly Host?: string; readonly SkipTLSVerify?: boolean } }
+}
 
 /**
  * Returns the environment variables that select the current context's engine. It returns none if DOCKER_HOST is set,
@@ -14,23 +16,30 @@ type Context = { readonly Endpoints?: { readonly docker?: { readonly Host?: stri
  */
 export function contextVariables(variables: Variables): Variables {
   if (variables['DOCKER_HOST']) return {}
-  const folder = variables['DOCKER_CONFIG'] || join(homedir(), '.docker')
+  const folder = dockerFolder(variables)
   const name = variables['DOCKER_CONTEXT'] || currentContext(folder)
   if (!name || name === 'default') return {}
   const id = createHash('sha256').update(name).digest('hex')
   try {
-    const host = (readJson(join(folder, 'contexts', 'meta', id, 'meta.json')) as Context).Endpoints?.docker?.Host
+    const { Endpoints } = readJson(join(folder, 'contexts', 'meta', id, 'meta.json')) as Context
+    const { Host: host, SkipTLSVerify: skipsCheck } = Endpoints?.docker ?? {}
     if (!host) throw new Error('it names no engine')
     const certificates = join(folder, 'contexts', 'tls', id, 'docker')
     return {
       DOCKER_HOST: host,
       ...(existsSync(certificates) && { DOCKER_CERT_PATH: certificates, DOCKER_TLS_VERIFY: '1' }),
+      ...(skipsCheck === true && { DOCKER_TLS: '1', DOCKER_TLS_VERIFY: '' }),
     }
   } catch (error) {
     throw new EnvironmentError('BAD_CONTEXT', `cannot read the docker context '${name}': ${messageOf(error)}`, {
       hint: '`docker context ls` lists the contexts. DOCKER_CONTEXT=default names the local engine.',
     })
   }
+}
+
+/** Returns the folder with the configuration of the docker command. */
+export function dockerFolder(variables: Variables): string {
+  return variables['DOCKER_CONFIG'] || join(homedir(), '.docker')
 }
 
 function currentContext(folder: string): string | undefined {

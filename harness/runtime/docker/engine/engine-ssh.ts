@@ -2,14 +2,25 @@
  * Connects to an engine at ssh://USER@HOST through the ssh program, as the docker command does. dockerode's own client
  * ignores the ssh configuration and does not check host keys.
  */
-import { spawn } from 'node:child_process'
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { Agent } from 'node:http'
+import type { Socket } from 'node:net'
 import { Duplex } from 'node:stream'
 import { quoted } from '../../../core/replay-command.ts'
+import { closedWithEngine } from './close-connections.ts'
 
 const ERROR_LENGTH = 500
 
+const agents = new Map<string, Agent>()
+
+/** Returns the agent for this address. It keeps its connections, because each new one costs an ssh login. */
 export function sshAgent(address: string): Agent {
+  const agent = agents.get(address) ?? closedWithEngine(newAgent(address))
+  agents.set(address, agent)
+  return agent
+}
+
+function newAgent(address: string): Agent {
   const { username, hostname, port, pathname } = new URL(address)
   const args = [
     ...(username === '' ? [] : ['-l', decodeURIComponent(username)]),
@@ -18,7 +29,7 @@ export function sshAgent(address: string): Agent {
     ...(pathname.length > 1 ? ['--host', quoted(`unix://${decodeURIComponent(pathname)}`)] : []),
     ...['system', 'dial-stdio'],
   ]
-  return Object.assign(new Agent(), { createConnection: () => connect(args) })
+  return Object.assign(new Agent({ keepAlive: true }), { createConnection: () => connect(args) })
 }
 
 function connect(args: readonly string[]): Duplex {
@@ -44,5 +55,23 @@ function connect(args: readonly string[]): Duplex {
   ssh.on('close', (code) =>
     code === 0 ? connection.push(null) : connection.destroy(new Error(`ssh failed: ${stderr.trim()}`)),
   )
-  return connection
+  return asSocket(connection, ssh)
+}
+
+/**
+ * Adds the members of a socket that an HTTP agent and the watch on silent streams use. The agent calls `unref` on an
+ * idle connection, so that it does not keep the process alive.
+ */
+function asSocket(connection: Duplex, ssh: ChildProcessWithoutNullStreams): Duplex {
+  const [input, output, errors] = [ssh.stdin, ssh.stdout, ssh.stderr] as [Socket, Socket, Socket]
+  const forAll = (method: 'ref' | 'unref') => () => {
+    for (const handle of [ssh, input, output, errors]) handle[method]()
+    return connection
+  }
+  const ignore = () => connection
+  Object.assign(connection, { ref: forAll('ref'), unref: forAll('unref'), setKeepAlive: ignore, setTimeout: ignore })
+  return Object.defineProperties(connection, {
+    bytesRead: { get: () => output.bytesRead },
+    bytesWritten: { get: () => input.bytesWritten },
+  })
 }

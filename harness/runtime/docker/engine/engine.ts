@@ -1,15 +1,17 @@
 /**
- * Finds the container engine and reads its version. It uses DOCKER_HOST or DOCKER_CONTEXT if set, otherwise the local
- * engine, and otherwise the current docker context. It never starts an engine, which scripts/engine does.
+ * Finds the container engine and connects to it. It uses DOCKER_HOST or DOCKER_CONTEXT if set. Otherwise it takes the
+ * first that answers of the local engine, the current docker context and the other usual sockets. It never starts an
+ * engine, which scripts/engine does.
  */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import Docker from 'dockerode'
 import { EnvironmentError, messageOf } from '../../../core/errors.ts'
 import { packageRoot } from '../package-root.ts'
+import { type Endpoint, endpointOf, localHost, usualHosts } from './engine-addresses.ts'
 import { PATIENCE, withDeadlines } from './engine-connections.ts'
-import { contextVariables } from './engine-context.ts'
-import { sshAgent } from './engine-ssh.ts'
+import { contextVariables, type Variables } from './engine-context.ts'
+import { askTraits, type EngineTraits } from './engine-traits.ts'
 
 /** The details of the container engine and its host that go into a run's record. */
 type EngineFacts = {
@@ -17,11 +19,19 @@ type EngineFacts = {
   readonly apiVersion: string
   readonly kernel: string
   readonly architecture: string
+  /** The limits of nodes that the engine cannot enforce. It is absent if the engine enforces all. */
+  readonly 'limits not enforced'?: string
 }
 
-export type Engine = { readonly docker: Docker; readonly facts: EngineFacts }
+export type Engine = {
+  readonly docker: Docker
+  /** The engine's address, in the form of DOCKER_HOST. */
+  readonly host: string
+  readonly facts: EngineFacts
+  readonly traits: EngineTraits
+}
 
-const INSTALL = "install Docker so that 'docker version' shows a server; DOCKER_HOST names a socket elsewhere"
+const INSTALL = 'install and start Docker or Podman (with its API socket); DOCKER_HOST names a socket elsewhere'
 
 /**
  * Returns advice on starting an engine. scripts/engine exists only in a clone of ordeal, not in an installed package.
@@ -34,12 +44,8 @@ function howToStart(): string {
 const HINT_FORBIDDEN = `the engine runs, but its socket is not yours to use: join its group (usermod -aG docker USER, then log in again),
 or run as root; DOCKER_HOST names another socket, such as that of a rootless engine`
 
-function newClient(): Docker {
-  const host = process.env['DOCKER_HOST'] ?? ''
-  if (!host.startsWith('ssh:')) return new Docker()
-  const overSsh = { protocol: 'http', agent: sshAgent(host) } as const
-  return new Docker(overSsh)
-}
+const HINT_TLS = `ordeal reads ca.pem, cert.pem and key.pem from DOCKER_CERT_PATH, or else from ~/.docker;
+'docker version' must show a server with the same variables`
 
 /** Once the local engine was used, this process may have containers there and must not fall back to another engine. */
 let hasUsedLocal = false
@@ -52,65 +58,94 @@ export async function connectEngine(): Promise<Engine> {
   if (process.env['DOCKER_HOST'] || process.env['DOCKER_CONTEXT']) return connectWith(contextVariables(process.env))
   // The local engine is tried first, because the current docker context may be left over from other work.
   try {
-    const engine = await connect()
+    const engine = await connectWith({})
     hasUsedLocal = true
     return engine
   } catch (error) {
     if (hasUsedLocal || !(error instanceof EnvironmentError)) throw error
-    return connectCurrentContext(error)
+    return connectElsewhere(error)
   }
 }
 
-async function connectCurrentContext(ofLocal: EnvironmentError): Promise<Engine> {
-  try {
-    const variables = contextVariables(process.env)
-    if ('DOCKER_HOST' in variables) return await connectWith(variables)
-  } catch (error) {
-    const { code, message, hint, facts, cause } = ofLocal
-    throw new EnvironmentError(code, message, {
-      hint: `${hint}\nThe current docker context failed too: ${messageOf(error)}`,
-      facts,
-      cause,
-    })
+async function connectElsewhere({ code, message, hint, facts, cause }: EnvironmentError): Promise<Engine> {
+  const places = [
+    { name: 'The current docker context', variables: () => contextVariables(process.env) },
+    ...usualHosts(process.env).map((host) => ({ name: host, variables: () => ({ DOCKER_HOST: host }) })),
+  ]
+  const hints = [hint]
+  for (const place of places) {
+    try {
+      const variables = place.variables()
+      if ('DOCKER_HOST' in variables) return await connectWith(variables)
+    } catch (error) {
+      hints.push(`${place.name} failed too: ${messageOf(error)}`)
+    }
   }
-  throw ofLocal
+  throw new EnvironmentError(code, message, { hint: hints.join('\n'), facts, cause })
 }
 
 /**
- * Connects with these environment variables. They stay set on success, so that testcontainers and child processes use
- * the same engine.
+ * Connects with these environment variables added. They are set on success, so that later connections and child
+ * processes use the same engine.
  */
-async function connectWith(variables: NodeJS.ProcessEnv): Promise<Engine> {
-  const before = { ...process.env }
-  Object.assign(process.env, variables)
+async function connectWith(added: Variables): Promise<Engine> {
+  const variables = { ...process.env, ...added }
   try {
-    return await connect()
-  } catch (error) {
-    for (const name of Object.keys(variables)) {
-      if (before[name] === undefined) delete process.env[name]
-      else process.env[name] = before[name]
-    }
-    throw error
-  }
-}
-
-async function connect(): Promise<Engine> {
-  try {
-    const probe = withDeadlines(newClient(), { ...PATIENCE, callMs: PATIENCE.pingMs })
-    const { Version, ApiVersion, KernelVersion, Arch } = await probe.version()
-    const facts = {
-      engine: `Docker ${Version}`,
-      apiVersion: ApiVersion,
-      kernel: KernelVersion ?? 'unknown',
-      architecture: Arch,
-    }
-    return { docker: withDeadlines(newClient()), facts }
+    const engine = await connect(variables['DOCKER_HOST'] || localHost(), variables)
+    Object.assign(process.env, added)
+    return engine
   } catch (cause) {
-    const why = cause instanceof Error ? cause.message : String(cause)
+    const why = messageOf(cause)
     throw new EnvironmentError('NO_ENGINE', `no container engine answers: ${why}`, {
-      hint: /EACCES|EPERM/.test(why) ? HINT_FORBIDDEN : howToStart(),
-      facts: { dockerHost: process.env['DOCKER_HOST'] ?? 'unset' },
+      hint: adviceOn(why),
+      facts: { dockerHost: variables['DOCKER_HOST'] ?? 'unset' },
       cause,
     })
   }
+}
+
+function adviceOn(why: string): string {
+  if (/\.pem\b|certificate|SSL|TLS|HTTPS/.test(why)) return HINT_TLS
+  return /EACCES|EPERM/.test(why) ? HINT_FORBIDDEN : howToStart()
+}
+
+/** Podman takes up to a second to report its traits, so each engine is asked once. */
+const traitsByHost = new Map<string, EngineTraits>()
+const traitsByModem = new WeakMap<object, EngineTraits>()
+
+async function connect(host: string, variables: Variables): Promise<Engine> {
+  const endpoint = endpointOf(host, variables)
+  const version = await withDeadlines(newClient(endpoint), { ...PATIENCE, callMs: PATIENCE.pingMs }).version()
+  const docker = withDeadlines(newClient(endpoint))
+  const traits = traitsByHost.get(host) ?? (await askTraits(docker, host, version))
+  traitsByHost.set(host, traits)
+  traitsByModem.set(docker.modem, traits)
+  const unenforced = [!traits.canLimitMemory && 'memory', !traits.canLimitProcesses && 'processes'].filter(Boolean)
+  const facts = {
+    engine: traits.name,
+    apiVersion: version.ApiVersion,
+    kernel: version.KernelVersion ?? 'unknown',
+    architecture: version.Arch,
+    ...(unenforced.length > 0 && { 'limits not enforced': unenforced.join(', ') }),
+  }
+  return { docker, host, facts, traits }
+}
+
+/** dockerode reads two variables by its own rules even if it is given every option, so they are hidden from it. */
+function newClient(endpoint: Endpoint): Docker {
+  const hidden = ['DOCKER_HOST', 'DOCKER_CERT_PATH'].flatMap((name) => {
+    const value = process.env[name]
+    delete process.env[name]
+    return value === undefined ? [] : [[name, value] as const]
+  })
+  try {
+    return new Docker(endpoint)
+  } finally {
+    Object.assign(process.env, Object.fromEntries(hidden))
+  }
+}
+
+/** Returns the traits of the engine behind a client or container that came from `connectEngine`. */
+export function traitsOf({ modem }: Docker | Docker.Container): EngineTraits | undefined {
+  return traitsByModem.get(modem)
 }

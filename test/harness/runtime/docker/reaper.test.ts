@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import Docker from 'dockerode'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { withDeadlines } from '../../../../harness/runtime/docker/engine/engine-connections.ts'
 import { type Labels, runLabels } from '../../../../harness/runtime/docker/labels.ts'
 import { ownIdentity } from '../../../../harness/runtime/docker/process-identity.ts'
 import { reap } from '../../../../harness/runtime/docker/reaper.ts'
@@ -28,7 +29,7 @@ afterEach(async () => {
 
 async function connect(how?: 'unix' | 'tcp'): Promise<Docker> {
   vi.stubEnv('DOCKER_HOST', await engine.listen(how))
-  return new Docker()
+  return withDeadlines(new Docker())
 }
 
 /** Returns a process's start time, which is field 22 of /proc/PID/stat. */

@@ -91,3 +91,22 @@ it('work that uses a different engine client is abandoned when the engine stops 
   const work = whileAnswering(docker, 'start n1', new Promise(() => {}), PATIENCE)
   await expect(work).rejects.toMatchObject({ ...SILENT, message: /start n1/ })
 })
+
+it.each([
+  ['OCI runtime error: crun: cgroups in hybrid mode not supported', 'runtime = "runc"'],
+  ['error setting rlimits for ready process: error setting rlimit type 7: operation not permitted', 'default_ulimits'],
+  ['something new', 'gave this error for POST /containers/a/start'],
+])('the engine’s error “%s” is an error of the environment, with a hint', async (message, hint) => {
+  const docker = await engine((_, response) => response.writeHead(500).end(JSON.stringify({ message })))
+  const failed = { code: 'ENGINE_FAILED', exitCode: 3, statusCode: 500, message, hint: expect.stringContaining(hint) }
+  await expect(docker.getContainer('a').start()).rejects.toMatchObject(failed)
+})
+
+it('a connection that the engine breaks is an error of the environment, in a call and in a stream', async () => {
+  const docker = await engine((path, response) => {
+    if (path.endsWith('/logs')) response.write(frame('a line'), () => response.destroy())
+    else response.destroy()
+  })
+  await expect(docker.listContainers()).rejects.toMatchObject({ code: 'ENGINE_FAILED' })
+  await expect(lastLogLines(docker.getContainer('a'), 1)).rejects.toMatchObject({ code: 'ENGINE_FAILED' })
+})

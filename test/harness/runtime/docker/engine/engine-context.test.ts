@@ -65,12 +65,11 @@ describe('a docker context', () => {
 
 describe('the socket that the runner mounts', () => {
   it.each([
-    ['unix:///run/user/7/docker.sock', 'Debian', 'linux', '/run/user/7/docker.sock'],
-    ['unix:///desktop.sock', 'Docker Desktop', 'linux', '/var/run/docker.sock'],
-    ['unix:///machine.sock', 'Ubuntu', 'darwin', '/var/run/docker.sock'],
-    ['tcp://127.0.0.1:2376', 'Debian', 'linux', '/var/run/docker.sock'],
-    ['ssh://127.0.0.1/run/e.sock', 'Debian', 'darwin', '/run/e.sock'],
-  ])('for %s (%s, from %s) is %s', (host, OperatingSystem, platform, socket) => {
-    expect(engineSocket({ OperatingSystem }, host, platform)).toBe(socket)
+    ['unix:///run/user/7/docker.sock', false, '/run/user/7/docker.sock'],
+    ['unix:///desktop.sock', true, '/var/run/docker.sock'],
+    ['tcp://127.0.0.1:2376', false, '/var/run/docker.sock'],
+    ['ssh://127.0.0.1/run/e.sock', false, '/run/e.sock'],
+  ])('for %s (in a virtual machine: %s) is %s', (host, isVirtual, socket) => {
+    expect(engineSocket({ host, traits: { isVirtual } })).toBe(socket)
   })
 })

@@ -1,0 +1,118 @@
+/** Tests what ordeal concludes from the answers of each kind of engine, and what it then leaves out or refuses. */
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import { release } from 'node:os'
+import { join } from 'node:path'
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { limitsInForce } from '../../../../../harness/core/node-limits.ts'
+import { examineMachine } from '../../../../../harness/execute/machine/examine-machine.ts'
+import { connectEngine } from '../../../../../harness/runtime/docker/engine/engine.ts'
+import { tryEngine } from '../../../../../harness/runtime/docker/engine-support.ts'
+import { LimitWatch } from '../../../../../harness/runtime/docker/limit-watch.ts'
+import { NodeContainer } from '../../../../../harness/runtime/docker/node-container.ts'
+import { possibleFamilies, tryWhatIsNeeded } from '../../../../../harness/scenario/possible-families.ts'
+import { faultFamily } from '../../../../../nemesis/index.ts'
+import { etcd } from '../../../../../systems/etcd/system.ts'
+import { temporaryFolder } from '../../../../support/ordeal-command.ts'
+
+const VERSION = { Version: '9', ApiVersion: '1.41', KernelVersion: release(), Arch: 'amd64' }
+const PODMAN = { ...VERSION, Components: [{ Name: 'Podman Engine' }] }
+const ROOTLESS = { '/info': { SecurityOptions: ['name=rootless'], CgroupDriver: 'none' } }
+const rootlessPodman = (host: object) => ({
+  '/version': PODMAN,
+  '/info': { Rootless: true, MemoryLimit: true, CpuCfsQuota: true, PidsLimit: true },
+  '/v4.0.0/libpod/info': { host },
+})
+
+/** Starts an engine with these answers by path, and makes it the current one. Returns the bodies that it receives. */
+async function useEngine(given: { readonly [path: string]: object }): Promise<readonly string[]> {
+  const answers: typeof given = { '/version': VERSION, '/networks': [], ...given }
+  const bodies: string[] = []
+  const socket = join(temporaryFolder(), 'engine.sock')
+  const server = createServer(async (request, response) => {
+    bodies.push((await request.toArray()).join(''))
+    const answer = answers[(request.url ?? '').replace(/\?.*/, '')]
+    response.writeHead(answer === undefined ? 404 : 200).end(JSON.stringify(answer ?? { message: 'Not Found' }))
+  })
+  await once(server.listen(socket), 'listening')
+  onTestFinished(() => void server.close().closeAllConnections())
+  vi.stubEnv('DOCKER_HOST', `unix://${socket}`)
+  return bodies
+}
+
+afterEach(async () => {
+  vi.stubEnv('DOCKER_HOST', 'unix:///no/such.sock')
+  await tryEngine() // This forgets the refusals, which the next test file must not inherit.
+  vi.unstubAllEnvs()
+})
+
+describe.runIf(process.platform === 'linux')('an engine', () => {
+  it.each([
+    ['Docker 9', {}, { canFreeze: true, canLimitCpu: true, isVirtual: false }],
+    ['Docker 9 (rootless)', ROOTLESS, { canFreeze: false, canLimitCpu: false }],
+    ['Docker 9 (Docker Desktop)', { '/info': { OperatingSystem: 'Docker Desktop' } }, { isVirtual: true }],
+    ['Docker 9 (Colima)', { '/info': { Name: 'colima-work' } }, { isVirtual: true }],
+    ['Podman 9 (virtual machine)', { '/version': { ...PODMAN, KernelVersion: 'other' } }, { canUpdate: false }],
+    ['Podman 9 (rootless)', rootlessPodman({ cgroupVersion: 'v1' }), { canFreeze: false, canLimitMemory: false }],
+    [
+      'Podman 9 (rootless)',
+      rootlessPodman({ cgroupVersion: 'v2', cgroupManager: 'systemd', cgroupControllers: ['memory', 'pids'] }),
+      { canFreeze: true, canLimitMemory: true, canLimitCpu: false },
+    ],
+  ])('is named %s, and its abilities are known (%#)', async (engine, answers, traits) => {
+    await useEngine(answers)
+    expect(await connectEngine()).toMatchObject({ facts: { engine }, traits })
+  })
+})
+
+describe('on an engine without control groups', () => {
+  it('CPU limits and clock skew are left out before the run, with the reason, and pauses stay', async () => {
+    await useEngine(ROOTLESS)
+    const names = ['pause', 'cpu', 'wall-jump']
+    await tryWhatIsNeeded(
+      etcd,
+      names.map((name) => faultFamily(name)),
+    )
+    const { families, leftOut } = possibleFamilies(
+      { settings: { peers: 'direct' }, nemeses: names.map((family) => ({ family })) },
+      etcd,
+    )
+    expect(families.map(({ type }) => type)).toEqual(['pause'])
+    expect(leftOut).toEqual([
+      expect.stringMatching(/^cpu: .*no control group/),
+      expect.stringMatching(/^wall-jump: .*rootless/),
+    ])
+  })
+
+  it.each([
+    ['--node-memory', { memoryBytes: 2 ** 30 }],
+    ['--node-processes', { processes: 100 }],
+  ])('%s is refused', async (option, limits) => {
+    await useEngine(ROOTLESS)
+    const watch = LimitWatch.begin((await connectEngine()).docker, {
+      run: 'r',
+      servers: new Map(),
+      ...limitsInForce(limits),
+    })
+    await expect(watch).rejects.toMatchObject({ code: 'LIMIT_NOT_ENFORCED', facts: { option } })
+  })
+
+  it('testcontainers creates a node there without the default limits, and the record says so', async () => {
+    const bodies = await useEngine(ROOTLESS)
+    const { docker, facts } = await connectEngine()
+    const node = new NodeContainer(docker, 'image:1', 'n1', {}).withLimits(limitsInForce({ memoryBytes: 1 }))
+    await expect(node.start()).rejects.toMatchObject({ facts: { request: 'POST /containers/create' } })
+    expect(bodies.at(-1)).toContain('"Image":"image:1"')
+    expect(bodies.at(-1)).not.toMatch(/PidsLimit|Memory/)
+    expect(facts).toMatchObject({ 'limits not enforced': 'memory, processes' })
+  })
+})
+
+it.each([
+  ['auto', []],
+  ['never', ['Unset ORDEAL_GET_IMAGES, or load the image links.']],
+])('doctor takes missing images for an obstacle only if getting them is forbidden (%s)', async (mode, todos) => {
+  await useEngine(ROOTLESS)
+  vi.stubEnv('ORDEAL_GET_IMAGES', mode)
+  expect((await examineMachine(async () => {})).flatMap(({ todo }) => todo ?? [])).toEqual(todos)
+})
