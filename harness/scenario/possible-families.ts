@@ -7,6 +7,7 @@ import type { FaultFamily } from '../contracts/nemesis.ts'
 import { type PortName, portFacts } from '../contracts/ports.ts'
 import { isLocal, type System } from '../contracts/system.ts'
 import type { Scenario } from '../core/scenario.ts'
+import { engineRefusals, tryEngine } from '../runtime/docker/engine-support.ts'
 import { CONTAINER_PORTS, PROXIED_PORTS } from '../runtime/docker/port-names.ts'
 import { linkRefusals, tryLinks } from '../runtime/docker/quality/link-support.ts'
 import { wallClockRefusal } from '../runtime/docker/wall-clock/probe.ts'
@@ -15,16 +16,14 @@ import { simPortNames } from '../runtime/sim/ports.ts'
 export type PossibleFamilies = { readonly families: readonly FaultFamily[]; readonly leftOut: readonly string[] }
 
 /**
- * Probes whether the engine's kernel can degrade links, if one of these families needs that. Await it before calling
- * the synchronous functions of this file, which read the result.
+ * Finds out what the engine and its kernel can do, as far as these families need to know. Await it before calling the
+ * synchronous functions of this file, which read the result.
  */
 export async function tryWhatIsNeeded(system: System, families: readonly FaultFamily[]): Promise<void> {
-  if (
-    system.runtime === 'containers' &&
-    system.ports === undefined &&
-    families.some(({ needs }) => needs.some(isBadLinks))
-  )
-    await tryLinks()
+  if (system.runtime !== 'containers' || system.ports !== undefined) return
+  const ports = families.flatMap(({ needs }) => needs)
+  if (ports.some((port) => port === 'cpu' || isClockOf(system, port))) await tryEngine()
+  if (ports.some(isBadLinks)) await tryLinks()
 }
 
 function isBadLinks(port: PortName): port is 'quality' | 'rate' {
@@ -90,9 +89,11 @@ export function lacking(family: FaultFamily, system: System, settings: Scenario[
   return family.needs.flatMap((port) => {
     // Test whether this machine lets ordeal change containers' clocks. The test runs only here, when a fault family
     // needs a clock.
-    if (isClockOf(system, port)) return wallClockRefusal() ?? []
+    if (isClockOf(system, port)) return engineRefusals().clocks ?? wallClockRefusal() ?? []
     if (!ports.includes(port)) return `${where(system, settings)} have no port '${port}'`
-    return (system.runtime === 'containers' && isBadLinks(port) && linkRefusals()[port]) || []
+    if (system.runtime !== 'containers') return []
+    if (port === 'cpu') return engineRefusals().cpu ?? []
+    return (isBadLinks(port) && linkRefusals()[port]) || []
   })
 }
 

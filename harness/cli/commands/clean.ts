@@ -86,8 +86,7 @@ async function removeUnusedImages(docker: Docker): Promise<readonly string[]> {
   }
   print(`${removed.size} images removed\n`)
   const current = (await imageRows(docker)).filter(({ tag }) => removed.has(tag)).map(({ name }) => name)
-  if (current.length > 0)
-    print(`to build those again that this version uses: ordeal images build ${current.join(' ')}\n`)
+  if (current.length > 0) print(`the next run that needs one of these gets it again: ${current.join(' ')}\n`)
   return failures
 }
 

@@ -2,13 +2,17 @@
 import { freemem, totalmem } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { HarnessError } from '../../core/errors.ts'
+import { LIMIT_OPTIONS } from '../../core/node-limits.ts'
 import { connectEngine, type Engine } from '../../runtime/docker/engine/engine.ts'
+import type { EngineTraits } from '../../runtime/docker/engine/engine-traits.ts'
+import { refusalsOf } from '../../runtime/docker/engine-support.ts'
+import { GET_IMAGES, imagePolicy } from '../../runtime/docker/images/image-policy.ts'
 import { LINKS_IMAGE } from '../../runtime/docker/images/links-image.ts'
-import { linkRefusals } from '../../runtime/docker/quality/link-support.ts'
-import { whyUnreachable } from '../../runtime/docker/routes.ts'
+import { type LinkRefusals, linkRefusals } from '../../runtime/docker/quality/link-support.ts'
+import { expectedWay } from '../../runtime/docker/routes.ts'
 import { isExecutable } from '../../runtime/docker/tools.ts'
 import { wallClockRefusal } from '../../runtime/docker/wall-clock/probe.ts'
-import { imageRows } from './image-recipes.ts'
+import { type ImageRow, imageRows } from './image-recipes.ts'
 
 /**
  * The result of one check of `ordeal doctor`, such as whether there is enough memory. If something is lacking,
@@ -55,71 +59,91 @@ async function engineFindings(tryLinks: () => Promise<unknown>): Promise<readonl
   const found: MachineFinding = { state: 'good', what: `${name}, API ${apiVersion}, kernel ${kernel}, ${architecture}` }
   const rows = await imageRows(engine.docker)
   const hasLinksImage = rows.some(({ name: image, there }) => there && image === LINKS_IMAGE.name)
-  const faults = [await packetFilterFinding(engine), await badLinksFinding(hasLinksImage, tryLinks), wallClockFinding()]
-  return [found, await routeFinding(engine), ...faults, ...imageFindings(rows)]
+  if (hasLinksImage) await tryLinks()
+  const links = hasLinksImage ? linkFindings(linkRefusals()) : [NOT_TRIED]
+  return [found, await routeFinding(engine), ...links, ...traitFindings(engine.traits), ...imageFindings(rows)]
 }
 
-function imageFindings(rows: readonly { readonly name: string; readonly there: boolean }[]): readonly MachineFinding[] {
-  const built = rows.filter(({ there }) => there).map(({ name }) => name)
-  const missing = rows.filter(({ there }) => !there).map(({ name }) => name)
-  const findings: MachineFinding[] = built.length === 0 ? [] : [{ state: 'good', what: `images: ${built.join(', ')}` }]
-  if (missing.length === 0) return findings
-  const canRun = built.includes(LINKS_IMAGE.name) && built.length > 1
-  const what = `images not built: ${missing.join(', ')}`
-  const follows = 'Build one when you need it: ordeal images build NAME'
+function imageFindings(rows: readonly ImageRow[]): readonly MachineFinding[] {
+  const present = rows.filter(({ there }) => there).map(({ name }) => name)
+  const has: MachineFinding[] = present.length === 0 ? [] : [{ state: 'good', what: `images: ${present.join(', ')}` }]
+  const { mode, mirror } = imagePolicy()
+  if (mode !== 'never') {
+    const source = mirror ?? 'its vendor'
+    const how = {
+      auto: `pulls it from ${source}, or else builds it`,
+      pull: `pulls it from ${source}`,
+      build: 'builds it',
+    }
+    return [...has, { state: 'good', what: `a run that lacks an image ${how[mode]}` }]
+  }
+  // Without an image of a system, a run can still test the user's own containers, but none can do without the helper.
+  const todo = present.includes(LINKS_IMAGE.name) ? {} : { todo: `Unset ${GET_IMAGES}, or load the image links.` }
+  const follows = 'Only the images that the engine has can be used.'
   return [
-    ...findings,
-    { state: 'lacking', what, follows, ...(!canRun && { todo: 'Next: ordeal images build etcd links' }) },
+    ...has,
+    { state: 'lacking', what: `${GET_IMAGES}=never forbids pulling and building images`, follows, ...todo },
   ]
 }
 
-async function routeFinding({ docker }: Engine): Promise<MachineFinding> {
-  const machine = { dockerHost: process.env['DOCKER_HOST'], platform: process.platform }
-  const advice = await whyUnreachable(docker, machine)
-  if (advice === undefined) return { state: 'good', what: 'this machine can reach the addresses of containers' }
-  return {
-    state: 'lacking',
-    what: `this machine cannot reach the addresses of containers: ${advice.reason}`,
-    follows: `Systems in containers cannot be run, unless you have made a route to 198.19.0.0/16; simulated ones can. To change that,\n${advice.hint}`,
-    todo: 'Make containers reachable, as shown above.',
-  }
+async function routeFinding(engine: Engine): Promise<MachineFinding> {
+  const { way, sentence } = await expectedWay(engine)
+  if (way !== 'own route') return { state: 'good', what: sentence }
+  const follows = 'Systems in containers can be run only if you have made a route to 198.19.0.0/16.'
+  return { state: 'lacking', what: sentence, follows, todo: 'Unset ORDEAL_TUNNEL, or make that route.' }
 }
 
-/** Tests whether links can be made slow and lossy, which needs more kernel support than a partition does. */
-async function badLinksFinding(hasLinksImage: boolean, tryLinks: () => Promise<unknown>): Promise<MachineFinding> {
-  if (!hasLinksImage)
-    return {
-      state: 'lacking',
-      what: 'slow and lossy links were not tested: that needs the image links',
-      follows: 'Build it: ordeal images build links',
-    }
-  await tryLinks()
-  const reasons = Object.values(linkRefusals())
-  if (reasons.length === 0) return { state: 'good', what: 'links between nodes can be made slow and lossy' }
-  return { state: 'lacking', what: reasons.join('; '), follows: 'Faults of such links are left out of runs.' }
+const NOT_TRIED: MachineFinding = {
+  state: 'lacking',
+  what: 'no container was tried, because the engine does not have the image links yet',
+  follows: 'The first run gets it. To try partitions and slow links now: ordeal images build links',
 }
 
-/**
- * Reports whether partitions can use packet filters, which is in doubt on a rootless engine. It asks the engine, whose
- * kernel may not be this machine's.
- */
-async function packetFilterFinding({ docker }: Engine): Promise<MachineFinding> {
-  const info = (await docker.info()) as { readonly SecurityOptions?: readonly string[] }
-  const rootless = (info.SecurityOptions ?? []).some((option) => option.includes('name=rootless'))
-  if (!rootless) return { state: 'good', what: 'the engine runs with root rights: packet filters of nodes can be set' }
-  return {
-    state: 'lacking',
-    what: 'the engine is rootless',
-    follows: 'Partitions work only if its kernel lets it load packet filters (nftables) in its own user namespace.',
-  }
+/** Reports what a trial container showed. Every cluster needs packet filters, even without partitions. */
+function linkFindings({ trial, filter, quality, rate }: LinkRefusals): readonly MachineFinding[] {
+  const todo = 'Repair the engine, as shown above.'
+  if (trial !== undefined)
+    return [{ state: 'lacking', what: 'the engine cannot run a container', follows: trial, todo }]
+  if (filter !== undefined)
+    return [
+      { state: 'lacking', what: filter, follows: 'As root on the machine of the engine: modprobe nf_tables', todo },
+    ]
+  const reasons = [quality, rate].filter((reason) => reason !== undefined)
+  if (reasons.length === 0) return [{ state: 'good', what: 'links between nodes can be cut, and made slow and lossy' }]
+  return [
+    { state: 'good', what: 'links between nodes can be cut' },
+    { state: 'lacking', what: reasons.join('; '), follows: 'Faults of such links are left out of runs.' },
+  ]
 }
 
-/** Tests whether wall clocks can be skewed, by trying it on a process of ordeal's own. */
-function wallClockFinding(): MachineFinding {
-  const refusal = wallClockRefusal()
-  if (refusal === undefined) return { state: 'good', what: 'wall clocks of nodes can be skewed' }
-  const follows = 'Faults of wall clocks are left out of runs on containers; simulated nodes have them.'
-  return { state: 'lacking', what: `wall clocks of nodes cannot be skewed: ${refusal}`, follows }
+/** Reports on pauses, limits and clocks. Clock skew is also tried on a process of ordeal's own. */
+function traitFindings(traits: EngineTraits): readonly MachineFinding[] {
+  const { cpu, clocks = wallClockRefusal() } = refusalsOf(traits)
+  const unenforced = [
+    ...(traits.canLimitMemory ? [] : [LIMIT_OPTIONS.memoryBytes]),
+    ...(traits.canLimitProcesses ? [] : [LIMIT_OPTIONS.processes]),
+  ].join(' and ')
+  return [
+    {
+      state: 'good',
+      what: `nodes can be paused, ${traits.canFreeze ? 'by the freezer of their control group' : 'by SIGSTOP'}`,
+    },
+    finding('the CPU of nodes can be limited', cpu, 'The fault cpu is left out of runs.'),
+    finding(
+      'the memory and the processes of nodes can be limited',
+      unenforced === '' ? undefined : `the engine cannot enforce ${unenforced}`,
+      'Nodes run without such limits, and a run that asks for one is refused.',
+    ),
+    finding(
+      'wall clocks of nodes can be skewed',
+      clocks && `wall clocks of nodes cannot be skewed: ${clocks}`,
+      'Faults of wall clocks are left out of runs on containers; simulated nodes have them.',
+    ),
+  ]
+}
+
+function finding(good: string, lack: string | undefined, follows: string): MachineFinding {
+  return lack === undefined ? { state: 'good', what: good } : { state: 'lacking', what: lack, follows }
 }
 
 function chromiumFinding(): MachineFinding {

@@ -9,12 +9,13 @@ import { createInterface } from 'node:readline'
 import type { Readable } from 'node:stream'
 import type Docker from 'dockerode'
 import { EnvironmentError, messageOf } from '../../core/errors.ts'
-import { formatBytes, LIMIT_OPTIONS, type LimitsInForce } from '../../core/node-limits.ts'
+import { DEFAULT_LIMITS, formatBytes, LIMIT_OPTIONS, type LimitsInForce } from '../../core/node-limits.ts'
 import { followLog } from './container-logs.ts'
+import { traitsOf } from './engine/engine.ts'
 import { RUN_LABEL } from './labels.ts'
 import { logFrames } from './log-frames.ts'
 
-export type WatchedRun = Pick<LimitsInForce, 'processes' | 'logBytes'> & {
+export type WatchedRun = LimitsInForce & {
   readonly run: string
   /** Maps the name of each server container to its node's name. */
   readonly servers: ReadonlyMap<string, string>
@@ -36,9 +37,16 @@ export class LimitWatch {
     this.#run = run
   }
 
-  /** Starts watching. It must be awaited before the first server starts. */
+  /**
+   * Starts watching. It must be awaited before the first server starts. Throws EnvironmentError LIMIT_NOT_ENFORCED if
+   * the user asked for a limit that the engine cannot enforce.
+   */
   static async begin(docker: Docker, run: WatchedRun): Promise<LimitWatch> {
-    const watch = new LimitWatch(docker, run)
+    const { name = '', canLimitMemory = true, canLimitProcesses = true } = traitsOf(docker) ?? {}
+    if (!canLimitMemory && run.memoryBytes !== undefined) throw notEnforced(name, LIMIT_OPTIONS.memoryBytes)
+    if (!canLimitProcesses && run.processes !== DEFAULT_LIMITS.processes)
+      throw notEnforced(name, LIMIT_OPTIONS.processes)
+    const watch = new LimitWatch(docker, canLimitProcesses ? run : { ...run, processes: 0 })
     const label = [`${RUN_LABEL}=${run.run}`]
     const events = await docker.getEvents({ filters: { type: ['container'], event: ['start', 'oom'], label } })
     void watch.#read(events as Readable, 'the limits of the nodes', () => watch.#readEvents(events as Readable))
@@ -136,6 +144,17 @@ export class LimitWatch {
   }
 }
 
+function notEnforced(engine: string, option: string): EnvironmentError {
+  return new EnvironmentError(
+    'LIMIT_NOT_ENFORCED',
+    `${engine} cannot enforce ${option}: it has no control group for that`,
+    {
+      hint: `Leave out ${option}, or use another engine. An engine without root needs cgroups v2 and systemd for limits.`,
+      facts: { engine, option },
+    },
+  )
+}
+
 type EngineEvent = {
   readonly Action: 'start' | 'oom'
   readonly Actor: { readonly ID: string; readonly Attributes: { readonly [name: string]: string } }
@@ -167,8 +186,13 @@ function outOfMemory(node: string, limit: number): string {
   return `the kernel killed a process of ${node} for want of memory (${why})`
 }
 
+/** Describes a refused fork. A `limit` of 0 means that the node had no limit of its own. */
 function outOfProcesses(node: string, limit: number): string {
-  return `${node} was refused a process or thread (it may have ${limit}, and ${LIMIT_OPTIONS.processes} allows more)`
+  const why =
+    limit === 0
+      ? 'a limit of the machine or the engine was reached'
+      : `it may have ${limit}, and ${LIMIT_OPTIONS.processes} allows more`
+  return `${node} was refused a process or thread (${why})`
 }
 
 const TIME_STAMPED = /^(\d{4}-\d\d-\d\dT[\d:.]+Z) (.*)/s

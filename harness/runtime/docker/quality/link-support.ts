@@ -3,6 +3,8 @@
  * container without a network. If the engine or the helper image is missing, nothing is reported, and a run will reveal
  * any problem.
  */
+import { messageOf } from '../../../core/errors.ts'
+import { remedyFor } from '../engine/engine-errors.ts'
 import { imageTag } from '../images/image-tag.ts'
 import { LINKS_IMAGE } from '../images/links-image.ts'
 import { runLabels } from '../labels.ts'
@@ -10,10 +12,10 @@ import { ownIdentity } from '../process-identity.ts'
 import { CONTAINER_KINDS } from '../rights.ts'
 
 /**
- * The reasons why the kernel cannot degrade links (`quality`) or limit their bandwidth (`rate`). A field is absent if
- * no problem is known.
+ * The reasons why the kernel cannot degrade links (`quality`), limit their bandwidth (`rate`) or cut them (`filter`),
+ * and why the test's container did not run (`trial`). A field is absent if no problem is known.
  */
-export type LinkRefusals = { readonly quality?: string; readonly rate?: string }
+export type LinkRefusals = { readonly [what in 'quality' | 'rate' | 'filter' | 'trial']?: string }
 
 const DEADLINE_MS = 20_000
 
@@ -21,6 +23,8 @@ const TRY = [
   'echo support | ordeal-links 2>/dev/null',
   'tc qdisc add dev lo root handle 1: htb && tc filter add dev lo parent 1: protocol ip prio 1 u32 match ip dst 198.18.0.1/32 flowid 1:0',
   'echo "{\\"tc\\":$?}"',
+  'nft add table inet trial',
+  'echo "{\\"nft\\":$?}"',
 ].join('; ')
 
 let trying: Promise<void> | undefined
@@ -36,24 +40,26 @@ export function linkRefusals(): LinkRefusals {
  * never rejects.
  */
 export function tryLinks(): Promise<void> {
-  trying ??= tried().then((printed) => {
-    known = readRefusals(printed)
+  trying ??= tried().then((refusals) => {
+    if (refusals === undefined)
+      trying = undefined // The image may be there at the next call.
+    else known = refusals
   })
   return trying
 }
 
-async function tried(): Promise<string> {
+async function tried(): Promise<LinkRefusals | undefined> {
   // These modules load lazily, because the command line imports this file for simulated runs too.
   const [{ connectEngine }, { imageExists }, { runOnce }] = await Promise.all([
     import('../engine/engine.ts'),
     import('../images/images.ts'),
     import('../run-once.ts'),
   ])
+  const { docker } = await connectEngine().catch(() => ({ docker: undefined }))
   try {
-    const { docker } = await connectEngine()
     const image = imageTag(LINKS_IMAGE)
-    if (!(await imageExists(docker, image))) return ''
-    const { stdout } = await runOnce(docker, {
+    if (docker === undefined || !(await imageExists(docker, image))) return undefined
+    const { exitCode, stdout, stderr } = await runOnce(docker, {
       image,
       labels: runLabels(`links-${process.pid}`, ownIdentity(), new Date().toISOString()),
       command: ['bash', '-c', TRY],
@@ -61,23 +67,26 @@ async function tried(): Promise<string> {
       place: { NetworkMode: 'none' },
       deadlineMs: DEADLINE_MS,
     })
-    return stdout
-  } catch {
-    return '' // If the kernel test cannot run, report no problem. A run will reveal any.
+    return exitCode === 0 ? readRefusals(stdout) : { trial: stderr.trim() || `exit code ${exitCode}` }
+  } catch (error) {
+    return { trial: [messageOf(error), remedyFor(error) ?? []].flat().join('\n') }
   }
 }
 
 /**
- * Parses the output of the kernel test, which has the daemon's reply and tc's exit code. It is exported for its tests.
+ * Parses the output of the kernel test, which has the daemon's reply and the exit codes of tc and nft. It is
+ * exported for its tests.
  */
 export function readRefusals(printed: string): LinkRefusals {
   const answers = printed.split('\n').flatMap((line) => (line.startsWith('{') ? [JSON.parse(line) as Answer] : []))
   const queue = answers.find(({ error }) => error !== undefined)?.error
   const tc = answers.find((answer) => answer.tc !== undefined)?.tc
+  const isFilterRefused = answers.some(({ nft = 0 }) => nft !== 0)
   return {
+    ...(isFilterRefused && { filter: 'the kernel lets no container set packet filters (nf_tables)' }),
     ...(queue === undefined ? {} : { quality: `the kernel cannot hold packets for us (NFQUEUE): ${queue}` }),
     ...(tc === undefined || tc === 0 ? {} : { rate: 'the kernel cannot limit links (sch_htb, cls_u32)' }),
   }
 }
 
-type Answer = { readonly error?: string; readonly tc?: number }
+type Answer = { readonly error?: string; readonly tc?: number; readonly nft?: number }

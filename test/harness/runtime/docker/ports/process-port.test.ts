@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { silence } from '../../../../../harness/runtime/docker/ports/process-port.ts'
+import { silence, standstill } from '../../../../../harness/runtime/docker/ports/process-port.ts'
 
 describe('a server that the engine reports as paused', () => {
   it('is confirmed as paused if it used no CPU time between two readings', () => {
@@ -11,4 +11,9 @@ describe('a server that the engine reports as paused', () => {
     expect(silence(undefined, 5_000_000)).toContain('could not be read')
     expect(silence(5_000_000, undefined)).toContain('could not be read')
   })
+})
+
+it('a server under SIGSTOP is confirmed as paused only if none of its threads runs', () => {
+  expect(standstill({ stopped: 9, running: 0 })).toMatch(/^paused, silent/)
+  expect(standstill({ stopped: 8, running: 1 })).toBe('partly paused: 1 of 9 threads are not stopped')
 })
