@@ -2,6 +2,7 @@
 import type { ImageRecipe } from '../../harness/contracts/container-system.ts'
 import { unknownName } from '../../harness/core/nearest.ts'
 import { DEBIAN_BASE } from '../debian-base.ts'
+import { isBefore } from '../version-order.ts'
 
 /** The versions that ordeal can build. The first is the default. */
 export const versions: readonly string[] = ['1.7.3']
@@ -17,6 +18,5 @@ export function image(version: string): ImageRecipe {
  * The branches from 1.13 on were still maintained then, so only the new name can have all their releases.
  */
 export function vendorImage(version: string): string {
-  const [major = 0, minor = 0] = version.split('.').map((part) => Number.parseInt(part, 10))
-  return `${major === 1 && minor < 13 ? 'consul' : 'hashicorp/consul'}:${version}`
+  return `${isBefore(version, '1.13') ? 'consul' : 'hashicorp/consul'}:${version}`
 }

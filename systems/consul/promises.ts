@@ -5,7 +5,7 @@ import { QUORUM_FAULTS } from '../fault-groups.ts'
 
 const SESSIONS = 'consul.io/docs/dynamic-app-config/sessions'
 const MODES = 'developer.hashicorp.com/consul/api-docs/features/consistency'
-const CONSENSUS = 'website/source/docs/internals/consensus.html.md of Consul 1.7.3'
+const CONSENSUS = 'consul.io/docs/internals/consensus.html (as of 1.7.3)'
 
 export const promises: readonly PromiseRow[] = [
   {
