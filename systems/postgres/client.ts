@@ -1,8 +1,9 @@
 /** Implements the client of a PostgreSQL node. */
 import type { AsyncClient } from '../../harness/contracts/client.ts'
-import type { NodeAddress } from '../../harness/contracts/container-system.ts'
+import type { ClusterPlan, NodeAddress } from '../../harness/contracts/container-system.ts'
 import { type Settings, setting } from '../../harness/contracts/options.ts'
 import { ask, type Perform, sqlClient } from '../sql/client.ts'
+import { confirmIsolation } from '../sql/confirm-isolation.ts'
 import type { Connect, Connection, Endpoint } from '../sql/connection.ts'
 import { pgConnection } from '../sql/pg-connection.ts'
 import { CREATE_TABLES, READ_TABLES } from '../sql/tables.ts'
@@ -23,7 +24,7 @@ export function connect(endpoint: Endpoint): Connection {
 
 export function perform(settings: Settings, node = PRIMARY): Perform {
   const usual = transaction({
-    begin: beginAt(setting(settings, node === PRIMARY ? 'isolation' : 'replica-reads')),
+    begin: beginAt(levelAt(node, settings)),
     access: accessNamed(setting(settings, 'access')),
     isBatch: setting(settings, 'batch') === 'on',
     hold: holdSql(setting(settings, 'hold')),
@@ -45,8 +46,17 @@ export async function ready(node: NodeAddress, deadlineMs: number): Promise<void
   await ask(connectTo(node), [statements.join('; ')], deadlineMs)
 }
 
+/** PostgreSQL always grants the level that BEGIN names, but a user's image may hold a server that only speaks its protocol. */
+export async function examine({ nodes, settings }: ClusterPlan, deadlineMs: number): Promise<void> {
+  for (const node of nodes) await confirmIsolation(connectTo(node), { level: levelAt(node.name, settings) }, deadlineMs)
+}
+
 export async function features(node: NodeAddress, deadlineMs: number): Promise<{ readonly server: string }> {
   return { server: String(await ask(connectTo(node), [`SELECT current_setting('server_version') AS val`], deadlineMs)) }
+}
+
+function levelAt(node: string, settings: Settings): string {
+  return setting(settings, node === PRIMARY ? 'isolation' : 'replica-reads')
 }
 
 function connectTo({ address, port = CLIENT_PORT }: NodeAddress): Connect {

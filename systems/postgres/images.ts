@@ -1,6 +1,6 @@
 /**
- * Lists the PostgreSQL versions whose images ordeal can build. Those that neither Debian nor conda-forge offers come
- * from npm.
+ * Names PostgreSQL's official images, and lists the versions whose images ordeal can build. Those that neither Debian's
+ * stable release nor conda-forge offers come from npm.
  */
 import type { ImageRecipe } from '../../harness/contracts/container-system.ts'
 import { unknownName } from '../../harness/core/nearest.ts'
@@ -21,4 +21,9 @@ export function image(version: string): ImageRecipe {
   if (tool === undefined) throw unknownName('UNKNOWN_VERSION', 'version of PostgreSQL', version, versions)
   const prepare = { script: 'prepare.sh', tools: [tool] }
   return { name: 'postgres', version, directory: 'systems/postgres/image', base: DEBIAN_BASE, prepare }
+}
+
+/** Every tag of the official image that begins with a number is a version, such as '17', '19beta1' or '18.7-alpine'. */
+export function vendorImage(version: string): string | undefined {
+  return /^\d[\w.-]*$/.test(version) ? `postgres:${version}` : undefined
 }

@@ -29,7 +29,7 @@ export const options = {
     default: 'none',
   },
   backends: {
-    summary: 'few: 20 connections and hardly any workers, 27 backends in place of 136',
+    summary: 'few: 20 connections and hardly any workers, 27 backends in place of 136 in PostgreSQL 18',
     values: ['usual', 'few'],
     default: 'usual',
   },

@@ -1,7 +1,10 @@
-/** Rejects combinations of PostgreSQL settings that are each valid but cannot be used together. */
+/** Rejects versions of PostgreSQL that ordeal cannot start, and settings that are each valid but cannot be used together. */
 import type { Combination, Refusal } from '../../harness/contracts/system-facts.ts'
+import { isBefore } from '../version-order.ts'
 
 export function refuses({ settings, nodes, version, functions }: Combination): Refusal | undefined {
+  if (isBefore(version, '13'))
+    return { message: `PostgreSQL ${version} lacks wal_keep_size, which ordeal sets`, hint: 'Take 13 or later.' }
   const { access, hold, 'replica-reads': reads } = settings
   const hasReplicas = reads !== 'none'
   if (hold === 'until-released' && !functions.includes('release-after'))
@@ -13,10 +16,5 @@ export function refuses({ settings, nodes, version, functions }: Combination): R
     }
   if (hasReplicas && (access === 'upsert' || access === 'whole-table'))
     return { message: `a replica cannot write, and the reads of access=${access} do`, hint: 'Leave out --nodes.' }
-  if (hasReplicas && version === undefined)
-    return {
-      message: 'a replica needs the empty database that the images of ordeal hold',
-      hint: 'Leave out --nodes, or test your own build with --system postgres-local --version installed.',
-    }
   return undefined
 }

@@ -10,79 +10,103 @@ import type {
   ProcessSpec,
 } from '../../harness/contracts/container-system.ts'
 import { setting } from '../../harness/contracts/options.ts'
-import { versions } from './images.ts'
 
 export const CLIENT_PORT = 5432
 export const PRIMARY = 'n1'
 
 /**
- * The start script's arguments are the node's folder, the folder of an initial database (the seed), `primary` or
- * `replica`, and the server's options. All nodes begin as copies of the seed, since the builds from npm have no
- * pg_basebackup. Only the role `ordeal` can log in, and it is not a superuser.
+ * The data volume is mounted here because it inherits the folder's permissions. Every image lets the user nobody write
+ * there, so no node needs root to get a folder of its own.
+ */
+const VOLUME = '/var/tmp'
+/** PostgreSQL refuses to run as root, which is the user of the official images. */
+const USER = 'nobody'
+
+const INITDB = 'initdb --username=postgres --locale=C --auth=reject --no-sync'
+
+/**
+ * The start script's arguments are the node's folder, the folder of an initial database (the seed), the connection
+ * string of the primary or nothing on the primary itself, and the server's options. Nodes begin as copies of the seed,
+ * since the builds from npm have no pg_basebackup. Only ordeal's own images have a seed. Only the role `ordeal` can log
+ * in, and it is not a superuser.
+ *
+ * From PostgreSQL 18 on, autovacuum_worker_slots and not autovacuum_max_workers counts towards the number of backends.
+ * Older servers exit if it is set, so the script asks the server, whose version the plan may not know.
  */
 const START = `
 set -eu
-folder=$1 seed=$2 role=$3
+data=$1/data seed=$2 primary=$3
 shift 3
-if [ ! -d "$folder/data" ]; then
-  if [ "$role" = primary ] && [ ! -d "$seed" ]; then
-    initdb --pgdata="$seed.new" --username=postgres --locale=C --auth=reject --no-sync
-    mv "$seed.new" "$seed"
-  fi
-  until [ -d "$seed" ]; do sleep 0.1; done
-  cp -a "$seed" "$folder/data"
-  printf 'host %s ordeal all trust\\n' postgres replication > "$folder/data/pg_hba.conf"
-  if [ "$role" = primary ]; then
-    echo 'CREATE ROLE ordeal LOGIN REPLICATION; GRANT ALL ON SCHEMA public TO ordeal' | postgres --single -D "$folder/data" "$@" -F postgres
+case "$*" in *autovacuum_max_workers=1*)
+  if postgres --describe-config | grep -q ^autovacuum_worker_slots; then set -- "$@" -c autovacuum_worker_slots=1; fi
+esac
+if [ ! -d "$data" ]; then
+  if [ -d "$seed" ]; then
+    cp -a "$seed" "$data"
+  elif [ -z "$primary" ]; then
+    ${INITDB} "$data"
   else
-    touch "$folder/data/standby.signal"
+    pg_basebackup --version # An image without this program ends here, and not after the wait for its readiness.
+    until pg_basebackup --dbname="$primary" --pgdata="$data" --wal-method=fetch --checkpoint=fast --no-sync; do sleep 0.2; done
+  fi
+  printf 'host %s ordeal all trust\\n' postgres replication > "$data/pg_hba.conf"
+  if [ -z "$primary" ]; then
+    echo 'CREATE ROLE ordeal LOGIN REPLICATION; GRANT ALL ON SCHEMA public TO ordeal' | postgres --single -D "$data" "$@" -F postgres
+  else
+    touch "$data/standby.signal"
   fi
 fi
-rm -f "$folder/data/postmaster.pid"
-exec postgres -D "$folder/data" "$@"`
+rm -f "$data/postmaster.pid"
+exec postgres -D "$data" "$@"`
 
-/** This script drops root, because PostgreSQL refuses to run as root and a user's own image may start as root. */
-const LEAVE_ROOT = `
-if [ "$(id -u)" != 0 ]; then exec "$@"; fi
-chown nobody /data
-exec setpriv --reuid=nobody --regid="$(id -g nobody)" --clear-groups "$@"`
+/**
+ * Local nodes run this script first, with the same arguments. It drops the user's PGHOSTADDR, PGSSLMODE and the like,
+ * which a replica would apply to its connection to the primary. Then the primary makes the seed, in the same
+ * way as image/Dockerfile.
+ */
+const PREPARE_LOCALLY = `
+set -eu
+unset $(env | sed -n 's/^\\(PG[A-Z_]*\\)=.*/\\1/p') PGDATA
+if [ -z "$3" ] && [ ! -d "$2" ]; then
+  ${INITDB} "$2.new"
+  postgres --single -D "$2.new" -c max_connections=10 -c max_wal_senders=0 -c max_worker_processes=0 postgres </dev/null
+  mv "$2.new" "$2"
+fi
+until [ -d "$2" ]; do sleep 0.1; done`
 
-const TO_LEAVE_ROOT = {
-  CHOWN: 'gives the data folder to the user nobody',
-  SETUID: 'becomes that user',
-  SETGID: 'joins its group',
-}
-
-const FEW_BACKENDS = {
-  max_connections: 20,
-  max_wal_senders: 4,
-  max_worker_processes: 0,
-  autovacuum_worker_slots: 1,
-  autovacuum_max_workers: 1,
-}
+const FEW_BACKENDS = { max_connections: 20, max_wal_senders: 4, max_worker_processes: 0, autovacuum_max_workers: 1 }
 
 export function container(plan: ClusterPlan, node: NodeAddress): ContainerSpec {
-  const isOurs = plan.version === undefined || versions.includes(plan.version)
-  const start = command(plan, node, '/data', isOurs ? '/seed' : '/data/seed')
   return {
-    command: isOurs ? start : ['sh', '-ec', LEAVE_ROOT, 'sh', ...start],
+    command: ['sh', '-c', START, 'sh', VOLUME, '/seed', ...argumentsOf(plan, node)],
     environment: {},
-    dataPaths: ['/data'],
-    rights: { capabilities: isOurs ? {} : TO_LEAVE_ROOT, writableFolders: [] },
+    dataPaths: [VOLUME],
+    user: USER,
+    rights: { capabilities: {}, writableFolders: [] },
   }
 }
 
 export function localProcess(plan: ClusterPlan<LocalNode>, node: LocalNode): ProcessSpec {
   const [primary = node] = plan.nodes
   return {
-    command: command(plan, node, node.folder, `${primary.folder}/seed`),
-    user: 'nobody',
+    command: [
+      'sh',
+      '-c',
+      PREPARE_LOCALLY + START,
+      'sh',
+      node.folder,
+      `${primary.folder}/seed`,
+      ...argumentsOf(plan, node),
+    ],
+    user: USER,
     workingFolder: node.folder,
   }
 }
 
-function command({ nodes, settings }: ClusterPlan, node: NodeAddress, folder: string, seed: string): string[] {
+/** Returns the start script's arguments after the two folders. */
+function argumentsOf({ nodes, settings }: ClusterPlan, node: NodeAddress): readonly string[] {
   const [primary = node] = nodes
+  const toPrimary = `host=${primary.address} port=${primary.port ?? CLIENT_PORT} user=ordeal connect_timeout=2`
   const parameters = {
     listen_addresses: node.address,
     port: node.port ?? CLIENT_PORT,
@@ -93,12 +117,12 @@ function command({ nodes, settings }: ClusterPlan, node: NodeAddress, folder: st
     deadlock_timeout: '10ms', // Deadlocks are detected quickly, because random transactions deadlock often.
     idle_in_transaction_session_timeout: '10s', // The timeout frees the locks of a client that is cut off.
     log_min_messages: 'log', // Errors of statements are not logged, because the history already has them.
-    primary_conninfo: `host=${primary.address} port=${primary.port ?? CLIENT_PORT} user=ordeal connect_timeout=2`,
+    primary_conninfo: toPrimary,
     wal_keep_size: '1GB',
     wal_retrieve_retry_interval: '200ms',
     wal_receiver_timeout: '5s',
     wal_sender_timeout: '5s',
   }
   const options = Object.entries(parameters).flatMap(([name, value]) => ['-c', `${name}=${value}`])
-  return ['sh', '-c', START, 'sh', folder, seed, node.name === PRIMARY ? 'primary' : 'replica', ...options]
+  return [node.name === PRIMARY ? '' : toPrimary, ...options]
 }

@@ -3,14 +3,15 @@ import type { ContainerSystem } from '../../harness/contracts/container-system.t
 import { INSTALLED } from '../../harness/contracts/system.ts'
 import { TRANSACTION } from '../../harness/core/isolation.ts'
 import { sqlOutcomes } from '../sql/outcomes.ts'
-import { connect, features, open, perform, ready } from './client.ts'
-import { image, versions } from './images.ts'
+import { connect, examine, features, open, perform, ready } from './client.ts'
+import { image, vendorImage, versions } from './images.ts'
 import { options } from './options.ts'
 import { ISOLATION_PAGE, isolation, promises } from './promises.ts'
 import { refuses } from './refusals.ts'
 import { CLIENT_PORT, container, localProcess, PRIMARY } from './server.ts'
 
-export const postgres: ContainerSystem = {
+/** The parts that containers and local processes share. */
+const common: ContainerSystem = {
   name: 'postgres',
   summary: 'PostgreSQL, alone or with streaming replicas, in containers',
   functions: [TRANSACTION, 'count-held', 'release-after'],
@@ -34,6 +35,7 @@ export const postgres: ContainerSystem = {
   container,
   libraries: ['pg'],
   ready,
+  examine,
   features,
   checkedClient: async () =>
     (await import('../sql/checked-client.ts')).checkedSqlClient(options, { connect, perform }, [
@@ -43,8 +45,10 @@ export const postgres: ContainerSystem = {
   open,
 }
 
+export const postgres: ContainerSystem = { ...common, vendorImage, versionCommand: ['postgres', '--version'] }
+
 export const postgresLocal: ContainerSystem = {
-  ...postgres,
+  ...common,
   name: 'postgres-local',
   summary: 'PostgreSQL as local processes, without a container engine',
   versions: [...versions, INSTALLED],

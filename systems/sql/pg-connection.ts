@@ -5,13 +5,25 @@ import { type Connection, type Endpoint, ServerError } from './connection.ts'
 /** The data needed to log in. `options` holds session parameters in the form `-c name=value`. */
 type Login = Endpoint & { readonly user: string; readonly database: string; readonly options: string }
 
+/**
+ * pg takes each field that is absent or empty from PGPASSWORD, PGSSLMODE and similar variables, which the user has set
+ * for other servers (lib/connection-parameters.js).
+ */
+const NOT_FROM_ENVIRONMENT = {
+  password: 'none',
+  ssl: false,
+  sslnegotiation: 'postgres',
+  client_encoding: 'utf8',
+  application_name: 'ordeal',
+} as const
+
 export function pgConnection(login: Login): Connection {
   const socket = new Socket()
   const connecting = import('pg').then(async ({ Client }) => {
     if (socket.destroyed) throw new Error('the connection is closed')
-    // Every field is set explicitly, because pg would otherwise read the user's own values from PGPASSWORD and similar
-    // variables.
-    const client = new Client({ ...login, password: 'none', ssl: false, stream: () => socket })
+    const client = new Client({ ...login, ...NOT_FROM_ENVIRONMENT, stream: () => socket })
+    // pg has no value that overrides PGREPLICATION without being sent to the server, which may not know the parameter.
+    delete (client as unknown as { connectionParameters: { replication?: string } }).connectionParameters.replication
     client.on('error', () => {}) // The error is ignored here because the next query reports it.
     await client.connect()
     return client

@@ -6,8 +6,11 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { resolveSettings, type Settings } from '../../../harness/contracts/options.ts'
 import type { Statement } from '../../../harness/core/isolation.ts'
 import type { RunRecord } from '../../../harness/core/results/record.ts'
+import { connectEngine } from '../../../harness/runtime/docker/engine/engine.ts'
+import { buildImage } from '../../../harness/runtime/docker/images/build-image.ts'
 import { cockroachdbParts } from '../../../systems/cockroachdb/system.ts'
 import { mariadb, mariadbParts } from '../../../systems/mariadb/system.ts'
+import { patroni } from '../../../systems/patroni/system.ts'
 import { connect, perform } from '../../../systems/postgres/client.ts'
 import { postgres } from '../../../systems/postgres/system.ts'
 import { ask, sqlClient } from '../../../systems/sql/client.ts'
@@ -84,13 +87,23 @@ for (const [system, parts] of [
 }
 
 describeWithEngine('a PostgreSQL replica', () => {
-  it('receives only transactions that a read-only replica can run', async () => {
+  async function expectValidRun(...more: string[]) {
     // The run is checked at read committed, because a long fork between primary and replica is possible and would make
     // the test flaky at the documented level.
-    const args = '--system postgres --nodes 2 --set check=read-committed --time 3s --deadline 30s --json'
-    const { exitCode, stdout, stderr } = await ordeal(['run', ...args.split(' '), '--out', temporaryFolder()])
+    const args =
+      '--system postgres --nodes 2 --set backends=few --set check=read-committed --time 3s --deadline 30s --json'
+    const { exitCode, stdout, stderr } = await ordeal(['run', ...args.split(' '), ...more, '--out', temporaryFolder()])
     expect(exitCode, stderr).toBe(0)
     const { errors = [] } = JSON.parse(stdout) as RunRecord
     expect(errors.filter(({ code }) => !code.startsWith('40'))).toEqual([])
+  }
+
+  it('starts with few backends, and receives only transactions that a read-only replica can run', () =>
+    expectValidRun())
+
+  // Patroni's image stands in for the official ones: it has Debian's PostgreSQL 17, and no seed.
+  it('copies its data from the primary in an image that has no initial database', async () => {
+    const { docker } = await connectEngine()
+    await expectValidRun('--image', await buildImage(docker, patroni.image(patroni.versions[0] ?? '')))
   })
 })

@@ -33,6 +33,6 @@ describe.skipIf(process.platform !== 'linux')('postgres-local', { timeout: 240_0
       env: { ...process.env, LC_ALL: 'C' },
     })
     expect([status, existsSync(join(cwd, 'postgres'))]).toEqual([1, false])
-    expect(stdout).toContain('FAILED')
+    expect(stdout).toContain('has another checksum')
   })
 })

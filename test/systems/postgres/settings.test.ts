@@ -23,7 +23,7 @@ it.each([
   [{ set: ['replica-reads=repeatable-read'] }, 'does not fit --nodes 1'],
   [{ nodes: '2', set: ['replica-reads=none'] }, 'does not fit --nodes 2'],
   [{ nodes: '2', set: ['access=upsert'] }, 'a replica cannot write'],
-  [{ nodes: '2', image: 'mine' }, 'a replica needs'],
+  [{ version: '12.22' }, 'PostgreSQL 12.22 lacks wal_keep_size'],
   [{ set: ['hold=until-released'] }, 'only a directed scenario'],
 ])('a PostgreSQL run with the options %j is refused', (options, message) => {
   expect(() => scenarioFromOptions({ system: 'postgres', ...options }, 1)).toThrow(message)
