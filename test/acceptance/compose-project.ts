@@ -14,11 +14,11 @@ import { tarball } from './support/tarball.ts'
 
 const COMPOSE = { module: 'github.com/docker/compose/v5', version: 'v5.6.0' }
 const EXAMPLE = join(ROOT, 'docs/examples/kv')
-const IMAGE = 'ordeal-acceptance/kv:latest'
+export const IMAGE = 'ordeal-acceptance/kv:latest'
 const FIVE_MINUTES_S = 300
 
 /** Like ordeal's own networks, the subnet lies in the range that is reserved for benchmarks. */
-const PROJECT = `services:
+export const PROJECT = `services:
   kv:
     image: ${IMAGE}
     environment: { PEERS: 'shop-kv-1:7100,shop-kv-2:7100,shop-kv-3:7100', QUORUM: '\${QUORUM:-no}' }
@@ -28,7 +28,7 @@ networks:
 `
 
 /** Returns the path of docker-compose, which is built from its Go module once and then cached under ~/.cache. */
-function composeProgram() {
+export function composeProgram() {
   const folder = join(homedir(), '.cache', 'ordeal-acceptance', COMPOSE.version)
   const program = join(folder, 'docker-compose')
   if (existsSync(program)) return program
@@ -41,20 +41,23 @@ function composeProgram() {
 }
 
 /** Returns the Python client exactly as the guide prints it. */
-function clientOfPage() {
+export function clientOfPage() {
   const page = readFileSync(join(ROOT, 'docs/guide/test-your-own-system.md'), 'utf8')
   return /^```py\n(.*?)^```$/ms.exec(page)[1]
+}
+
+/** Builds the image of the guide's store on the machine's own engine. */
+export function buildStore(out) {
+  const server = join(out, 'server')
+  execFileSync('go', ['build', '-o', server, join(EXAMPLE, 'server.go')], { env: { ...process.env, CGO_ENABLED: '0' } })
+  copyFileSync(join(EXAMPLE, 'Dockerfile'), join(out, 'Dockerfile'))
+  execFileSync('docker', ['build', '--quiet', '--tag', IMAGE, out], { stdio: 'ignore' })
 }
 
 function store(quorum, seeds) {
   return (out) => {
     const program = composeProgram()
-    const server = join(out, 'server')
-    execFileSync('go', ['build', '-o', server, join(EXAMPLE, 'server.go')], {
-      env: { ...process.env, CGO_ENABLED: '0' },
-    })
-    copyFileSync(join(EXAMPLE, 'Dockerfile'), join(out, 'Dockerfile'))
-    execFileSync('docker', ['build', '--quiet', '--tag', IMAGE, out], { stdio: 'ignore' })
+    buildStore(out)
     const source = tarball(out)
     const folder = join(out, 'empty')
     mkdirSync(folder)
