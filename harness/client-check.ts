@@ -14,7 +14,7 @@ import { resolveSettings } from './contracts/options.ts'
 import { requireVersion } from './contracts/require-version.ts'
 import { UsageError } from './core/errors.ts'
 import { refuseUnknown, unknownName } from './core/nearest.ts'
-import { getImages, removeDeadRuns, startContainers } from './runtime/start.ts'
+import { getImages, inLines, removeDeadRuns, startContainers } from './runtime/start.ts'
 
 export type { Finding } from './client-check/judge.ts'
 export type { Observation } from './client-check/observation.ts'
@@ -73,12 +73,14 @@ export async function checkClient(options: ClientCheckOptions): Promise<HonestyR
   refuseUnknown('checkClient()', options, OPTIONS)
   const functions = (options.functions ?? ['read', 'write']).map(functionNamed)
   const server = await serverOf(options)
-  const { view } = server
+  const { view, lost } = server
+  const signal = AbortSignal.any([options.signal ?? [], lost ?? []].flat())
+  // If the way to the server is lost, the client's errors say nothing about the client.
   try {
     return await checkHonesty(
       { server: server.address, functions, open: options.open, ...(view !== undefined && { view }) },
-      { ...options, onTrial: (f, mode) => options.onProgress?.(`${f}, ${mode}`) },
-    )
+      { ...options, signal, onTrial: (f, mode) => options.onProgress?.(`${f}, ${mode}`) },
+    ).finally(() => lost?.throwIfAborted())
   } finally {
     await server.stop()
   }
@@ -103,7 +105,12 @@ function functionNamed(name: string): CheckedFunction {
   throw unknownName('UNKNOWN_FUNCTION', 'function', name, valid)
 }
 
-type Server = { readonly address: string; readonly view?: ServerView; stop(): Promise<void> }
+type Server = {
+  readonly address: string
+  readonly view?: ServerView
+  readonly lost?: AbortSignal | undefined
+  stop(): Promise<void>
+}
 
 async function serverOf(options: ClientCheckOptions): Promise<Server> {
   if ((options.system === undefined) === (options.target === undefined))
@@ -127,8 +134,7 @@ async function startServer(name: string, { version, image, signal, onProgress }:
   }
   const report = onProgress ?? (() => {})
   await removeDeadRuns(report)
-  const observer = { ...(signal && { signal }), onStep: report, onMessage: report }
-  const images = await getImages(system, wanted, observer)
+  const images = await getImages(system, wanted, inLines(report, signal))
   const cluster = await startContainers(one.system, wanted, {
     directory: `client-check-${name}`,
     signal: signal ?? new AbortController().signal,
@@ -139,6 +145,7 @@ async function startServer(name: string, { version, image, signal, onProgress }:
   return {
     address: one.address(),
     view,
+    lost: cluster.lost,
     stop: async () => {
       view.close()
       await cluster.stop()

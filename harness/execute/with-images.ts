@@ -7,6 +7,8 @@ import { getImages } from '../runtime/start.ts'
 import { checkCombination } from '../scenario/check-scenario.ts'
 import type { Observer } from './observer.ts'
 
+export { getImages }
+
 type Plan = ImageChoices & Pick<Scenario, 'attached'> & Omit<Combination, 'functions'>
 
 /** `functions` are those that the clients will call. Rejects with UsageError if the server's real version rules the plan out. */

@@ -50,6 +50,8 @@ export async function removeDeadRuns(
   for (const failure of failures) onFailure(`not removed, left by a dead run: ${failure.replaceAll(/\s*\n\s*/g, ' ')}`)
 }
 
+const PROGRESS_LINE_MS = 5_000
+
 /** The errors which say that a server did not come up, for which its image may be the reason. */
 const NOT_STARTED = ['NODE_NOT_STARTED', 'NODE_DIED', 'NOT_READY']
 
@@ -75,6 +77,20 @@ export async function getImages(
   if (scenario.attached === undefined) return getClusterImages(system, scenario, observer)
   await getLinksImage(observer)
   return undefined
+}
+
+/** Returns an observer for `getImages` that writes whole lines, and so reports progress only now and then. */
+export function inLines(report: (line: string) => void, signal: AbortSignal | undefined): ImageObserver {
+  let pause = AbortSignal.timeout(PROGRESS_LINE_MS)
+  return {
+    ...(signal && { signal }),
+    onMessage: report,
+    onProgress(text) {
+      if (!pause.aborted) return
+      pause = AbortSignal.timeout(PROGRESS_LINE_MS)
+      report(text())
+    },
+  }
 }
 
 /** Builds the image of the helper containers, unless the engine has it. */

@@ -62,11 +62,11 @@ class Budget {
   }
 
   /** Stops the clock until `work` settles. */
-  async without(work: Promise<unknown>): Promise<void> {
+  async without(work: () => Promise<unknown>): Promise<void> {
     const stoppedAtMs = performance.now()
     this.#stoppedAtMs = stoppedAtMs
     try {
-      await work
+      await work()
     } finally {
       this.#startMs += performance.now() - stoppedAtMs
       this.#stoppedAtMs = undefined
@@ -98,7 +98,7 @@ export async function runShard(scheduler: Scheduler, execution: Execution, obser
     await sleep(Math.max(0, turn.startMs - budget.nowMs), undefined, { signal })
     const seen = counts[turn.cell] as typeof KEPT
     const { getImages } = cells[turn.cell] as ReadyCell
-    const images = withImages.has(turn.cell) ? Promise.resolve() : budget.without(getImages(cellObserver))
+    const images = withImages.has(turn.cell) ? Promise.resolve() : budget.without(() => getImages(cellObserver))
     // If an image cannot be got, runTurn records that as the error of this attempt.
     await images.then(
       () => withImages.add(turn.cell),

@@ -8,6 +8,7 @@ import { isLocal, type System } from '../contracts/system.ts'
 import { EnvironmentError } from '../core/errors.ts'
 import { visible } from '../core/visible.ts'
 import type { Observer } from '../execute/observer.ts'
+import { inLines } from '../runtime/start.ts'
 import { DEFAULTS } from '../scenario/defaults.ts'
 import { duration } from '../scenario/option-values.ts'
 import type { CellOptions } from '../suite/cell-options.ts'
@@ -16,7 +17,6 @@ export const SEED = 1
 export const FAILURE_NAME = 'ScenarioFailure'
 
 const REMOVAL_MS = 120_000
-const PROGRESS_MS = 15_000
 /** Node fires a timer at once if its delay is longer than this. */
 const TIMER_MAX_MS = 2 ** 31 - 1
 /** A test gets this much extra time for starting and removing the cluster, recovery, the final reads and the check. */
@@ -64,16 +64,7 @@ export async function runInTest<Result>(
   { signal, onTestFinished }: Pick<TestContext, 'signal' | 'onTestFinished'>,
   { timeoutMs, getImages, run }: TestRun<Result>,
 ): Promise<Result> {
-  const observer = observerOfTest(signal)
-  let pause = AbortSignal.timeout(PROGRESS_MS)
-  await getImages({
-    ...observer,
-    onProgress(text) {
-      if (!pause.aborted) return
-      pause = AbortSignal.timeout(PROGRESS_MS)
-      observer.onMessage?.(text())
-    },
-  })
+  await getImages(inLines(printLine, signal))
   const timeUp = AbortSignal.timeout(Math.min(timeoutMs, TIMER_MAX_MS))
   const timedOut = Promise.withResolvers<never>()
   const reject = () => timedOut.reject(new Error(`Test timed out in ${timeoutMs}ms.`))
@@ -90,10 +81,12 @@ export function failure(message: string): Error {
   return Object.assign(new Error(message), { name: FAILURE_NAME })
 }
 
-/**
- * Returns the abort signal and the message callback for a run inside a test. The callback prints warnings to stderr and
- * escapes their control characters, because they may quote the system under test.
- */
+/** Returns the abort signal for a run inside a test, and a callback that prints its warnings to stderr. */
 export function observerOfTest(signal: AbortSignal): Observer {
-  return { signal, onMessage: (line) => void process.stderr.write(`${visible(line)}\n`) }
+  return { signal, onMessage: printLine }
+}
+
+/** Escapes the control characters of the line, because it may quote the system under test. */
+function printLine(line: string): void {
+  process.stderr.write(`${visible(line)}\n`)
 }

@@ -63,6 +63,9 @@ describeWithEngine('ordeal run in containers', () => {
       expect(readFileSync(join(folder, 'nodes', node, 'server.log'), 'utf8')).toContain('etcd')
     const again = await ordeal(['check', folder, '--json'], { env: { DOCKER_HOST: 'unix:///nonexistent' } })
     expect([again.exitCode, again.stdout]).toEqual([0, readFileSync(join(folder, 'record.json'), 'utf8')])
+    const { scenario, versions, replay } = JSON.parse(again.stdout) as RunRecord
+    expect(scenario.sameImages).toEqual([expect.stringContaining(`${versions['image']?.split(' ')[0]}@sha256:`)])
+    expect(replay).toContain(`--same-image ${scenario.sameImages?.[0]}`)
   })
 
   it('loses no element in the set workload', async () => {
@@ -75,12 +78,12 @@ describeWithEngine('ordeal run in containers', () => {
     expect(setFull?.stats['stable']).toBeGreaterThan(10)
   })
 
-  it('exits with code 3 if the image is missing, and names the command that builds it', async () => {
+  it('exits with code 3 if the image is missing, and names the option that forbids pulling it', async () => {
     const args = [...RUN, '--image', 'ordeal/etcd:none', '--out', temporaryFolder()]
     const { exitCode, stderr } = await ordeal(args)
     expect(exitCode).toBe(3)
     expect(stderr).toContain("the engine has no image 'ordeal/etcd:none' (IMAGE_MISSING)")
-    expect(stderr).toContain('ordeal images build etcd')
+    expect(stderr).toContain('--get-images build (ORDEAL_GET_IMAGES) forbids pulling it')
   })
 
   it('leaves a readable history when it is killed, and ordeal clean then removes its containers', async () => {

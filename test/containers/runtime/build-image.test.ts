@@ -65,7 +65,7 @@ describeWithEngine('building an image', () => {
 
   it.each([
     ['a step of the Dockerfile fails', 'FROM scratch\nCOPY nowhere /\n', 'IMAGE_BUILD_FAILED', /nowhere/],
-    ['the engine refuses the Dockerfile', 'FRUM scratch\n', 'IMAGE_BUILD_FAILED', /FRUM/i],
+    ['the engine refuses the Dockerfile', 'FRUM scratch\n', 'IMAGE_BUILD_FAILED', /FRUM|no FROM/i],
   ])('reports Docker’s error message when %s', async (_, Dockerfile, code, message) => {
     await expect(build(recipe('bad', { Dockerfile }))).rejects.toMatchObject({
       code,

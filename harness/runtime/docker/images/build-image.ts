@@ -11,7 +11,7 @@ import type { Readable } from 'node:stream'
 import dockerignore from '@balena/dockerignore'
 import type Docker from 'dockerode'
 import type { ImageRecipe } from '../../../contracts/container-system.ts'
-import { EnvironmentError, messageOf, UsageError } from '../../../core/errors.ts'
+import { EnvironmentError, messageOf } from '../../../core/errors.ts'
 import { undoLater } from '../cleanup.ts'
 import { packageRoot } from '../package-root.ts'
 import { makeTemporaryFolder } from '../temporary-folders.ts'
@@ -25,6 +25,7 @@ import { pullImage } from './pull-image.ts'
 import { tarOf } from './tar-of.ts'
 import { Transcript } from './transcript.ts'
 import { labelStages } from './unused-images.ts'
+import { withHint } from './with-hint.ts'
 
 export type BuildOptions = {
   /** Receives the build's progress, one line at a time. */
@@ -58,6 +59,8 @@ export async function buildImage(docker: Docker, recipe: ImageRecipe, options: B
       const buildargs = { VERSION: recipe.version, ...(base && { BASE: base }) }
       // Another process may have built the image meanwhile, and its cluster may already run on it.
       if (!(await isDone())) await build(docker, tag, tarOf(context), { buildargs, nocache: !!renewed }, options)
+    } catch (error) {
+      throw error instanceof EnvironmentError ? withHint(error, ...notPulled) : error
     } finally {
       await removeWorkspace()
     }
@@ -128,23 +131,23 @@ async function assemble(
   return context
 }
 
-/** A user's folder to build. `name` goes into the labels of the image and its build stages. */
-type OwnFolder = { readonly folder: string; readonly dockerfile: string; readonly name: string }
+/**
+ * A user's folder to build. `text` is sent in place of its Dockerfile, and `name` goes into the labels of the image and
+ * its build stages.
+ */
+type OwnFolder = { readonly folder: string; readonly dockerfile: string; readonly text: string; readonly name: string }
 
 /**
- * Builds a user's folder, honouring its `.dockerignore` and adding only ordeal's labels. Returns the image's id,
+ * Builds a user's folder, honouring its `.dockerignore` and adding ordeal's labels. Returns the image's id,
  * because another build may take over the tag at any time.
  */
 export async function buildFolder(
   docker: Docker,
   tag: string,
-  { folder, dockerfile, name }: OwnFolder,
+  { folder, dockerfile, text, name }: OwnFolder,
   options: BuildOptions = {},
 ): Promise<string> {
-  const path = join(folder, dockerfile)
-  if (!existsSync(path)) throw new UsageError('NO_DOCKERFILE', `there is no file ${path}`)
-  const labelled = labelStages(readFileSync(path, 'utf8'), name)
-  const context = tarOf(folder, sentFrom(folder, dockerfile), { [dockerfile]: labelled })
+  const context = tarOf(folder, sentFrom(folder, dockerfile), { [dockerfile]: labelStages(text, name) })
   const id = await build(docker, tag, context, { dockerfile }, options)
   if (id === undefined) throw failed(tag, ['the engine did not report the id of the image'])
   return id

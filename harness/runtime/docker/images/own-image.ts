@@ -1,9 +1,10 @@
 /** Builds the image of a user-defined system from the user's Dockerfile. */
+import { existsSync, readFileSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import type Docker from 'dockerode'
-import { EnvironmentError } from '../../../core/errors.ts'
+import { EnvironmentError, UsageError } from '../../../core/errors.ts'
 import { buildFolder } from './build-image.ts'
-import type { FoundImage } from './get-image.ts'
+import { type FoundImage, getImage } from './get-image.ts'
 import { GET_IMAGES, imagePolicy } from './image-policy.ts'
 import { type ImageObserver, showing } from './image-progress.ts'
 
@@ -19,17 +20,39 @@ export async function buildOwnImage(
   name: string,
   observer: ImageObserver,
 ): Promise<FoundImage> {
+  if (!existsSync(dockerfile)) throw new UsageError('NO_DOCKERFILE', `there is no file ${dockerfile}`)
   if (imagePolicy().mode === 'never')
     throw new EnvironmentError('IMAGE_MISSING', `--get-images never (${GET_IMAGES}) forbids building ${dockerfile}`, {
       hint: 'Allow that with --get-images build, or name a ready image with --image.',
     })
+  const text = await withBases(docker, readFileSync(dockerfile, 'utf8'), observer)
   const tag = `ordeal-own/${name}:latest`
   const what = `building the image of ${name} from ${dockerfile}`
   observer.onStep?.(what)
-  const folder = { folder: dirname(dockerfile), dockerfile: basename(dockerfile), name }
+  const folder = { folder: dirname(dockerfile), dockerfile: basename(dockerfile), text, name }
   const { signal } = observer
   const reference = await showing(what, observer, (onProgress) =>
     buildFolder(docker, tag, folder, { onProgress, signal }),
   )
   return { reference, name: tag }
+}
+
+/**
+ * Matches a FROM instruction whose image is written out, but not a line that continues a script or a query. The engine
+ * resolves an instruction with a variable or a platform by itself.
+ */
+const FROM = /(?<!\\\s*)^([ \t]*FROM[ \t]+)(\w[\w.:/@-]*)(?=([ \t]+AS[ \t]+\S+)?[ \t]*$)/gim
+const STAGE = /^[ \t]*FROM\s.*\sAS[ \t]+(\S+)/gim
+
+/**
+ * Gets the images that a Dockerfile is based on, and returns its text with their names in the engine. Otherwise the
+ * engine would pull them during the build, without the mirror, the user's credentials or regard for --get-images.
+ */
+async function withBases(docker: Docker, text: string, observer: ImageObserver): Promise<string> {
+  const notImages = ['scratch', ...[...text.matchAll(STAGE)].map(([, stage = '']) => stage.toLowerCase())]
+  const references = new Map<string, string>()
+  for (const [, , base = ''] of text.matchAll(FROM))
+    if (!notImages.includes(base.toLowerCase()))
+      references.set(base, (await getImage(docker, { title: base, published: base }, observer)).reference)
+  return text.replaceAll(FROM, (_, from: string, base: string) => `${from}${references.get(base) ?? base}`)
 }

@@ -90,7 +90,7 @@ describe('ordeal guarantees refuses', () => {
     [['--system', 'raft-kv', '--seed', '-1'], 'BAD_OPTION', 'seed'],
     [['--system', 'raft-kv', '--version', '3.5.16'], 'SIMULATED', 'raft-kv is simulated'],
     [['--system', 'raft-kv', 'watch-from-future-revision'], 'NOT_ON_SYSTEM', 'it is about etcd'],
-    [['--version', '3.5.61'], 'UNKNOWN_VERSION', '3.5.16'],
+    [['--version', 'v3.5.16'], 'UNKNOWN_VERSION', '3.5.16'],
     [['--system', 'etdc'], 'UNKNOWN_SYSTEM', 'etcd'],
     [['--repeat', '0'], 'BAD_OPTION', 'repeat'],
     [['--repeat', 'twice'], 'BAD_OPTION', 'repeat'],

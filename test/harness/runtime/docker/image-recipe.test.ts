@@ -71,7 +71,7 @@ describe('the package root', () => {
 describe('required tools', () => {
   it('are found on the search path', () => {
     expect(() => requireTools(['sh', 'tar'], 'a test')).not.toThrow()
-    expect(() => requireTools([], 'a test', '')).not.toThrow()
+    expect(() => requireTools([], 'a test')).not.toThrow()
   })
 
   it('are named in the error when they are missing', () => {

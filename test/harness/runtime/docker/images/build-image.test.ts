@@ -1,12 +1,15 @@
-/** Tests a signal that arrives while an image's prepare script is running. */
+/** Tests an interruption that comes while an image's prepare script is running. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { join, relative } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
+import { connectEngine } from '../../../../../harness/runtime/docker/engine/engine.ts'
+import { buildImage } from '../../../../../harness/runtime/docker/images/build-image.ts'
 import { packageRoot } from '../../../../../harness/runtime/docker/package-root.ts'
 import { lookAt } from '../../../../../harness/runtime/docker/process-identity.ts'
+import { ImageEngine, recipeWith } from '../../../../support/image-engine.ts'
 import { temporaryFolder } from '../../../../support/ordeal-command.ts'
 
 const sourceOf = (file: string) =>
@@ -25,7 +28,7 @@ it('SIGTERM during an image build ends the prepare script and its children, and 
   const writes = `while true; do mkdir -p "$2/more"; date > "$2/more/file"; done`
   writeFileSync(join(recipe, 'prepare'), `(${writes}) & echo $! > ${pids}; echo $$ >> ${pids}; echo begun; wait`)
   const socketPath = join(folder, 'engine.sock')
-  const engine = createServer((_, response) => response.writeHead(404).end('{"message":"no such image"}'))
+  const engine = createServer(({ url }, response) => response.writeHead(url === '/version' ? 200 : 404).end('{}'))
   await once(engine.listen(socketPath), 'listening')
   onTestFinished(() => {
     engine.closeAllConnections()
@@ -54,4 +57,14 @@ it('SIGTERM during an image build ends the prepare script and its children, and 
   expect(await once(child, 'exit'), output).toEqual([143, null])
   expect(running.map(lookAt)).toEqual(['none', 'none'])
   expect(existsSync(temporary) && readdirSync(temporary)).toEqual([])
+})
+
+it('an aborted build ends its prepare script, and rejects with the reason', async () => {
+  const { builds } = await ImageEngine.start()
+  const abort = new AbortController()
+  const onProgress = (line: string) => line === 'begun' && abort.abort(new Error('enough'))
+  const { docker } = await connectEngine()
+  const building = buildImage(docker, recipeWith('echo begun; sleep 600'), { onProgress, signal: abort.signal })
+  await expect(building).rejects.toThrow('enough')
+  expect(builds).toEqual([])
 })

@@ -1,66 +1,55 @@
-import { once } from 'node:events'
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
-import { createServer } from 'node:http'
 import { dirname, join } from 'node:path'
-import { text } from 'node:stream/consumers'
-import { expect, it, onTestFinished, vi } from 'vitest'
-import { ownImage } from '../../../../../harness/runtime/docker/images/own-image.ts'
+import { expect, it } from 'vitest'
+import { connectEngine } from '../../../../../harness/runtime/docker/engine/engine.ts'
+import { buildOwnImage } from '../../../../../harness/runtime/docker/images/own-image.ts'
+import { ImageEngine } from '../../../../support/image-engine.ts'
 import { temporaryFolder } from '../../../../support/ordeal-command.ts'
 
-/**
- * Starts a fake engine that builds images. An image's id derives from its content, and each tag points to the newest
- * build.
- */
-async function buildingEngine() {
-  const ids = new Map<string, string>()
-  const archives: string[] = []
-  const server = createServer(async (request, response) => {
-    const { pathname, searchParams } = new URL(request.url ?? '', 'http://engine')
-    if (pathname !== '/build') return response.end('{"Version":"1","ApiVersion":"1.41"}')
-    const archive = await text(request)
-    const id = `sha256:${/branch [ab]/.exec(archive)?.[0].replace(' ', '-')}`
-    ids.set(searchParams.get('t') ?? '', id)
-    archives.push(archive)
-    response.end(`{"stream":"Step 1/1"}\n{"aux":{"ID":"${id}"}}\n{"stream":"Successfully built"}\n`)
-  })
-  const path = join(temporaryFolder(), 'engine.sock')
-  await once(server.listen(path), 'listening')
-  vi.stubEnv('DOCKER_HOST', `unix://${path}`)
-  onTestFinished(() => {
-    server.close()
-    server.closeAllConnections()
-    vi.unstubAllEnvs()
-  })
-  return { ids, archives }
+function dockerfileOf(text: string): string {
+  const path = join(temporaryFolder(), 'Dockerfile')
+  writeFileSync(path, text)
+  return path
 }
 
-function branch(name: string): string {
-  const folder = join(temporaryFolder(), name)
-  mkdirSync(folder)
-  writeFileSync(join(folder, 'Dockerfile'), `FROM scratch\nLABEL code="branch ${name}"\n`)
-  return join(folder, 'Dockerfile')
+async function build(dockerfile: string) {
+  return buildOwnImage((await connectEngine()).docker, { dockerfile }, 'mykv', {})
 }
 
 it('two branches that share an image tag each get the image that was built from their own code', async () => {
-  const { ids, archives } = await buildingEngine()
-  const build = (name: string) => ownImage({ name: 'mykv', ownImage: { dockerfile: branch(name) } }, () => {})
-  const [a, b] = [await build('a'), await build('b')]
-  expect(ids.get('ordeal-own/mykv:latest')).toBe('sha256:branch-b')
-  expect([a, b]).toEqual([
-    { reference: 'sha256:branch-a', name: 'ordeal-own/mykv:latest' },
-    { reference: 'sha256:branch-b', name: 'ordeal-own/mykv:latest' },
-  ])
-  expect(archives[0]).toContain('FROM scratch\nLABEL ordeal.image=mykv\nLABEL code="branch a"\n')
+  const { images, builds } = await ImageEngine.start()
+  const idOfTag = () => images.get('ordeal-own/mykv:latest')?.Id
+  const [a, first] = [await build(dockerfileOf('FROM scratch\nLABEL code=a\n')), idOfTag()]
+  const [b, second] = [await build(dockerfileOf('FROM scratch\nLABEL code=b\n')), idOfTag()]
+  expect(first).not.toBe(second)
+  expect([a, b]).toEqual([first, second].map((reference) => ({ reference, name: 'ordeal-own/mykv:latest' })))
+  expect(builds[0]?.archive).toContain('FROM scratch\nLABEL ordeal.image=mykv\nLABEL code=a\n')
 })
 
 it('a build context includes a symlink to a folder, but not the files below the symlink', async () => {
-  const { archives } = await buildingEngine()
-  const dockerfile = branch('a')
+  const { builds } = await ImageEngine.start()
+  const dockerfile = dockerfileOf('FROM scratch\n')
   const runs = join(dirname(dockerfile), 'runs')
   mkdirSync(join(runs, 'one'), { recursive: true })
   writeFileSync(join(runs, 'one/record.json'), '{}')
   symlinkSync('one', join(runs, 'latest'))
-  await ownImage({ name: 'mykv', ownImage: { dockerfile } }, () => {})
-  expect(archives[0]?.match(/runs[\w/.]+/g)).toEqual(expect.arrayContaining(['runs/latest', 'runs/one/record.json']))
-  expect(archives[0]).not.toContain('runs/latest/')
+  await build(dockerfile)
+  const archive = builds[0]?.archive
+  expect(archive?.match(/runs[\w/.]+/g)).toEqual(expect.arrayContaining(['runs/latest', 'runs/one/record.json']))
+  expect(archive).not.toContain('runs/latest/')
+})
+
+it('the images that a Dockerfile is based on come through the mirror, and nothing else is taken for one', async () => {
+  const { registry, pulls, builds } = await ImageEngine.start({ ORDEAL_REGISTRY_MIRROR: 'm.test' })
+  registry.set('m.test/library/node:24', 'node')
+  const lines = ['from node:24 as Build', 'RUN psql -c SELECT * \\', '  FROM jobs', 'FROM build', 'FROM scratch']
+  await build(dockerfileOf(lines.join('\n')))
+  expect(pulls.map(({ name }) => name)).toEqual(['m.test/library/node:24'])
+  expect(builds[0]?.archive).toContain('from m.test/library/node:24 as Build\n')
+})
+
+it.each(['build', 'never'])('with --get-images %s, a Dockerfile cannot make the engine pull', async (mode) => {
+  const { pulls, builds } = await ImageEngine.start({ ORDEAL_GET_IMAGES: mode })
+  await expect(build(dockerfileOf('FROM node:24\n'))).rejects.toMatchObject({ code: 'IMAGE_MISSING' })
+  expect([pulls, builds]).toEqual([[], []])
 })
