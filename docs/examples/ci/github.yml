@@ -22,7 +22,6 @@ jobs:
       - uses: actions/setup-node@v6
         with: { node-version: 24 }
       - run: npm ci
-      - run: npx ordeal images build etcd # a simulated suite needs no image
       - run: npx ordeal suite suite.yaml --out shards --exit-zero
       - uses: actions/upload-artifact@v6
         if: always()
