@@ -18,8 +18,10 @@ export async function startRegistry(folder, port = 0) {
   const storage = { filesystem: { rootdirectory: resolve(folder) } }
   const log = { level: 'error', accesslog: { disabled: true } }
   mkdirSync(folder, { recursive: true })
-  writeFileSync(config, JSON.stringify({ version: '0.1', log, storage, http: { addr: mirror } }))
-  const server = spawn('docker-registry', ['serve', config], { stdio: 'ignore' })
+  writeFileSync(config, JSON.stringify({ version: '0.1', log, storage }))
+  // The address is not in the file, so that several registries can share one folder.
+  const env = { ...process.env, REGISTRY_HTTP_ADDR: mirror }
+  const server = spawn('docker-registry', ['serve', config], { env, stdio: 'ignore' })
   await once(server, 'spawn').catch((cause) => {
     throw new Error('docker-registry is not installed. Debian has it in the package of that name.', { cause })
   })
@@ -35,7 +37,9 @@ export async function startRegistry(folder, port = 0) {
   while (!(await answers(mirror))) {
     if (server.exitCode !== null || performance.now() > endMs) {
       await stop()
-      throw new Error(`docker-registry did not start. To see why, run: docker-registry serve ${config}`)
+      throw new Error(
+        `docker-registry did not start. To see why, run: REGISTRY_HTTP_ADDR=${mirror} docker-registry serve ${config}`,
+      )
     }
     await sleep(100)
   }
