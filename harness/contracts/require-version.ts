@@ -8,6 +8,9 @@ const VERSION = /^\d[\w.-]{0,100}$/
 /**
  * Throws UsageError UNKNOWN_VERSION unless ordeal can build this version or the vendor may have published it. Only the
  * registry knows whether the vendor has.
+ * @example
+ * requireVersion(etcd, '3.6.5') // returns, although ordeal has no recipe for it
+ * requireVersion(etcd, 'newest') // throws
  */
 export function requireVersion(system: ContainerSystem, version: string): void {
   const { name, versions } = system

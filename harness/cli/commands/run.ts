@@ -77,7 +77,9 @@ function refuseTogether(options: ScenarioOptions): void {
   )
   if (given.length === 0) return
   throw new UsageError('SCENARIO_AND_OPTIONS', `a scenario file makes every choice: leave out ${given.join(', ')}`, {
-    hint: 'Only --out, --json, --verbose, --confirm and the options of this machine may go with it. To change a choice, copy the replay command and change it there.',
+    hint:
+      'Only --out, --json, --verbose, --confirm and the options of this machine may go with it.\n' +
+      'To change a choice, copy the replay command and change it there.',
     facts: { given },
   })
 }

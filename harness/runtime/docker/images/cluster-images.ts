@@ -4,7 +4,6 @@ import type { ContainerSystem, ImageSource } from '../../../contracts/container-
 import { EnvironmentError, UsageError } from '../../../core/errors.ts'
 import { nearestName } from '../../../core/nearest.ts'
 import type { Scenario } from '../../../core/scenario.ts'
-import type { ClusterOptions } from '../cluster.ts'
 import { connectEngine } from '../engine/engine.ts'
 import { getImage, type WantedImage } from './get-image.ts'
 import { imagePolicy } from './image-policy.ts'
@@ -17,7 +16,12 @@ import { withHint } from './with-hint.ts'
 
 export type ImageChoices = Pick<Scenario, 'version' | 'upgradeTo' | 'image' | 'sameImages'>
 
-export type ClusterImages = Pick<ClusterOptions, 'image' | 'version' | 'roleImages' | 'upgrade'> & {
+export type ClusterImages = {
+  readonly image: string
+  /** The version of the servers, or the name of their image if the version is unknown. */
+  readonly version: string
+  readonly roleImages: { readonly [role: string]: string }
+  readonly upgrade?: { readonly version: string; readonly image: string }
   /** The name and digest of each image, with which a later run finds the same one (same-image.ts). */
   readonly pins: readonly string[]
   /** True if the servers' image is the vendor's, and ordeal could build that version instead. */
