@@ -1,5 +1,5 @@
 # Copy into .gitlab-ci.yml of a project that has ordeal in its package.json, and a suite.yaml.
-# For a simulated suite, remove `services`, `variables`, the two commands for the image, and the word `beside`.
+# For a simulated suite, remove `services` and `variables`.
 ordeal-shard:
   image: node:24-trixie
   parallel: 4
@@ -12,9 +12,7 @@ ordeal-shard:
     DOCKER_TLS_VERIFY: "1"
   script:
     - npm ci
-    - apt-get update && apt-get install -y golang-go
-    - npx ordeal images build etcd
-    - npx ordeal beside suite suite.yaml --out shards --exit-zero
+    - npx ordeal suite suite.yaml --out shards --exit-zero
   artifacts:
     when: always
     paths: [shards]

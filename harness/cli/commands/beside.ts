@@ -30,7 +30,15 @@ export type BesideOptions = {
 }
 
 const WITH_CLIENTS = ['run', 'guarantees', 'suite', 'bisect', 'client-check', 'doctor']
-const PASSED_ON = ['GITHUB_ACTIONS', JOB_VARIABLE, ...SHARD_VARIABLES, ...COMMIT_VARIABLES, ...WORKSPACE_VARIABLES]
+const SETTINGS = ['ORDEAL_GET_IMAGES', 'ORDEAL_REGISTRY_MIRROR', 'ORDEAL_READY_LIMIT']
+const PASSED_ON = [
+  ...SETTINGS,
+  'GITHUB_ACTIONS',
+  JOB_VARIABLE,
+  ...SHARD_VARIABLES,
+  ...COMMIT_VARIABLES,
+  ...WORKSPACE_VARIABLES,
+]
 
 /** Resolves with the exit code of the command. */
 export async function beside(

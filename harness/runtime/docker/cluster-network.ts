@@ -10,7 +10,8 @@ import type { Labels } from './labels.ts'
 import { openWay, type Way } from './routes.ts'
 import { addressIn, freeSubnets, gatewayOf } from './subnets.ts'
 
-export type NetworkOptions = Omit<ClusterPlan, 'nodes' | 'peerAddresses'> & {
+export type NetworkOptions = Pick<ClusterPlan, 'run' | 'settings'> & {
+  readonly version: string
   readonly nodes: number
   readonly onProgress?: (text: string) => void
 }

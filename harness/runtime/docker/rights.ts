@@ -65,6 +65,16 @@ export const CONTAINER_KINDS = {
     },
     shares: 'processes and network of the node',
   },
+  signals: {
+    name: 'signals to a server',
+    does: 'pauses and resumes a server on an engine without a freezer, and reads the state of its threads; lives for a moment',
+    capabilities: {
+      KILL: 'sends signals to a server of any user',
+      SYS_PTRACE: 'tells the processes of the server from others by their mounts',
+    },
+    writableFolders: [],
+    shares: 'processes of the node; it has no network',
+  },
   trial: {
     name: 'trial of links',
     does: 'finds out before a run whether the kernel can make links slow and lossy; lives for a second',

@@ -8,10 +8,9 @@ import { readFile } from 'node:fs/promises'
 import { connect } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import type Docker from 'dockerode'
-import type { NodeAddress } from '../../contracts/container-system.ts'
 import { EnvironmentError } from '../../core/errors.ts'
 import { unknownName } from '../../core/nearest.ts'
-import { type Engine, traitsOf } from './engine/engine.ts'
+import type { Engine } from './engine/engine.ts'
 import { execIn } from './exec.ts'
 import { type RelayContainer, type RelayPlace, startRelay } from './tunnel/relay-container.ts'
 import { Tunnel } from './tunnel/tunnel.ts'
@@ -80,9 +79,13 @@ export async function openWay({ docker }: Pick<Engine, 'docker'>, plan: WayPlan)
 
 /** Returns true if this machine has the bridge that Docker names after the network's random id. */
 async function hasBridgeOf(network: string): Promise<boolean> {
-  // Unlike networkInterfaces(), this file also lists a bridge that has no container yet.
-  const interfaces = await readFile('/proc/net/dev', 'utf8').catch(() => '')
-  return interfaces.includes(`br-${network.slice(0, 12)}:`)
+  return (await interfaceNames()).includes(`br-${network.slice(0, 12)}`)
+}
+
+/** Unlike networkInterfaces(), this also lists a bridge that has no container yet. Outside Linux it lists nothing. */
+async function interfaceNames(): Promise<readonly string[]> {
+  const table = await readFile('/proc/net/dev', 'utf8').catch(() => '')
+  return table.match(/[^\s:]+(?=:)/g) ?? []
 }
 
 /**
@@ -101,7 +104,7 @@ async function isGatewayHere({ container }: RelayContainer, gateway: string): Pr
 }
 
 async function requireAnswer(addresses: readonly string[], port: number): Promise<void> {
-  if ((await Promise.all(addresses.map((address) => answersAt({ address }, port)))).includes(true)) return
+  if ((await Promise.all(addresses.map((address) => answersAt(address, port)))).includes(true)) return
   throw new EnvironmentError('NODES_UNREACHABLE', 'this machine cannot reach the addresses of containers', {
     hint: 'ORDEAL_TUNNEL=never forbids the tunnel that ordeal would open. Unset it, or make a route to the nodes.',
     facts: { nodes: addresses },
@@ -109,7 +112,7 @@ async function requireAnswer(addresses: readonly string[], port: number): Promis
 }
 
 /** Resolves with true if the node answers on this port. A refused connection counts as an answer. */
-function answersAt({ address }: Pick<NodeAddress, 'address'>, port: number): Promise<boolean> {
+function answersAt(address: string, port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ host: address, port, timeout: ANSWER_MS })
     const end = (isAnswered: boolean) => {
@@ -146,14 +149,7 @@ async function whyNotDirect(docker: Docker, traits: Engine['traits']): Promise<s
   if (traits.isRemote) return 'the engine is remote'
   if (traits.isVirtual) return 'the engine runs in a virtual machine'
   if (traits.isRootless) return 'the engine is rootless'
-  // In a container that was given the engine's socket, the engine is local but its bridges are out of sight.
-  const hasBridge = /^\s*(docker|podman|cni-podman)\d+:/m.test(await readFile('/proc/net/dev', 'utf8').catch(() => ''))
-  return hasBridge || traits.name.startsWith('Podman') ? undefined : 'the engine’s networks are not on this machine'
-}
-
-/** Returns why clients can neither reach the nodes directly nor use a tunnel. */
-export async function whyUnreachable(docker: Docker, _machine: unknown) {
-  const traits = traitsOf(docker)
-  const expected = traits && (await expectedWay({ docker, traits }))
-  return expected?.way === 'own route' ? { reason: expected.sentence, hint: 'unset ORDEAL_TUNNEL' } : undefined
+  // Podman has no bridge until a container needs one. Docker always has one, unless ordeal itself runs in a container.
+  const isHere = traits.name.startsWith('Podman') || (await interfaceNames()).includes('docker0')
+  return isHere ? undefined : 'the engine’s networks are not on this machine'
 }

@@ -6,10 +6,12 @@
 import type Docker from 'dockerode'
 import { messageOf } from '../../../core/errors.ts'
 import { type CpuLimit, cpuLimitOf } from '../cpu-limit.ts'
+import { traitsOf } from '../engine/engine.ts'
 import { statusOf, tolerating } from '../engine/engine-errors.ts'
 import { type ExecResult, execIn } from '../exec.ts'
 import type { Labels } from '../labels.ts'
 import { cpuUpdate } from '../ports/cpu-port.ts'
+import { resumeProcesses } from '../ports/stop-signals.ts'
 import { removeCluster } from '../reaper.ts'
 import { CONTAINER_KINDS } from '../rights.ts'
 import { runOnce } from '../run-once.ts'
@@ -59,6 +61,8 @@ async function restoreOne(docker: Docker, attachment: Attachment, attached: Atta
   const { State, HostConfig } = await server.inspect()
   if (State.Paused) await server.unpause()
   else if (!State.Running) await tolerating([304], server.start())
+  else if (traitsOf(docker)?.canFreeze === false)
+    await resumeProcesses(server, { image: attachment.helperImage, labels: attachment.labels })
   if (JSON.stringify(cpuLimitOf(HostConfig)) !== JSON.stringify(attached.ownCpu))
     await server.update(cpuUpdate(attached.ownCpu, undefined))
   if (attachment.hasClocks) await restoreClocks(server)

@@ -36,6 +36,7 @@ export async function startRelay(docker: Docker, { image, labels, network }: Rel
     User: '65534:65534',
     OpenStdin: true,
     StdinOnce: true,
+    StopTimeout: 0, // As process 1 the relay ignores SIGTERM, for whose effect Podman would wait.
     HostConfig: { ...hostRights(CONTAINER_KINDS.relay), NetworkMode: network, LogConfig: { Type: 'none', Config: {} } },
   })
   const streams = { stdin: true, stdout: true, stderr: true }
