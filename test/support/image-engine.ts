@@ -91,7 +91,7 @@ export class ImageEngine {
     const send = (event: object) => response.write(`${JSON.stringify(event)}\r\n`)
     send({ status: `Pulling from ${repository}`, id: tag })
     for (const current of [1e6, 2e6, 3e6]) {
-      await sleep(this.pauseMs)
+      await sleep(this.pauseMs, undefined, { ref: false })
       send({ status: 'Downloading', id: 'layer', progressDetail: { current } })
     }
     if (content === 'broken') send({ error: 'unexpected EOF' })

@@ -76,8 +76,8 @@ function failureOf(error: unknown): PullFailure {
  */
 async function credentialsFor(docker: Docker, registry: string | undefined): Promise<object | undefined> {
   try {
-    const { getAuthConfig } = await import('testcontainers/build/container-runtime/auth/get-auth-config.js')
     const server = registry ?? ((await docker.info()) as { readonly IndexServerAddress?: string }).IndexServerAddress
+    const { getAuthConfig } = await import('testcontainers/build/container-runtime/auth/get-auth-config.js')
     return server ? await getAuthConfig(server) : undefined
   } catch {
     return undefined

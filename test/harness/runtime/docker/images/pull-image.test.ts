@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { connectEngine } from '../../../../../harness/runtime/docker/engine/engine.ts'
 import { mirrored } from '../../../../../harness/runtime/docker/images/image-name.ts'
 import { imagePolicy } from '../../../../../harness/runtime/docker/images/image-policy.ts'
@@ -23,9 +23,15 @@ describe('a pull', () => {
     const engine = await ImageEngine.start()
     const { docker } = await connectEngine()
     engine.registry.set('slow.test/a:1', 'a')
-    engine.pauseMs = 800
+    engine.pauseMs = 20
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+    onTestFinished(() => void vi.useRealTimers())
     const lines: string[] = []
-    const options = { onProgress: (line: string) => lines.push(line), answerMs: 2_000 }
+    const onProgress = (line: string) => {
+      lines.push(line)
+      if (line.endsWith('received')) vi.advanceTimersByTime(600)
+    }
+    const options = { onProgress, answerMs: 1_000 }
     expect(await pullImage(docker, 'slow.test/a:1', options)).toBeUndefined()
     expect(lines.slice(-2)).toEqual(['2 MB received', '3 MB received'])
   })
@@ -34,7 +40,7 @@ describe('a pull', () => {
     const engine = await ImageEngine.start()
     const { docker } = await connectEngine()
     engine.registry.set('slow.test/a:1', 'a')
-    engine.pauseMs = 200
+    engine.pauseMs = 50_000
     const abort = new AbortController()
     const options = { onProgress, onAnswer: () => abort.abort(new Error('enough')), signal: abort.signal }
     await expect(pullImage(docker, 'slow.test/a:1', options)).rejects.toThrow('enough')
