@@ -1,17 +1,35 @@
 /**
  * Starts rootless Docker and Podman beside the machine's own engine, each with its data in a folder of its own. It needs
- * root and Debian's packages docker.io, rootlesskit, slirp4netns, uidmap, podman, netavark and aardvark-dns.
+ * root, Docker, and Debian's packages rootlesskit, slirp4netns, uidmap, podman, netavark and aardvark-dns.
  *
- * Both engines would use 10.0.0.0/8 by default, so all their subnets are set to lie in 198.18.0.0/15.
+ * Both engines would use private address ranges by default, so all their subnets are set to lie in 198.18.0.0/15.
  */
 import { execFileSync, spawn, spawnSync } from 'node:child_process'
-import { chmodSync, chownSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  chownSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 
 const USER = 'ordeal-test'
-const PATH = '/usr/share/docker.io/contrib:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin'
+/** Debian keeps dockerd-rootless.sh in a folder that is not on the PATH. */
+const PATH = [
+  ...globSync('/usr/share/docker*/contrib'),
+  '/usr/local/bin',
+  '/usr/sbin',
+  '/usr/bin',
+  '/sbin',
+  '/bin',
+].join(':')
 const START_MS = 60_000
 
 /** Creates the ordinary user if it is missing. `remove` deletes it only if this call created it. */

@@ -83,7 +83,7 @@ async function runScript(
     const { exitCode, stdout, stderr } = await runOnce(engineOf(server), {
       ...helper,
       command: ['bash', '-c', [COUNT, SCRIPTS[script], 'echo $stopped $running'].join('\n')],
-      rights: CONTAINER_KINDS.command,
+      rights: CONTAINER_KINDS.signals,
       place: { PidMode: `container:${server.id}`, NetworkMode: 'none' },
       deadlineMs: DEADLINE_MS,
     })
