@@ -148,7 +148,7 @@ export async function startCluster(system: ContainerSystem, options: ClusterOpti
     )
   } catch (error) {
     await stop().catch(() => {}) // Report the error that prevented the start, not a cleanup error.
-    throw error
+    throw network?.way.lost.reason ?? error
   }
 }
 

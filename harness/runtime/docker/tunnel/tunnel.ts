@@ -17,6 +17,7 @@ import type { Relay } from './relay.ts'
 
 /** Linux gives up a connection attempt after this time. */
 const CONNECT_MS = 127_000
+const ACCEPT_MS = 1_000
 
 export class Tunnel implements Route, PeerTunnel {
   readonly port: number
@@ -67,9 +68,7 @@ export class Tunnel implements Route, PeerTunnel {
         return proceed(connectError(code, target))
       }
       proceed()
-      const { localPort } = socket
-      this.#expected.set(localPort, channel)
-      channel.once('close', () => this.#expected.get(localPort) === channel && this.#expected.delete(localPort))
+      this.#expect(socket, channel)
     })
   }
 
@@ -95,6 +94,17 @@ export class Tunnel implements Route, PeerTunnel {
     this.#server.close()
     for (const entrance of await Promise.allSettled(this.#entrances.values()))
       if (entrance.status === 'fulfilled') entrance.value.close()
+  }
+
+  #expect(socket: Socket, channel: Channel): void {
+    const { localPort } = socket
+    const isExpected = () => this.#expected.get(localPort) === channel
+    this.#expected.set(localPort, channel)
+    channel.once('close', () => isExpected() && this.#expected.delete(localPort))
+    // A connection that is reset before it is accepted has no port any more, so it is never paired.
+    socket.once('close', () => {
+      if (isExpected()) setTimeout(() => isExpected() && channel.destroy(), ACCEPT_MS).unref()
+    })
   }
 
   /** Serves only the sockets that `connect` has announced, so no other process can use the shared port. */
