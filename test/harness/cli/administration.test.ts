@@ -22,7 +22,7 @@ it.each<[ScenarioOptions, string]>([
   [{ upgradeTo: '3.5.36' }, 'one minor version at a time'],
   [{ upgradeTo: '3.7.4', nemesis: 'kill' }, 'has no effect'],
   [{ upgradeTo: '3.7.4', nemesis: 'upgrade,members' }, 'exclude each other'],
-  [{ upgradeTo: '3.7.4', image: 'mine' }, 'its own images'],
+  [{ upgradeTo: '3.7.4', image: 'mine' }, 'in a named version'],
   [{ system: 'raft-kv' }, 'cannot upgrade raft-kv'],
 ])('refuses an upgrade with %j', (options, message) => {
   expect(() => scenario(options)).toThrow(message)

@@ -117,7 +117,7 @@ describe('ordeal suite', { timeout: 300_000 }, () => {
           ?.join('\n') ?? '',
       ),
     )
-    expect(await Promise.all(lines.map(commandProblem))).toEqual(Array(6).fill(undefined))
+    expect(await Promise.all(lines.map(commandProblem))).toEqual(Array(4).fill(undefined))
   })
 })
 
