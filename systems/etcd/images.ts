@@ -52,7 +52,7 @@ export function image(version: string): ImageRecipe {
 }
 
 /**
- * etcd's releases are pushed to gcr.io, and copied to registry.k8s.io, which lacks most of the older ones. The project
+ * etcd's releases are pushed to Google's registry, and copied to that of Kubernetes, which lacks most older ones. The project
  * plans to use only the second from 3.8 on (etcd-io/etcd#20928). Neither keeps a current tag for a minor version.
  */
 export function vendorImage(version: string): string | undefined {
