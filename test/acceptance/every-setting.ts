@@ -37,7 +37,10 @@ const nameOf = (pair) => pair.split('=')[0]
 function workloadFor({ system, nodes, workloads }, version, set) {
   return workloads.find((workload) => {
     try {
-      return scenarioFromOptions({ system: system.name, version, nodes: String(nodes), workload, set }, 1)
+      return scenarioFromOptions(
+        { system: system.name, version, nodes: String(nodes), workload, nemesis: 'none', set },
+        1,
+      )
     } catch (error) {
       if (error.code === 'NOT_TOGETHER') return false
       throw error
