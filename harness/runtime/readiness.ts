@@ -4,7 +4,7 @@
 import type { NodeAddress } from '../contracts/container-system.ts'
 import { parseDurationMs } from '../core/duration.ts'
 import { EnvironmentError, messageOf, PluginError, UsageError } from '../core/errors.ts'
-import { Patience } from '../core/patience.ts'
+import { Patience } from './patience.ts'
 
 export type ReadinessQuestions = {
   /** Resolves if the node answers, and otherwise rejects or hangs. */

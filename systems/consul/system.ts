@@ -17,7 +17,8 @@ export const consul: ContainerSystem = {
   options: {
     reads: {
       summary:
-        'consistent: the leader asks a quorum before it answers; default: the leader answers without asking a quorum; stale: any server answers from its own copy',
+        'consistent: the leader asks a quorum before it answers; default: the leader answers without asking a quorum; ' +
+        'stale: any server answers from its own copy',
       values: ['consistent', 'default', 'stale'],
       default: 'consistent',
     },

@@ -5,11 +5,15 @@
 import { CASES as allFaults } from './all-faults/cases.ts'
 import { CASES as ciSuites } from './ci-suites/cases.ts'
 import { CASES as composeProject } from './compose-project.ts'
+import { CASES as consul } from './consul.ts'
 import { CASES as coordination } from './coordination.ts'
 import { CASES as elections } from './elections.ts'
 import { CASES as etcdBugs } from './etcd-bugs.ts'
 import { CASES as etcdMembers } from './etcd-members.ts'
 import { CASES as etcdTransactions } from './etcd-transactions.ts'
+import { CASES as everyEngine } from './every-engine.ts'
+import { CASES as everySetting } from './every-setting.ts'
+import { CASES as firstStart } from './first-start.ts'
 import { CASES as installation } from './installation.ts'
 import { CASES as isolation } from './isolation/cases.ts'
 import { CASES as kafka } from './kafka/cases.ts'
@@ -22,6 +26,7 @@ import { CASES as registerRuns } from './register-runs.ts'
 import { CASES as sharedHost } from './shared-host/cases.ts'
 import { CASES as simulator } from './simulator/cases.ts'
 import { CASES as sql } from './sql.ts'
+import { CASES as vendorImages } from './vendor-images/cases.ts'
 import { CASES as wallClocks } from './wall-clocks/cases.ts'
 import { CASES as watches } from './watches.ts'
 
@@ -29,11 +34,15 @@ export const SUITES = {
   'all-faults': allFaults,
   'ci-suites': ciSuites,
   'compose-project': composeProject,
+  consul,
   coordination,
   elections,
   'etcd-bugs': etcdBugs,
   'etcd-members': etcdMembers,
   'etcd-transactions': etcdTransactions,
+  'every-engine': everyEngine,
+  'every-setting': everySetting,
+  'first-start': firstStart,
   installation,
   isolation,
   kafka,
@@ -46,6 +55,7 @@ export const SUITES = {
   'shared-host': sharedHost,
   simulator,
   sql,
+  'vendor-images': vendorImages,
   'wall-clocks': wallClocks,
   watches,
 }

@@ -127,6 +127,9 @@ describe('the bans on source code', () => {
       // git grep exits with 1 when nothing matches.
       if ((error as { status?: number }).status !== 1) throw error
     }
-    expect(hits.replaceAll(/^.*docker\.io (iptables|nftables|mmdebstrap|is |by ).*$\n?/gm, '')).toBe('')
+    // docker.io is also the name of Debian's package, and etcd's own images cannot be named without their registry.
+    const allowed =
+      /^.*(docker\.io(,| iptables| nftables| mmdebstrap| is | by |\/contrib)|gcr\.io\/etcd-development).*$\n?/gm
+    expect(hits.replaceAll(allowed, '')).toBe('')
   })
 })

@@ -47,9 +47,12 @@ async function wrongCommands(page: Page): Promise<readonly string[]> {
   )
 }
 
-/** Matches folders of a particular machine, and remarks on who or what wrote the project. Neither belongs in the docs. */
+/**
+ * Matches folders of a particular machine, and remarks on who or what wrote the project. Neither belongs in the docs.
+ * `agent/` is a folder of Consul's source.
+ */
 const PRIVATE =
-  /(^|[\s`'"(=])\/(home|root|work|tmp|Users|opt|mnt)\/|\b(AI|LLM|chatbot|(coding |sub)?agents?|(this|last|next|earlier|previous|working) sessions?)\b/
+  /(^|[\s`'"(=])\/(home|root|work|tmp|Users|opt|mnt)\/|\b(AI|LLM|chatbot|(coding |sub)?agents?(?!\/)|(this|last|next|earlier|previous|working) sessions?)\b/
 
 describe('the docs', () => {
   it.each(PAGES)('$path: every relative link points to an existing file and heading', (page) => {

@@ -80,7 +80,8 @@ export const IMPORT_TABLE: readonly ImportRow[] = [
   { of: 'harness/runtime/holders/', may: [CORE, CONTRACTS, 'node:timers/promises'] },
   { of: 'harness/runtime/own-keys.ts', may: [CORE, CONTRACTS, 'node:crypto'] },
   { of: 'harness/runtime/takes-connections.ts', may: [CORE, 'node:'] },
-  { of: 'harness/runtime/readiness.ts', may: [CORE, CONTRACTS] },
+  { of: 'harness/runtime/patience.ts', may: [] },
+  { of: 'harness/runtime/readiness.ts', may: [CORE, CONTRACTS, 'harness/runtime/patience.ts'] },
   { of: 'harness/runtime/route-table.ts', may: [CORE, 'node:net'] },
   { of: 'harness/command-client/', may: [CORE, CONTRACTS, 'node:'] },
   {

@@ -26,7 +26,7 @@ export function standIn(system, version = system.versions[0]) {
 }
 
 /** These are the stand-ins for all that `npm start` pulls. */
-export const USUAL_STAND_INS = [
+const USUAL_STAND_INS = [
   {
     name: DEBIAN_BASE.published,
     layout: 'debian',

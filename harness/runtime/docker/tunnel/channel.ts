@@ -102,7 +102,7 @@ export class Channel extends Duplex {
 }
 
 /** Resets the socket's connection. Node cannot do that while it is sending its FIN or still connecting. */
-export function reset(socket: Socket): void {
+function reset(socket: Socket): void {
   if (socket.destroyed) return
   if (socket.writableEnded || socket.connecting) socket.destroy()
   else socket.resetAndDestroy()

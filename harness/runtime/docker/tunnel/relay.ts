@@ -143,7 +143,7 @@ export class Relay {
   }
 }
 
-export function tunnelBroken(why: string): EnvironmentError {
+function tunnelBroken(why: string): EnvironmentError {
   return new EnvironmentError('TUNNEL_BROKEN', `the tunnel to the nodes failed: ${why}`, {
     hint: 'This says nothing about the system under test. Check the engine with `ordeal doctor`, and run again.',
   })
