@@ -10,6 +10,8 @@ type Flag = {
   readonly text: string
   /** The oldest release from which all have the flag. It is absent if 3.4.0 has it. */
   readonly since?: string
+  /** The setting has its main effect without this flag, so older releases run without it and do not refuse the setting. */
+  readonly isOptional?: true
   /** Up to 3.5 the name begins with `experimental-`. etcd 3.6 accepts either name but not both, and 3.7 only the short one. */
   readonly wasExperimental?: true
 }
@@ -17,6 +19,7 @@ type Flag = {
 const keptForFollowers = (entries: number): Flag => ({
   text: `snapshot-catchup-entries=${entries}`,
   since: '3.5.14',
+  isOptional: true,
   wasExperimental: true,
 })
 
@@ -25,7 +28,6 @@ const FLAGS: { readonly [setting: string]: readonly Flag[] } = {
   'fsync=off': [{ text: 'unsafe-no-fsync', since: '3.4.10' }],
   'snapshots=often': [{ text: 'snapshot-count=100' }, keptForFollowers(10)],
   'snapshots=constantly': [{ text: 'snapshot-count=10' }, keptForFollowers(5)],
-  'snapshots=long-log': [{ text: 'snapshot-count=10' }],
   'backend-commits=rare': [{ text: 'backend-batch-interval=1m' }],
   'elections=slow': [{ text: 'election-timeout=3000' }],
   'elections=fast': [{ text: 'election-timeout=300' }, { text: 'heartbeat-interval=30' }],
@@ -33,16 +35,29 @@ const FLAGS: { readonly [setting: string]: readonly Flag[] } = {
   'compaction=slow': [{ text: 'compaction-batch-limit=1', wasExperimental: true }],
 }
 
-/** Returns the flags that these settings need, each with the setting that asks for it, such as 'fsync=off'. */
-export function flagsOf(settings: Settings): readonly (Flag & { readonly setting: string })[] {
+function flagsOf(settings: Settings): readonly (Flag & { readonly setting: string })[] {
   return Object.entries(settings)
     .map((pair) => pair.join('='))
     .flatMap((setting) => (FLAGS[setting] ?? []).map((flag) => ({ ...flag, setting })))
+}
+
+function lacks(version: string | undefined, { since }: Flag): boolean {
+  return since !== undefined && isBefore(version, since)
+}
+
+/** Returns the first setting, such as 'fsync=off', that this version is too old for. */
+export function lackingSetting(
+  settings: Settings,
+  version: string | undefined,
+): (Flag & { readonly setting: string }) | undefined {
+  return flagsOf(settings).find((flag) => !flag.isOptional && lacks(version, flag))
 }
 
 /** Returns the command-line words for these settings. A server of unknown version gets the newest names. */
 export function spelledFlags(settings: Settings, version: string | undefined): readonly string[] {
   // Builds from before 3.6.0 call themselves 3.6.0-alpha.0 and lack the short names, so all of 3.6 gets the long ones.
   const prefix = isBefore(version, '3.7') ? 'experimental-' : ''
-  return flagsOf(settings).map(({ text, wasExperimental }) => `--${wasExperimental ? prefix : ''}${text}`)
+  return flagsOf(settings)
+    .filter((flag) => !(flag.isOptional && lacks(version, flag)))
+    .map(({ text, wasExperimental }) => `--${wasExperimental ? prefix : ''}${text}`)
 }

@@ -16,8 +16,8 @@ export const options = {
   snapshots: {
     summary:
       'rare: as etcd does it by default; often: after 100 entries, 10 kept, so a node that was away gets a snapshot; constantly: after 10, 5 kept; ' +
-      'long-log: after 10, the usual 5000 kept; often and constantly need 3.5.14 or later',
-    values: ['rare', 'often', 'constantly', 'long-log'],
+      'releases before 3.5.14 always keep 5000',
+    values: ['rare', 'often', 'constantly'],
     default: 'rare',
   },
   'backend-commits': {

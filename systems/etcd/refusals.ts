@@ -3,7 +3,7 @@ import type { Settings } from '../../harness/contracts/options.ts'
 import type { Combination, Refusal } from '../../harness/contracts/system-facts.ts'
 import { isBefore } from '../version-order.ts'
 import { upgradeRefusal } from './admin/minor-version.ts'
-import { flagsOf } from './flags.ts'
+import { lackingSetting } from './flags.ts'
 
 export function refuses(combination: Combination): Refusal | undefined {
   const { version, upgradeTo, settings } = combination
@@ -13,7 +13,7 @@ export function refuses(combination: Combination): Refusal | undefined {
 function versionRefusal(version: string | undefined, settings: Settings): Refusal | undefined {
   if (isBefore(version, '3.4'))
     return { message: `etcd ${version} lacks flags that ordeal starts every node with`, hint: 'Take 3.4 or later.' }
-  const lacking = flagsOf(settings).find(({ since }) => since !== undefined && isBefore(version, since))
+  const lacking = lackingSetting(settings, version)
   if (lacking === undefined) return undefined
   const { setting, since } = lacking
   return {

@@ -8,28 +8,40 @@ import { EXIT } from '../../harness/cli/exit-codes.ts'
 import { scenarioFromOptions } from '../../harness/scenario/scenario-options.ts'
 import { etcd } from '../../systems/etcd/system.ts'
 import { rabbitmq } from '../../systems/rabbitmq/system.ts'
+import { isBefore } from '../../systems/version-order.ts'
 import { ordeal } from './support/ordeal.ts'
 import { buildImages } from './support/records.ts'
 
 /**
- * `workloads` are tried in order, until one accepts the settings. `signs` holds what a server logs if a setting is in
- * force. Both servers exit on an option that they do not know, so for the other settings the start is the evidence.
+ * `workloads` are tried in order, until one accepts the settings. `signs` returns what a server logs if a setting is in
+ * force. For the other settings, the evidence is that the cluster starts and serves clients.
  */
 const ETCD = {
   system: etcd,
   nodes: 3,
   workloads: ['register'],
-  signs: {
-    'snapshots=often': /"snapshot-count":100,.*"snapshot-catchup-entries":10,/,
-    'snapshots=constantly': /"snapshot-count":10,.*"snapshot-catchup-entries":5,/,
-    'snapshots=long-log': /"snapshot-count":10,.*"snapshot-catchup-entries":5000,/,
+  signs: (version) => ({
+    'snapshots=often': snapshotSign(version, 100, 10),
+    'snapshots=constantly': snapshotSign(version, 10, 5),
     'backend-commits=rare': /"batch interval":"1m0s"/,
     'elections=default': /"heartbeat-interval":"100ms","election-timeout":"1s"/,
     'elections=slow': /"heartbeat-interval":"100ms","election-timeout":"3s"/,
     'elections=fast': /"heartbeat-interval":"30ms","election-timeout":"300ms"/,
-  },
+  }),
 }
-const RABBITMQ = { system: rabbitmq, nodes: 1, workloads: ['queue', 'log'], signs: {} }
+const RABBITMQ = {
+  system: rabbitmq,
+  nodes: 1,
+  workloads: ['queue', 'log'],
+  signs: () => ({ 'metadata=khepri': /`khepri_db` enabled/ }),
+}
+
+/** The summary of the setting says that releases before 3.5.14 always keep 5000 entries. */
+function snapshotSign(version, count, kept) {
+  return new RegExp(
+    `"snapshot-count":${count},.*"snapshot-catchup-entries":${isBefore(version, '3.5.14') ? 5000 : kept},`,
+  )
+}
 
 const nameOf = (pair) => pair.split('=')[0]
 
@@ -81,7 +93,7 @@ function problemsOfStart(subject, version, set, out) {
     return [`${set.join(' ')}: no operation succeeded; exit ${status}: ${stderr.slice(-300)}`]
   const log = readFileSync(join(runs, 'latest/nodes/n1/server.log'), 'utf8')
   return set
-    .filter((pair) => subject.signs[pair]?.test(log) === false)
+    .filter((pair) => subject.signs(version)[pair]?.test(log) === false)
     .map((pair) => `${pair}: the log does not confirm it`)
 }
 
@@ -99,7 +111,7 @@ function everySetting(subject, version) {
       ...starts.flatMap((set) => problemsOfStart(subject, version, set, out)),
       ...refused.flatMap((pair) => problemsOfRefusal(subject, version, pair, out)),
     ]
-    const confirmedByLog = starts.flat().filter((pair) => pair in subject.signs).length
+    const confirmedByLog = starts.flat().filter((pair) => pair in subject.signs(version)).length
     const figures = { values, starts: starts.map((set) => set.join(' ')), confirmedByLog, refused, problems }
     return { figures, met: problems.length === 0 }
   }

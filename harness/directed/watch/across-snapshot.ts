@@ -37,7 +37,7 @@ export const watchAcrossSnapshot: DirectedScenario = {
       nodes: 3,
       by: 'messages',
       summary: 'a follower delivers events, misses entries and gets a snapshot',
-      settings: { snapshots: 'long-log' },
+      settings: { snapshots: 'constantly' },
     },
   ],
   script,
@@ -73,8 +73,8 @@ function* script({ nodes, tell }: ScriptContext): Script {
   tell.moment('F behind', cutNs, `${F} has applied the first changes of a watched key. Now it gets no more entries.`)
   yield* puts(L, APPLIED + 1, VALUES)
   yield* caughtUp([L, other], (yield* statusOf(L)).lastIndex, CALL_MS)
-  // Restart the two up-to-date members, so that the follower needs a snapshot. A member keeps 5000 entries for slow
-  // followers, which releases with this bug cannot change, but a restarted one loads only those after its snapshot.
+  // Restart the two up-to-date members, so that the follower needs a snapshot. Older etcd releases always keep 5000
+  // entries for slow followers, but a restarted member loads only those after its snapshot.
   yield* kill(L, other)
   yield* rules()
   tell.moment(

@@ -36,7 +36,13 @@ describe('an etcd node', () => {
     const added = (given: Settings) => spec(given).command.filter((word) => !spec().command.includes(word))
     expect(added({ reads: 'serializable' })).toEqual([])
     expect(added({ fsync: 'off' })).toEqual(['--unsafe-no-fsync'])
-    expect(added({ snapshots: 'long-log' })).toEqual(['--snapshot-count=10'])
+  })
+
+  it('takes snapshots often on a release that cannot change how many entries it keeps', () => {
+    const snapshotFlags = (version: string) =>
+      spec({ snapshots: 'often' }, version).command.filter((word) => word.includes('snapshot'))
+    expect(snapshotFlags('3.5.13')).toEqual(['--snapshot-count=100'])
+    expect(snapshotFlags('3.5.14')).toEqual(['--snapshot-count=100', '--experimental-snapshot-catchup-entries=10'])
   })
 
   it.each([
@@ -69,8 +75,7 @@ describe('a run of etcd', () => {
     etcd.refuses?.({ version, upgradeTo, settings: resolveSettings(etcd.options, given), functions: [] })?.message
 
   it.each([
-    ['3.5.13', { snapshots: 'often' }, undefined, 'snapshots=often needs etcd 3.5.14 or later, not 3.5.13'],
-    ['3.5.16', { snapshots: 'constantly' }, '3.5.2', 'snapshots=constantly needs etcd 3.5.14 or later, not 3.5.2'],
+    ['3.4.16', { fsync: 'off' }, '3.4.8', 'fsync=off needs etcd 3.4.10 or later, not 3.4.8'],
     ['3.4.9', { fsync: 'off' }, undefined, 'fsync=off needs etcd 3.4.10'],
     ['3.4.10', { 'watch-progress': 'often' }, undefined, 'watch-progress=often needs etcd 3.4.11'],
     ['3.3.27', {}, undefined, 'etcd 3.3.27 lacks flags'],
@@ -80,9 +85,9 @@ describe('a run of etcd', () => {
   })
 
   it('is not refused if the version has the setting or is unknown', () => {
-    expect(refusal('3.5.14', { snapshots: 'often' })).toBeUndefined()
-    expect(refusal('3.5.7', { snapshots: 'long-log' })).toBeUndefined()
-    expect(refusal(undefined, { snapshots: 'often' })).toBeUndefined()
+    expect(refusal('3.4.10', { fsync: 'off' })).toBeUndefined()
+    expect(refusal('3.5.7', { snapshots: 'constantly' })).toBeUndefined()
+    expect(refusal(undefined, { fsync: 'off' })).toBeUndefined()
   })
 })
 
