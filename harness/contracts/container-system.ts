@@ -177,10 +177,12 @@ export type ContainerSystem = SystemFacts & {
   /** The time that a new cluster in containers may take until all nodes are ready. The default is 60 s. */
   readonly startsWithinMs?: number
   /**
-   * Checks that the data which a cluster already holds fits the planned run, and rejects with UsageError otherwise. It
-   * is called once, when all nodes are first ready.
+   * Checks that a cluster's data and behaviour fit the planned run, and rejects with UsageError otherwise. It is called
+   * once, when all nodes are first ready.
    */
   examine?(plan: ClusterPlan, deadlineMs: number): Promise<void>
+  /** If this is set, `examine` is also called for containers that the user started. */
+  readonly examinesAttached?: true
   /**
    * Returns the current leader as the nodes report it, or undefined unless exactly one node leads the highest term
    * seen.

@@ -82,6 +82,7 @@ export const cockroachdb: ContainerSystem = {
   libraries: ['pg'],
   ready: async (node, deadlineMs) =>
     void (await ask(connectTo(node), node.name === 'n1' ? CREATE_TABLES : READ_TABLES, deadlineMs)),
+  examinesAttached: true,
   async examine({ nodes, settings }, deadlineMs) {
     const question = { level: setting(settings, 'isolation'), hint: FOR_READ_COMMITTED }
     for (const node of nodes) await confirmIsolation(connectTo(node), question, deadlineMs)

@@ -50,6 +50,7 @@ export const mariadb: ContainerSystem = {
   container,
   libraries: ['mysql2'],
   ready: async (node, deadlineMs) => void (await ask(connectTo(node), CREATE_TABLES, deadlineMs)),
+  examinesAttached: true,
   async examine({ nodes, settings }, deadlineMs) {
     // The pattern fits both names of the variable, tx_isolation and the newer transaction_isolation.
     const statement =

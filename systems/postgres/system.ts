@@ -36,6 +36,7 @@ const common: ContainerSystem = {
   libraries: ['pg'],
   ready,
   examine,
+  examinesAttached: true,
   features,
   checkedClient: async () =>
     (await import('../sql/checked-client.ts')).checkedSqlClient(options, { connect, perform }, [

@@ -28,8 +28,14 @@ import type { AttachedNode } from './attached-node.ts'
 import { AttachedParts, type Started } from './attached-parts.ts'
 import { examineContainers } from './examine-containers.ts'
 
+const EXAMINE_DEADLINE_MS = 10_000
+
 /** The parts of a system's definition that are needed to call and query a cluster that is already running. */
-export type AttachedSystem = Pick<ContainerSystem, 'name' | 'clientPort' | 'ready' | 'open'> & AskedSystem
+export type AttachedSystem = Pick<
+  ContainerSystem,
+  'name' | 'clientPort' | 'ready' | 'open' | 'examine' | 'examinesAttached'
+> &
+  AskedSystem
 
 export type AttachOptions = {
   /** The run's name, made of letters, digits, dashes and dots. An engine can hold only one cluster per name. */
@@ -89,6 +95,8 @@ export async function attachCluster(asked: AttachedSystem, options: AttachOption
     const cluster = await clusterOf(system, options, engine, started, parts)
     const signal = AbortSignal.any([started.way.lost, options.signal ?? []].flat())
     await awaitStart(system, started.nodes, cluster, { ...options, signal })
+    const plan = { run: options.run, nodes: started.nodes.map(addressOf), settings: options.settings }
+    if (system.examinesAttached) await system.examine?.(plan, EXAMINE_DEADLINE_MS)
     return withPatience(cluster, started.nodes)
   } catch (error) {
     await parts.stop().catch(() => {}) // Report the error that prevented the start, not a cleanup error.
