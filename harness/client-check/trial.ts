@@ -153,7 +153,7 @@ async function useAgain({ subject, tried, deadlineMs, proxy, client }: Trial): P
     const preparing = performance.now()
     const prepared = await prepare(subject, tried.f, key)
     began += performance.now() - preparing
-    const leftMs = began + USABLE_WITHIN_MS - performance.now()
+    const leftMs = Math.ceil(began + USABLE_WITHIN_MS - performance.now())
     const answer = await ask(client, { f: tried.f, key, value: prepared.value }, Math.min(deadlineMs, leftMs))
     wrongAnswer ||= isWrong(answer, prepared)
     if (answer.said === 'ok') usableAfterMs = performance.now() - began
@@ -185,7 +185,7 @@ async function warmUp(
   for (;;) {
     const key = freshKey()
     const { value } = await prepare(subject, f, key)
-    const leftMs = Math.max(1, began + firstOkMs - performance.now())
+    const leftMs = Math.max(1, Math.ceil(began + firstOkMs - performance.now()))
     const { said, error = '' } = await ask(client, { f, key, value }, leftMs)
     if (said === 'ok') return
     if (said === 'died') {

@@ -84,7 +84,8 @@ export async function awaitReady(
       signal.throwIfAborted()
       const leftMs = await patience.leftMs()
       if (leftMs <= 0) throw await notReady(node, answer, questions, Math.round(patience.allowedMs))
-      const questionMs = Math.min(Math.max(QUESTION_MS.first, patience.waitedMs / 10), QUESTION_MS.longest, leftMs)
+      const grownMs = Math.max(QUESTION_MS.first, patience.waitedMs / 10)
+      const questionMs = Math.ceil(Math.min(grownMs, QUESTION_MS.longest, leftMs))
       try {
         await within(questionMs, questions.answers(node, questionMs))
         return

@@ -138,3 +138,13 @@ describe('a wait with a deadline of 60 s', () => {
     expect(await waitWhileLogging(newStep, 1)).toMatch(/^BAD_OPTION/)
   })
 })
+
+it('a readiness probe gets whole milliseconds, which AbortSignal.timeout needs, and more of them in a long wait', async () => {
+  const deadlines = []
+  const answers = async (_, deadlineMs) => {
+    if (deadlines.push(deadlineMs) < 3) throw new Error('not yet')
+  }
+  const options = { deadlineMs: 60_000, intervalMs: 0, nowMs: () => deadlines.length * 21_234.5 }
+  await awaitReady(NODES.slice(0, 1), { answers, lastLines }, options)
+  expect(deadlines).toEqual([2_000, 2_124, 4_247])
+})
