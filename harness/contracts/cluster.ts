@@ -26,9 +26,9 @@ export interface AsyncCluster {
   open(node: string): AsyncClient
   /**
    * Resolves when every node answers a real client call. Rejects with EnvironmentError NOT_READY after the deadline, which
-   * moves while the nodes' logs show progress, and with NODE_DIED if a node has crashed.
+   * moves while the nodes' logs show progress (but not past `limitMs`), and with NODE_DIED if a node has crashed.
    */
-  ready(deadlineMs: number): Promise<void>
+  ready(deadlineMs: number, limitMs?: number): Promise<void>
   /**
    * Describes how the cluster recovers after the last fault is healed. It is absent if stuck nodes cannot be
    * identified.

@@ -215,7 +215,9 @@ class AsyncDriver {
       return recovery === undefined ? {} : { standing: await awaitAvailable(recovery, this.#drive.nowNs, sleep) }
     } else {
       try {
-        await cluster.ready((ask.ask === 'ready' ? ask.withinMs : undefined) ?? READY_DEADLINE_MS)
+        // A time that a fault names is a hard limit, because all other faults wait meanwhile.
+        const limitMs = ask.ask === 'ready' ? ask.withinMs : undefined
+        await cluster.ready(limitMs ?? READY_DEADLINE_MS, limitMs)
       } catch (error) {
         return { failure: error instanceof Error ? error.message : String(error) }
       }

@@ -37,9 +37,9 @@ const REPORT_EVERY_MS = 5_000
 const DEFAULT_LIMIT_MS = 600_000
 
 /** Returns the longest wait for nodes that show progress. `--ready-limit` sets the variable. */
-export function readyLimitMs(): number {
+export function readyLimitMs(defaultMs = DEFAULT_LIMIT_MS): number {
   const text = process.env['ORDEAL_READY_LIMIT']?.trim() ?? ''
-  const limitMs = text === '' ? DEFAULT_LIMIT_MS : parseDurationMs(text)
+  const limitMs = text === '' ? defaultMs : parseDurationMs(text)
   if (limitMs !== undefined) return limitMs
   throw new UsageError(
     'BAD_OPTION',
@@ -58,7 +58,7 @@ export function patienceWith(
 ): Patience {
   return new Patience({
     quietMs: deadlineMs * Math.max(1, limitMs === undefined ? readyLimitMs() / DEFAULT_LIMIT_MS : 1),
-    limitMs: limitMs ?? readyLimitMs(),
+    limitMs: limitMs ?? readyLimitMs(Math.max(deadlineMs, DEFAULT_LIMIT_MS)),
     logs: () => Promise.all(nodes.map(lastLines)),
     nowMs,
   })

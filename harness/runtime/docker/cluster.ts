@@ -256,7 +256,8 @@ async function clusterOf(
     lost: AbortSignal.any([lease.lost, limits.signal, way.lost]),
     limitsReached: () => limits.reached(),
     open: (name) => system.open(nodeNamed(plan.nodes, name), options.settings),
-    ready: (deadlineMs) => awaitReady(plan.nodes, serverQuestions(system, nodes, 'may be dead'), { deadlineMs }),
+    ready: (deadlineMs, limitMs) =>
+      awaitReady(plan.nodes, serverQuestions(system, nodes, 'may be dead'), { deadlineMs, limitMs }),
     ...systemQuestions(system, () => plan.nodes, options.settings),
     ...(proxy && { messages: proxy }),
     ...(raftLog && {

@@ -60,8 +60,8 @@ export async function startLocalCluster(system: LocalSystem, options: LocalClust
     made.add(() => Promise.all(servers.map((server) => server.remove())))
     signal?.throwIfAborted()
     await Promise.all(servers.map((server) => server.start()))
-    const ready = (deadlineMs: number) =>
-      awaitReady(nodes, readinessOf(system, servers), { deadlineMs, signal, onProgress })
+    const ready = (deadlineMs: number, limitMs?: number) =>
+      awaitReady(nodes, readinessOf(system, servers), { deadlineMs, limitMs, signal, onProgress })
     await ready(READY_DEADLINE_MS)
     for (const server of servers) server.requireRunning() // Nodes without clients were not probed.
     await system.examine?.(plan, READY_DEADLINE_MS)

@@ -44,11 +44,11 @@ export async function attachServers(
   { run, servers, process, settings, logs, signal, onProgress }: AttachServersOptions,
 ): Promise<AsyncCluster> {
   const nodes = servers.map((address, i) => ({ name: `n${i + 1}`, address }))
-  const ready = (deadlineMs: number) =>
+  const ready = (deadlineMs: number, limitMs?: number) =>
     awaitReady(
       nodes,
       { answers: (node, ms) => system.ready(node, ms), lastLines: async () => [] },
-      { deadlineMs, signal, onProgress },
+      { deadlineMs, limitMs, signal, onProgress },
     )
   await ready(READY_DEADLINE_MS)
   const processes = process === undefined ? undefined : new Processes(nodes, process, logs)

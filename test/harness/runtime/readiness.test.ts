@@ -148,3 +148,12 @@ it('a readiness probe gets whole milliseconds, which AbortSignal.timeout needs, 
   await awaitReady(NODES.slice(0, 1), { answers, lastLines }, options)
   expect(deadlines).toEqual([2_000, 2_124, 4_247])
 })
+
+it('a system that asks for more time than the default limit gets it', async () => {
+  let minutes = 0
+  const answers = async () => {
+    if (++minutes < 14) throw new Error('not yet')
+  }
+  const options = { deadlineMs: 900_000, intervalMs: 0, nowMs: () => minutes * 60_000 }
+  await expect(awaitReady(NODES.slice(0, 1), { answers, lastLines }, options)).resolves.toBeUndefined()
+})

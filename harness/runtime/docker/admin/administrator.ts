@@ -78,10 +78,10 @@ export class Administrator {
     members: MembersPort,
   ): Pick<AsyncCluster, 'ready' | 'saveRaftLogs'> {
     return {
-      async ready(deadlineMs) {
+      async ready(deadlineMs, limitMs) {
         const reason = await members.settle(deadlineMs)
         if (reason !== undefined) throw new EnvironmentError('NOT_READY', reason)
-        await ready(deadlineMs)
+        await ready(deadlineMs, limitMs)
       },
       ...(saveRaftLogs && {
         saveRaftLogs: async (directory: string) => {

@@ -134,7 +134,8 @@ async function clusterOf(
       systemQuestions(system, () => nodes.filter(({ clients }) => clients !== false).map(addressOf), settings),
       ports.names,
     ),
-    ready: (deadlineMs) => awaitReady(nodes, serverQuestions(system, nodes, 'may be dead'), { deadlineMs }),
+    ready: (deadlineMs, limitMs) =>
+      awaitReady(nodes, serverQuestions(system, nodes, 'may be dead'), { deadlineMs, limitMs }),
     saveLogs: async (directory) => {
       await Promise.all(
         nodes.map(({ name, server }) =>
