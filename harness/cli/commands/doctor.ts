@@ -1,7 +1,7 @@
 /** `ordeal doctor` prints which prerequisites this machine has, which it lacks, and which features need them. */
 
 import { wrapped } from '../../../reports/format.ts'
-import { examineMachine } from '../../execute/machine/examine-machine.ts'
+import { conclusionOf, examineMachine } from '../../execute/machine/examine-machine.ts'
 import { tryLinks } from '../../runtime/docker/quality/link-support.ts'
 import { EXIT } from '../exit-codes.ts'
 import { interruptible } from '../terminal/interruptible.ts'
@@ -16,7 +16,6 @@ export async function doctor(): Promise<number> {
     print(`${state === 'good' ? '✓' : '✗'} ${wrapped(what, WIDTH - 2).join('\n  ')}\n`)
     for (const line of follows?.split('\n') ?? []) print(`    ${wrapped(line, WIDTH - 4).join('\n    ')}\n`)
   }
-  const todo = findings.find((finding) => finding.todo !== undefined)?.todo
-  print(todo === undefined ? 'Ready.\n' : `Only simulated systems can run. ${todo}\n`)
+  print(`${conclusionOf(findings)}\n`)
   return EXIT.valid
 }

@@ -24,6 +24,8 @@ export type MachineFinding = {
   readonly follows?: string
   /** The step that the user must take before any system can run in containers. */
   readonly todo?: string
+  /** What could not be checked, and so keeps ordeal from calling the machine ready. */
+  readonly doubt?: string
 }
 
 const GIB = 2 ** 30
@@ -38,6 +40,13 @@ const MEMORY_WANTED = 2 * GIB
 export async function examineMachine(tryLinks: () => Promise<unknown>): Promise<readonly MachineFinding[]> {
   const node: MachineFinding = { state: 'good', what: `Node ${process.version}` }
   return [node, memoryFinding(), ...(await engineFindings(tryLinks)), chromiumFinding()]
+}
+
+/** Returns the last line of `ordeal doctor`. It says "Ready" only if a container has run. */
+export function conclusionOf(findings: readonly MachineFinding[]): string {
+  const [todo] = findings.flatMap((each) => each.todo ?? [])
+  const [doubt = 'Ready.'] = findings.flatMap((each) => each.doubt ?? [])
+  return todo === undefined ? doubt : `Only simulated systems can run. ${todo}`
 }
 
 function memoryFinding(): MachineFinding {
@@ -96,7 +105,8 @@ async function routeFinding(engine: Engine): Promise<MachineFinding> {
 const NOT_TRIED: MachineFinding = {
   state: 'lacking',
   what: 'no container was tried, because the engine does not have the image links yet',
-  follows: 'The first run gets it. To try partitions and slow links now: ordeal images build links',
+  follows: 'The first run gets it.',
+  doubt: 'No container was tried yet. Try one: ordeal images build links && ordeal doctor',
 }
 
 /** Reports what a trial container showed. Every cluster needs packet filters, even without partitions. */

@@ -86,7 +86,7 @@ export class AttachedParts {
     const lease = await createLease(docker, this.#image, labels)
     this.#lease = lease
     const helpers = await this.#createHelpers(labels)
-    const attachment = this.#attachmentOf(labels, helpers, wanted.includes('wall-clock'))
+    const attachment = this.#attachmentOf(labels, helpers, wanted)
     await Promise.all([keeper.watch(attachment), lease.take()])
     this.#attachment = attachment
     const nodes = await this.#attachAll(labels, helpers)
@@ -125,14 +125,15 @@ export class AttachedParts {
     return helpers
   }
 
-  #attachmentOf(labels: Labels, helpers: Helpers, hasClocks: boolean): Attachment {
+  #attachmentOf(labels: Labels, helpers: Helpers, wanted: readonly PortName[]): Attachment {
     const containers = [...helpers].map(([{ id, name, ownCpu }, helper]) => ({
       id,
       name,
       helper: helper.id,
       ...(ownCpu && { ownCpu }),
     }))
-    return { containers, labels, helperImage: this.#image, hasClocks }
+    const [hasClocks, hasPauses] = [wanted.includes('wall-clock'), wanted.includes('process')]
+    return { containers, labels, helperImage: this.#image, hasClocks, hasPauses }
   }
 
   /**

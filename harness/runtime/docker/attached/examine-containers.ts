@@ -5,9 +5,11 @@
 import { setTimeout as later } from 'node:timers/promises'
 import type Docker from 'dockerode'
 import { UsageError } from '../../../core/errors.ts'
+import { traitsOf } from '../engine/engine.ts'
 import { statusOf } from '../engine/engine-errors.ts'
 import { findClusters } from '../found-clusters.ts'
 import { RUN_LABEL } from '../labels.ts'
+import { sharesProcesses } from '../ports/stop-signals.ts'
 import { reap } from '../reaper.ts'
 import { alreadyAttached, helperName } from './attached-node.ts'
 import { type Examined, examine, type Inspected, nameOf } from './examination.ts'
@@ -31,10 +33,22 @@ export async function examineContainers(
   containers: readonly string[],
   kills: boolean,
 ): Promise<Examined> {
-  const names = (await inspectAll(docker, containers)).map(nameOf)
-  await awaitFree(docker, names)
+  const inspected = await inspectAll(docker, containers)
+  if (kills && traitsOf(docker)?.canFreeze === false) requireOwnProcesses(inspected)
+  await awaitFree(docker, inspected.map(nameOf))
   const examined = examine(await inspectAll(docker, containers), { kills, joined: await joinedContainers(docker) })
   return examined.gateway === '' ? { ...examined, gateway: await gatewayOf(docker, examined.networkId) } : examined
+}
+
+/** Without a freezer, a pause signals process 1, which in a shared namespace is not the container's. */
+function requireOwnProcesses(inspected: readonly Inspected[]): void {
+  const sharing = inspected.filter(({ HostConfig }) => sharesProcesses(HostConfig)).map(nameOf)
+  if (sharing.length === 0) return
+  const why = `this engine has no freezer, so it cannot pause a container in another's process namespace: ${sharing.join(', ')}`
+  throw new UsageError('CANNOT_ATTACH', `cannot test these containers: ${why}`, {
+    hint: 'Start them without `pid:` or --pid, or choose faults that neither pause nor kill.',
+    facts: { reasons: [why] },
+  })
 }
 
 /**
@@ -90,10 +104,21 @@ async function awaitFree(docker: Docker, names: readonly string[]): Promise<void
 /** Returns, for each container id, the names of the containers that share its network namespace. */
 async function joinedContainers(docker: Docker): Promise<ReadonlyMap<string, readonly string[]>> {
   const joined = new Map<string, string[]>()
-  for (const { Names, HostConfig, State } of await docker.listContainers()) {
-    const [, owner] = /^container:(.+)$/.exec(HostConfig.NetworkMode ?? '') ?? []
+  for (const { Id, Names, HostConfig, State } of await docker.listContainers()) {
+    const mode = HostConfig?.NetworkMode ?? (await networkModeOf(docker.getContainer(Id)))
+    const [, owner] = /^container:(.+)$/.exec(mode) ?? []
     if (owner !== undefined && State !== 'exited')
       joined.set(owner, [...(joined.get(owner) ?? []), (Names[0] ?? '').slice(1)])
   }
   return joined
+}
+
+/** Podman's list of containers lacks the network mode. A container that was removed meanwhile has none. */
+async function networkModeOf(container: Docker.Container): Promise<string> {
+  try {
+    return (await container.inspect()).HostConfig.NetworkMode ?? ''
+  } catch (error) {
+    if (statusOf(error) === 404) return ''
+    throw error
+  }
 }

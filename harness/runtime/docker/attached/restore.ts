@@ -33,6 +33,8 @@ export type Attachment = {
   readonly helperImage: string
   /** True if the containers' clocks may have been skewed. */
   readonly hasClocks: boolean
+  /** True if the containers may have been paused. */
+  readonly hasPauses: boolean
 }
 type Attached = Attachment['containers'][number]
 
@@ -59,15 +61,20 @@ export async function restore(docker: Docker, attachment: Attachment): Promise<r
 async function restoreOne(docker: Docker, attachment: Attachment, attached: Attached): Promise<void> {
   const server = docker.getContainer(attached.id)
   const { State, HostConfig } = await server.inspect()
+  const failures: string[] = []
   if (State.Paused) await server.unpause()
   else if (!State.Running) await tolerating([304], server.start())
-  else if (traitsOf(docker)?.canFreeze === false)
-    await resumeProcesses(server, { image: attachment.helperImage, labels: attachment.labels })
+  else if (attachment.hasPauses && traitsOf(docker)?.canFreeze === false)
+    // This needs a new container, and its failure must not keep the packet rules in place.
+    await resumeProcesses(server, { image: attachment.helperImage, labels: attachment.labels }).catch(
+      (error: unknown) => failures.push(`could not resume its processes: ${messageOf(error)}`),
+    )
   if (JSON.stringify(cpuLimitOf(HostConfig)) !== JSON.stringify(attached.ownCpu))
     await server.update(cpuUpdate(attached.ownCpu, undefined))
   if (attachment.hasClocks) await restoreClocks(server)
   const why = whyNotRemoved(await removeRules(docker, attachment, attached))
-  if (why !== undefined) throw new Error(`could not remove the packet rules: ${why}`)
+  if (why !== undefined) failures.push(`could not remove the packet rules: ${why}`)
+  if (failures.length > 0) throw new Error(failures.join('; '))
 }
 
 /**

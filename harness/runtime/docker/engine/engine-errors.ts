@@ -35,7 +35,8 @@ export function remedyFor(error: unknown): string | undefined {
 
 /** Returns EnvironmentError ENGINE_FAILED for a request that the engine refused or dropped. `statusOf` works on it. */
 export function engineFailed(request: string, cause: unknown): EnvironmentError {
-  const statusCode = statusOf(cause)
+  // Podman 4 answers 500 to the kill of a dead container, where Docker answers 409.
+  const statusCode = messageOf(cause).includes('can only kill running containers') ? 409 : statusOf(cause)
   const reason = messageOf(cause)
     .replace(/^\(HTTP code \d+\) .*? - /, '')
     .trim()

@@ -68,7 +68,7 @@ export function countThreads(server: Docker.Container, helper: HelperKind): Prom
 }
 
 /** In a shared namespace, process 1 belongs to somebody else, and must never be signalled. */
-function sharesProcesses({ PidMode = '' }: Docker.HostConfig): boolean {
+export function sharesProcesses({ PidMode = '' }: Docker.HostConfig): boolean {
   return PidMode !== '' && PidMode !== 'private'
 }
 

@@ -29,3 +29,14 @@ it('a network on which the host has no address is refused', async () => {
   const examined = examineContainers(engineWith([{ Subnet: '198.18.0.0/24' }]), ['db'], true)
   await expect(examined).rejects.toMatchObject({ code: 'CANNOT_ATTACH', message: expect.stringContaining('inside') })
 })
+
+it('a container that shares the network is found even if the engine lists no network modes, like Podman', async () => {
+  const engine = engineWith([])
+  const sidecar = { inspect: async () => ({ HostConfig: { NetworkMode: 'container:c' } }) }
+  const podman = {
+    ...engine,
+    getContainer: (id: string) => (id === 's' ? sidecar : engine.getContainer(id)),
+    listContainers: async () => [{ Id: 's', Names: ['/sidecar'], State: 'running' }],
+  } as unknown as Docker
+  await expect(examineContainers(podman, ['db'], true)).rejects.toThrow('sidecar shares the network of db')
+})

@@ -110,3 +110,9 @@ it('a connection that the engine breaks is an error of the environment, in a cal
   await expect(docker.listContainers()).rejects.toMatchObject({ code: 'ENGINE_FAILED' })
   await expect(lastLogLines(docker.getContainer('a'), 1)).rejects.toMatchObject({ code: 'ENGINE_FAILED' })
 })
+
+it('Podman’s refusal to kill a dead container gets the status that Docker gives it', async () => {
+  const message = 'can only kill running containers. a is in state exited: container state improper'
+  const docker = await engine((_, response) => response.writeHead(500).end(JSON.stringify({ message })))
+  await expect(docker.getContainer('a').kill()).rejects.toMatchObject({ statusCode: 409 })
+})

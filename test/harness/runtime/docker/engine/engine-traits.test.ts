@@ -5,7 +5,9 @@ import { release } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { limitsInForce } from '../../../../../harness/core/node-limits.ts'
-import { examineMachine } from '../../../../../harness/execute/machine/examine-machine.ts'
+import { conclusionOf, examineMachine } from '../../../../../harness/execute/machine/examine-machine.ts'
+import { examineContainers } from '../../../../../harness/runtime/docker/attached/examine-containers.ts'
+import { restore } from '../../../../../harness/runtime/docker/attached/restore.ts'
 import { connectEngine } from '../../../../../harness/runtime/docker/engine/engine.ts'
 import { tryEngine } from '../../../../../harness/runtime/docker/engine-support.ts'
 import { LimitWatch } from '../../../../../harness/runtime/docker/limit-watch.ts'
@@ -34,6 +36,9 @@ async function useEngine(given: { readonly [path: string]: object }): Promise<re
     const answer = answers[(request.url ?? '').replace(/\?.*/, '')]
     response.writeHead(answer === undefined ? 404 : 200).end(JSON.stringify(answer ?? { message: 'Not Found' }))
   })
+  server.on('upgrade', (_, connection) =>
+    connection.resume().end('HTTP/1.1 101 OK\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n'),
+  )
   await once(server.listen(socket), 'listening')
   onTestFinished(() => void server.close().closeAllConnections())
   vi.stubEnv('DOCKER_HOST', `unix://${socket}`)
@@ -109,10 +114,35 @@ describe('on an engine without control groups', () => {
 })
 
 it.each([
-  ['auto', []],
-  ['never', ['Unset ORDEAL_GET_IMAGES, or load the image links.']],
-])('doctor takes missing images for an obstacle only if getting them is forbidden (%s)', async (mode, todos) => {
+  ['auto', /^No container was tried yet\. Try one: ordeal images build links/],
+  ['never', /^Only simulated systems can run\. Unset ORDEAL_GET_IMAGES/],
+])('doctor takes missing images for an obstacle only if getting them is forbidden (%s)', async (mode, line) => {
   await useEngine(ROOTLESS)
   vi.stubEnv('ORDEAL_GET_IMAGES', mode)
-  expect((await examineMachine(async () => {})).flatMap(({ todo }) => todo ?? [])).toEqual(todos)
+  expect(conclusionOf(await examineMachine(async () => {}))).toMatch(line)
+})
+
+describe('a user’s container on an engine without a freezer', () => {
+  const inspected = (HostConfig: object) => ({ Id: 'c', Name: '/db', State: { Running: true }, HostConfig })
+
+  it('is refused before the run if it shares a process namespace', async () => {
+    await useEngine({ ...ROOTLESS, '/containers/db/json': inspected({ PidMode: 'host' }) })
+    const examined = examineContainers((await connectEngine()).docker, ['db'], true)
+    await expect(examined).rejects.toMatchObject({
+      code: 'CANNOT_ATTACH',
+      message: expect.stringMatching(/freezer.*db$/),
+    })
+  })
+
+  it.each([true, false])('loses its packet rules even if resuming it fails (may be paused: %s)', async (hasPauses) => {
+    // The engine refuses to create the container that would resume it, and every command in the helper succeeds.
+    const execs = { '/containers/h/exec': { Id: 'e' }, '/exec/e/json': { ExitCode: 0 } }
+    const lists = { '/containers/json': [], '/volumes': { Volumes: [] } }
+    const bodies = await useEngine({ ...ROOTLESS, ...execs, ...lists, '/containers/c/json': inspected({}) })
+    const containers = [{ id: 'c', name: 'db', helper: 'h' }]
+    const attachment = { containers, labels: {}, helperImage: 'i', hasClocks: false, hasPauses }
+    const failures = await restore((await connectEngine()).docker, attachment)
+    expect(failures).toEqual(hasPauses ? ['db: could not resume its processes: Not Found'] : [])
+    expect(bodies.join()).toContain('nft delete table')
+  })
 })
