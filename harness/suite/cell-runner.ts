@@ -13,6 +13,7 @@ import type { System } from '../contracts/system.ts'
 import { invariant, UsageError } from '../core/errors.ts'
 import { quoted } from '../core/replay-command.ts'
 import type { JudgedRun } from '../core/results/suite-result.ts'
+import type { Scenario } from '../core/scenario.ts'
 import { mergeVerdicts } from '../core/verdict.ts'
 import { partsOf, settingsFromOptions, simulatedSystem, subjectOf } from '../execute/campaign/campaign-parts.ts'
 import { keepCase } from '../execute/campaign/stored-case.ts'
@@ -56,6 +57,8 @@ export type CellRunner = {
    * with `ordeal suite`, because `ordeal explore` loads no plugins.
    */
   readonly needsSuiteToRepeat?: boolean
+  /** Cells with the same key need the same images. */
+  readonly imagesKey: string
   /** Gets the images that the cell's runs need, so that the caller can keep that out of its time limits. */
   getImages(observer: Observer): Promise<unknown>
   /** Runs the cell with one seed. Rejects with the errors of `executeRun`, or with the signal's reason. */
@@ -73,6 +76,7 @@ export async function cellRunner(options: Cell['options']): Promise<CellRunner> 
     system,
     code: [...planner.plugins, ...planner.nemeses],
     leastMs: system.runtime === 'sim' ? 0 : draft.timeMs,
+    imagesKey: imagesKeyOf(draft),
     getImages: (observer) => getImages(system, draft, observer),
     run: async (seed, context) => runAsCell(await planner.plan(seed, context), context),
   }
@@ -106,6 +110,7 @@ async function scriptRunner(scenario: string, { settings, expect, ...typed }: Ce
     system,
     code: codeOf(options.plugin ?? []),
     leastMs: 0,
+    imagesKey: imagesKeyOf(plan),
     getImages: (observer) => getImages(system, plan, observer),
     async run(seed, { out, keeps = () => true, ...observer }) {
       const forms = await formsUntilInvalid(planScripts(names, options, seed), out, observer)
@@ -173,6 +178,7 @@ async function campaignRunner(typed: Cell['options']): Promise<CellRunner> {
     code: plugins,
     needsSuiteToRepeat: plugins.some(({ systems }) => systems.includes(name)),
     leastMs: 0,
+    imagesKey: '',
     getImages: async () => {},
     async run(seed, { out, keeps = () => true, ...observer }) {
       const drawn = drawCase(seed, subjectOf(name), draw)
@@ -195,6 +201,15 @@ async function campaignRunner(typed: Cell['options']): Promise<CellRunner> {
       }
     },
   }
+}
+
+function imagesKeyOf({
+  system,
+  version,
+  upgradeTo,
+  image,
+}: Pick<Scenario, 'system' | 'version' | 'upgradeTo' | 'image'>): string {
+  return JSON.stringify([system, version, upgradeTo, image])
 }
 
 function withReports({ directory, record, history }: FinishedRun, observer: Observer): string {

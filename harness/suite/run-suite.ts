@@ -4,6 +4,7 @@ import { join, relative } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { counted } from '../../reports/format.ts'
 import { STATUS_SYMBOL } from '../../reports/suite/rows.ts'
+import { EnvironmentError } from '../core/errors.ts'
 import { quoted } from '../core/replay-command.ts'
 import { hideSecrets } from '../core/secrets.ts'
 import { errorForReport } from '../execute/error-text.ts'
@@ -85,7 +86,7 @@ export async function runShard(scheduler: Scheduler, execution: Execution, obser
   const { cells, budgetMs, directory } = execution
   const { signal, onMessage = () => {} } = observer
   const budget = new Budget(budgetMs)
-  const withImages = new Set<number>()
+  const withImages = new Map<string, Promise<void>>()
   const counts = cells.map(() => ({ passed: 0, failed: 0, unknown: 0 }))
   let done = 0
   for (let turn = scheduler.next(0); turn !== undefined && budget.leftMs > 0; turn = scheduler.next(budget.nowMs)) {
@@ -97,13 +98,12 @@ export async function runShard(scheduler: Scheduler, execution: Execution, obser
     // yields to the event loop.
     await sleep(Math.max(0, turn.startMs - budget.nowMs), undefined, { signal })
     const seen = counts[turn.cell] as typeof KEPT
-    const { getImages } = cells[turn.cell] as ReadyCell
-    const images = withImages.has(turn.cell) ? Promise.resolve() : budget.without(() => getImages(cellObserver))
-    // If an image cannot be got, runTurn records that as the error of this attempt.
-    await images.then(
-      () => withImages.add(turn.cell),
-      () => {},
-    )
+    const { imagesKey, getImages } = cells[turn.cell] as ReadyCell
+    const images = withImages.get(imagesKey) ?? budget.without(() => getImages(cellObserver))
+    withImages.set(imagesKey, images)
+    // runTurn records a failure as the error of this attempt. A pull is tried again, but a build is not, because each
+    // would take minutes outside the budget.
+    await images.catch((error: unknown) => isFailedBuild(error) || withImages.delete(imagesKey))
     const limited = { ...cellObserver, signal: AbortSignal.any([signal, budget.timeUp]) }
     const { attempt, ending } = await runTurn(turn, seen, execution, limited, images)
     signal.throwIfAborted()
@@ -118,6 +118,10 @@ export async function runShard(scheduler: Scheduler, execution: Execution, obser
         `${STATUS_SYMBOL[attempt.status]} ${label}: ${attempt.failure?.kind ?? attempt.verdict}, ${attempt.seconds.toFixed(1)} s`,
       )
   }
+}
+
+function isFailedBuild(error: unknown): boolean {
+  return error instanceof EnvironmentError && ['IMAGE_PREPARE_FAILED', 'IMAGE_BUILD_FAILED'].includes(error.code)
 }
 
 async function runTurn(

@@ -70,7 +70,7 @@ export class ImageEngine {
           : { Version: '1', ApiVersion: '1.41', Arch: 'arm64', IndexServerAddress: 'index.test', Volumes: [] },
       )
     }
-    const image = this.images.get(name)
+    const image = this.images.get(name) ?? this.images.get(`${name}:latest`)
     if (image === undefined) return json({ message: 'no such image' }, 404)
     if (verb === 'json') return json(image)
     this.images.set(`${query.get('repo')}:${query.get('tag')}`, image)

@@ -10,7 +10,7 @@ import { indexRuns } from '../../execute/write-reports.ts'
 import { configFile } from '../../plugins/config-file.ts'
 import { fileWithWord } from '../../plugins/import-plugin.ts'
 import { connectEngine } from '../../runtime/docker/engine/engine.ts'
-import { buildImage } from '../../runtime/docker/images/build-image.ts'
+import { getImage } from '../../runtime/docker/images/get-image.ts'
 import { runnerImage } from '../../runtime/docker/images/runner-image.ts'
 import { engineSocket, runInRunner } from '../../runtime/docker/runner.ts'
 import { removeDeadRuns } from '../../runtime/start.ts'
@@ -62,10 +62,10 @@ export async function beside(
   const { docker } = engine
   const socket = options.socket ?? engineSocket(engine)
   const { exitCode, stepSummary } = await interruptible(
-    async ({ status }) => {
+    async (terminal) => {
       await removeDeadRuns(printMessage)
-      const image = await buildImage(docker, runnerImage(), { onProgress: (line) => status.progress(() => line) })
-      status.clear()
+      const { reference: image } = await getImage(docker, { title: 'the runner', recipe: runnerImage() }, terminal)
+      terminal.status.clear()
       printMessage(`starting ${image}${files.length === 0 ? '' : ` with ${files.map(displayPath).join(', ')}`}`)
       return runInRunner(docker, {
         image,

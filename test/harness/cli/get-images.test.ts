@@ -9,11 +9,12 @@ it('a run pulls from the mirror that its options name, with the credentials of d
   const [config, out] = [temporaryFolder(), temporaryFolder()]
   const auths = { 'm.test': { auth: btoa('me:secret') }, 'other.test': { auth: btoa('you:other') } }
   writeFileSync(join(config, 'config.json'), JSON.stringify({ auths }))
-  const args = 'run --system rabbitmq --workload queue --version 4.0.99 --get-images pull --registry-mirror m.test'.split(' ')
+  const args =
+    'run --system rabbitmq --workload queue --version 4.0.99 --get-images pull --registry-mirror m.test'.split(' ')
   const { exitCode, stderr } = await ordeal([...args, '--out', out], {
     env: { DOCKER_CONFIG: config, DOCKER_AUTH_CONFIG: '' },
   })
-  expect([exitCode, stderr]).toEqual([2, expect.stringMatching(/UNKNOWN_VERSION.*manifest unknown.*4\.0\.5/s)])
+  expect([exitCode, stderr]).toEqual([2, expect.stringMatching(/UNKNOWN_VERSION.*4\.0\.5.*manifest unknown/s)])
   expect(pulls).toMatchObject([
     {
       name: 'm.test/library/rabbitmq:4.0.99',

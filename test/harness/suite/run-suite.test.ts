@@ -15,6 +15,7 @@ it('a suite gets each image just before its first run, outside the budget, and g
   const events: string[] = []
   const cells = ['a', 'missing', 'b'].map((name) => ({
     name,
+    imagesKey: name,
     seeds: name === 'missing' ? [1] : [1, 2],
     leastMs: 0,
     system: { name, runtime: 'containers' },
@@ -45,4 +46,23 @@ it('a suite gets each image just before its first run, outside the budget, and g
     60,
     60,
   ])
+})
+
+it.each([
+  ['IMAGE_BUILD_FAILED', 1],
+  ['IMAGE_MISSING', 4],
+])('after %s, four runs that need one image try %i times to get it', async (code, times) => {
+  const getImages = vi.fn(() => Promise.reject(new EnvironmentError(code, 'it failed')))
+  const cells = ['a', 'b'].map((name) => ({ name, imagesKey: 'same', seeds: [1, 2], leastMs: 0, getImages }))
+  const scheduler = new Scheduler(cells, {
+    shard: { index: 1, total: 1 },
+    budgetMs: undefined,
+    retries: 0,
+    firstSeed: 1,
+  })
+  const messages: string[] = []
+  const observer = { signal: new AbortController().signal, onMessage: (line: string) => messages.push(line) }
+  await runShard(scheduler, { cells, directory: temporaryFolder(), command: '' } as unknown as Execution, observer)
+  expect(messages).toEqual(Array(4).fill(expect.stringContaining('it failed')))
+  expect(getImages).toHaveBeenCalledTimes(times)
 })

@@ -16,12 +16,12 @@ import { undoLater } from '../cleanup.ts'
 import { packageRoot } from '../package-root.ts'
 import { makeTemporaryFolder } from '../temporary-folders.ts'
 import { requireTools } from '../tools.ts'
-import { mirrored, parseImageName } from './image-name.ts'
+import { mirrored, namesOf, parseImageName } from './image-name.ts'
 import { imagePolicy, mayPull } from './image-policy.ts'
 import { imageTag } from './image-tag.ts'
 import { imageExists } from './images.ts'
 import { runPrepareScript } from './prepare-script.ts'
-import { pullImage } from './pull-image.ts'
+import { answerMsBefore, pullImage } from './pull-image.ts'
 import { tarOf } from './tar-of.ts'
 import { Transcript } from './transcript.ts'
 import { labelStages } from './unused-images.ts'
@@ -46,7 +46,7 @@ export async function buildImage(docker: Docker, recipe: ImageRecipe, options: B
   const isDone = async () => (renewed === undefined ? imageExists(docker, tag) : renewed.has(tag))
   if (await isDone()) return tag
   const { published, prepare, name } = recipe
-  const notPulled = published === undefined ? [] : await takePublished(docker, published, tag, options)
+  const notPulled = published === undefined ? [] : await takePublished(docker, recipe, published, options)
   if (notPulled !== undefined) {
     // The tools are checked before the base is built, which takes minutes.
     requireTools(prepare?.tools ?? [], `building the image '${name}'`, notPulled)
@@ -75,31 +75,29 @@ export async function buildImage(docker: Docker, recipe: ImageRecipe, options: B
  */
 async function takePublished(
   docker: Docker,
+  recipe: ImageRecipe,
   published: string,
-  tag: string,
   { renewed, signal, onProgress = () => {} }: BuildOptions,
 ): Promise<readonly string[] | undefined> {
   const policy = imagePolicy()
+  const take = async (name: string): Promise<undefined> => {
+    const { repository: repo, tag = '' } = parseImageName(imageTag(recipe))
+    await docker.getImage(name).tag({ repo, tag })
+  }
+  if (renewed === undefined)
+    for (const name of namesOf(published, policy.mirror)) if (await imageExists(docker, name)) return take(name)
   if (!mayPull(policy))
     return [`Or let ordeal pull ${published} once in its place: ordeal images build links --get-images auto`]
   const name = mirrored(published, policy.mirror)
-  if (renewed !== undefined || !(await imageExists(docker, name))) {
-    const failure = await pullImage(docker, name, {
-      signal,
-      onProgress: (text) => onProgress(`pulling ${name}: ${text}`),
-    })
-    if (failure !== undefined) {
-      const why = `${name} could not be pulled: ${failure.why}`
-      onProgress(why)
-      return [
-        `Or name a registry that has ${published} with --registry-mirror, or load that image with docker load.`,
-        why,
-      ]
-    }
-  }
-  const { repository: repo, tag: version = '' } = parseImageName(tag)
-  await docker.getImage(name).tag({ repo, tag: version })
-  return undefined
+  const failure = await pullImage(docker, name, {
+    signal,
+    answerMs: answerMsBefore(recipe),
+    onProgress: (text) => onProgress(`pulling ${name}: ${text}`),
+  })
+  if (failure === undefined) return take(name)
+  const why = `${name} could not be pulled: ${failure.why}`
+  onProgress(why)
+  return [`Or name a registry that has ${published} with --registry-mirror, or load that image with docker load.`, why]
 }
 
 /**

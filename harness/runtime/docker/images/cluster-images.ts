@@ -1,5 +1,6 @@
 /** Gets all images that one cluster needs: those of its servers and roles, that of an upgrade, and that of the helpers. */
 import type Docker from 'dockerode'
+import { DEBIAN_BASE } from '../../../../systems/debian-base.ts'
 import type { ContainerSystem, ImageSource } from '../../../contracts/container-system.ts'
 import { EnvironmentError, UsageError } from '../../../core/errors.ts'
 import { nearestName } from '../../../core/nearest.ts'
@@ -52,6 +53,10 @@ export async function getClusterImages(
     typeof source === 'string' ? get({ title: name, published: source }) : buildOwnImage(docker, source, name, observer)
   const source = choices.image ?? system.ownImage
   const wanted = choices.version ?? system.versions[0]
+  const listed = source === undefined ? system.versions.find((each) => each === wanted) : undefined
+  // A machine that cannot get the Debian base must learn that before minutes of compiling. If nothing is compiled, a
+  // mistyped name should show first.
+  if (listed !== undefined || typeof source === 'object') await getLinksImage(observer)
   const server = await (source === undefined ? ofVersion(system, wanted, get) : ofSource(source, system.name))
   const upgrade = upgradeTo && { version: upgradeTo, image: (await ofVersion(system, upgradeTo, get)).reference }
   const roleImages: { [role: string]: string } = {}
@@ -60,7 +65,6 @@ export async function getClusterImages(
   await getLinksImage(observer)
   for (const pin of sameImages.filter((each) => !pins.has(each)))
     observer.onMessage?.(`note: the earlier image ${pin} is not available for this run, which uses ${usedText(pins)}`)
-  const listed = source === undefined ? system.versions.find((each) => each === wanted) : undefined
   const version = listed ?? (await versionIn(docker, system, server, observer)) ?? choices.version ?? server.name
   const isBuildable = listed !== undefined && server.name === system.vendorImage?.(listed)
   return { image: server.reference, version, roleImages, ...(upgrade && { upgrade }), pins: [...pins], isBuildable }
@@ -83,9 +87,15 @@ async function ofVersion(
     return await get({ title: `${system.name} ${version}`, recipe, published })
   } catch (error) {
     if (!(error instanceof EnvironmentError)) throw error
-    if (error.code === 'TOOL_MISSING') throw withHint(error, ...waysWithoutTools(system, published))
+    if (error.code === 'TOOL_MISSING' && !isAboutBase(error))
+      throw withHint(error, ...waysWithoutTools(system, published))
     throw error.code === 'IMAGE_MISSING' && recipe === undefined ? notListed(system, version ?? '', error) : error
   }
+}
+
+/** No other version and no other image of the system helps a machine that cannot get the Debian base. */
+function isAboutBase({ facts }: EnvironmentError): boolean {
+  return [facts['missing']].flat().some((tool) => DEBIAN_BASE.prepare?.tools.includes(String(tool)))
 }
 
 function waysWithoutTools({ versions, image }: ContainerSystem, published: string | undefined): readonly string[] {
@@ -99,13 +109,12 @@ function waysWithoutTools({ versions, image }: ContainerSystem, published: strin
 }
 
 /** A version that ordeal does not list, and whose image cannot be had, may well be a typo. */
-function notListed({ name, versions }: ContainerSystem, version: string, error: EnvironmentError): Error {
+function notListed({ name, versions }: ContainerSystem, version: string, error: EnvironmentError): UsageError {
   const nearest = nearestName(version, versions)
   const guess = nearest === undefined ? '' : `Did you mean '${nearest}'? `
   const hint = `${guess}The versions of ${name} that ordeal can build: ${versions.join(', ') || 'none'}`
-  if (error.facts['isNotFound'] !== true) return withHint(error, hint)
   return new UsageError('UNKNOWN_VERSION', `unknown version of ${name}: '${version}'`, {
-    hint: `${error.message}\n${hint}`,
+    hint: `${hint}\nThe vendor's image cannot be used either: ${error.message}\n${error.hint}`,
     facts: { got: version, legal: versions, nearest: nearest ?? null },
   })
 }

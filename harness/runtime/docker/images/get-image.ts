@@ -3,12 +3,12 @@ import type Docker from 'dockerode'
 import type { ImageRecipe } from '../../../contracts/container-system.ts'
 import { EnvironmentError } from '../../../core/errors.ts'
 import { buildImage } from './build-image.ts'
-import { isImageId, mirrored } from './image-name.ts'
+import { isImageId, namesOf } from './image-name.ts'
 import { GET_IMAGES, type ImagePolicy, imagePolicy, mayPull } from './image-policy.ts'
 import { type ImageObserver, showing } from './image-progress.ts'
 import { imageTag } from './image-tag.ts'
 import { imageExists } from './images.ts'
-import { type PullFailure, pullImage } from './pull-image.ts'
+import { answerMsBefore, type PullFailure, pullImage } from './pull-image.ts'
 
 /** The ways to one image. At least one of `recipe` and `published` is given. */
 export type WantedImage = {
@@ -33,23 +33,22 @@ export function chosenWays(wanted: WantedImage, { mode }: ImagePolicy): WantedIm
   return mode === 'build' ? { ...wanted, published: undefined } : wanted
 }
 
-/**
- * Throws EnvironmentError IMAGE_MISSING, whose fact `isNotFound` is true if the registry knows no such tag, or the
- * errors of a build.
- */
+/** Throws EnvironmentError IMAGE_MISSING, or the errors of a build. */
 export async function getImage(docker: Docker, wanted: WantedImage, observer: ImageObserver): Promise<FoundImage> {
   const policy = imagePolicy()
   const { title, recipe, published } = chosenWays(wanted, policy)
   const built = recipe === undefined ? [] : [{ reference: imageTag(recipe), name: imageTag(recipe) }]
   const pulled =
-    published === undefined ? [] : namesOf(published, policy).map((reference) => ({ reference, name: published }))
+    published === undefined
+      ? []
+      : namesOf(published, policy.mirror).map((reference) => ({ reference, name: published }))
   for (const image of [...built, ...pulled]) if (await imageExists(docker, image.reference)) return image
 
   const [toPull] = mayPull(policy) && !isImageId(published ?? '') ? pulled : []
-  const failure = toPull && (await pullShowing(docker, toPull.reference, observer))
+  const failure = toPull && (await pullShowing(docker, toPull.reference, observer, answerMsBefore(recipe)))
   if (toPull !== undefined && failure === undefined) return toPull
   const notPulled = failure && `${toPull?.reference} could not be pulled: ${failure.why}`
-  if (recipe === undefined || policy.mode === 'never') throw missing(wanted, policy, notPulled, failure?.isNotFound)
+  if (recipe === undefined || policy.mode === 'never') throw missing(wanted, policy, notPulled)
 
   observer.onMessage?.(`building the image of ${title} from packages${notPulled ? `, since ${notPulled}` : ''}`)
   const { signal } = observer
@@ -59,25 +58,23 @@ export async function getImage(docker: Docker, wanted: WantedImage, observer: Im
   return { reference: tag, name: tag }
 }
 
-/** Returns the names under which the engine may have a published image. The first is the one to pull. */
-export function namesOf(published: string, { mirror }: ImagePolicy): readonly string[] {
-  return isImageId(published) ? [published] : [...new Set([mirrored(published, mirror), published])]
-}
-
 export async function pullShowing(
   docker: Docker,
   name: string,
   observer: ImageObserver,
+  answerMs: number,
 ): Promise<PullFailure | undefined> {
   const { signal } = observer
   const onAnswer = () => observer.onMessage?.(`pulling ${name}`)
-  return showing(`pulling ${name}`, observer, (onProgress) => pullImage(docker, name, { onAnswer, onProgress, signal }))
+  return showing(`pulling ${name}`, observer, (onProgress) =>
+    pullImage(docker, name, { onAnswer, onProgress, signal, answerMs }),
+  )
 }
 
-function missing(wanted: WantedImage, policy: ImagePolicy, notPulled?: string, isNotFound = false): EnvironmentError {
+function missing(wanted: WantedImage, policy: ImagePolicy, notPulled?: string): EnvironmentError {
   const { recipe, published = '' } = chosenWays(wanted, policy)
   const image = recipe === undefined ? published : imageTag(recipe)
-  const details = (hint: string) => ({ hint, facts: { image, isNotFound } })
+  const details = (hint: string) => ({ hint, facts: { image } })
   if (notPulled !== undefined) {
     const build = wanted.recipe === undefined ? '' : '\n--get-images build builds it from packages instead.'
     const hint = `Check the name, log in with docker login, or name a registry that has it with --registry-mirror.${build}`

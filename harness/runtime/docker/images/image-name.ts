@@ -24,6 +24,11 @@ export function mirrored(name: string, mirror: string | undefined): string {
   return name.includes('/') ? `${mirror}/${name}` : `${mirror}/library/${name}`
 }
 
+/** Returns the names under which the engine may have a published image. The first is the one to pull. */
+export function namesOf(published: string, mirror: string | undefined): readonly string[] {
+  return isImageId(published) ? [published] : [...new Set([mirrored(published, mirror), published])]
+}
+
 export function isImageId(name: string): boolean {
   return /^(sha256:[\da-f]+|[\da-f]{64})$/.test(name)
 }

@@ -41,7 +41,7 @@ export async function buildOwnImage(
  * Matches a FROM instruction whose image is written out, but not a line that continues a script or a query. The engine
  * resolves an instruction with a variable or a platform by itself.
  */
-const FROM = /(?<!\\\s*)^([ \t]*FROM[ \t]+)(\w[\w.:/@-]*)(?=([ \t]+AS[ \t]+\S+)?[ \t]*$)/gim
+const FROM = /(?<!\\\s*)^([ \t]*FROM[ \t]+)(\w[\w.:/@-]*)(?=(?:[ \t]+AS[ \t]+\S+)?[ \t]*$)/gim
 const STAGE = /^[ \t]*FROM\s.*\sAS[ \t]+(\S+)/gim
 
 /**
@@ -49,10 +49,14 @@ const STAGE = /^[ \t]*FROM\s.*\sAS[ \t]+(\S+)/gim
  * engine would pull them during the build, without the mirror, the user's credentials or regard for --get-images.
  */
 async function withBases(docker: Docker, text: string, observer: ImageObserver): Promise<string> {
-  const notImages = ['scratch', ...[...text.matchAll(STAGE)].map(([, stage = '']) => stage.toLowerCase())]
-  const references = new Map<string, string>()
-  for (const [, , base = ''] of text.matchAll(FROM))
-    if (!notImages.includes(base.toLowerCase()))
-      references.set(base, (await getImage(docker, { title: base, published: base }, observer)).reference)
-  return text.replaceAll(FROM, (_, from: string, base: string) => `${from}${references.get(base) ?? base}`)
+  const stages = [...text.matchAll(STAGE)]
+  // In `FROM node AS node`, the first word names an image, because the stage does not exist yet.
+  const isImage = (base: string, at: number) =>
+    base !== 'scratch' &&
+    !stages.some(({ 1: stage, index }) => index < at && stage?.toLowerCase() === base.toLowerCase())
+  const references = new Map<number, string>()
+  for (const { 2: base = '', index } of text.matchAll(FROM))
+    if (isImage(base, index))
+      references.set(index, (await getImage(docker, { title: base, published: base }, observer)).reference)
+  return text.replaceAll(FROM, (_, from: string, base: string, at: number) => `${from}${references.get(at) ?? base}`)
 }

@@ -3,8 +3,11 @@
  * cannot be aborted, and ignores an error that arrives in the stream.
  */
 import { createInterface } from 'node:readline'
+import { setTimeout as sleep } from 'node:timers/promises'
 import type Docker from 'dockerode'
+import type { ImageRecipe } from '../../../contracts/container-system.ts'
 import { messageOf } from '../../../core/errors.ts'
+import { missingTools } from '../tools.ts'
 import { parseImageName } from './image-name.ts'
 
 export type PullOptions = {
@@ -17,31 +20,47 @@ export type PullOptions = {
 }
 
 /** A pull that fails is no error, since the caller may have another way to the image. */
-export type PullFailure = { readonly why: string; readonly isNotFound: boolean }
+export type PullFailure = { readonly why: string }
 
-const ANSWER_MS = 10_000
+/** A registry gets this time to answer if there is another way to the image. */
+export const ANSWER_MS = 10_000
+/** This is below the time after which a silent call to the engine is ended (engine-connections.ts). */
+const PATIENT_MS = 90_000
+const CREDENTIALS_MS = 5_000
 /** A registry that did not answer is not asked again for this long, which outlasts the builds of one command. */
 const SILENT_FOR_MS = 1_800_000
-const NOT_FOUND = /manifest unknown|manifest for .* not found|: not found$/
 
-const silentUntilMs = new Map<string, number>()
+/** For each registry that did not answer, this holds how long it was allowed to take. */
+const silences = new Map<string, PullFailure & { readonly answerMs: number; readonly untilMs: number }>()
+
+/** Returns the time that a registry gets to answer. It is short only if this recipe can be built instead. */
+export function answerMsBefore(recipe: ImageRecipe | undefined): number {
+  return recipe === undefined || missingTools(recipe.prepare?.tools ?? []).length > 0 ? PATIENT_MS : ANSWER_MS
+}
 
 /** Resolves with undefined when the engine has the image, and otherwise with the reason. It rejects only if aborted. */
 export async function pullImage(docker: Docker, name: string, options: PullOptions): Promise<PullFailure | undefined> {
   const { onProgress, onAnswer, signal, answerMs = ANSWER_MS } = options
   const { registry, repository, tag = 'latest', digest } = parseImageName(name)
   const host = registry ?? 'the default registry'
-  const silent = { why: `${host} did not answer within ${answerMs / 1000} s`, isNotFound: false }
-  if (performance.now() < (silentUntilMs.get(host) ?? 0)) return silent
+  const silence = silences.get(host)
+  if (silence !== undefined && silence.answerMs >= answerMs && performance.now() < silence.untilMs)
+    return { why: silence.why }
   onProgress(`asking ${host}`)
-  const authconfig = await credentialsFor(docker, registry)
+  // A credential helper may wait for a keychain that nobody unlocks. The pull then goes ahead without credentials.
+  const noCredentials = sleep(Math.min(CREDENTIALS_MS, answerMs), undefined, { signal, ref: false }).catch(
+    () => undefined,
+  )
+  const authconfig = await Promise.race([credentialsFor(docker, registry), noCredentials])
+  signal?.throwIfAborted()
+  const startMs = performance.now()
+  let hasAnswered = false
   const giveUp = new AbortController()
   const timer = setTimeout(() => giveUp.abort(), answerMs)
   const abortSignal = AbortSignal.any(signal === undefined ? [giveUp.signal] : [giveUp.signal, signal])
   try {
     const request = { fromImage: repository, tag: digest ?? tag, abortSignal, ...(authconfig && { authconfig }) }
     const layers = new Layers()
-    let hasAnswered = false
     for await (const line of createInterface({ input: await docker.createImage(request) })) {
       const event = JSON.parse(line || '{}') as PullEvent
       const error = event.errorDetail?.message ?? event.error
@@ -57,17 +76,17 @@ export async function pullImage(docker: Docker, name: string, options: PullOptio
     return undefined
   } catch (error) {
     signal?.throwIfAborted()
-    if (!giveUp.signal.aborted) return failureOf(error)
-    silentUntilMs.set(host, performance.now() + SILENT_FOR_MS)
-    return silent
+    const isLate = giveUp.signal.aborted
+    const why = isLate
+      ? `${host} did not answer within ${answerMs / 1000} s`
+      : messageOf(error).replaceAll(/\s+/g, ' ').trim()
+    // During a long wait, the engine may give up on a silent registry first.
+    if (isLate || (!hasAnswered && performance.now() - startMs >= ANSWER_MS))
+      silences.set(host, { why, answerMs, untilMs: performance.now() + SILENT_FOR_MS })
+    return { why }
   } finally {
     clearTimeout(timer)
   }
-}
-
-function failureOf(error: unknown): PullFailure {
-  const why = messageOf(error).replaceAll(/\s+/g, ' ').trim()
-  return { why, isNotFound: NOT_FOUND.test(why) }
 }
 
 /**

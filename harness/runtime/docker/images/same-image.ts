@@ -3,12 +3,13 @@
  * A pin is NAME@DIGEST. The digest is the registry's if the image was pulled, and otherwise the image's id.
  */
 import type Docker from 'dockerode'
-import { chosenWays, type FoundImage, getImage, namesOf, pullShowing, type WantedImage } from './get-image.ts'
-import { isImageId, parseImageName } from './image-name.ts'
+import { chosenWays, type FoundImage, getImage, pullShowing, type WantedImage } from './get-image.ts'
+import { isImageId, namesOf, parseImageName } from './image-name.ts'
 import { imagePolicy, mayPull } from './image-policy.ts'
 import type { ImageObserver } from './image-progress.ts'
 import { isTagOf } from './image-tag.ts'
 import { imageExists, imageId } from './images.ts'
+import { ANSWER_MS } from './pull-image.ts'
 
 /** An image that is named by its id or digest needs no pin. */
 export type PinnedImage = FoundImage & { readonly pin?: string }
@@ -54,8 +55,8 @@ async function findPinned(
   const policy = imagePolicy()
   const name = nameIn(pin)
   const { repository, digest = '' } = parseImageName(pin)
-  const tags = isPublished ? namesOf(name, policy) : [name]
-  const byDigest = namesOf(`${repository}@${digest}`, policy)
+  const tags = isPublished ? namesOf(name, policy.mirror) : [name]
+  const byDigest = namesOf(`${repository}@${digest}`, policy.mirror)
   const pinned = async (reference: string): Promise<PinnedImage> => {
     const id = await imageId(docker, reference)
     const ids = await Promise.all(tags.map((tag) => imageId(docker, tag)))
@@ -67,7 +68,7 @@ async function findPinned(
   }
   for (const reference of [digest, ...byDigest]) if (await imageExists(docker, reference)) return pinned(reference)
   const [toPull] = isPublished && mayPull(policy) ? byDigest : []
-  return toPull !== undefined && (await pullShowing(docker, toPull, observer)) === undefined
+  return toPull !== undefined && (await pullShowing(docker, toPull, observer, ANSWER_MS)) === undefined
     ? pinned(toPull)
     : undefined
 }

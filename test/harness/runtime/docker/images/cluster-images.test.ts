@@ -96,6 +96,12 @@ describe('the image of a version', () => {
     })
   })
 
+  it.each(['never', 'build'])('is unknown with %s if it is neither listed nor in the engine', async (mode) => {
+    const { get } = await setUp({ ORDEAL_GET_IMAGES: mode })
+    const hint = expect.stringMatching(/Did you mean '2.0'.*forbids pulling/s)
+    await expect(get({ version: '2.9' })).rejects.toMatchObject({ code: 'UNKNOWN_VERSION', exitCode: 2, hint })
+  })
+
   it('names the other ways if a tool for its build is missing', async () => {
     const { get } = await setUp({}, recipeWith('true', { prepare: { script: 'prepare', tools: ['no-such-tool'] } }))
     await expect(get()).rejects.toMatchObject({
@@ -132,13 +138,23 @@ describe('the other images of a cluster', () => {
     expect(work()).toEqual(['pull mirror.test/library/debian:trixie-slim', `build ${imageTag(LINKS_IMAGE)}`])
   })
 
+  it.each(['build', 'auto'])('are built with %s on a Debian image that was loaded into the engine', async (mode) => {
+    const variables = { ORDEAL_GET_IMAGES: mode, ORDEAL_REGISTRY_MIRROR: 'mirror.test', PATH: '' }
+    const { engine, get, work, built } = await setUp(variables)
+    engine.images.clear()
+    engine.add(built)
+    engine.add('debian:trixie-slim')
+    await get()
+    expect(work()).toEqual([`build ${imageTag(LINKS_IMAGE)}`])
+  })
+
   it.each([
     ['auto', 1, '--registry-mirror'],
     ['build', 0, '--get-images auto'],
   ])('say with %s what to do without a registry and without mmdebstrap', async (mode, pulls, advice) => {
-    const { engine, get, built } = await setUp({ ORDEAL_GET_IMAGES: mode, PATH: '' })
+    const { engine, get } = await setUp({ ORDEAL_GET_IMAGES: mode, PATH: '' })
+    // The server's image is missing too, but nothing is spent on it.
     engine.images.clear()
-    engine.add(built)
     await expect(get()).rejects.toMatchObject({
       code: 'TOOL_MISSING',
       hint: expect.stringMatching(new RegExp(`Install mmdebstrap.*${advice}`, 's')),

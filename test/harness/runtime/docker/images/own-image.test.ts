@@ -48,6 +48,13 @@ it('the images that a Dockerfile is based on come through the mirror, and nothin
   expect(builds[0]?.archive).toContain('from m.test/library/node:24 as Build\n')
 })
 
+it('a stage that is named after its base image does not hide that image', async () => {
+  const { registry, builds } = await ImageEngine.start({ ORDEAL_REGISTRY_MIRROR: 'm.test' })
+  registry.set('m.test/library/node:latest', 'node')
+  await build(dockerfileOf('FROM node AS node\nFROM node\n'))
+  expect(builds[0]?.archive.match(/FROM .*/g)).toEqual(['FROM m.test/library/node AS node', 'FROM node'])
+})
+
 it.each(['build', 'never'])('with --get-images %s, a Dockerfile cannot make the engine pull', async (mode) => {
   const { pulls, builds } = await ImageEngine.start({ ORDEAL_GET_IMAGES: mode })
   await expect(build(dockerfileOf('FROM node:24\n'))).rejects.toMatchObject({ code: 'IMAGE_MISSING' })

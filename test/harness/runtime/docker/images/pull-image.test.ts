@@ -2,8 +2,8 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { connectEngine } from '../../../../../harness/runtime/docker/engine/engine.ts'
 import { mirrored } from '../../../../../harness/runtime/docker/images/image-name.ts'
 import { imagePolicy } from '../../../../../harness/runtime/docker/images/image-policy.ts'
-import { pullImage } from '../../../../../harness/runtime/docker/images/pull-image.ts'
-import { ImageEngine } from '../../../../support/image-engine.ts'
+import { answerMsBefore, pullImage } from '../../../../../harness/runtime/docker/images/pull-image.ts'
+import { ImageEngine, recipeWith } from '../../../../support/image-engine.ts'
 
 const onProgress = () => {}
 
@@ -12,11 +12,18 @@ describe('a pull', () => {
     const engine = await ImageEngine.start()
     const { docker } = await connectEngine()
     engine.registry.set('silent.test/a:1', 'silent').set('silent.test/b:1', 'b').set('alive.test/c:1', 'c')
-    const silent = { why: 'silent.test did not answer within 0.05 s', isNotFound: false }
+    const silent = { why: 'silent.test did not answer within 0.05 s' }
     expect(await pullImage(docker, 'silent.test/a:1', { onProgress, answerMs: 50 })).toEqual(silent)
     expect(await pullImage(docker, 'silent.test/b:1', { onProgress, answerMs: 50 })).toEqual(silent)
     expect(await pullImage(docker, 'alive.test/c:1', { onProgress })).toBeUndefined()
     expect(engine.pulls.map(({ name }) => name)).not.toContain('silent.test/b:1')
+    // A pull that may wait longer asks again.
+    expect(await pullImage(docker, 'silent.test/b:1', { onProgress, answerMs: 50_000 })).toBeUndefined()
+  })
+
+  it('gives the registry more time if no build can follow', () => {
+    const lacksTool = recipeWith('true', { prepare: { script: 'prepare', tools: ['no-such-tool'] } })
+    expect([recipeWith(), lacksTool, undefined].map(answerMsBefore)).toEqual([10_000, 90_000, 90_000])
   })
 
   it('may take longer than the registry has for its answer, and shows its progress', async () => {
