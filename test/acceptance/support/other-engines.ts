@@ -121,6 +121,7 @@ export async function startEngine(name, user) {
     child.kill()
     await ended
     for (const command of engine.afterwards) await launch(command).ended
+    await endProcessesOf(home)
     spawnSync('umount', [join(home, 'data/overlay')])
     rmSync(home, { recursive: true, force: true })
   }
@@ -135,6 +136,21 @@ export async function startEngine(name, user) {
     throw new Error(`${name} did not start: ${printed}`)
   }
   return { name, host, home, env, pid: child.pid, stop }
+}
+
+/**
+ * Ends the processes that name the engine's own temporary folder. Podman keeps a process for five minutes after each
+ * command in a container, and the user cannot be deleted while one runs.
+ */
+async function endProcessesOf(home) {
+  const end = (file) => {
+    try {
+      return readFileSync(file, 'latin1').includes(`${home}/`) && process.kill(Number(file.split('/')[2]), 'SIGKILL')
+    } catch {
+      return false // The process has ended.
+    }
+  }
+  while (globSync('/proc/[0-9]*/cmdline').filter(end).length > 0) await sleep(500)
 }
 
 /** Copies images from the machine's own engine, so that no registry is needed. */
