@@ -56,6 +56,11 @@ class Budget {
     return Math.max(0, this.#budgetMs - this.nowMs)
   }
 
+  /** The timer may fire a moment before the clock shows the end. */
+  get isSpent(): boolean {
+    return this.leftMs === 0 || this.#timeUp?.aborted === true
+  }
+
   /** This signal aborts at the end of the budget. Stopping the clock replaces it. */
   get timeUp(): AbortSignal {
     this.#timeUp ??= AbortSignal.timeout(Math.ceil(Math.min(this.leftMs, TIMER_MAX_MS)))
@@ -89,7 +94,7 @@ export async function runShard(scheduler: Scheduler, execution: Execution, obser
   const withImages = new Map<string, Promise<void>>()
   const counts = cells.map(() => ({ passed: 0, failed: 0, unknown: 0 }))
   let done = 0
-  for (let turn = scheduler.next(0); turn !== undefined && budget.leftMs > 0; turn = scheduler.next(budget.nowMs)) {
+  for (let turn = scheduler.next(0); turn !== undefined && !budget.isSpent; turn = scheduler.next(budget.nowMs)) {
     const label = `${cells[turn.cell]?.name}, seed ${turn.seed}`
     const left = () => (budgetMs === undefined ? '' : `, ${Math.round(budget.leftMs / 1000)} s left`)
     const cellObserver = prefixed(observer, () => `${counted(done, 'run')} done${left()} · ${label} · `)

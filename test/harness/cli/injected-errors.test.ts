@@ -11,7 +11,7 @@ import { runTraced } from '../../../harness/execute/trace-run.ts'
 import { writeBundle } from '../../../harness/run/bundle.ts'
 import { runContainerAttempt } from '../../../harness/run/directed/container-attempt.ts'
 import { runScenario } from '../../../harness/run/run-scenario.ts'
-import { removeDeadRuns } from '../../../harness/runtime/start.ts'
+import { getImages, removeDeadRuns } from '../../../harness/runtime/start.ts'
 import { ordeal, ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 
 vi.mock('../../../harness/execute/trace-run.ts', { spy: true })
@@ -73,6 +73,7 @@ describe('an error in a suite', { timeout: 300_000 }, () => {
   ])('in a directed scenario with the history %j takes %i attempts', async (history, attempts) => {
     write('a.yaml', 'system: etcd\nscenario: leader-crash-after-commit')
     vi.mocked(removeDeadRuns).mockResolvedValue()
+    vi.mocked(getImages).mockResolvedValue(undefined)
     vi.mocked(runContainerAttempt).mockImplementation(({ store }) => {
       store.close()
       store.writeText('history.jsonl', history)
@@ -96,7 +97,7 @@ describe('a run that the budget stops', { timeout: 300_000 }, () => {
     const budget = new AbortController()
     const timeout = AbortSignal.timeout.bind(AbortSignal)
     const spy = vi.spyOn(AbortSignal, 'timeout')
-    spy.mockImplementation((ms) => (ms === 3_600_000 ? budget.signal : timeout(ms)))
+    spy.mockImplementation((ms) => (ms > 3_000_000 && ms <= 3_600_000 ? budget.signal : timeout(ms)))
     onTestFinished(() => spy.mockRestore())
     return () => {
       budget.abort()
@@ -119,6 +120,7 @@ describe('a run that the budget stops', { timeout: 300_000 }, () => {
     write('a.yaml', 'system: etcd\nscenario: leader-crash-after-commit')
     const endBudget = mockBudget()
     vi.mocked(removeDeadRuns).mockResolvedValue()
+    vi.mocked(getImages).mockResolvedValue(undefined)
     vi.mocked(runContainerAttempt).mockImplementation(({ store }) => {
       store.close()
       store.writeText('history.jsonl', '{}\n')
