@@ -86,6 +86,27 @@ const REAL_CLUSTERS = [
     'etcd-members-*',
     (runs) => `${valid(runs)}; ${span(runs.map((run) => run.removed + run.promoted))} removals and promotions`,
   ],
+  [
+    'Consul, kills and partitions, 3 seeds',
+    'consul-consistent consul-stale',
+    ([consistent, stale]) =>
+      `\`reads=consistent\` is valid in ${consistent.asExpected}; \`reads=stale\` gives a stale read in ${stale.asExpected}`,
+  ],
+  [
+    'every value of every setting, on each branch of etcd and RabbitMQ',
+    'every-setting',
+    (cases) =>
+      `${total(cases, 'values')} values; ${cases.flatMap(({ refused }) => refused).length} refused before the start; ${cases.flatMap(({ problems }) => problems).length} fail`,
+  ],
+  [
+    'images in the layouts of the vendors, from a registry on loopback',
+    'vendor-images',
+    (cases) =>
+      `${valid(cases.filter(({ verdict }) => verdict))}; ${total(
+        cases.filter(({ held }) => held),
+        'held',
+      )} directed scenarios held`,
+  ],
 ]
 
 const DIRECTED_SCENARIOS = [
@@ -162,7 +183,21 @@ const FAULTS = [
   ],
 ]
 
+const firstStart = ([{ exit, firstVerdictSeconds, seconds }]) =>
+  `exit ${exit}; first real verdict after ${firstVerdictSeconds} s, end after ${seconds} s`
+
 const INSTALLATION = [
+  ['`npm start` in a fresh clone, which builds every image', 'start-idle', firstStart],
+  ['the same beside two busy loops', 'start-busy', firstStart],
+  ['the same with a registry on loopback, without Go and Maven', 'start-registry', firstStart],
+  [
+    'operations a second on etcd without faults or a cap, by engine',
+    'every-engine',
+    ([result]) =>
+      ['docker', 'rootless-docker', 'podman', 'rootless-podman']
+        .map((name) => `${name} ${n(result[name].operationsPerSecond.uncapped)}`)
+        .join(', '),
+  ],
   [
     '[test your own system](../guide/test-your-own-system.md), including the installation',
     'compose-stale-read',
