@@ -40,7 +40,7 @@ export const SUITES = {
   'etcd-bugs': etcdBugs,
   'etcd-members': etcdMembers,
   'etcd-transactions': etcdTransactions,
-  'every-engine': everyEngine,
+  engines: everyEngine,
   'every-setting': everySetting,
   'first-start': firstStart,
   installation,
