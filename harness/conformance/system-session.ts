@@ -68,15 +68,27 @@ export class Session {
     await this.rig.ready(RECOVERY_DEADLINE_MS)
   }
 
-  /** Waits for a leader other than `old`, and returns it. Returns undefined if the system has no leaders. */
+  /**
+   * Waits for a leader other than `old`, and until the other nodes serve again. Returns that leader, or undefined if the
+   * system has no leaders.
+   */
   async leaderOtherThan(old?: string): Promise<string | undefined> {
     if (this.rig.leader === undefined) return undefined
     for (let waitedMs = 0; waitedMs < RECOVERY_DEADLINE_MS; waitedMs += POLL_MS) {
       const leader = await this.rig.leader()
-      if (leader !== undefined && leader !== old) return leader
+      if (leader !== undefined && leader !== old && (await this.#othersServe(old))) return leader
       await this.rig.wait(POLL_MS)
     }
     throw new Error(`no leader other than ${old} in ${RECOVERY_DEADLINE_MS} ms`)
+  }
+
+  /** A follower's first request to a new leader may fail. Consul's does if it holds a stream from before a restart. */
+  async #othersServe(old: string | undefined): Promise<boolean> {
+    if (old === undefined) return true
+    const others = this.rig.nodes.filter((node) => node !== old)
+    for (const node of others)
+      if ((await this.open(node).invoke('read', 'laws-serving', null, SHORT_DEADLINE_MS)).type !== 'ok') return false
+    return true
   }
 
   async close(): Promise<void> {
@@ -124,7 +136,7 @@ export class SessionClient {
 
   async #ok(f: string, key: string, value: Json): Promise<Json> {
     const completion = await this.invoke(f, key, value, this.#rig.deadlineMs)
-    expect(completion, `${f} of ${key} at ${this.node}`).toMatchObject({ type: 'ok' })
+    expect(completion, `${f} of ${key} at ${this.node}: ${JSON.stringify(completion)}`).toMatchObject({ type: 'ok' })
     return completion.value
   }
 }

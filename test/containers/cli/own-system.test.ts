@@ -91,7 +91,8 @@ describeWithEngine('docs/guide/test-your-own-system.md', () => {
     })
     copyFileSync(join(EXAMPLE, 'Dockerfile'), join(dirname(server), 'Dockerfile'))
     const { docker: engine } = await connectEngine()
-    await buildFolder(engine, IMAGE, { folder: dirname(server), dockerfile: 'Dockerfile', name: 'kv' })
+    const text = readFileSync(join(EXAMPLE, 'Dockerfile'), 'utf8')
+    await buildFolder(engine, IMAGE, { folder: dirname(server), dockerfile: 'Dockerfile', text, name: 'kv' })
     composeUp()
   })
   afterAll(() => {

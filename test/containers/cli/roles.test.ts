@@ -101,7 +101,8 @@ describeWithEngine('nodes with roles', () => {
     })
     copyFileSync(join(ROOT, 'docs/examples/kv/Dockerfile'), join(FOLDER, 'Dockerfile'))
     const { docker: engine } = await connectEngine()
-    await buildFolder(engine, IMAGE, { folder: FOLDER, dockerfile: 'Dockerfile', name: 'roles' })
+    const text = readFileSync(join(FOLDER, 'Dockerfile'), 'utf8')
+    await buildFolder(engine, IMAGE, { folder: FOLDER, dockerfile: 'Dockerfile', text, name: 'roles' })
     const page = pages().find(({ path }) => path === 'docs/guide/test-your-own-system.md') ?? { path: '', text: '' }
     const client = codeBlocks(page).find(({ language }) => language === 'py')
     mkdirSync(join(FOLDER, 'worker'))
