@@ -23,7 +23,7 @@ export interface PeerTunnel {
   entrance(target: ServerAddress): Promise<ServerAddress>
   /**
    * Returns an address that the nodes can reach. A connection to it goes to the loopback port that is given for its
-   * sender's address, since the sender could not be told otherwise.
+   * sender's address, since the proxy could not identify the sender otherwise.
    */
   expose(ports: { readonly [sender: string]: number }): Promise<ServerAddress>
 }

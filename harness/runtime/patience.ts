@@ -1,6 +1,6 @@
 /**
  * Decides how long to wait for nodes that start or recover. A fixed time is too short on a busy machine, and too long
- * for a cluster that is stuck. So the wait goes on while the logs show progress, up to a limit.
+ * for a cluster that is stuck. So the wait continues while the logs show progress, up to a limit.
  */
 
 export type PatienceOptions = {

@@ -14,7 +14,7 @@ export function hasKhepriAlone(version: string | undefined): boolean {
   return isFrom(version, '4.3')
 }
 
-/** Returns true if a new cluster of this version is known to use Khepri unless it is told otherwise. */
+/** Returns true if a new cluster of this version is known to use Khepri by default. */
 export function prefersKhepri(version: string | undefined): boolean {
   return isFrom(version, '4.2')
 }

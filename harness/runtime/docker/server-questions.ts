@@ -9,6 +9,7 @@ import { EnvironmentError } from '../../core/errors.ts'
 import { awaitReady, patienceWith, type ReadinessOptions, type ReadinessQuestions } from '../readiness.ts'
 import { lastLogLines } from './container-logs.ts'
 import { statusOf } from './engine/engine-errors.ts'
+import { withHint } from './images/with-hint.ts'
 import { limitsThatEnded } from './limit-watch.ts'
 import type { DockerNode } from './node.ts'
 import { nodeNamed } from './node-named.ts'
@@ -40,8 +41,7 @@ export async function awaitStart(
     if (logs === undefined || !(error instanceof EnvironmentError)) throw error
     // The error that prevented the start matters more than one in saving the logs.
     await cluster.saveLogs(logs).catch(() => Promise.reject(error))
-    const hint = [error.hint ?? [], `The whole logs are in ${logs}`].flat().join('\n')
-    throw new EnvironmentError(error.code, error.message, { hint, facts: error.facts, cause: error.cause })
+    throw withHint(error, `The whole logs are in ${logs}`)
   }
 }
 

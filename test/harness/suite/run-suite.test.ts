@@ -8,7 +8,7 @@ import { temporaryFolder } from '../../support/ordeal-command.ts'
 
 const MINUTE_MS = 60_000
 
-it('a suite gets each image just before its first run, outside the budget, and goes on if it cannot get one', async () => {
+it('a suite gets each image just before its first run, outside the budget, and continues if it cannot get one', async () => {
   let nowMs = 0
   const clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs)
   onTestFinished(() => clock.mockRestore())

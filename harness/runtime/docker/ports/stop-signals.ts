@@ -62,7 +62,7 @@ export async function resumeProcesses(server: Docker.Container, helper: HelperKi
   await runScript(server, helper, 'resume')
 }
 
-/** Counts the container's threads. Returns undefined if it does not run, or if its threads cannot be told from others. */
+/** Counts the container's threads. Returns undefined if it does not run, or if it shares its process namespace. */
 export function countThreads(server: Docker.Container, helper: HelperKind): Promise<Threads | undefined> {
   return runScript(server, helper, 'look')
 }

@@ -17,7 +17,7 @@ describe('a pull', () => {
     expect(await pullImage(docker, 'silent.test/b:1', { onProgress, answerMs: 50 })).toEqual(silent)
     expect(await pullImage(docker, 'alive.test/c:1', { onProgress })).toBeUndefined()
     expect(engine.pulls.map(({ name }) => name)).not.toContain('silent.test/b:1')
-    // A pull that may wait longer asks again.
+    // A pull with a longer time limit asks the silent registry again.
     expect(await pullImage(docker, 'silent.test/b:1', { onProgress, answerMs: 50_000 })).toBeUndefined()
   })
 

@@ -19,7 +19,7 @@ async function listing(archive: Readable): Promise<readonly string[]> {
   return lines
 }
 
-it('an archive keeps modes, symlinks, empty folders and long names, and replaces the files that it is told to', async () => {
+it('an archive keeps modes, symlinks, empty folders and long names, and replaces the contents of the named files', async () => {
   const folder = temporaryFolder()
   const long = 'l'.repeat(150)
   mkdirSync(join(folder, 'bin/empty'), { recursive: true })
