@@ -9,6 +9,7 @@ import type { StuckNode } from '../core/results/liveness.ts'
 import type { SystemFailure } from '../core/results/system-failure.ts'
 import type { AsyncClient, ClientRequest, Completion } from './client.ts'
 import type { AsyncPorts, SimPorts } from './ports.ts'
+import type { WatchCluster } from './watch.ts'
 
 /** A real cluster that has started and answers clients. */
 export interface AsyncCluster {
@@ -46,6 +47,8 @@ export interface AsyncCluster {
   status?(): Promise<readonly NodeStatus[]>
   /** Gives access to the messages between the nodes. It is absent unless a proxy runs between them. */
   readonly messages?: MessageWindow
+  /** Reports log lines, starts, exits and messages to the triggers of a plan. */
+  readonly watch?: WatchCluster
   /** Returns a hash of each node's state. It is absent if the system computes no such hashes. */
   stateHashes?(): Promise<readonly StateHash[]>
   /**
@@ -124,6 +127,8 @@ export interface SimCluster {
   status?(): readonly NodeStatus[]
   /** Gives access to the messages between the nodes. It is absent if the simulator cannot decode them. */
   readonly messages?: SimMessages
+  /** Reports starts, exits and messages to the triggers of a plan. Watching changes no event of the simulation. */
+  readonly watch?: WatchCluster
   /**
    * Returns the white-box evidence: each node's log as stored on its disk, the message trace, and the state hashes. The
    * logs are read as if all nodes were killed now. With `atRest` the caller asserts that no client operation is

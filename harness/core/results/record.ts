@@ -12,6 +12,7 @@ import type { Confirmation } from './confirmation.ts'
 import type { FinalLogs } from './final-logs.ts'
 import type { InsideNode, InsideRecord } from './inside-record.ts'
 import type { Liveness } from './liveness.ts'
+import type { StepRecord } from './step-record.ts'
 
 export const RECORD_FORMAT = 1
 
@@ -58,6 +59,8 @@ export type RunRecord = {
   readonly results: readonly CheckResult[]
   readonly counts: { readonly all: OpCounts; readonly byFunction: { readonly [f: string]: OpCounts } }
   readonly faults: readonly FaultSummary[]
+  /** What the plans of faults did, in order of time. It is absent if the run had no plan. */
+  readonly steps?: readonly StepRecord[]
   /** The availability to clients during each fault. It is absent if no fault was in force. */
   readonly availability?: readonly FaultAvailability[]
   /** The operations' errors, grouped by class with the most frequent first. It is absent if there were no errors. */

@@ -1,0 +1,137 @@
+/**
+ * The steps of a plan of faults, after they have been read and checked. A YAML file and the verbs of a TypeScript plan both
+ * produce these, and one interpreter (harness/conductor/plan/) executes them. docs/reference/plans.md describes what users write.
+ */
+import type { Json } from '../json.ts'
+import type { MessagePattern } from '../raft/message.ts'
+
+/**
+ * A choice of nodes, which is resolved when its step begins.
+ * - A word is a name that an earlier step gave with `as`, `it`, a node's name, a role such as `worker`, or one of `NODE_WORDS`.
+ * - A list is the union of its choices. Each prefers nodes that the ones before it have not chosen.
+ * - `role` with `not` and `count` narrows a word.
+ */
+export type NodeChoice =
+  | string
+  | readonly NodeChoice[]
+  | { readonly role: string; readonly not?: NodeChoice; readonly count?: number | 'all' }
+
+/** `one` and `random` mean the same. */
+export const NODE_WORDS = ['leader', 'follower', 'followers', 'one', 'random', 'minority', 'majority', 'all'] as const
+
+/** This word names the node at which the latest trigger fired. */
+export const IT = 'it'
+
+/** An event that a step waits for. `nodes` holds names of nodes or of roles, and limits where the event may happen. */
+export type Trigger =
+  | { readonly on: 'new-leader' }
+  /** `pattern` is the source of a regular expression. */
+  | { readonly on: 'log'; readonly pattern: string; readonly flags?: string; readonly nodes?: readonly string[] }
+  | { readonly on: 'start' | 'exit'; readonly nodes?: readonly string[] }
+  /** With `nth`, the trigger fires at every nth operation that matches. Without `type`, it fires at invocations. */
+  | {
+      readonly on: 'operation'
+      readonly nth?: number
+      readonly f?: string
+      readonly type?: 'invoke' | 'ok' | 'fail' | 'info'
+      readonly key?: string
+      readonly value?: Json
+      readonly nodes?: readonly string[]
+    }
+  /** `it` is the receiver of the message. */
+  | { readonly on: 'message'; readonly pattern: MessagePattern }
+
+type Lasting = {
+  /** The step heals its fault this long after it began, and ends then. Otherwise the fault stays until something heals it. */
+  readonly forNs?: number
+  /** The fault is in force for this long, then healed for as long, and so on until `forNs` has passed. */
+  readonly flapNs?: number
+}
+
+export type Action =
+  | (Lasting & {
+      readonly do: 'fault'
+      readonly family: string
+      readonly nodes: NodeChoice
+      /** The parameters that the step gives, under the family's own names and in its units. */
+      readonly parameters: { readonly [name: string]: Json }
+      /**
+       * The target that chose these nodes in the run that wrote the plan. The history names it only if it is true again. An empty
+       * list of nodes is legal only with it, and stands for a fault that was skipped.
+       */
+      readonly was?: string
+    })
+  | (Lasting & { readonly do: 'cut'; readonly from: NodeChoice; readonly to: NodeChoice; readonly isOneWay: boolean })
+  /** `what` is `all`, a name that a step gave with `as`, a family, or a choice of nodes. Only the plan's own faults are healed. */
+  | { readonly do: 'heal'; readonly what: NodeChoice }
+  /** The step only chooses nodes, so that `as` can name them. */
+  | { readonly do: 'choose'; readonly nodes: NodeChoice }
+  /** A step that has only `at` or `when` waits for 0 ns. */
+  | { readonly do: 'wait'; readonly ns: number }
+  /** The steps of a body run in sequence, and the bodies run side by side. */
+  | { readonly do: 'steps'; readonly bodies: readonly Body[] }
+
+/** A function as a body is called anew for each round. It gets the event that began the round, if a trigger did. */
+export type Body = readonly PlanStep[] | ((event: StepOutcome) => PlanScript)
+
+/** `line` counts from 1. It is absent for a plan that was given as a value. */
+export type Place = { readonly file: string; readonly line?: number }
+
+export type PlanStep = {
+  readonly action: Action
+  readonly place?: Place
+  /** The step begins no earlier than this time since the start of the run. Events before it do not fire its trigger. */
+  readonly atNs?: number
+  readonly when?: Trigger
+  /** The delay before the action, from the trigger's event or else from the moment at which the step was reached. */
+  readonly afterNs?: number
+  /** The limit on each wait for the trigger, and for a node to have the role that the step names. */
+  readonly withinNs?: number
+  /**
+   * The number of rounds. With a trigger, each event begins a round at once, and otherwise each round follows the one before.
+   * A step that repeats `forever` runs in the background until the run ends.
+   */
+  readonly times?: number | 'forever'
+  /** New rounds begin for this long. */
+  readonly duringNs?: number
+  /** The time from the start of one round to the start of the next. It cannot go with a trigger. */
+  readonly everyNs?: number
+  /** The name under which later steps find the nodes of this step, and heal its fault. */
+  readonly as?: string
+  /** The next step does not wait for this one. */
+  readonly isBackground?: true
+  /** The step may begin this much too late before the run is unknown. */
+  readonly toleranceNs?: number
+}
+
+/** The nodes that a step hit or chose, or at which its trigger fired, and the time of that. `node` is the first of them, or ''. */
+export type StepOutcome = { readonly node: string; readonly nodes: readonly string[]; readonly timeNs: number }
+
+/** The command with which a TypeScript plan or a directed scenario has one step executed. */
+export type StepCommand = { readonly do: 'step'; readonly step: PlanStep }
+
+/** The answer to a `StepCommand` always has `outcome`. The field is optional so that the answers of scripts fit this type. */
+export type StepAnswer = { readonly timeNs: number; readonly outcome?: StepOutcome }
+
+export type PlanScript<Result = unknown> = Generator<StepCommand, Result, StepAnswer>
+
+export type FaultPlan = {
+  /** A short name for reports and folders, such as the name of the file without its extension. */
+  readonly name: string
+  readonly summary?: string
+  readonly body: Body
+  /** The length of the main phase, unless `--time` gives another. */
+  readonly timeNs?: number
+  readonly toleranceNs?: number
+  /** Families that the plan needs although a rehearsal does not meet them, because they are in a branch of a TypeScript plan. */
+  readonly uses?: readonly string[]
+}
+
+/** A step that begins more than this too late makes a valid run unknown. */
+export const TOLERANCE_NS = 2_000_000_000
+/** A step waits this long for its trigger or its role, unless it gives `within`. */
+export const WITHIN_NS = 30_000_000_000
+/** If nothing fixes the length of the run, the clients go on for this long after the last plan has ended. */
+export const SETTLE_NS = 5_000_000_000
+/** A run executes at most this many steps, so that a loop without a pause ends. */
+export const STEPS_MAX = 10_000

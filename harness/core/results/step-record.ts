@@ -1,0 +1,24 @@
+/** The record of what the plans of a run did, with the planned and the real time of each step. */
+import type { Place } from '../plan/step.ts'
+
+/** One injection, heal or trigger. A step with `for` has two records, and a step that repeats has some for each round. */
+export type StepRecord = {
+  readonly plan: string
+  readonly place?: Place
+  readonly did: 'inject' | 'heal' | 'trigger'
+  /** A short description, such as 'kill leader', 'heal partition' or 'a new leader'. */
+  readonly text: string
+  readonly nodes: readonly string[]
+  /** The number of the fault in the history. A trigger has none. */
+  readonly fault?: number
+  /** The time that the plan asked for. For a trigger, it is the time of the event. */
+  readonly plannedNs: number
+  /** The part of the delay in which no node had the role that the step names. It does not count as lateness. */
+  readonly waitedNs?: number
+  /** The time at which ordeal began to act. */
+  readonly beganNs: number
+  /** The time at which the cluster had carried out the action. The measurement comes after it. */
+  readonly doneNs: number
+  /** For a flap, this counts how often the fault was put in force, and how many of these times a measurement confirmed it. */
+  readonly flaps?: { readonly count: number; readonly confirmed: number }
+}
