@@ -7,23 +7,35 @@ import { formatBytes, LIMIT_OPTIONS, type NodeLimits } from './node-limits.ts'
 import { nodesWithClients, type Roles } from './roles.ts'
 import type { AttachedCluster, Scenario } from './scenario.ts'
 
-/** A scenario's default name lists at most this many fault families. */
+/** A scenario's default name lists at most this many fault families, and as many plans. */
 const NAMED_MAX = 5
 
 /**
- * Returns a scenario's default name, made of its system, workload and fault families. With many families, it has
- * 'rotation' and the intensity instead.
+ * Returns a scenario's default name, made of its system, workload, plans and fault families. With many families, it
+ * has 'rotation' and the intensity in their place.
  */
 export function scenarioName({
   system,
   workload,
   nemeses,
+  plans = [],
   intensity,
-}: Pick<Scenario, 'system' | 'workload' | 'nemeses' | 'intensity'>): string {
+}: Pick<Scenario, 'system' | 'workload' | 'nemeses' | 'plans' | 'intensity'>): string {
+  const start = [system, workload, ...new Set(plans.slice(0, NAMED_MAX).map(({ name }) => name))]
   const families = [...new Set(nemeses.map(({ family }) => family))]
-  if (families.length > NAMED_MAX) return [system, workload, 'rotation', intensity ?? 'own-pace'].join('-')
+  if (families.length > NAMED_MAX) return [...start, 'rotation', intensity ?? 'own-pace'].join('-')
   const pace = intensity === undefined || intensity === 'normal' ? [] : [intensity]
-  return [system, workload, ...(families.length === 0 ? ['calm'] : families), ...pace].join('-')
+  return [...start, ...(families.length + plans.length === 0 ? ['calm'] : families), ...pace].join('-')
+}
+
+/**
+ * Returns the command that repeats the run in `folder`. Options cannot describe a stored schedule or a plan that a
+ * program gave as a value, so the command for such a run names its folder.
+ */
+export function repeatCommand(scenario: Scenario, folder: string): string {
+  const needsFolder =
+    scenario.storedSchedule === true || scenario.plans?.some(({ from }) => from === undefined) === true
+  return needsFolder ? `ordeal run ${quoted(folder)}` : replayCommand(scenario)
 }
 
 /**
@@ -40,13 +52,15 @@ export function replayCommand(scenario: Scenario): string {
   args.push('--workload', scenario.workload, '--nemesis', nemesisText(scenario))
   if (intensity !== undefined) args.push('--intensity', intensity)
   if (scenario.beyondPromises === true) args.push('--beyond-promises')
+  if (scenario.toleranceMs !== undefined) args.push('--tolerance', formatDurationMs(scenario.toleranceMs))
   args.push(
     ...(scenario.attached === undefined ? nodesArgs(scenario) : attachedArgs(scenario.attached, scenario.roles)),
     ...limitArgs(scenario.limits),
     '--concurrency',
     String(scenario.concurrency),
   )
-  args.push('--rate', String(scenario.rate), '--time', formatDurationMs(scenario.timeMs))
+  args.push('--rate', String(scenario.rate))
+  if (scenario.untilPlansEnd !== true) args.push('--time', formatDurationMs(scenario.timeMs))
   args.push('--deadline', formatDurationMs(scenario.deadlineMs), '--seed', String(scenario.seed))
   if (scenario.stopOnViolation === true) args.push('--stop-on-violation')
   if (expect !== undefined) {
@@ -91,12 +105,11 @@ export function limitArgs({ memoryBytes, processes, logBytes }: NodeLimits = {})
   ]
 }
 
-function nemesisText({ nemeses }: Scenario): string {
-  if (nemeses.length === 0) return 'none'
+function nemesisText({ nemeses, plans = [] }: Scenario): string {
   const args = nemeses.map(({ family, target, role = target, from = family }) =>
     role === undefined ? from : `${from}:${role}`,
   )
-  return [...new Set(args)].join(',')
+  return [...new Set(args), ...plans.flatMap(({ from }) => from ?? [])].join(',') || 'none'
 }
 
 /** Quotes an argument for a POSIX shell if it needs quoting. */

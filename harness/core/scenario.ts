@@ -32,6 +32,18 @@ const nemesisRequest = v.pipe(
   v.check(({ target, role }) => role === undefined || target === 'one', "a role needs the target 'one'"),
 )
 
+/** A requested plan of faults. */
+const planRequest = v.strictObject({
+  name: v.string(),
+  /**
+   * The plan as `--nemesis` names it: a file, the name of a shipped plan, or the steps themselves. It is absent if a
+   * program gave the result of `plan()`, which no command can name.
+   */
+  from: v.optional(v.string()),
+  /** The user's files whose fault families the plan may use, relative to the working folder. */
+  families: v.optional(v.array(v.string())),
+})
+
 /**
  * An expected result, as in `--expect invalid:stale-read`. A run meets it if it has this verdict and, if a name is
  * given, an anomaly of that name.
@@ -92,7 +104,12 @@ const scenarioSchema = v.strictObject({
   /** The resource limits of each node, if the user set any. Otherwise the defaults of this version of ordeal apply. */
   limits: v.optional(nodeLimitsSchema),
   workload: v.string(),
+  /** The families whose faults are drawn at random. */
   nemeses: v.array(nemesisRequest),
+  /** The plans of faults, which run side by side with each other and with the random faults. */
+  plans: v.optional(v.array(planRequest)),
+  /** If set, the random faults are those of the schedule.json beside this file, and the seed would draw others. */
+  storedSchedule: v.optional(v.literal(true)),
   /**
    * If set, the run is a series of time windows, in each of which a random subset of the fault families is in force, at
    * this intensity. Otherwise each family follows its own independent schedule.
@@ -136,6 +153,7 @@ const scenarioSchema = v.strictObject({
 export type Scenario = v.InferOutput<typeof scenarioSchema>
 export type AttachedCluster = v.InferOutput<typeof attachedCluster>
 export type NemesisRequest = v.InferOutput<typeof nemesisRequest>
+export type PlanRequest = v.InferOutput<typeof planRequest>
 export type Expectation = v.InferOutput<typeof expectation>
 
 /** Reads a scenario from parsed JSON. Throws UsageError SCENARIO_FORMAT, which names the first invalid field. */

@@ -27,6 +27,7 @@ import { storeError } from './store-error.ts'
 export const HISTORY_FILE = 'history.jsonl'
 export const SCENARIO_FILE = 'scenario.json'
 export const SCHEDULE_FILE = 'schedule.json'
+export const PLAN_FILE = 'plan.yaml'
 export const RECORD_FILE = 'record.json'
 
 /** A batch of ops is written once it has this many characters. */
