@@ -1,0 +1,8 @@
+# Each leader freezes just after its election, as in a long garbage collection. When it resumes, it believes that it still leads,
+# and finds the reads that arrived meanwhile. A leader that answers them without asking a majority returns stale values.
+#   npx ordeal run --system raft-kv --nemesis pause-new-leaders --set bug=leader-local-read
+summary: pauses five leaders in a row, each 200 ms after its election
+steps:
+  # `it` is the node at which the trigger fired. The trigger stays armed, so it sees the election that happens during a pause.
+  # The pause must last longer than an election, or the same node would continue to lead.
+  - { when: new-leader, times: 5, after: 200ms, pause: it, for: 4s }
