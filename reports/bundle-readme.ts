@@ -5,7 +5,7 @@
 import { formatDurationMs } from '../harness/core/duration.ts'
 import type { History } from '../harness/core/history/history.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
-import type { ScriptRecord } from '../harness/core/results/script-record.ts'
+import { outcomeWord, type ScriptRecord } from '../harness/core/results/script-record.ts'
 import { confirmationRows } from './confirmation-sentences.ts'
 import { faultTotals } from './fault-view.ts'
 import { count, counted } from './format.ts'
@@ -25,8 +25,11 @@ export function runReadme(record: RunRecord, history: History, again: string, fi
   const { scenario, counts } = record
   const settings = Object.entries(scenario.settings).map(([name, value]) => `${name}=${value}`)
   const { ok, fail, info } = counts.all
-  const own = scenario.nemeses.flatMap(({ from }) => from ?? [])
-  const load = `${scenario.rate} operations a second for ${formatDurationMs(scenario.timeMs)}`
+  const own = [
+    ...scenario.nemeses.flatMap(({ from }) => from ?? []),
+    ...(scenario.plans ?? []).flatMap(({ families = [] }) => families),
+  ]
+  const load = `${scenario.rate} operations a second for ${scenario.untilPlansEnd ? 'at least ' : ''}${formatDurationMs(scenario.timeMs)}`
   return page([
     { title: 'What this is', lines: [WHAT_IT_IS, COMMAND] },
     {
@@ -71,7 +74,7 @@ export function attemptReadme(record: ScriptRecord, files: readonly string[]): s
     },
     versionsOf(record),
     {
-      title: `Outcome: ${record.outcome.toUpperCase()}`,
+      title: `Outcome: ${outcomeWord(record).toUpperCase()}`,
       lines: facts.map(({ name, status, sentence }) => `${name}: ${status}: ${sentence}`),
     },
     { title: 'How to check it', lines: ['ordeal check .', 'judges the facts again from the files of this folder.'] },
@@ -114,6 +117,9 @@ const KNOWN: readonly (readonly [start: string, text: string])[] = [
   ['script.json', 'what was run, with every choice'],
   ['play.json', 'how it went, step by step'],
   ['schedule.json', 'the faults as planned'],
+  ['plan.yaml', 'the faults as they happened, as a plan that --nemesis runs'],
+  ['plans.json', 'where the plans of faults came from'],
+  ['plans/', 'these plans as they were'],
   ['nemeses.json', 'where fault families of a user’s own came from, with the hash of each file'],
   ['nemeses/', 'these files as they were'],
   ['history.jsonl', 'every operation in order, one JSON object a line'],

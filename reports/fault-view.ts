@@ -4,7 +4,10 @@
  * (harness/core/faults/fault.ts).
  */
 import type { FaultSummary, RunRecord } from '../harness/core/results/record.ts'
+import type { StepRecord } from '../harness/core/results/step-record.ts'
+import { nodesText } from './fault-links.ts'
 import { listed } from './format.ts'
+import { withNodes } from './plan-steps.ts'
 
 /** `starting` means that the fault is due but not yet fully applied (see `begunFaults`). */
 export type FaultState = 'in force' | 'not confirmed' | 'not measured' | 'skipped' | 'not applied' | 'starting'
@@ -22,21 +25,45 @@ export type FaultView = {
   readonly startNs?: number
   /** The time at which the fault was healed, or the end of the run if it never was. */
   readonly endNs?: number
+  /** The step of a plan that injected the fault. */
+  readonly step?: StepRecord
+  /** What the schedule or the step asked for, such as 'kill leader'. */
+  readonly asked: string
+  /** The nodes that were hit, with the direction of a one-way fault. */
+  readonly hit: string
   /** A short description, such as 'partition leader (n1)'. */
   readonly label: string
 }
 
 export function faultViews(record: RunRecord): readonly FaultView[] {
-  return record.faults.map((summary) => {
-    const { applied, healed } = summary.phases
-    const hit = summary.nodes.length === 0 ? '' : ` (${summary.nodes.join(', ')})`
+  const steps = new Map(record.steps?.filter(({ did }) => did === 'inject').map((step) => [step.fault, step]))
+  return record.faults.map((given) => {
+    const summary = withRealDirection(given, record)
+    const { type, target, chosen, beganNs, flapNs, phases } = summary
+    const { applied, healed } = phases
+    const step = steps.get(summary.fault)
+    const asked = target === 'plan' ? (step?.text ?? type) : `${type} ${target}`
+    const hit = nodesText(summary)
+    // 'flap all (n1, n2)' would say that these are all nodes, and a cut's own text would repeat its link.
+    const label = withNodes(chosen !== undefined || type === 'cut' ? type : asked, hit)
     return {
       summary,
       state: faultState(summary),
-      ...(applied === undefined ? {} : { startNs: applied, endNs: Math.max(applied, healed ?? record.durationNs) }),
-      label: `${summary.type} ${summary.target}${hit}`,
+      ...(applied === undefined
+        ? {}
+        : { startNs: beganNs ?? applied, endNs: Math.max(applied, healed ?? record.durationNs) }),
+      ...(step === undefined ? {} : { step }),
+      asked,
+      hit,
+      label: flapNs === undefined ? label : `${label}, flapping`,
     }
   })
+}
+
+/** A fault on the links of all nodes has no other side, so it acts in both directions whatever its parameters say. */
+function withRealDirection(summary: FaultSummary, { scenario }: RunRecord): FaultSummary {
+  if (summary.nodes.length !== scenario.nodes || summary.parameters?.['direction'] === undefined) return summary
+  return { ...summary, parameters: { ...summary.parameters, direction: 'both' } }
 }
 
 function faultState({ phases }: FaultSummary): FaultState {
@@ -48,11 +75,15 @@ function faultState({ phases }: FaultSummary): FaultState {
 
 /**
  * Returns an extra view for each fault that took long to apply, covering the time from when it was due until it was
- * applied. Its steps already disturb the system then, so that time must not look free of faults.
+ * applied. Its steps already disturb the system then, so that time must not look free of faults. A fault that
+ * records the time of its first step needs no such view.
  */
 export function begunFaults(faults: readonly FaultView[]): readonly FaultView[] {
   return faults.flatMap((fault): readonly FaultView[] => {
-    const { planned, applied } = fault.summary.phases
+    const { applied } = fault.summary.phases
+    // A step of a plan may have waited for a role after it was due.
+    const planned = fault.step?.beganNs ?? fault.summary.phases.planned
+    if (fault.summary.beganNs !== undefined) return []
     if (planned === undefined || applied === undefined || applied - planned < LONG_NS) return []
     return [{ ...fault, state: 'starting', startNs: planned, endNs: applied }]
   })
@@ -84,6 +115,12 @@ export function faultsByKind(record: RunRecord): readonly (readonly [kind: strin
     ...record.faults.map(({ type }) => type),
   ])
   return [...kinds].map((kind) => [kind, faults.filter(({ summary }) => summary.type === kind)])
+}
+
+/** Says why a run has no faults to list. */
+export function whyNoFaults({ scenario, steps }: RunRecord): string {
+  if ((scenario.plans ?? steps) !== undefined) return 'none were injected'
+  return 'none were asked for'
 }
 
 /**

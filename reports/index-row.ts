@@ -92,7 +92,8 @@ function nemesesOf(run: Fields): string {
     const { family, target, role = target } = fields(each)
     return [text(family), text(role)].filter((part) => part !== '').join(' ')
   })
-  return nemeses.join(', ') || 'none'
+  const plans = list(run['plans']).map((each) => `plan ${text(fields(each)['name'])}`)
+  return [...plans, ...nemeses].join(', ') || 'none'
 }
 
 function systemOf({ system, version }: Fields): string {

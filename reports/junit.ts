@@ -14,7 +14,8 @@ import { type CheckResult, mergeVerdicts } from '../harness/core/verdict.ts'
 import { chosenSettings } from './chosen-settings.ts'
 import { counted } from './format.ts'
 import { livenessRow } from './liveness-sentences.ts'
-import { expectationText, reasonsOf } from './run-sentences.ts'
+import { hasFaults, isWorthShrinking } from './plan-steps.ts'
+import { expectationText, reasonsOf, shrinkCommand } from './run-sentences.ts'
 import { clipped, visible } from './visible.ts'
 
 export type Case = {
@@ -30,8 +31,12 @@ export type Case = {
 const MOST_ANOMALIES = 20
 const MESSAGE_LENGTH = 500
 
-export function junitReport(record: RunRecord): string {
-  const cases = casesOf(record)
+/** `planFile` is given if the run's folder has a plan.yaml. Failures then point to it. */
+export function junitReport(record: RunRecord, planFile?: { readonly folder: string | undefined }): string {
+  const next = planFile === undefined || !hasFaults(record) ? [] : nextSteps(record, planFile.folder)
+  const cases = casesOf(record).map((each) =>
+    each.result === 'failure' || each.result === 'error' ? { ...each, text: [each.text, ...next].join('\n') } : each,
+  )
   const counts = countAttributes(cases)
   const time = `time="${(record.durationNs / 1e9).toFixed(3)}"`
   const { scenario } = record
@@ -53,6 +58,11 @@ export function junitReport(record: RunRecord): string {
   return `${lines.join('\n')}\n`
 }
 
+function nextSteps(record: RunRecord, folder: string | undefined): readonly string[] {
+  const path = folder === undefined ? "plan.yaml in the run's folder" : `${folder || '.'}/plan.yaml`
+  return [`The faults as a plan: ${path}`, ...(isWorthShrinking(record) ? [`Shrink: ${shrinkCommand(folder)}`] : [])]
+}
+
 export function countAttributes(cases: readonly Case[]): string {
   const tally = (result: Case['result']) => cases.filter((testCase) => testCase.result === result).length
   return `tests="${cases.length}" failures="${tally('failure')}" errors="${tally('error')}" skipped="${tally('skipped')}"`
@@ -67,7 +77,10 @@ function runName(scenario: Scenario): string {
   const targets = scenario.nemeses.flatMap(({ family, target, role = target }) =>
     role === undefined ? [] : [`${family}:${role}`],
   )
-  const what = [name, version ?? image ?? '', ...chosenSettings(scenario), ...targets].filter((word) => word !== '')
+  const plans = (scenario.plans ?? []).flatMap((plan) => (name.includes(plan.name) ? [] : [`plan ${plan.name}`]))
+  const what = [name, version ?? image ?? '', ...chosenSettings(scenario), ...targets, ...plans].filter(
+    (word) => word !== '',
+  )
   const clients = `${counted(concurrency, 'client')} at ${rate}/s`
   return [what.join(' '), counted(nodes, 'node'), `${timeMs / 1000} s`, clients, `seed ${seed}`].join(', ')
 }

@@ -4,6 +4,7 @@ import { quoted } from '../harness/core/replay-command.ts'
 import type { OpCounts, RunRecord } from '../harness/core/results/record.ts'
 import type { Anomaly, CheckResult, Verdict } from '../harness/core/verdict.ts'
 import { count, seconds } from './format.ts'
+import { PLAN_CHECKER, plansText } from './plan-steps.ts'
 
 /** Each verdict has a symbol, so that it never depends on colour alone. */
 export const VERDICT_SYMBOL: Readonly<Record<CheckResult['verdict'], string>> = {
@@ -13,14 +14,17 @@ export const VERDICT_SYMBOL: Readonly<Record<CheckResult['verdict'], string>> = 
   'not-applicable': '–',
 }
 
-/** Returns short phrases on what was tested, such as 'etcd 3.7.3', 'register', '5 nodes' and 'seed 7'. */
-export function runFacts({ scenario, versions }: RunRecord): readonly string[] {
+/** Returns short phrases on what was tested, such as 'etcd 3.7.3', 'register', '5 nodes', 'plan failover' and 'seed 7'. */
+export function runFacts(record: RunRecord): readonly string[] {
+  const { scenario, versions } = record
+  const plans = plansText(record)
   const version = scenario.version ?? versions[scenario.system]
   const second = scenario.upgradeTo === undefined ? '' : ` and ${scenario.upgradeTo}`
   return [
     version === undefined ? scenario.system : `${scenario.system} ${version}${second}`,
     scenario.workload,
     `${scenario.nodes} ${scenario.nodes === 1 ? 'node' : 'nodes'}`,
+    ...(plans === undefined ? [] : [plans]),
     `seed ${scenario.seed}`,
   ]
 }
@@ -31,6 +35,15 @@ export function runFacts({ scenario, versions }: RunRecord): readonly string[] {
  */
 export function againCommand({ replay }: RunRecord, folder: string | undefined): string {
   return folder === undefined || !replay.startsWith('ordeal run ') ? replay : `ordeal run ${quoted(folder)}`
+}
+
+export function shrinkCommand(folder: string | undefined): string {
+  return `ordeal shrink ${folder === undefined ? 'FOLDER' : quoted(folder || '.')}`
+}
+
+/** Returns the results that are about the system. Whether a plan was carried out is no guarantee that could hold or break. */
+export function guaranteesOf({ results }: Pick<RunRecord, 'results'>): readonly CheckResult[] {
+  return results.filter(({ checker }) => checker !== PLAN_CHECKER)
 }
 
 /**

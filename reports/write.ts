@@ -2,6 +2,7 @@
  * Writes the reports of a run next to its history. A failing renderer must never change a verdict (in Jepsen #431 and
  * #469, a missing plotting tool made runs unknown). Every report that works is written, and the failures are returned.
  */
+import { existsSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import type { History } from '../harness/core/history/history.ts'
 import type { RunRecord } from '../harness/core/results/record.ts'
@@ -16,9 +17,15 @@ import { writeWhole } from './write-whole.ts'
 
 /**
  * Produces the text of one report. `logs` holds the nodes' log lines around the witnesses, and is empty if the nodes
- * keep no logs. `folder` is the path of the run as a user would type it.
+ * keep no logs. `folder` is the path of the run as a user would type it. `hasPlanFile` says that it has a plan.yaml.
  */
-export type Renderer = (record: RunRecord, history: History, logs: readonly LogWindow[], folder?: string) => string
+export type Renderer = (
+  record: RunRecord,
+  history: History,
+  logs: readonly LogWindow[],
+  folder?: string,
+  hasPlanFile?: boolean,
+) => string
 
 /** A report that could not be written, with its file name and the error message. */
 export type FailedReport = { readonly file: string; readonly message: string }
@@ -26,7 +33,8 @@ export type FailedReport = { readonly file: string; readonly message: string }
 /** The renderer of each report file. record.json comes first, because the other reports can be regenerated from it. */
 export const REPORT_FILES: Readonly<Record<string, Renderer>> = {
   'record.json': jsonReport,
-  'junit.xml': junitReport,
+  'junit.xml': (record, _history, _logs, folder, hasPlanFile) =>
+    junitReport(record, hasPlanFile ? { folder } : undefined),
   'report.html': htmlReport,
 }
 
@@ -44,8 +52,9 @@ export function writeReports(
   const here = relative(process.cwd(), directory)
   // A page may be shared, so it must not reveal paths outside the working directory.
   const folder = here.startsWith('..') ? undefined : here
+  const hasPlanFile = existsSync(join(directory, 'plan.yaml'))
   return Object.entries(renderers).flatMap(([file, render]) =>
-    written(directory, file, () => render(record, history, logs, folder)),
+    written(directory, file, () => render(record, history, logs, folder, hasPlanFile)),
   )
 }
 

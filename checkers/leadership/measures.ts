@@ -3,6 +3,7 @@
  * several, and the number of messages.
  */
 import type { Claim, Commit } from '../../harness/core/election.ts'
+import { readAppliedDetail } from '../../harness/core/faults/applied-detail.ts'
 import { type History, NEMESIS } from '../../harness/core/history/history.ts'
 import { isFaultOp, isPhaseOp } from '../../harness/core/history/op.ts'
 import { type Answer, claimsAfterStops, type Period, periodsOf, type Tenure } from '../../harness/core/tenures.ts'
@@ -47,9 +48,10 @@ function scheduleOf(history: History) {
     const op = history.op(index)
     if (isPhaseOp(op) && op.value.phase !== 'main') mainEndNs = Math.min(mainEndNs, op.time)
     if (!isFaultOp(op)) continue
-    const { fault, phase } = op.value
+    const { fault, phase, detail } = op.value
     const period = faults.get(fault)
-    if (phase === 'applied') faults.set(fault, period ?? { fromNs: op.time, toNs: endNs })
+    if (phase === 'applied')
+      faults.set(fault, period ?? { fromNs: readAppliedDetail(detail).beganNs ?? op.time, toNs: endNs })
     if (phase === 'healed' && period) faults.set(fault, { ...period, toNs: op.time })
   }
   return { faults: [...faults.values()], mainEndNs }

@@ -23,20 +23,21 @@ export function availabilityOf(
   clients: number,
   endNs: number,
 ): readonly FaultAvailability[] {
-  return faults.flatMap(({ fault, type, phases }): readonly FaultAvailability[] => {
+  return faults.flatMap(({ fault, type, phases, beganNs }): readonly FaultAvailability[] => {
     const { applied, verified, impugned, healed } = phases
     if (applied === undefined || verified === undefined || impugned !== undefined) return []
     const toNs = Math.max(applied, healed ?? endNs)
-    const from = firstAt(history, applied)
+    const fromNs = beganNs ?? applied
+    const from = firstAt(history, fromNs)
     const to = firstAt(history, toNs)
     return [
       {
         fault,
         type,
-        fromNs: applied,
+        fromNs,
         toNs,
         byFunction: served(history, from, to),
-        longestGapNs: longestGap(history, from, to, [applied, toNs]),
+        longestGapNs: longestGap(history, from, to, [fromNs, toNs]),
         recoveryNs: healed === undefined ? [] : recoveries(history, to, toNs, clients),
       },
     ]

@@ -2,6 +2,7 @@
  * Summarizes a history: the counts of ok, fail and info for each type of operation, and when each fault was applied,
  * verified and healed.
  */
+import { readAppliedDetail } from '../core/faults/applied-detail.ts'
 import type { FaultPhase } from '../core/faults/fault.ts'
 import { type History, NEMESIS } from '../core/history/history.ts'
 import { isFaultOp } from '../core/history/op.ts'
@@ -45,18 +46,26 @@ function faultSummaries(history: History): readonly FaultSummary[] {
     const { fault, phase, target, nodes, detail } = op.value
     const known = faults.get(fault)
     // Keep the measurement that verified or contradicted the fault, or the reason why it was skipped. The details of
-    // its other ops are dropped.
+    // its other ops become fields of their own.
     const shownDetail: Json =
       phase === 'verified' || phase === 'impugned' || phase === 'skipped' ? detail : (known?.detail ?? null)
     const phases = { ...known?.phases, [phase]: op.time }
     faults.set(fault, {
+      ...known,
       fault,
       type: op.f,
       target,
       nodes: nodes.length > 0 ? nodes : (known?.nodes ?? []),
       phases,
       detail: shownDetail,
+      ...(phase === 'planned' && parametersOf(detail)),
+      ...(phase === 'applied' && readAppliedDetail(detail)),
     })
   }
   return [...faults.values()]
+}
+
+function parametersOf(detail: Json): Pick<FaultSummary, 'parameters'> {
+  const isMapping = typeof detail === 'object' && detail !== null && !Array.isArray(detail)
+  return isMapping && Object.keys(detail).length > 0 ? { parameters: detail as { readonly [name: string]: Json } } : {}
 }

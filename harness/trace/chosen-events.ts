@@ -112,22 +112,30 @@ function plain({ timeNs, kind, nodes, sentence, op, weight }: Note): InsideEvent
  */
 function faultNotes({ faults, violationNs }: InsideFocus, notes: readonly Note[], fromNs: number): readonly Note[] {
   const seen = notes.filter(({ kind }) => kind === 'fault')
-  const inForce = faults.filter(({ nodes, phases: { applied, verified, impugned, healed } }) => {
+  const inForce = faults.filter(({ nodes, beganNs, phases: { applied, verified, impugned, healed } }) => {
     const isSeen = ({ timeNs, nodes: [node] }: Note) => timeNs === applied && node !== undefined && nodes.includes(node)
     if (applied === undefined || verified === undefined || impugned !== undefined) return false
-    return applied <= violationNs && (healed ?? violationNs) >= fromNs && !seen.some(isSeen)
+    return (beganNs ?? applied) <= violationNs && (healed ?? violationNs) >= fromNs && !seen.some(isSeen)
   })
   const acted = inForce.slice(-FAULTS_MAX)
-  const at = (timeNs: number | undefined, { type, target, nodes }: FaultSummary, what: string): readonly Note[] => {
+  const at = (
+    timeNs: number | undefined,
+    { type, target, nodes, chosen }: FaultSummary,
+    what: string,
+  ): readonly Note[] => {
     if (timeNs === undefined) return []
     const whom = nodes.length === 0 ? '' : ` on ${nodes.join(', ')}`
-    const sentence = `${type} ${target} ${what}${whom}.`
+    const sentence = `${type}${target === 'plan' || chosen !== undefined ? '' : ` ${target}`} ${what}${whom}.`
     return [{ timeNs, kind: 'fault', nodes, sentence, weight: 'context', entries: [] }]
   }
   const follows = (before: FaultSummary, after: FaultSummary) =>
     before !== after && before.type === after.type && before.phases.healed === after.phases.applied
   return acted.flatMap((fault) => [
-    ...at(fault.phases.applied, fault, acted.some((other) => follows(other, fault)) ? 'changed' : 'began'),
+    ...at(
+      fault.beganNs ?? fault.phases.applied,
+      fault,
+      acted.some((other) => follows(other, fault)) ? 'changed' : 'began',
+    ),
     ...at(acted.some((other) => follows(fault, other)) ? undefined : fault.phases.healed, fault, 'ended'),
   ])
 }

@@ -4,11 +4,11 @@
  */
 import type { FaultEffect } from '../../harness/contracts/nemesis.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
-import { familyOfRun } from '../../nemesis/index.ts'
 import type { FaultView } from '../fault-view.ts'
 import type { OperationView } from '../operation-view.ts'
 import type { Contradiction } from './contradiction.ts'
 import type { EntryCopies } from './entry-copies.ts'
+import { familyIn } from './fault-sentence.ts'
 
 const MOST = 2
 /**
@@ -52,7 +52,7 @@ export function explainingFaults(
 }
 
 function hasEffect({ scenario }: RunRecord, { summary: { type } }: FaultView, effect: FaultEffect): boolean {
-  const effects = familyOfRun(type, scenario.nemeses)?.effects
+  const effects = familyIn(scenario, type)?.effects
   return effects === undefined ? effect === 'skews-clock' && CLOCK_NAME.test(type) : effects.includes(effect)
 }
 

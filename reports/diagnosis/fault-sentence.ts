@@ -1,21 +1,34 @@
 /** Describes one fault in a sentence, which its family supplies. */
+import type { FaultFamily } from '../../harness/contracts/nemesis.ts'
 import type { Scenario } from '../../harness/core/scenario.ts'
 import { familyOfRun } from '../../nemesis/index.ts'
+import { linkSentence } from '../fault-links.ts'
 import type { FaultView } from '../fault-view.ts'
 import { listed, seconds } from '../format.ts'
 import { clipped } from '../visible.ts'
 
+type Requests = Pick<Scenario, 'nemeses' | 'plans' | 'nodes'>
+
 /** Returns a sentence such as 'Power failed on n1 and n2 at 5.598 s.' A family that is unknown or has no sentence gets a generic one. */
-export function faultSentence(
-  { summary, startNs = 0, endNs = 0 }: FaultView,
-  { nemeses }: Pick<Scenario, 'nemeses'>,
-): string {
-  const { type, nodes, target } = summary
-  const family = familyOfRun(type, nemeses)
+export function faultSentence({ summary, startNs = 0, endNs = 0 }: FaultView, scenario: Requests): string {
+  const { type, nodes, target, chosen, beganNs, flapNs } = summary
+  const family = familyIn(scenario, type)
   const named = nodes.length === 0 ? target : listed(nodes.map((node) => clipped(node, 40)))
+  const isLeader = target === 'leader' && nodes.length > 0 && chosen === undefined
   const text =
+    (type === 'partition' && nodes.length === scenario.nodes
+      ? 'A partition cut off every node from all others'
+      : undefined) ??
+    linkSentence(summary) ??
     family?.sentence?.replaceAll('{was}', nodes.length > 1 ? 'were' : 'was').replaceAll('{nodes}', () => named) ??
-    `The fault '${clipped(type, 40)}' hit ${target === 'leader' && nodes.length > 0 ? 'the leader ' : ''}${named}`
-  if (family?.isInstant === true) return `${text} at ${seconds(summary.phases.applied ?? startNs)}.`
-  return `${text} from ${seconds(startNs)} to ${seconds(endNs)}.`
+    `The fault '${clipped(type, 40)}' hit ${isLeader ? 'the leader ' : ''}${named}`
+  if (family?.isInstant === true && (beganNs ?? flapNs) === undefined)
+    return `${text} at ${seconds(summary.phases.applied ?? startNs)}.`
+  return `${text}${flapNs === undefined ? '' : ', on and off,'} from ${seconds(startNs)} to ${seconds(endNs)}.`
+}
+
+/** Finds a family among those that the run requested and those of its plans' files. */
+export function familyIn({ nemeses, plans = [] }: Requests, type: string): FaultFamily | undefined {
+  const ofPlans = plans.flatMap(({ families = [] }) => families.map((from) => [{ family: type, from }]))
+  return [nemeses, ...ofPlans].map((requests) => familyOfRun(type, requests)).find((family) => family !== undefined)
 }

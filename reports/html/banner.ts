@@ -13,10 +13,20 @@ import { type FaultView, faultTotals } from '../fault-view.ts'
 import { count, counted, seconds } from '../format.ts'
 import { guaranteeText } from '../guarantee-sentences.ts'
 import { levelSentences } from '../isolation-sentences.ts'
-import { againCommand, expectationText, reasonsOf, runFacts, stoppedLines, VERDICT_SYMBOL } from '../run-sentences.ts'
+import { hasFaults, isPlanInDoubt, isWorthShrinking } from '../plan-steps.ts'
+import {
+  againCommand,
+  expectationText,
+  guaranteesOf,
+  reasonsOf,
+  runFacts,
+  shrinkCommand,
+  stoppedLines,
+  VERDICT_SYMBOL,
+} from '../run-sentences.ts'
 import { hints } from '../text/hints.ts'
 import { clipped } from '../visible.ts'
-import { bulletList, details, keyFigure, scrollable, tag, verdictCard, verdictTag } from './blocks.ts'
+import { bulletList, details, keyFigure, note, scrollable, tag, verdictCard, verdictTag } from './blocks.ts'
 import { cause } from './cause.ts'
 import { confirmationList } from './confirmation.ts'
 import type { BandColour } from './lanes.ts'
@@ -44,7 +54,7 @@ export function banner(
   faults: readonly FaultView[],
   colour: BandColour,
   sections: readonly { id: string; title: string }[],
-  folder: string | undefined,
+  { folder, hasPlanFile }: { readonly folder: string | undefined; readonly hasPlanFile: boolean },
 ): Markup {
   const diagnosis = diagnosisOf(record, history)
   const headline = diagnosis?.headline ?? HEADLINE[record.verdict]
@@ -58,7 +68,7 @@ export function banner(
     confirmationList(record),
     [expectation(record), stopped(record)],
     figures(record, faults),
-    replay(againCommand(record, folder)),
+    [replay(againCommand(record, folder)), hasPlanFile && planFile(record, folder)],
     html`<nav class="contents" aria-label="Sections">${bulletList(links)}</nav>`,
   ])
 }
@@ -70,10 +80,19 @@ function replay(command: string): Markup {
   return html`<div class="replay"><div>${label}${copy}</div>${code}</div>`
 }
 
+function planFile(record: RunRecord, folder: string | undefined): Content {
+  if (!hasFaults(record)) return undefined
+  const edit = html`<a href="plan.yaml">plan.yaml</a> has the faults of this run. Edit a copy, and run it with <code>--nemesis</code>.`
+  const shrink = html` <code>${shrinkCommand(folder)}</code> looks for fewer and shorter faults that show the same anomaly.`
+  return html`<div class="acting">${note([edit, isWorthShrinking(record) && shrink])}</div>`
+}
+
 function meaning(record: RunRecord): string {
   if (record.verdict === 'invalid') return 'The system broke a guarantee.'
+  if (record.verdict === 'unknown' && isPlanInDoubt(record))
+    return 'This run shows no violation, but it may not have tested what its plan describes.'
   if (record.verdict === 'unknown') return 'This run shows no violation, but it does not show that the guarantees hold.'
-  const judged = record.results.filter(({ verdict }) => verdict !== 'not-applicable').length
+  const judged = guaranteesOf(record).filter(({ verdict }) => verdict !== 'not-applicable').length
   const faults = clipped(faultTotals(record).join(', '), 200) || 'none'
   const found = `${counted(judged, 'check')} found no violation in this run; another run may find one.`
   return [found, `Faults: ${faults}.`, ...levelSentences(record)].join(' ')
@@ -83,7 +102,8 @@ function meaning(record: RunRecord): string {
  * The broken guarantees are always named. The table that explains all guarantees starts collapsed unless the run is
  * valid.
  */
-function guarantees({ results, verdict }: RunRecord): Content {
+function guarantees(record: RunRecord): Content {
+  const [results, verdict] = [guaranteesOf(record), record.verdict]
   if (results.length === 0) return undefined
   const broken = results.filter(({ verdict }) => verdict === 'invalid')
   const others = results.filter(({ verdict }) => verdict !== 'invalid')
@@ -124,7 +144,8 @@ function stopped(record: RunRecord): Content {
   return stoppedLines(record).map((text) => html`<p class="lead"><b>Stopped</b> ${clipped(text, 600)}</p>`)
 }
 
-function figures({ counts, durationNs, leaderChanges }: RunRecord, faults: readonly FaultView[]): Markup {
+function figures({ counts, durationNs, leaderChanges, scenario }: RunRecord, faults: readonly FaultView[]): Markup {
+  const none = scenario.plans === undefined ? 'none planned' : 'none injected'
   const { ok, fail, info } = counts.all
   const inForce = faults.filter(({ state }) => state === 'in force').length
   const planned = faults.length === inForce ? 'every one measured' : `of ${count(faults.length)} planned`
@@ -133,7 +154,7 @@ function figures({ counts, durationNs, leaderChanges }: RunRecord, faults: reado
     keyFigure('Ok', count(ok)),
     keyFigure('Failed', count(fail), 'definitely did not happen'),
     keyFigure('Unknown', count(info), 'may have happened'),
-    keyFigure('Faults in force', count(inForce), faults.length === 0 ? 'none planned' : planned),
+    keyFigure('Faults in force', count(inForce), faults.length === 0 ? none : planned),
     leaderChanges !== undefined && keyFigure('Leader changes', count(leaderChanges)),
   )
   return html`<dl class="figures">${all}</dl>`

@@ -8,7 +8,8 @@ import type { RunRecord } from '../../harness/core/results/record.ts'
 import { availabilityRows } from '../availability-rows.ts'
 import { faultRows } from '../fault-rows.ts'
 import type { FaultState, FaultView } from '../fault-view.ts'
-import { count, seconds } from '../format.ts'
+import { count, duration, seconds } from '../format.ts'
+import { placeOf, plansText } from '../plan-steps.ts'
 import { clipped } from '../visible.ts'
 import { bulletList, card, details, note, scrollable, tag } from './blocks.ts'
 import type { Content, Markup } from './markup.ts'
@@ -31,14 +32,10 @@ const STATE_TONE: Readonly<Record<FaultState, string>> = {
 
 const COLUMNS: readonly Column<FaultView>[] = [
   { head: 'No.', cell: ({ summary }) => summary.fault },
-  {
-    head: 'Fault',
-    isRowHeader: true,
-    cell: ({ summary }) => html`${clipped(summary.type, 40)} <span class="soft">${clipped(summary.target, 40)}</span>`,
-  },
-  { head: 'Nodes', cell: ({ summary }) => clipped(summary.nodes.join(', '), 120) || '–' },
+  { head: 'Fault', isRowHeader: true, cell: faultCell },
+  { head: 'Nodes', cell: ({ hit }) => clipped(hit, 120) || '–' },
   { head: 'State', cell: ({ state }) => tag(STATE_TONE[state], state) },
-  { head: 'Applied', isNumber: true, cell: (fault) => phaseTime(fault, 'applied') },
+  { head: 'Applied', isNumber: true, cell: appliedCell },
   { head: 'Measured', isNumber: true, cell: (fault) => phaseTime(fault, 'impugned', 'verified') },
   { head: 'Healed', isNumber: true, cell: (fault) => phaseTime(fault, 'healed') },
   { head: 'Detail', cell: ({ summary }) => detail(summary.detail) },
@@ -46,14 +43,40 @@ const COLUMNS: readonly Column<FaultView>[] = [
 
 export function faultTable(record: RunRecord, faults: readonly FaultView[]): Markup {
   const rest = faults.length - MOST_FAULTS
-  const asked =
+  const plans = plansText(record)
+  const drawn =
     record.scenario.nemeses.length === 0 ? 'None were asked for.' : 'None was planned in the time of this run.'
+  const asked = plans === undefined ? drawn : `The ${plans} injected none.`
   const body = ownLines(
     faults.length === 0 ? html`<p class="soft">${asked}</p>` : [kinds(record), eachFault(faults)],
     rest > 0 && note(`And ${count(rest)} more in record.json.`),
     available(record),
   )
   return card('faults', 'Faults', body)
+}
+
+function faultCell({ summary: { type, target, chosen, flapNs }, asked, step }: FaultView): Content {
+  const isOfType = asked.startsWith(`${type} `)
+  const remarks = [
+    // A step may use another verb than the name of its family, as `isolate` does.
+    ...(isOfType || asked === type ? [] : [clipped(type, 40)]),
+    ...(step === undefined ? (target === 'plan' ? ['by a plan'] : []) : [placeOf(step)]),
+    ...(flapNs === undefined ? [] : [`flap: ${duration(flapNs)}`]),
+    ...(chosen === undefined ? [] : [`the target chose ${clipped(chosen.join(', '), 120)}`]),
+  ]
+  return [
+    isOfType
+      ? html`${clipped(type, 40)} <span class="soft">${clipped(asked.slice(type.length + 1), 80)}</span>`
+      : clipped(asked, 120),
+    remarks.length > 0 && html`<div class="soft small remark">${remarks.join(' · ')}</div>`,
+  ]
+}
+
+/** A fault whose steps take time is applied from its first step to its last. */
+function appliedCell(fault: FaultView): Content {
+  const { beganNs, phases } = fault.summary
+  const applied = phaseTime(fault, 'applied')
+  return beganNs === undefined || beganNs === phases.applied ? applied : html`${seconds(beganNs)}<br>to ${applied}`
 }
 
 function eachFault(faults: readonly FaultView[]): Markup {

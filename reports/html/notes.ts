@@ -14,8 +14,9 @@ const FILES: readonly (readonly [string, string])[] = [
   ['history.jsonl', 'every op, one JSON object a line'],
   ['record.json', 'everything on this page, and more'],
   ['scenario.json', 'what the run was started from'],
-  ['schedule.json', 'the plan of faults'],
+  ['schedule.json', 'the faults that were drawn at random'],
 ]
+const PLAN_FILE = ['plan.yaml', 'the faults of this run as a plan, which --nemesis runs'] as const
 const MOST_NODES = 50
 
 export function leftOut({ leftOut: notes }: RunRecord): Content {
@@ -24,13 +25,16 @@ export function leftOut({ leftOut: notes }: RunRecord): Content {
   return card('left-out', 'Left out', bulletList(items, 'reasons'))
 }
 
-export function files(record: RunRecord, history: History): Markup {
+export function files(record: RunRecord, history: History, hasPlanFile: boolean): Markup {
   const nodes = nodesOf(record, history)
   const logLinks = nodes.map((node, i) => [
     i > 0 && ', ',
     html`<a href="nodes/${encodeURIComponent(node.toWellFormed())}/">${clipped(node, 60)}</a>`,
   ])
-  const facts = FILES.map(([name, what]): [Content, Content] => [html`<a href="${name}">${name}</a>`, what])
+  const facts = [...FILES, ...(hasPlanFile ? [PLAN_FILE] : [])].map(([name, what]): [Content, Content] => [
+    html`<a href="${name}">${name}</a>`,
+    what,
+  ])
   if (nodes.length > 0) facts.push(['Logs of the nodes', logLinks])
   return card('files', 'Files of this run', ownLines(factList(facts)))
 }

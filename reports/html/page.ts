@@ -10,6 +10,7 @@ import type { History } from '../../harness/core/history/history.ts'
 import type { RunRecord } from '../../harness/core/results/record.ts'
 import { faultViews } from '../fault-view.ts'
 import type { LogWindow } from '../log-window.ts'
+import { stepSummary } from '../plan-steps.ts'
 import { anomaliesOf, runFacts, VERDICT_SYMBOL } from '../run-sentences.ts'
 import { banner } from './banner.ts'
 import { SCRIPT } from './browser/script-text.ts'
@@ -25,6 +26,7 @@ import { LIFE_STYLE } from './life-lines/life-style.ts'
 import { html } from './markup.ts'
 import { files, leftOut } from './notes.ts'
 import { overview } from './overview.ts'
+import { PLAN_STYLE, planSection } from './plan.ts'
 import { RAFT_STYLE } from './raft/raft-style.ts'
 import { STYLE } from './style.ts'
 import { outcomes, results, tested } from './tables.ts'
@@ -34,13 +36,14 @@ const BAND_COLOURS = 6
 
 /**
  * `logs` holds the nodes' log lines around the witnesses, if the nodes keep logs. `folder` is the path of the run as a
- * user would type it.
+ * user would type it. `hasPlanFile` says that this folder has a plan.yaml, which the runs of earlier releases lack.
  */
 export function htmlReport(
   record: RunRecord,
   history: History,
   logs: readonly LogWindow[] = [],
   folder?: string,
+  hasPlanFile = false,
 ): string {
   const faults = faultViews(record)
   const kinds = [...new Set(record.faults.map(({ type }) => type))]
@@ -56,18 +59,19 @@ export function htmlReport(
       LIFE_STYLE,
       ...(record.results.some(({ checker }) => checker === 'isolation') ? [TRANSACTION_STYLE] : []),
       ...(insideContents(record).length === 0 ? [] : [RAFT_STYLE, INSIDE_STYLE]),
+      ...(record.steps === undefined ? [] : [PLAN_STYLE]),
     ],
-    main: html`${banner(record, history, faults, colour, sectionsOf(record), folder)}
+    main: html`${banner(record, history, faults, colour, sectionsOf(record), { folder, hasPlanFile })}
 ${anomalies}${leadershipSection(record, history, faults, colour)}
 ${insideSections(record, history, faults, colour)}
 ${keySection(record, history)}
 ${overview(record, history, faults, colour)}
-${results(record)}
+${planSection(record)}${results(record)}
 ${faultTable(record, faults)}
 ${outcomes(record)}
 ${tested(record)}
 ${leftOut(record)}
-${files(record, history)}`,
+${files(record, history, hasPlanFile)}`,
     footer:
       'Times are seconds since the run\u2019s start. ' +
       'A report is made from the run\u2019s files alone; making it again never changes a verdict.',
@@ -82,6 +86,7 @@ function sectionsOf(record: RunRecord): readonly { id: string; title: string }[]
     ...insideContents(record),
     { id: 'keys', title: 'Operations by key' },
     { id: 'run', title: 'The whole run' },
+    ...(stepSummary(record) === undefined ? [] : [{ id: 'plan', title: 'Steps of the plan' }]),
     { id: 'checks', title: 'Checks' },
     { id: 'faults', title: 'Faults' },
     { id: 'operations', title: 'Operations' },

@@ -44,7 +44,7 @@ a:focus-visible, [tabindex]:focus-visible, summary:focus-visible { outline: 2px 
 code, pre, .mono { font-family: ui-monospace, "SF Mono", Menlo, Consolas, "Liberation Mono",\
  "DejaVu Sans Mono", monospace; font-size: 0.875em; }
 .soft { color: var(--soft); }
-.small { font-size: 13px; }
+.small { font-size: 13px; } .remark { font-weight: 400; font-style: normal; }
 /* Until the first paint only what is in sight is laid out: the verdict does not wait for tables. */
 .scripted:not(.painted) .card:not(.banner) { content-visibility: auto; contain-intrinsic-size: auto 700px; }
 .card { contain: layout; }

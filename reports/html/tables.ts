@@ -8,6 +8,7 @@ import type { Scenario } from '../../harness/core/scenario.ts'
 import type { CheckResult } from '../../harness/core/verdict.ts'
 import { count, counted, value } from '../format.ts'
 import { type LivenessRow, livenessRow } from '../liveness-sentences.ts'
+import { PLAN_CHECKER, planNames } from '../plan-steps.ts'
 import { expectationText } from '../run-sentences.ts'
 import { clipped } from '../visible.ts'
 import { px } from './axis.ts'
@@ -37,7 +38,9 @@ export function results(record: RunRecord): Markup {
   return card('checks', 'Checks', ownLines(body))
 }
 
-function foundCell({ verdict, reason, anomalies }: CheckResult): Content {
+function foundCell({ checker, verdict, reason, anomalies }: CheckResult): Content {
+  if (checker === PLAN_CHECKER && verdict === 'unknown')
+    return html`not every step went as written; <a href="#verdict">the top of the page</a> says why`
   const names = [...new Set(anomalies.map(({ name }) => name))].slice(0, 12)
   const found =
     anomalies.length === 0 ? 'nothing' : `${counted(anomalies.length, 'anomaly', 'anomalies')}: ${names.join(', ')}`
@@ -135,6 +138,7 @@ export function tested(record: RunRecord): Markup {
   const nemeses = scenario.nemeses.map(({ family, target, role = target }) =>
     role === undefined ? family : `${family} ${role}`,
   )
+  const longer = scenario.untilPlansEnd ? ' at least, and until shortly after the last step' : ''
   const facts: readonly (readonly [string, Content])[] = [
     ['System', scenario.version === undefined ? scenario.system : `${scenario.system} ${scenario.version}`],
     ...(scenario.image === undefined ? [] : [['Image', scenario.image] as const]),
@@ -146,11 +150,11 @@ export function tested(record: RunRecord): Markup {
     ],
     ['Nodes', nodesText(scenario)],
     ['Workload', scenario.workload],
-    ['Faults', nemeses.join(', ') || 'none'],
+    ['Faults', [...planNames(record).map((name) => `plan ${name}`), ...nemeses].join(', ') || 'none'],
     ['Clients', `${counted(scenario.concurrency, 'worker')}, ${scenario.rate} operations a second together`],
     [
       'Time',
-      `${scenario.timeMs / 1000} s of work and faults; an operation is given up after ${scenario.deadlineMs / 1000} s`,
+      `${scenario.timeMs / 1000} s of work and faults${longer}; an operation is given up after ${scenario.deadlineMs / 1000} s`,
     ],
     ['Seed', String(scenario.seed)],
     ['Expected', expectationText(record) ?? 'valid'],

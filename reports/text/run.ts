@@ -10,25 +10,29 @@ import { chosenSettings } from '../chosen-settings.ts'
 import { confirmationRows } from '../confirmation-sentences.ts'
 import { type Diagnosis, diagnosisOf } from '../diagnosis/diagnosis.ts'
 import { faultRows } from '../fault-rows.ts'
-import { faultTotals } from '../fault-view.ts'
+import { faultTotals, whyNoFaults } from '../fault-view.ts'
 import { count, counted, listed, seconds, wrapped } from '../format.ts'
 import { fitRows, type Row } from '../labelled-rows.ts'
 import { leadershipRows } from '../leadership-sentences.ts'
 import { livenessRow } from '../liveness-sentences.ts'
+import { hasFaults, isWorthShrinking, stepSummary } from '../plan-steps.ts'
 import {
   againCommand,
   anomaliesOf,
   expectationText,
+  guaranteesOf,
   outcomeOf,
   outcomeText,
   reasonsOf,
   runFacts,
+  shrinkCommand,
   stoppedLines,
   VERDICT_SYMBOL,
 } from '../run-sentences.ts'
 import { clipped, visibleLine } from '../visible.ts'
 import { hints } from './hints.ts'
 import { shortRows } from './short-verdict.ts'
+import { stepLines } from './steps.ts'
 import { tableLines } from './table.ts'
 import { witnessLines } from './witness.ts'
 
@@ -38,8 +42,11 @@ export type TextOptions = {
   readonly reportPath?: string
   /** The path of the bundle, as the user would type it in this terminal. */
   readonly bundlePath?: string
+  /** The path of the run's plan.yaml, if it has one. The report then points to it, and to `ordeal shrink` if that can help. */
+  readonly planPath?: string
   /**
-   * Adds the witness, or the figures for each function and fault. Without this option the text has at most 15 lines.
+   * Adds the witness, or the figures for each function and fault. Without this option the text has at most 15 lines,
+   * or 24 with the steps of a plan.
    */
   readonly verbose?: boolean
 }
@@ -54,20 +61,25 @@ const ITEM_LENGTH = 220
 const LABEL_WIDTH = 11
 const WIDTH = 80
 const HEIGHT = 15
+/** The steps of a plan may fill the screen up to 24 lines. */
+const MORE_FOR_STEPS = 9
+/** With --verbose, the steps of the plans take at most this many lines. */
+const STEPS_HEIGHT = 60
 const unpainted: Paint = (_, text) => text
 
 export function textReport(record: RunRecord, history: History, options: TextOptions): string {
-  refuseUnknown('textReport()', options, { colour: 1, reportPath: 1, bundlePath: 1, verbose: 1 })
+  refuseUnknown('textReport()', options, { colour: 1, reportPath: 1, bundlePath: 1, planPath: 1, verbose: 1 })
   const paint: Paint = (style, text) => (options.colour ? `\u001b[${ANSI[style]}m${text}\u001b[0m` : text)
   const diagnosis = diagnosisOf(record, history)
   const head = headline(record, diagnosis, paint)
   const paths = pathLines(record, options, paint)
   const taken = [...headline(record, diagnosis, unpainted), ...pathLines(record, options, unpainted)]
   const room = HEIGHT - taken.reduce((sum, { length }) => sum + Math.ceil(length / WIDTH), 0)
+  const short = shortLines(shortRows(record, history, diagnosis), room, paint)
   const body =
     options.verbose === true
       ? [...verboseLines(record, history, diagnosis, paint), ...paths, ...hintLines(record, paint)]
-      : [...shortLines(shortRows(record, history, diagnosis), room, paint), ...paths]
+      : [...short, ...planLines(record, room - short.length + MORE_FOR_STEPS, paint), ...paths]
   return `${[...head, ...body].join('\n')}\n`
 }
 
@@ -83,6 +95,7 @@ function verboseLines(
   diagnosis: Diagnosis | undefined,
   paint: Paint,
 ): readonly string[] {
+  const plan = stepSummary(record)
   return [
     ...(diagnosis === undefined ? [] : brokenLines(record, history, diagnosis, paint)),
     ...reasonLines(record, paint),
@@ -91,14 +104,35 @@ function verboseLines(
     ...leadershipRows(record).flatMap(({ label, text }) => rows(label, text, paint)),
     ...livenessLines(record, paint),
     ...stoppedLines(record).flatMap((text) => rows('stopped', text, paint)),
+    ...(plan === undefined ? [] : rows('plan', plan, paint)),
+    ...planLines(record, STEPS_HEIGHT, paint),
   ]
 }
 
+/** The table of steps starts below the labels, because it needs the whole width. */
+function planLines({ steps = [] }: RunRecord, height: number, paint: Paint): readonly string[] {
+  return stepLines(steps, WIDTH - 4, height).map((text, i) => `    ${i === 0 ? paint('dim', text) : text}`)
+}
+
+/** The short report has no room for two more paths, so it refers to the folder of the report. */
+function planFileLines(record: RunRecord, { planPath, verbose }: TextOptions, paint: Paint): readonly string[] {
+  if (planPath === undefined || !hasFaults(record)) return []
+  const shrinks = isWorthShrinking(record)
+  if (verbose !== true) {
+    const use = shrinks ? 'ordeal shrink FOLDER reduces it' : 'edit it and run it with --nemesis'
+    return [row('as a plan', `plan.yaml in the run's folder; ${use}`, paint)]
+  }
+  const shrink = shrinkCommand(planPath.replace(/\/?[^/]*$/, ''))
+  return [row('as a plan', line(planPath, 400), paint), ...(shrinks ? [row('shrink', line(shrink, 400), paint)] : [])]
+}
+
 /** Paths and commands are never wrapped, so that they can be copied. */
-function pathLines(record: RunRecord, { reportPath, bundlePath }: TextOptions, paint: Paint): readonly string[] {
+function pathLines(record: RunRecord, options: TextOptions, paint: Paint): readonly string[] {
+  const { reportPath, bundlePath } = options
   return [
     ...(reportPath === undefined ? [] : [row('report', line(reportPath, 400), paint)]),
     ...(bundlePath === undefined ? [] : [row('bundle', line(bundlePath, 400), paint)]),
+    ...planFileLines(record, options, paint),
     row('run again', line(againCommand(record, folderOf(reportPath)), 1000), paint),
   ]
 }
@@ -150,7 +184,7 @@ function brokenLines(
   paint: Paint,
 ): readonly string[] {
   const broken = record.results.filter(({ verdict }) => verdict === 'invalid').map(({ checker }) => checker)
-  const held = record.results.filter(({ verdict }) => verdict === 'valid').length
+  const held = guaranteesOf(record).filter(({ verdict }) => verdict === 'valid').length
   const found = anomaliesOf(record).length
   const more = found > 1 ? `, ${counted(found - 1, 'more anomaly', 'more anomalies')}` : ''
   return [
@@ -177,14 +211,14 @@ function reasonLines(record: RunRecord, paint: Paint): string[] {
 function figureLines(record: RunRecord, paint: Paint): string[] {
   const { all, byFunction } = record.counts
   const perFunction = Object.entries(byFunction).map(([f, counts]) => `${f} ${total(counts)} (${outcomeText(counts)})`)
-  const applied = record.results.filter(({ verdict }) => verdict !== 'not-applicable')
+  const applied = guaranteesOf(record).filter(({ verdict }) => verdict !== 'not-applicable')
   const faults = faultTotals(record)
   const changes = record.leaderChanges
   return [
     row('checked', line(applied.map(({ checker, verdict }) => `${checker} ${verdict}`).join(', ') || 'nothing'), paint),
     row('operations', `${total(all)} in ${seconds(record.durationNs, 1)}: ${outcomeText(all)}`, paint),
     ...(perFunction.length < 2 ? [] : rows('', perFunction.join(', '), paint, 160)),
-    ...(faults.length === 0 ? [row('faults', 'none were asked for', paint)] : faultLines(record, paint)),
+    ...(faults.length === 0 ? [row('faults', whyNoFaults(record), paint)] : faultLines(record, paint)),
     ...servedLines(record, paint),
     ...(changes === undefined ? [] : [row('leader', counted(changes, 'change'), paint)]),
     ...(record.leftOut.length === 0 ? [] : rows('left out', record.leftOut.join('; '), paint, 200)),

@@ -6,14 +6,15 @@ import type { RunRecord } from '../../harness/core/results/record.ts'
 import { errorRow } from '../availability-rows.ts'
 import { confirmationRows } from '../confirmation-sentences.ts'
 import type { Diagnosis } from '../diagnosis/diagnosis.ts'
-import { faultTotals, faultViews } from '../fault-view.ts'
+import { faultTotals, faultViews, whyNoFaults } from '../fault-view.ts'
 import { count, counted, listed, seconds } from '../format.ts'
 import { levelSentences } from '../isolation-sentences.ts'
 import type { Row } from '../labelled-rows.ts'
 import { leadershipRows } from '../leadership-sentences.ts'
 import { livenessRow } from '../liveness-sentences.ts'
 import { operationLabel, operationsOf } from '../operation-view.ts'
-import { outcomeText, reasonsOf, stoppedLines } from '../run-sentences.ts'
+import { stepSummary } from '../plan-steps.ts'
+import { guaranteesOf, outcomeText, reasonsOf, stoppedLines } from '../run-sentences.ts'
 import { hints } from './hints.ts'
 
 /** If a run has more kinds of fault than this, only their totals are shown. */
@@ -32,6 +33,7 @@ export function shortRows(record: RunRecord, history: History, diagnosis: Diagno
     { label: record.verdict === 'unknown' ? 'why' : 'note', text: reasons },
     ...confirmationRows(record).map(([label, text]) => ({ label, text, isOptional: isRoutine })),
     ...(diagnosis === undefined ? figureRows(record) : []),
+    { label: 'plan', text: stepSummary(record) ?? '', isOptional: true },
     { label: 'liveness', text: liveness?.description ?? '', isOptional: liveness?.came === 'by itself' },
     ...stoppedLines(record).map((text) => ({ label: 'stopped', text })),
     ...hints(record).map((text) => ({ label: 'hint', text, isOptional: diagnosis !== undefined })),
@@ -41,7 +43,7 @@ export function shortRows(record: RunRecord, history: History, diagnosis: Diagno
 
 function brokenRows({ results }: RunRecord, history: History, { what, why = '', lead }: Diagnosis): readonly Row[] {
   const broken = results.filter(({ verdict }) => verdict === 'invalid').map(({ checker }) => checker)
-  const held = results.filter(({ verdict }) => verdict === 'valid').length
+  const held = guaranteesOf({ results }).filter(({ verdict }) => verdict === 'valid').length
   const { total, operations } = operationsOf(history, lead.anomaly.ops, MOST_OPERATIONS + 1)
   return [
     { label: 'what', text: what },
@@ -67,7 +69,7 @@ function figureRows(record: RunRecord): readonly Row[] {
     leftOut,
   } = record
   const leadership = leadershipRows(record)
-  const applied = results.filter(({ verdict }) => verdict !== 'not-applicable')
+  const applied = guaranteesOf({ results }).filter(({ verdict }) => verdict !== 'not-applicable')
   return [
     { label: 'checked', text: applied.map(({ checker, verdict }) => `${checker} ${verdict}`).join(', ') || 'nothing' },
     { label: 'isolation', text: levelSentences(record).join(' ') },
@@ -89,7 +91,7 @@ function figureRows(record: RunRecord): readonly Row[] {
 
 function faultText(record: RunRecord): string {
   const kinds = faultTotals(record)
-  if (kinds.length <= MOST_KINDS) return kinds.join(', ') || 'none were asked for'
+  if (kinds.length <= MOST_KINDS) return kinds.join(', ') || whyNoFaults(record)
   const inForce = faultViews(record).filter(({ state }) => state === 'in force').length
   return `${count(inForce)} of ${count(record.faults.length)} in force, of ${kinds.length} kinds`
 }

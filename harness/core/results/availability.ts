@@ -7,7 +7,7 @@
 export type Served = { readonly ok: number; readonly all: number }
 
 /**
- * The availability during one fault, from when it was applied until it was healed. Times are in ns since the run's
+ * The availability during one fault, from its first step until it was healed. Times are in ns since the run's
  * start.
  */
 export type FaultAvailability = {

@@ -3,6 +3,7 @@
  * charts, and can never change it.
  */
 
+import type { AppliedDetail } from '../faults/applied-detail.ts'
 import type { FaultPhase, PlannedFault } from '../faults/fault.ts'
 import type { Json } from '../json.ts'
 import type { Scenario } from '../scenario.ts'
@@ -19,11 +20,14 @@ export const RECORD_FORMAT = 1
 export type OpCounts = { readonly ok: number; readonly fail: number; readonly info: number }
 
 /** The course of one fault. `phases` gives the time of each phase that occurred, in ns since the run's start. */
-export type FaultSummary = {
+export type FaultSummary = AppliedDetail & {
   readonly fault: number
   readonly type: string
   readonly target: string
+  /** The nodes that the fault's steps hit. */
   readonly nodes: readonly string[]
+  /** The fault's parameters. They are absent if it has none, and in the records of earlier releases. */
+  readonly parameters?: { readonly [name: string]: Json }
   readonly phases: { readonly [phase in FaultPhase]?: number }
   readonly detail: Json
 }

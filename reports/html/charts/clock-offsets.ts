@@ -58,8 +58,9 @@ function measurements(detail: Json): readonly (readonly [node: string, measured:
   )
 }
 
-function stretchesOf({ type, phases }: FaultSummary, measured: Json, endNs: number): readonly Stretch[] {
-  if (phases.applied === undefined || phases.verified === undefined) return []
+function stretchesOf({ type, phases, flapNs }: FaultSummary, measured: Json, endNs: number): readonly Stretch[] {
+  // The times of single flaps are not recorded, so any line for them would be made up.
+  if (phases.applied === undefined || phases.verified === undefined || flapNs !== undefined) return []
   const fromNs = phases.applied
   const toNs = Math.max(fromNs, phases.healed ?? endNs)
   const none = { fromNs, toNs, offsetUs: 0, ratePpm: 0, stays: true }

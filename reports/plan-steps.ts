@@ -1,0 +1,97 @@
+/** Describes the plans of a run and their steps, in the same words for the terminal and the page. */
+import type { RunRecord } from '../harness/core/results/record.ts'
+import type { StepRecord } from '../harness/core/results/step-record.ts'
+import { count, counted, duration, listed } from './format.ts'
+import { clipped } from './visible.ts'
+
+/** The name of the result that says whether the plans were carried out. It is no guarantee of the system. */
+export const PLAN_CHECKER = 'plan'
+
+const MOST_PLANS = 4
+/** Timers are not more exact than this, so a step with less delay counts as on time. */
+const ON_TIME_NS = 1e6
+
+export function planNames({ scenario, steps = [] }: RunRecord): readonly string[] {
+  return [
+    ...new Set(
+      (scenario.plans?.map(({ name }) => name) ?? steps.map(({ plan }) => plan)).map((name) => clipped(name, 40)),
+    ),
+  ]
+}
+
+/** Returns 'plan failover' or 'plans a and b', or undefined if the run had no plan. */
+export function plansText(record: RunRecord): string | undefined {
+  const names = planNames(record)
+  if (names.length > MOST_PLANS) return counted(names.length, 'plan')
+  return names.length === 0 ? undefined : `${names.length === 1 ? 'plan' : 'plans'} ${listed(names)}`
+}
+
+/** Returns true if a step did not happen as its plan says. */
+export function isPlanInDoubt({ results }: RunRecord): boolean {
+  return results.some(({ checker, verdict }) => checker === PLAN_CHECKER && verdict === 'unknown')
+}
+
+/** The time in which no node had the step's role is not lateness. A trigger is an event, and cannot be late. */
+export function latenessNs({ did, plannedNs, waitedNs = 0, beganNs }: StepRecord): number {
+  return did === 'trigger' ? 0 : Math.max(0, beganNs - plannedNs - waitedNs)
+}
+
+export function latenessText(lateNs: number): string {
+  return lateNs < ON_TIME_NS ? 'on time' : `${duration(lateNs)} late`
+}
+
+/** Returns the steps that were late, the worst first. */
+export function lateSteps(steps: readonly StepRecord[]): readonly StepRecord[] {
+  return steps.filter((step) => latenessNs(step) >= ON_TIME_NS).sort((a, b) => latenessNs(b) - latenessNs(a))
+}
+
+/** Returns 'failover.yaml:3'. A plan that was given as a value has only its name. */
+export function placeOf({ place, plan }: StepRecord): string {
+  if (place === undefined) return clipped(plan, 60)
+  const file = clipped(place.file.replace(/^.*[/\\]/, ''), 60)
+  return place.line === undefined ? file : `${file}:${place.line}`
+}
+
+export function stepTitle({ did, text }: StepRecord): string {
+  return `${did === 'trigger' ? 'trigger: ' : ''}${clipped(text, 120)}`
+}
+
+/** Returns the step with the nodes that it hit, such as 'kill leader (n2)', unless its text ends with them already. */
+export function withNodes(text: string, nodes: string): string {
+  const isNamed = text.replace(/ and | <?-> /g, ', ').endsWith(` ${nodes}`)
+  return nodes === '' || isNamed ? text : `${text} (${nodes})`
+}
+
+/** Returns what the times of a step do not show: its wait for a role, and its flaps. */
+export function stepNotes({ waitedNs = 0, flaps }: StepRecord): readonly string[] {
+  return [
+    ...(waitedNs < ON_TIME_NS ? [] : [`waited ${duration(waitedNs)} for a node with its role`]),
+    ...(flaps === undefined ? [] : [`${counted(flaps.count, 'flap')}, ${count(flaps.confirmed)} confirmed`]),
+  ]
+}
+
+/** Returns a text such as '2 faults, 1 heal and 1 trigger; at most 3.0 ms late (failover.yaml:2)'. It is absent without a plan. */
+export function stepSummary(record: RunRecord): string | undefined {
+  const { steps } = record
+  // A record that was rebuilt from a history alone does not know the steps.
+  if (steps === undefined) return undefined
+  if (steps.length === 0) return 'no fault was injected and no trigger fired'
+  const kinds = (['inject', 'heal', 'trigger'] as const).flatMap((kind) => {
+    const number = steps.filter(({ did }) => did === kind).length
+    return number === 0 ? [] : [counted(number, kind === 'inject' ? 'fault' : kind)]
+  })
+  const [worst] = lateSteps(steps)
+  if (worst !== undefined) return `${listed(kinds)}; at most ${latenessText(latenessNs(worst))} (${placeOf(worst)})`
+  return `${listed(kinds)}${steps.every(({ did }) => did === 'trigger') ? '' : '; none of them late'}`
+}
+
+/** Returns true if the run's plan.yaml has anything to run again. */
+export function hasFaults({ faults }: RunRecord): boolean {
+  return faults.some(({ phases }) => phases.applied !== undefined)
+}
+
+/** Returns true if `ordeal shrink` has an anomaly to keep, and faults to remove. */
+export function isWorthShrinking({ verdict, faults, replay }: RunRecord): boolean {
+  const applied = faults.filter(({ phases }) => phases.applied !== undefined)
+  return verdict === 'invalid' && applied.length > 1 && replay.startsWith('ordeal run ')
+}

@@ -1,0 +1,53 @@
+/** Formats the steps of a run's plans as a table for the terminal. */
+import type { StepRecord } from '../../harness/core/results/step-record.ts'
+import { count, duration, seconds, wrapped } from '../format.ts'
+import { latenessNs, lateSteps, placeOf, stepNotes, stepTitle, withNodes } from '../plan-steps.ts'
+import { clipped, visibleLine } from '../visible.ts'
+import { tableLines } from './table.ts'
+
+const HEAD = ['planned', 'began', 'late']
+/** If not all steps fit, this many of the latest ones are shown before the first ones. */
+const MOST_LATE = 3
+
+/**
+ * Returns at most `height` lines of `width` characters, or none if not even one step fits. The last line counts the steps that were
+ * left out.
+ */
+export function stepLines(steps: readonly StepRecord[], width: number, height: number): readonly string[] {
+  const wanted = [...new Set([...lateSteps(steps).slice(0, MOST_LATE), ...steps.slice(0, height)])]
+  for (let number = Math.min(wanted.length, height); number > 0; number--) {
+    const shown = new Set(wanted.slice(0, number))
+    const rest = steps.length - number
+    const more = rest === 0 ? [] : [`and ${count(rest)} more, in report.html and record.json`]
+    const lines = [
+      ...tableOf(
+        steps.filter((step) => shown.has(step)),
+        width,
+      ),
+      ...more,
+    ]
+    if (lines.length <= height) return lines
+  }
+  return []
+}
+
+function tableOf(steps: readonly StepRecord[], width: number): readonly string[] {
+  const late = new Set(lateSteps(steps))
+  const times = steps.map((step) => [
+    step.did === 'trigger' ? '–' : seconds(step.plannedNs),
+    seconds(step.did === 'trigger' ? step.plannedNs : step.beganNs),
+    late.has(step) ? duration(latenessNs(step)) : '–',
+  ])
+  const [head = '', ...starts] = tableLines([HEAD, ...times], () => true)
+  const room = width - head.length - 2
+  return [
+    `${head}  step`,
+    ...steps.flatMap((step, i) => {
+      const what = withNodes(stepTitle(step), clipped(step.nodes.join(', '), 80))
+      const text = visibleLine([`${placeOf(step)} ${what}`, ...stepNotes(step)].join('; '))
+      return wrapped(text, room).map(
+        (part, k) => `${(k === 0 ? (starts[i] ?? '') : '').padEnd(head.length)}  ${clipped(part, room)}`,
+      )
+    }),
+  ]
+}
