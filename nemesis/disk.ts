@@ -13,6 +13,8 @@ import { choiceParameter, integerParameter } from './parameters.ts'
 const DELAYS_US = [5_000, 50_000, 200_000, 1_000_000] as const
 /** With these fsync delays, elections still finish. */
 const TOLERABLE_DELAYS_US = [5_000, 50_000, 200_000] as const
+/** A step of a plan that gives no delay has this one. */
+const PLAN_DELAY_US = 200_000
 /** The longest fsync delay is one minute. */
 const DELAY_US_MAX = 60_000_000
 
@@ -34,6 +36,8 @@ export const disk: BuiltInFamily = {
     target,
     parameters: { mishap: 'slow', delayUs: random.pick(TOLERABLE_DELAYS_US) },
   }),
+  planDefaults: (given) =>
+    given['mishap'] === 'fail-sync' ? { delayUs: 0 } : { mishap: 'slow', delayUs: PLAN_DELAY_US },
   apply: (applied) => [stepOf(applied)],
   verify: ({ id, hit }) => [{ port: 'disk', fault: id, nodes: hit }],
   heal: ({ id }) => [{ port: 'disk', do: 'reset', fault: id }],

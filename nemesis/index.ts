@@ -9,6 +9,7 @@ import { clientCut, clientReset, clientStall } from './client-links.ts'
 import { clock } from './clock.ts'
 import { clockJump } from './clock-jump.ts'
 import { cpu } from './cpu.ts'
+import { cut } from './cut.ts'
 import { disk } from './disk.ts'
 import { kill } from './kill.ts'
 import { lyingDisk } from './lying-disk.ts'
@@ -75,7 +76,7 @@ export function rememberFile(path: string, families: readonly FaultFamily[]): vo
 export function familyOfRun(type: string, requests: readonly NemesisRequest[]): FaultFamily | undefined {
   const from = requests.find(({ family }) => family === type)?.from
   const own = from === undefined ? [] : (familiesOfFiles.get(from) ?? [])
-  return [...own, ...FAULT_FAMILIES].find((family) => family.type === type)
+  return [...own, ...FAULT_FAMILIES, cut].find((family) => family.type === type)
 }
 
 /**

@@ -8,13 +8,13 @@
 import { TARGETS } from '../harness/core/faults/fault.ts'
 import type { LinkQuality } from '../harness/core/faults/link-quality.ts'
 import type { BuiltInFamily } from './built-in-family.ts'
-import { GOOD, QUALITY_FAULT } from './quality-fault.ts'
+import { GOOD, QUALITY_FAULT, qualityDefaults, REORDERING } from './quality-fault.ts'
 
 const BEHAVIOURS: readonly Partial<LinkQuality>[] = [
   { delayUs: 50_000, jitterUs: 10_000 },
   { lossPpm: 200_000 },
   { duplicatePpm: 200_000 },
-  { reorderPpm: 200_000, reorderUs: 50_000 },
+  REORDERING,
 ]
 
 export const netem: BuiltInFamily = {
@@ -29,4 +29,5 @@ export const netem: BuiltInFamily = {
     const quality: LinkQuality = Object.assign({ ...GOOD, jitterUs: 0 }, ...behaviours)
     return { type: 'netem', target, parameters: { direction: 'both', ...quality } }
   },
+  planDefaults: (given) => qualityDefaults(given, { ...GOOD, jitterUs: 0 }),
 }

@@ -22,6 +22,13 @@ export function choiceParameter<Choice extends string | boolean>(
   throw wrongParameter(fault, `'${name}', one of ${choices.join(', ')}`)
 }
 
+/** Returns a parameter. Throws PluginError FAULT_PARAMETERS unless it lists at least one node, and only nodes of the cluster. */
+export function nodesParameter(fault: Fault, name: string, nodes: readonly string[]): readonly string[] {
+  const value = fault.parameters[name]
+  if (Array.isArray(value) && value.length > 0 && value.every((node) => nodes.includes(node))) return value
+  throw wrongParameter(fault, `'${name}', a list of some of ${nodes.join(', ')}`)
+}
+
 function wrongParameter({ type, parameters }: Fault, wanted: string): PluginError {
   return new PluginError('FAULT_PARAMETERS', `a fault of the family '${type}' needs ${wanted}`, {
     facts: { type, parameters },

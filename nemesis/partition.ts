@@ -24,6 +24,7 @@ export const partition: BuiltInFamily = {
     const direction = random.pick(['both', 'both', 'both', 'both', 'inbound', 'outbound'] as const)
     return { type: 'partition', target, parameters: { direction: target === 'all' ? 'both' : direction } }
   },
+  planDefaults: () => ({ direction: 'both' }),
   apply: (applied) => [{ port: 'links', do: 'drop', fault: applied.id, grudge: grudgeOf(applied) }],
   verify: (applied) => [{ port: 'links', grudge: grudgeOf(applied) }],
   heal: ({ id }) => [{ port: 'links', do: 'restore', fault: id }],

@@ -4,7 +4,7 @@
  */
 
 import type { AppliedFault, FaultFamily } from '../harness/contracts/nemesis.ts'
-import type { Grudge } from '../harness/core/faults/fault.ts'
+import type { Fault, Grudge } from '../harness/core/faults/fault.ts'
 import type { LinkQuality } from '../harness/core/faults/link-quality.ts'
 import { DIRECTIONS, isolate, separate } from './grudge.ts'
 import { choiceParameter, integerParameter } from './parameters.ts'
@@ -22,16 +22,28 @@ export const GOOD: LinkQuality = {
   clogged: false,
 }
 
+/** Jepsen reorders this share of the packets, by up to this time. */
+export const REORDERING = { reorderPpm: 200_000, reorderUs: 50_000 }
+
 /** The shared part of the families whose parameters are a direction and a link quality. */
 export const QUALITY_FAULT = {
   needs: ['quality'],
   minNodes: 2,
+  planDefaults: (given) => qualityDefaults(given),
   apply: (applied) => [
     { port: 'quality', do: 'set', fault: applied.id, links: linksOf(applied), quality: qualityOf(applied) },
   ],
   verify: (applied) => [{ port: 'quality', links: linksOf(applied), quality: qualityOf(applied) }],
   heal: ({ id }) => [{ port: 'quality', do: 'reset', fault: id }],
 } satisfies Partial<FaultFamily>
+
+/** A step that names some kinds of degradation gets only those. One that names none gets a mix that the seed draws. */
+export function qualityDefaults(given: Fault['parameters'], good: LinkQuality = GOOD): Fault['parameters'] {
+  if (Object.keys(given).every((name) => name === 'direction')) return { direction: 'both' }
+  // Reordering needs both a share of the packets and a time for which they are held back.
+  const isReordering = Boolean(given['reorderPpm'] || given['reorderUs'])
+  return { direction: 'both', ...good, ...(isReordering && REORDERING) }
+}
 
 function qualityOf({ fault }: AppliedFault): LinkQuality {
   const ppm = (name: string) => integerParameter(fault, name, 0, MILLION)

@@ -28,6 +28,7 @@ export const rate: BuiltInFamily = {
     const bitsPerSecond = random.pick([MBIT, MBIT, 10 * MBIT])
     return { type: 'rate', target, parameters: { direction: target === 'all' ? 'both' : direction, bitsPerSecond } }
   },
+  planDefaults: () => ({ direction: 'both' }),
   apply: (applied) => [
     { port: 'rate', do: 'set', fault: applied.id, links: linksOf(applied), bitsPerSecond: bitsPerSecondOf(applied) },
   ],

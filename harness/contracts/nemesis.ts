@@ -88,6 +88,11 @@ export type FaultFamily = {
    */
   planLasting?(random: Random, target: Target): Fault
   /**
+   * Returns the parameters that a step of a plan has unless it gives them, such as both directions for a partition. `given` holds
+   * those that the step gives. A parameter that is in neither comes from `plan`.
+   */
+  planDefaults?(given: Fault['parameters']): Fault['parameters']
+  /**
    * Returns the steps that put the fault in force. They run in order while other faults wait, and must be idempotent.
    */
   apply(applied: AppliedFault): readonly FaultStep[]

@@ -8,7 +8,7 @@
  * The types of Raft messages. Section 9.6 of the Raft dissertation describes pre-votes. `other` is an unrecognised
  * frame, which is never modified.
  */
-const MESSAGE_TYPES = [
+export const MESSAGE_TYPES = [
   'append',
   'append-reply',
   'heartbeat',

@@ -1,0 +1,121 @@
+/** The types of what a plan's steps take. docs/reference/plans.md describes them, and the reader in core/plan/ checks them again. */
+import type { Json } from '../core/json.ts'
+import type { MESSAGE_BOUNDS, MESSAGE_FLAGS, OPERATION_TYPES, TRIGGER_WORDS } from '../core/plan/grammar.ts'
+import type { NODE_WORDS, StepOutcome } from '../core/plan/step.ts'
+import type { MessagePattern, MessageType } from '../core/raft/message.ts'
+
+/** A time with its unit, such as '200ms' or '1.5s'. An offset may have a sign, as in '+30s'. */
+export type Time = `${number}${'ns' | 'us' | 'ms' | 's' | 'm' | 'h' | 'd'}` | 0
+export type Percent = `${number}%` | 0
+
+/** A word such as 'leader', the name of a node or of a role, a name that `as` gave, the result of an earlier verb, or a list of these. */
+export type Nodes = NodeWord | StepOutcome | readonly Nodes[] | ({ readonly role?: NodeWord } & Narrowing)
+/** The intersection keeps the listed words in an editor's suggestions, although any string is allowed. */
+type NodeWord = (typeof NODE_WORDS)[number] | 'it' | (string & {})
+
+export type Narrowing = {
+  /** These nodes are never chosen. */
+  readonly not?: Nodes
+  /** The number of nodes to choose. */
+  readonly count?: number | 'all'
+}
+
+type NodeNames = string | StepOutcome | readonly (string | StepOutcome)[]
+type Where = { readonly nodes?: NodeNames; readonly node?: NodeNames }
+
+type OperationMatch = Where & {
+  /** The trigger fires at every nth operation that matches. */
+  readonly nth?: number
+  readonly f?: string
+  /** The default is 'invoke'. */
+  readonly type?: (typeof OPERATION_TYPES)[number]
+  readonly key?: string | number
+  readonly value?: Json
+}
+
+type MessageMatch = { readonly from?: NodeNames; readonly to?: NodeNames } & Pick<
+  MessagePattern,
+  'type' | (typeof MESSAGE_BOUNDS | typeof MESSAGE_FLAGS)[number]
+>
+
+/** An event that a step waits for. */
+export type When =
+  | (typeof TRIGGER_WORDS)[number]
+  | { readonly start: NodeNames }
+  | { readonly exit: NodeNames }
+  | (Where & { readonly log: string | RegExp })
+  | (Where & { readonly operation: number | OperationMatch })
+  | (Where & { readonly message: MessageType | MessageMatch })
+
+export type StepOptions = {
+  /** The step begins no earlier than this time since the start of the run. Earlier events do not fire its trigger. */
+  readonly at?: Time
+  /** The event that the step waits for. The word 'it' then chooses the node of that event. */
+  readonly when?: When
+  /** The delay before the action, from the event or else from the moment at which the step was reached. */
+  readonly after?: Time
+  /** The limit on each wait for the event, and for a node to have the role that the step names. The default is 30 s. */
+  readonly within?: Time
+  /** The number of rounds. A step that repeats forever runs in the background until the run ends. */
+  readonly times?: number | 'forever'
+  /** New rounds begin for this long. */
+  readonly during?: Time
+  /** The time from the start of one round to the start of the next. Alone, it repeats forever. */
+  readonly every?: Time
+  /** A name under which later steps find this step's nodes, and heal its fault. */
+  readonly as?: string
+  /** If true, the next step does not wait for this one. */
+  readonly background?: boolean
+  /** How late this step may begin before the run is unknown. The default is 2 s. */
+  readonly tolerance?: Time
+}
+
+export type FaultOptions = StepOptions & {
+  /** The fault is healed after this long, and the verb returns then. Otherwise it stays until it is healed or the run ends. */
+  readonly for?: Time
+  /** The fault is in force for this long, then healed for as long, and so on until `for` has passed. */
+  readonly flap?: Time
+}
+
+/** A parameter that is given with a unit, as `delay: '50ms'`, or as a number under its own name, as `delayUs: 50_000`. */
+type WithUnit<Short extends string, Suffix extends string, Text> = { readonly [name in Short]?: Text } & {
+  readonly [name in `${Short}${Suffix}`]?: Text | number
+}
+
+type Direction = { readonly direction?: 'both' | 'inbound' | 'outbound' }
+type Order = { readonly order?: number }
+type Quality<Times extends string> = Direction &
+  WithUnit<'loss' | 'duplicate', 'Ppm', Percent> &
+  WithUnit<Times, 'Us', Time> & {
+    readonly reorder?: Percent | Time
+    readonly reorderPpm?: Percent | number
+    readonly reorderUs?: Time | number
+    readonly clogged?: boolean
+  }
+
+/** The parameters of the built-in families that have any. */
+export type FamilyParameters = {
+  readonly 'restart-storm': { readonly rounds?: number } & WithUnit<'down' | 'up', 'Ms', Time>
+  readonly 'rolling-restart': Order & WithUnit<'down', 'Ms', Time>
+  readonly partition: Direction
+  readonly halves: Order
+  readonly bridge: Order
+  readonly 'majorities-ring': Order
+  readonly 'minority-third': Order
+  readonly 'one-way': { readonly direction?: 'inbound' | 'outbound' }
+  readonly cpu: { readonly percent?: Percent | number }
+  readonly packet: Quality<'delay'>
+  readonly netem: Quality<'delay' | 'jitter'>
+  readonly rate: Direction & { readonly bitsPerSecond?: `${number}${'kbit' | 'Mbit'}` | number }
+  readonly clock: WithUnit<'rate', 'Ppm', Percent>
+  readonly 'clock-jump': WithUnit<'jump', 'Us', Time>
+  readonly 'wall-jump': WithUnit<'offset', 'Ms', Time>
+  readonly 'wall-drift': WithUnit<'rate', 'Ppm', Percent>
+  readonly 'wall-strobe': WithUnit<'offset' | 'period', 'Ms', Time>
+  readonly disk: { readonly mishap?: 'slow' | 'fail-sync' } & WithUnit<'delay', 'Us', Time>
+  readonly 'bit-flip': { readonly records?: number }
+  readonly upgrade: Order
+}
+
+/** A step as a YAML file has it. Its verb may be any family, so only the reader can check the other keys. */
+export type StepInput = FaultOptions & { readonly [verbOrParameter: string]: unknown }

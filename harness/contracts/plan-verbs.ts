@@ -1,0 +1,117 @@
+/** The verbs of TypeScript plans and directed scenarios. Each stands for one step of a YAML plan, and is executed with `yield*`. */
+import type { Verb } from '../core/plan/checked-script.ts'
+import type { PlanScript, StepOutcome } from '../core/plan/step.ts'
+import type { FaultFamily } from './nemesis.ts'
+import type {
+  FamilyParameters,
+  FaultOptions,
+  Narrowing,
+  Nodes,
+  StepInput,
+  StepOptions,
+  Time,
+  When,
+} from './plan-steps.ts'
+
+type Options<Family extends keyof FamilyParameters> = FaultOptions & FamilyParameters[Family]
+
+/** A function that is called for each round with the event that began it, a single verb, or steps as in a YAML file. */
+type Steps = ((event: StepOutcome) => PlanScript) | PlanScript | readonly StepInput[]
+
+export type Verbs = {
+  /** Waits until this time since the start of the run. */
+  at(time: Time): Verb
+  /** Waits for this long. */
+  wait(time: Time): Verb
+  /** Waits for one event, and returns its node. */
+  until(event: When, options?: Pick<StepOptions, 'at' | 'after' | 'within' | 'as'>): Verb
+  /** Runs the steps at each event. Without `times` or `during`, it does so in the background until the run ends. */
+  on(event: When, steps: Steps): Verb
+  on(event: When, options: Omit<StepOptions, 'when' | 'every'>, steps: Steps): Verb
+  /** Runs the steps several times, one round after the other. */
+  repeat(times: number | 'forever' | StepOptions, steps: Steps): Verb
+  /** Runs the branches side by side, and returns when all have ended. */
+  parallel(...branches: readonly Steps[]): Verb
+  /** Starts the steps, and returns at once. */
+  background(steps: Steps): Verb
+
+  /** Chooses nodes without hitting them. */
+  choose(nodes: Nodes, options?: StepOptions): Verb
+  /** Stands for the leader, as in `t.kill(t.leader({ not: old }))`. It is no step, and takes no `yield*`. */
+  leader(narrowing?: Pick<Narrowing, 'not'>): Nodes
+  /** Stands for a follower, or for `count` of them. It is no step, and takes no `yield*`. */
+  follower(narrowing?: Narrowing): Nodes
+
+  /** Heals the faults of a name that `as` gave, of a family, or on some nodes. An earlier verb's result stands for its nodes. */
+  heal(what: Nodes, options?: StepOptions): Verb
+  /** Heals all faults of this plan. */
+  healAll(options?: StepOptions): Verb
+
+  /** Injects a fault of any family. A name must be that of a family that the run has loaded. */
+  fault(family: string | FaultFamily, nodes: Nodes, options?: StepInput): Verb
+  /** Cuts the nodes off from all others, in both directions. */
+  isolate(nodes: Nodes, options?: FaultOptions): Verb
+  /** Cuts the links between two sides: `[a, b]` in both directions, or `{ from, to }` in one. */
+  cut(sides: readonly [Nodes, Nodes] | { readonly from: Nodes; readonly to: Nodes }, options?: FaultOptions): Verb
+  /** Sets the wall clocks of the nodes ahead or back, as in `t.skew('follower', '+30s')`. */
+  skew(nodes: Nodes, by: Time, options?: FaultOptions): Verb
+
+  /** Kills the servers (SIGKILL). Healing restarts them on their data. */
+  kill(nodes: Nodes, options?: FaultOptions): Verb
+  /** Freezes the servers (SIGSTOP). */
+  pause(nodes: Nodes, options?: FaultOptions): Verb
+  /** Kills the servers, and drops some of their unsynced data. */
+  power(nodes: Nodes, options?: FaultOptions): Verb
+  /** Kills and restarts the servers several times in a row. The last kill stays until it is healed. */
+  restartStorm(nodes: Nodes, options?: Options<'restart-storm'>): Verb
+  /** Kills and restarts one server after another. The last kill stays until it is healed. */
+  rollingRestart(nodes: Nodes, options?: Options<'rolling-restart'>): Verb
+  /** Cuts the nodes, as a group, off from the others. By default it cuts both directions. */
+  partition(nodes: Nodes, options?: Options<'partition'>): Verb
+  /** Cuts the network in two halves, with these nodes in the smaller one. */
+  halves(nodes: Nodes, options?: Options<'halves'>): Verb
+  /** Cuts the network in two halves that only this node can reach. */
+  bridge(nodes: Nodes, options?: Options<'bridge'>): Verb
+  /** Leaves every node connected to a majority, each to a different one. */
+  majoritiesRing(nodes: Nodes, options?: Options<'majorities-ring'>): Verb
+  /** Cuts off as many nodes as are fewer than a third of all, beginning with these. */
+  minorityThird(nodes: Nodes, options?: Options<'minority-third'>): Verb
+  /** Cuts the nodes off from the others in one direction. */
+  oneWay(nodes: Nodes, options?: Options<'one-way'>): Verb
+  /** Cuts the nodes off from the clients only. */
+  clientCut(nodes: Nodes, options?: FaultOptions): Verb
+  /** Stalls the connections that clients have to the nodes. New connections work. */
+  clientStall(nodes: Nodes, options?: FaultOptions): Verb
+  /** Resets the connections between clients and the nodes. */
+  clientReset(nodes: Nodes, options?: FaultOptions): Verb
+  /** Limits the nodes to a share of one CPU. */
+  cpu(nodes: Nodes, options?: Options<'cpu'>): Verb
+  /** Drops, duplicates, reorders or delays packets between the nodes and the others, as in `{ loss: '20%' }`. */
+  packet(nodes: Nodes, options?: Options<'packet'>): Verb
+  /** Does the same as `packet` and can add jitter. Without parameters, it draws from Jepsen's settings. */
+  netem(nodes: Nodes, options?: Options<'netem'>): Verb
+  /** Limits the bandwidth between the nodes and the others. */
+  rate(nodes: Nodes, options?: Options<'rate'>): Verb
+  /** Makes the monotonic clocks run fast or slow, as in `{ rate: '+10%' }`. */
+  clock(nodes: Nodes, options?: Options<'clock'>): Verb
+  /** Makes the monotonic clocks jump forward. */
+  clockJump(nodes: Nodes, options?: Options<'clock-jump'>): Verb
+  /** Sets the wall clocks ahead or back. `skew` is short for this. */
+  wallJump(nodes: Nodes, options?: Options<'wall-jump'>): Verb
+  /** Makes the wall clocks run fast or slow. */
+  wallDrift(nodes: Nodes, options?: Options<'wall-drift'>): Verb
+  /** Makes the wall clocks jump back and forth. */
+  wallStrobe(nodes: Nodes, options?: Options<'wall-strobe'>): Verb
+  /** Makes fsync slow, or makes the next one fail. */
+  disk(nodes: Nodes, options?: Options<'disk'>): Verb
+  /** Asks the leader to transfer leadership to this node. */
+  transfer(nodes: Nodes, options?: FaultOptions): Verb
+  /** Removes the nodes from the cluster's members. Healing adds them back. */
+  members(nodes: Nodes, options?: FaultOptions): Verb
+  /** Makes the disks acknowledge fsync without persisting anything. */
+  lyingDisk(nodes: Nodes, options?: FaultOptions): Verb
+  /** Damages the last durable records of the nodes. */
+  bitFlip(nodes: Nodes, options?: Options<'bit-flip'>): Verb
+  /** Restarts the next of these nodes on the version of --upgrade-to. */
+  upgrade(nodes: Nodes, options?: Options<'upgrade'>): Verb
+}

@@ -1,0 +1,155 @@
+/** Plans of faults in TypeScript. Each verb builds the mapping that a YAML file would have, and gives it to the same reader. */
+import { refuseUnknown } from '../core/nearest.ts'
+import { callerOf } from '../core/plan/caller.ts'
+import { checkedScript, take, type Verb, verbFor } from '../core/plan/checked-script.ts'
+import { BUILT_IN_VERBS } from '../core/plan/grammar.ts'
+import { planMistake } from '../core/plan/mistake.ts'
+import { readPlan, readSteps } from '../core/plan/read.ts'
+import type { FaultPlan, Place, PlanScript, PlanStep, StepOutcome } from '../core/plan/step.ts'
+import { Written } from '../core/plan/written.ts'
+import type { FaultFamily } from './nemesis.ts'
+import type { StepInput, Time } from './plan-steps.ts'
+import type { Verbs } from './plan-verbs.ts'
+
+export type PlanOptions = {
+  /** A short name for reports and folders. A plan in a file is named after the file by default. */
+  readonly name?: string
+  /** One line that says what the plan does. */
+  readonly summary?: string
+  /** The length of the main phase, unless `--time` gives another. */
+  readonly time?: Time
+  /** How late a step may begin before the run is unknown. The default is 2 s. */
+  readonly tolerance?: Time
+  /** Your own families, which the steps may then name. */
+  readonly families?: readonly FaultFamily[]
+  /** The names of families that the plan uses only in some runs, so that the cluster is prepared for them. */
+  readonly uses?: readonly string[]
+}
+
+/** `families` has those of the options, and grows by each family that the plan gives to `t.fault`. */
+export type Plan = FaultPlan & { readonly families: readonly FaultFamily[] }
+
+type Branches = readonly (StepInput | readonly StepInput[])[]
+type PlanInput = PlanOptions & ({ readonly steps: readonly StepInput[] } | { readonly parallel: Branches })
+
+/** The mark is a registered symbol, so that it also works if a process has loaded two copies of ordeal. */
+const MARK = Symbol.for('ordeal.plan')
+
+/**
+ * Defines a plan of faults, from a generator function or from the steps that a YAML file would have. The function also runs once in a
+ * rehearsal before the cluster starts, so it should do nothing but yield steps. Throws UsageError PLAN_MISTAKE.
+ * @example plan(function* (t) { yield* t.kill('leader', { at: '5s', for: '3s' }) })
+ */
+export function plan(
+  steps: ((t: Verbs) => PlanScript) | readonly StepInput[] | PlanInput,
+  options: PlanOptions = {},
+): Plan {
+  refuseUnknown('plan()', options, { name: 1, summary: 1, time: 1, tolerance: 1, families: 1, uses: 1 })
+  const place = callerOf(plan)
+  const isMapping = new Written(steps).isMapping
+  const {
+    name = 'plan',
+    families: own = [],
+    uses = [],
+    ...rest
+  } = { ...(isMapping && (steps as PlanInput)), ...options }
+  if (!Array.isArray(own) || !own.every(isFamily))
+    throw planMistake(
+      place,
+      "'families' needs a list of fault families",
+      'Import the families, and list them instead of their paths.',
+    )
+  const families = [...own]
+  const script = () => checkedScript(() => (steps as (t: Verbs) => PlanScript)(verbsFor(families)), place)
+  const json = isMapping ? rest : { ...rest, steps: typeof steps === 'function' ? script : (steps ?? null) }
+  const vocabulary = { families: [...BUILT_IN_VERBS, ...uses, ...families.map(({ type }) => type)] }
+  return {
+    ...readPlan(json, name, vocabulary, () => place),
+    ...(uses.length > 0 && { uses }),
+    families,
+    ...{ [MARK]: true },
+  }
+}
+
+export function isPlan(value: unknown): value is Plan {
+  return typeof value === 'object' && value !== null && MARK in value
+}
+
+function isFamily(value: unknown): value is FaultFamily {
+  return typeof (value as Partial<FaultFamily> | undefined)?.type === 'string'
+}
+
+/** The keys of a verb's step, and the options that the user added to them. */
+type Parts = readonly [keys: object, options?: unknown]
+
+/** Returns the verbs. `fault` adds the families that it is given to `families`. */
+function verbsFor(families: FaultFamily[]): Verbs {
+  /** `parts` gets the verb's arguments, and a function that turns one of them into steps for the reader. */
+  const verb = (parts: (given: readonly unknown[], body: (steps: unknown) => unknown) => Parts) =>
+    function called(...given: readonly unknown[]): Verb {
+      const place = callerOf(called)
+      const [keys, options = {}] = parts(given, (steps) => bodyOf(steps, place))
+      if (!new Written(options).isMapping)
+        throw planMistake(place, 'the options of a verb must be an object', "Write them as in { for: '3s' }.")
+      // The reader takes undefined for an absent key, but a missing argument is a mistake.
+      const json = {
+        ...(options as object),
+        ...Object.fromEntries(Object.entries(keys).map(([key, value]) => [key, value ?? null])),
+      }
+      const vocabulary = { families: [...BUILT_IN_VERBS, ...families.map(({ type }) => type)] }
+      return verbFor(readSteps(json, vocabulary, () => place)[0] as PlanStep)
+    }
+  const simple = (key: string) => verb(([value, options]) => [{ [key]: value }, options])
+  const camelCase = (type: string) => type.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase())
+  return {
+    ...Object.fromEntries(
+      [...BUILT_IN_VERBS, 'at', 'wait', 'choose', 'heal', 'isolate', 'cut'].map((key) => [camelCase(key), simple(key)]),
+    ),
+    until: simple('when'),
+    healAll: verb(([options]) => [{ heal: 'all' }, options]),
+    skew: verb(([skew, by, options]) => [{ skew, by }, options]),
+    fault: verb(([family, nodes, options]) => {
+      if (isFamily(family) && !families.some(({ type }) => type === family.type)) families.push(family)
+      return [{ fault: isFamily(family) ? family.type : family, nodes }, options]
+    }),
+    on: verb(([when, ...others], body) => {
+      const options = new Written(others.length > 1 ? others[0] : {})
+      const isLimited = options.has('times') || options.has('during')
+      return [{ when, steps: body(others.at(-1)), ...(!isLimited && { times: 'forever' }) }, options.value]
+    }),
+    repeat: verb(([times, steps], body) => [
+      { steps: body(steps) },
+      typeof times === 'object' ? times : { times: times ?? null },
+    ]),
+    parallel: verb((branches, body) => [
+      { parallel: branches.flatMap((one) => (isListOfScripts(one) ? one : [one])).map(body) },
+    ]),
+    background: verb(([steps], body) => [{ steps: body(steps), background: true }]),
+    leader: (narrowing) => ({ ...narrowing, role: 'leader' }),
+    follower: (narrowing) => ({ ...narrowing, role: 'follower' }),
+  } satisfies Partial<Verbs> as unknown as Verbs
+}
+
+export const verbs: Verbs = verbsFor([])
+
+function isScript(value: unknown): value is PlanScript {
+  return Object.prototype.toString.call(value) === '[object Generator]'
+}
+
+function isListOfScripts(value: unknown): value is readonly unknown[] {
+  return Array.isArray(value) && value.some((one) => isScript(one) || typeof one === 'function')
+}
+
+/** Turns a function, a verb or a started helper into a function that the interpreter can call for each round. */
+function bodyOf(steps: unknown, place: Place | undefined): unknown {
+  if (typeof steps === 'function') return (event: StepOutcome) => checkedScript(() => steps(event) as PlanScript, place)
+  if (!isScript(steps)) return steps
+  const step = take(steps)
+  if (step !== undefined) return () => verbFor(step)
+  let isUsed = false
+  return () => {
+    if (isUsed) throw planMistake(place, 'a generator can run only once', 'Pass a function, as in `() => helper(t)`.')
+    isUsed = true
+    return checkedScript(() => steps, place)
+  }
+}

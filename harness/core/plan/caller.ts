@@ -1,0 +1,15 @@
+/** Finds the place of a step of a TypeScript plan. */
+import type { Place } from './step.ts'
+
+/** Returns the file and line from which the running function `callee` was called, relative to the working folder if it lies there. */
+export function callerOf(callee: (...given: never[]) => unknown): Place | undefined {
+  const trace: { stack?: string } = {}
+  Error.captureStackTrace(trace, callee)
+  // A frame is 'at NAME (FILE:LINE:COLUMN)' or 'at FILE:LINE:COLUMN'. Those of built-in functions, such as map, have no line.
+  const [, named, bare, line] = /^ *at (?:[^(/\n]* \((.+)|(.+)):(\d+):\d+\)?$/m.exec(String(trace.stack)) ?? []
+  const where = named ?? bare
+  if (where === undefined) return undefined
+  const file = where.startsWith('file:') ? decodeURIComponent(new URL(where).pathname) : where
+  const folder = `${process.cwd()}/`
+  return { file: file.startsWith(folder) ? file.slice(folder.length) : file, line: Number(line) }
+}

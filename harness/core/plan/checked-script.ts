@@ -1,0 +1,86 @@
+/** Reports a verb without `yield*`. Calling a verb only creates a generator, so such a step would otherwise be left out without a word. */
+import { planMistake } from './mistake.ts'
+import { type Place, type PlanStep, STEPS_MAX, type StepAnswer, type StepCommand, type StepOutcome } from './step.ts'
+import { actionText } from './text.ts'
+
+/** What a verb returns. `yield*` executes its step, and gives the nodes that the step hit. */
+export type Verb = Generator<StepCommand, StepOutcome, StepAnswer>
+
+/** The verbs that the running script has called but not executed. It is set only while that script's own code runs. */
+let called: Set<Verb> | undefined
+const known = new WeakMap<object, { readonly step: PlanStep; readonly pending: Set<Verb> | undefined }>()
+
+export function verbFor(step: PlanStep): Verb {
+  const verb: Verb = (function* () {
+    take(verb)
+    const { outcome, timeNs } = yield { do: 'step', step }
+    return outcome ?? { node: '', nodes: [], timeNs }
+  })()
+  known.set(verb, { step, pending: called })
+  // A loop that yields nothing would never return to the interpreter.
+  if (called !== undefined && called.add(verb).size > STEPS_MAX) refuseForgotten(called)
+  return verb
+}
+
+/** Marks a verb as used, and returns its step. Returns undefined for any other value. */
+export function take(value: object): PlanStep | undefined {
+  const { step, pending } = known.get(value) ?? {}
+  pending?.delete(value as Verb)
+  return step
+}
+
+/** Runs the script that `start` returns. Throws UsageError PLAN_MISTAKE if it ends with a verb that it has not executed. */
+export function* checkedScript<Command, Result, Answer>(
+  start: () => Generator<Command, Result, Answer>,
+  place?: Place,
+): Generator<Command, Result, Answer> {
+  const pending = new Set<Verb>()
+  const script = collecting(pending, start)
+  if (Object.prototype.toString.call(script) !== '[object Generator]') {
+    refuseForgotten(pending)
+    throw planMistake(
+      place,
+      'a function in a plan returned no steps',
+      'Write it as `function* () { yield* ... }`, without `async`.',
+    )
+  }
+  let next = collecting(pending, () => script.next())
+  while (next.done !== true) {
+    const { value } = next
+    const step = known.get(value as object)?.step
+    if (step !== undefined) throw forgotten(step)
+    let resume: () => IteratorResult<Command, Result>
+    try {
+      const answer = yield value
+      resume = () => script.next(answer)
+    } catch (error) {
+      resume = () => script.throw(error)
+    }
+    next = collecting(pending, resume)
+  }
+  refuseForgotten(pending)
+  return next.value
+}
+
+function collecting<Value>(pending: Set<Verb>, run: () => Value): Value {
+  const outer = called
+  called = pending
+  try {
+    return run()
+  } finally {
+    called = outer
+  }
+}
+
+function refuseForgotten([first]: Set<Verb>): void {
+  const step = first && known.get(first)?.step
+  if (step !== undefined) throw forgotten(step)
+}
+
+function forgotten({ place, action }: PlanStep): Error {
+  return planMistake(
+    place,
+    `the step '${actionText(action)}' is never executed`,
+    'Put `yield*` before the verb, with the star.',
+  )
+}

@@ -1,0 +1,107 @@
+/** The keys that a plan may have, each with its description. The reader, the JSON Schema and the docs all use these tables. */
+
+export const PLAN_KEYS = {
+  summary: 'One line that says what the plan does.',
+  time: 'The length of the main phase, unless --time gives another.',
+  tolerance: 'How late a step may begin before the run is unknown.',
+  families: 'Files with your own fault families, relative to the plan.',
+  steps: 'Steps that run in sequence.',
+  parallel: 'Steps that run side by side. An item may be a list, which runs in sequence.',
+} as const
+
+/** The actions other than the fault families. */
+export const ACTION_KEYS = {
+  isolate: 'Cuts the nodes off from all others, in both directions.',
+  skew: 'Sets the wall clocks of the nodes ahead or back, by the offset in `by`.',
+  cut: 'Cuts the links between two choices of nodes: [A, B] in both directions, or { from: A, to: B } in one.',
+  heal: 'Heals all faults of this plan, or those of a name, of a family or on some nodes.',
+  wait: 'Waits for this long.',
+  choose: 'Chooses nodes without hitting them, so that `as` can name them.',
+  steps: PLAN_KEYS.steps,
+  parallel: PLAN_KEYS.parallel,
+  fault: 'Names a family whose name is also a key of plans. `nodes` chooses its nodes.',
+} as const
+
+/** The keys that every step may have. */
+export const TIMING_KEYS = {
+  at: 'The step begins no earlier than this time since the start of the run. Earlier events do not fire its trigger.',
+  when: 'The event that the step waits for.',
+  after: 'The delay before the action, from the event or else from the moment at which the step was reached.',
+  within: 'The limit on each wait for the event, and for a node to have the role that the step names.',
+  times: 'The number of rounds, or forever, which runs in the background until the run ends.',
+  during: 'New rounds begin for this long.',
+  every: 'The time from the start of one round to the start of the next. Alone, it repeats forever.',
+  as: "A name under which later steps find this step's nodes, and heal its fault.",
+  background: 'If true, the next step does not wait for this one.',
+  tolerance: 'How late this step may begin before the run is unknown.',
+} as const
+
+/** The keys of a step that injects a fault. */
+export const LASTING_KEYS = {
+  for: 'The fault is healed after this long, and the next step waits for that.',
+  flap: 'The fault is in force for this long, then healed for as long, and so on until `for` has passed.',
+} as const
+
+/** The keys that go with some verbs only. */
+export const VERB_KEYS = {
+  with: 'Parameters of the family whose names are also keys of plans.',
+  was: 'The target that chose these nodes in the run that wrote the plan.',
+  by: 'The offset of `skew`, such as +30s or -5m.',
+  nodes: 'The nodes of `fault`.',
+} as const
+
+export const STEP_KEYS: readonly string[] = Object.keys({
+  ...ACTION_KEYS,
+  ...TIMING_KEYS,
+  ...LASTING_KEYS,
+  ...VERB_KEYS,
+})
+
+export const TRIGGER_KEYS = {
+  log: "A line in a node's log that contains this text, or that matches /PATTERN/ or /PATTERN/i.",
+  start: 'The server of one of these nodes starts.',
+  exit: 'The server of one of these nodes exits.',
+  operation: 'Every nth operation, or an operation that matches.',
+  message: 'A message between nodes, of this type or that matches.',
+} as const
+
+export const TRIGGER_WORDS = ['new-leader', 'start', 'exit'] as const
+export const OPERATION_TYPES = ['invoke', 'ok', 'fail', 'info'] as const
+export const MESSAGE_BOUNDS = ['termAtLeast', 'termAtMost', 'indexAtLeast', 'commitAtLeast'] as const
+export const MESSAGE_FLAGS = ['reject', 'withEntries'] as const
+
+/** A name that `as` gives. */
+export const NAME = /^[\p{L}_][\p{L}\p{N}_-]*$/u
+
+/** The built-in families, which TypeScript plans need before any family is loaded. A test compares this list with the registry. */
+export const BUILT_IN_VERBS = [
+  'kill',
+  'pause',
+  'power',
+  'restart-storm',
+  'rolling-restart',
+  'partition',
+  'halves',
+  'bridge',
+  'majorities-ring',
+  'minority-third',
+  'one-way',
+  'client-cut',
+  'client-stall',
+  'client-reset',
+  'cpu',
+  'packet',
+  'netem',
+  'rate',
+  'clock',
+  'clock-jump',
+  'wall-jump',
+  'wall-drift',
+  'wall-strobe',
+  'disk',
+  'transfer',
+  'members',
+  'lying-disk',
+  'bit-flip',
+  'upgrade',
+] as const

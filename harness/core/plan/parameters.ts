@@ -1,0 +1,128 @@
+/**
+ * The parameters of fault families in plans. The end of a parameter's name gives its unit, so a plan may write `delayUs: 50000` as
+ * `delay: 50ms`, and `lossPpm: 200000` as `loss: 20%`, for the user's families too.
+ */
+import type { Fault, Target } from '../faults/fault.ts'
+import type { Json } from '../json.ts'
+import { Random } from '../random.ts'
+import { LASTING_KEYS, TIMING_KEYS } from './grammar.ts'
+import { NANOSECONDS, parseQuantity, type Units } from './quantity.ts'
+import type { Place } from './step.ts'
+import { Written } from './written.ts'
+
+export type Parameters = Fault['parameters']
+
+/** The part of a FaultFamily from which its parameters are known. */
+export type Planner = {
+  readonly type: string
+  readonly targets: readonly Target[]
+  plan(random: Random, target: Target): Fault
+  planDefaults?(given: Parameters): Parameters
+}
+
+/** The verbs that a plan may use. Without `find`, the reader leaves the parameters to `completeParameters`. */
+export type Vocabulary = {
+  readonly families: readonly string[]
+  readonly find?: (family: string) => Planner | undefined
+}
+
+export function vocabularyOf(families: readonly Planner[]): Vocabulary {
+  return {
+    families: [...new Set(families.map(({ type }) => type))],
+    find: (name) => families.find(({ type }) => type === name),
+  }
+}
+
+type Unit = { readonly suffix: RegExp; readonly units: Units; readonly per: number; readonly example: string }
+
+const UNITS: readonly Unit[] = [
+  { suffix: /(?<=.)Ns$/, units: NANOSECONDS, per: 1, example: '50ms' },
+  { suffix: /(?<=.)Us$/, units: NANOSECONDS, per: 1e3, example: '50ms' },
+  { suffix: /(?<=.)Ms$/, units: NANOSECONDS, per: 1e6, example: '50ms' },
+  { suffix: /(?<=.)Ppm$/, units: { '%': 10_000 }, per: 1, example: '20%' },
+  // These two keep their whole names, so their patterns match no letters.
+  { suffix: /(?<=^percent|Percent)$/, units: { '%': 1 }, per: 1, example: '20%' },
+  { suffix: /(?<=^bitsPerSecond)$/, units: { kbit: 1e3, Mbit: 1e6, mbit: 1e6 }, per: 1, example: '1Mbit' },
+]
+
+export function unitOf(name: string): Unit | undefined {
+  return UNITS.find(({ suffix }) => suffix.test(name))
+}
+
+/** Returns the name without its unit, such as 'delay' for 'delayUs'. */
+export function shortName(name: string): string {
+  return name.replace(unitOf(name)?.suffix ?? '', '')
+}
+
+/** A parameter that one draw in twenty has is missed with a chance of about one in 500 000. */
+const DRAWS = 256
+const examples = new WeakMap<Planner, ReadonlyMap<string, readonly Json[]>>()
+
+/** Returns the names of a family's parameters, each with values that it can have. A family declares none, so they are found by drawing. */
+export function parametersOf(family: Planner): ReadonlyMap<string, readonly Json[]> {
+  const known = examples.get(family)
+  if (known !== undefined) return known
+  const random = Random.stream(0, 'parameters')
+  const draws = Array.from({ length: DRAWS }, () => family.plan(random, random.pick(family.targets)).parameters)
+  const found = new Map<string, Json[]>()
+  for (const [name, value] of [...draws, family.planDefaults?.({}) ?? {}].flatMap(Object.entries))
+    found.set(name, [...new Set([...(found.get(name) ?? []), value])])
+  examples.set(family, found)
+  return found
+}
+
+/** Returns every key under which a step may give a parameter of the family. */
+export function parameterKeys(family: Planner): readonly string[] {
+  return [...new Set([...parametersOf(family).keys()].flatMap((name) => [shortName(name), name]))]
+}
+
+/** Returns the parameters under the family's own names and in its units. */
+export function readParameters(
+  family: Planner | undefined,
+  given: readonly (readonly [string, Written])[],
+): Parameters {
+  const parameters = new Map<string, Json>()
+  for (const [key, written] of given) {
+    const [name, value] = family === undefined ? [key, written.json()] : readParameter(family, key, written)
+    if (parameters.has(name)) throw written.mistake(`the step gives '${shortName(name)}' twice`, 'Remove one of them.')
+    parameters.set(name, value)
+  }
+  return Object.fromEntries(parameters)
+}
+
+function readParameter(family: Planner, key: string, written: Written): readonly [string, Json] {
+  const known = parametersOf(family)
+  const names = known.has(key) ? [key] : [...known.keys()].filter((name) => shortName(name) === key)
+  if (names.length === 0) {
+    const valid = [...new Set([...known.keys()].map(shortName)), ...Object.keys({ ...LASTING_KEYS, ...TIMING_KEYS })]
+    throw written.unknown(`key or parameter of ${family.type}:`, key, valid, [...valid, ...known.keys()])
+  }
+  const { value } = written
+  const hasUnit = unitOf(names[0] as string) !== undefined
+  const isNumeric = known.get(key)?.every((example) => typeof example === 'number') ?? true
+  if (known.has(key) && !(hasUnit && isNumeric && typeof value === 'string')) return [key, written.json()]
+  // 'reorder' is short for both reorderPpm and reorderUs, so the unit of the value decides.
+  for (const name of names) {
+    const { units, per } = unitOf(name) as Unit
+    const number = value === 0 ? 0 : typeof value === 'string' ? parseQuantity(value, units, per) : undefined
+    if (number !== undefined) return [name, number]
+  }
+  const such = names.map((name) => unitOf(name)?.example).join(' or ')
+  throw written.expected(
+    `a value such as ${such}`,
+    `Give it with a unit. It must come to a whole number for ${names.join(' or ')}.`,
+  )
+}
+
+/**
+ * Returns all parameters of a step's fault: those that it gives, then the family's defaults for plans, then those that were drawn.
+ * Throws UsageError PLAN_MISTAKE for a parameter that the family does not have.
+ */
+export function completeParameters(family: Planner, given: Parameters, drawn: Parameters, place?: Place): Parameters {
+  const written = new Written(given, () => place)
+  const own = readParameters(
+    family,
+    written.keys.map((key) => [key, written.at(key)]),
+  )
+  return { ...drawn, ...family.planDefaults?.(own), ...own }
+}

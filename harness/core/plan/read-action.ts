@@ -1,0 +1,145 @@
+/** Finds the verb of a step, and reads its action. */
+import { ACTION_KEYS, LASTING_KEYS, STEP_KEYS, TIMING_KEYS } from './grammar.ts'
+import { parameterKeys, readParameters, type Vocabulary } from './parameters.ts'
+import { readNodes, readWord } from './read-nodes.ts'
+import type { Action } from './step.ts'
+import type { Written } from './written.ts'
+
+const TIMING = Object.keys(TIMING_KEYS)
+const LASTING = Object.keys(LASTING_KEYS)
+const ACTIONS = Object.keys(ACTION_KEYS)
+const FAMILY_OF: { readonly [verb: string]: string } = { isolate: 'partition', skew: 'wall-jump' }
+
+/** The advice for a key that is valid, but not beside this verb. */
+const MISPLACED: { readonly [key: string]: string } = {
+  for: 'Only a fault lasts. To repeat steps for a time, use `during`.',
+  flap: 'Only a fault can flap.',
+  by: '`by` is the offset of `skew`.',
+  nodes: 'The nodes follow the verb, as in `kill: leader`.',
+  with: '`with` holds the parameters of a fault family.',
+  was: 'Remove it.',
+}
+
+/** Returns the key that holds the step's action, or undefined for a step that only waits for its time or its trigger. */
+export function verbOf(step: Written, vocabulary: Vocabulary): string | undefined {
+  const verbs = step.keys.filter(
+    (key) => ACTIONS.includes(key) || (vocabulary.families.includes(key) && !STEP_KEYS.includes(key)),
+  )
+  // In `{ clock: leader, rate: +10% }`, 'rate' is a parameter and not the family of that name.
+  const isParameter = (key: string) =>
+    !ACTIONS.includes(key) && verbs.some((other) => other !== key && takes(step, other, key, vocabulary))
+  const [verb = verbs[0], second] = verbs.filter((key) => !isParameter(key))
+  if (second !== undefined)
+    throw step
+      .at(second)
+      .mistake(
+        `a step has one action, but this one has '${verb}' and '${second}'`,
+        'Write two steps. To run them at once, put them under `parallel`.',
+      )
+  if (verb !== undefined) return verb
+  const stranger = step.keys.find((key) => !STEP_KEYS.includes(key))
+  const all = [...vocabulary.families, ...ACTIONS]
+  if (stranger !== undefined) throw step.at(stranger).unknown('verb or key', stranger, all, [...all, ...STEP_KEYS])
+  if (step.keys.every((key) => TIMING.includes(key)) && ['at', 'when', 'after'].some((key) => step.has(key)))
+    return undefined
+  throw step.mistake('the step has no action', `Add one of ${all.join(', ')}.`)
+}
+
+function takes(step: Written, verb: string, key: string, { find }: Vocabulary): boolean {
+  const name = verb === 'fault' ? String(step.at(verb).value) : verb
+  if (find === undefined) return verb === 'fault' || /^[\d+-]/.test(String(step.at(key).value))
+  const family = find(name)
+  return family !== undefined && parameterKeys(family).includes(key)
+}
+
+/** Throws if the step has a key other than its verb, the keys of every step, and `others`. */
+export function allowBeside(step: Written, verb: string, others: readonly string[] = []): void {
+  refuseMisplaced(step, verb, others)
+  step.allowOnly([verb, ...others, ...TIMING])
+}
+
+function refuseMisplaced(step: Written, verb: string, allowed: readonly string[]): void {
+  const key = step.keys.find((candidate) => Object.hasOwn(MISPLACED, candidate) && !allowed.includes(candidate))
+  if (key !== undefined) throw step.at(key).mistake(`'${key}' cannot go with '${verb}'`, MISPLACED[key])
+}
+
+/** Reads any action but `steps` and `parallel`. */
+export function readAction(step: Written, verb: string, vocabulary: Vocabulary): Action {
+  if (verb === 'cut') return readCut(step)
+  if (verb !== 'heal' && verb !== 'choose' && verb !== 'wait') return readFault(step, verb, vocabulary)
+  allowBeside(step, verb)
+  if (verb === 'heal') return { do: 'heal', what: readNodes(step.at(verb)) }
+  return verb === 'wait' ? { do: 'wait', ns: step.at(verb).time() } : { do: 'choose', nodes: readNodes(step.at(verb)) }
+}
+
+function readCut(step: Written): Action {
+  allowBeside(step, 'cut', LASTING)
+  const ends = step.at('cut')
+  ends.allowOnly(['from', 'to'])
+  const [from, to, third] = ends.isMapping ? [ends.at('from'), ends.at('to')] : ends.items()
+  if (from === undefined || to === undefined || third !== undefined)
+    throw ends.expected(
+      'two sides, as in [n1, n2] or { from: n1, to: n2 }',
+      'A side may be a list, as in [n1, [n2, n3]].',
+    )
+  return { do: 'cut', from: readNodes(from), to: readNodes(to), isOneWay: ends.isMapping, ...readLasting(step) }
+}
+
+function readFault(step: Written, verb: string, vocabulary: Vocabulary): Action {
+  const own = verb === 'fault' ? ['nodes', 'with'] : verb === 'skew' ? ['by'] : verb === 'isolate' ? [] : ['with']
+  if (verb === 'isolate' && step.has('direction'))
+    throw step
+      .at('direction')
+      .mistake("'isolate' cuts both directions", 'For one direction, use `partition` with `direction`.')
+  if (Object.hasOwn(FAMILY_OF, verb)) allowBeside(step, verb, [...own, ...LASTING, 'was'])
+  else refuseMisplaced(step, verb, [...own, ...LASTING, 'was'])
+  const family =
+    verb === 'fault'
+      ? readFamily(step.at(verb), vocabulary)
+      : Object.hasOwn(FAMILY_OF, verb)
+        ? (FAMILY_OF[verb] as string)
+        : verb
+  const nodes = step.at(verb === 'fault' ? 'nodes' : verb)
+  const wasSkipped = step.has('was') && nodes.isList && nodes.items().length === 0
+  return {
+    do: 'fault',
+    family,
+    nodes: wasSkipped ? [] : readNodes(nodes),
+    parameters:
+      verb === 'isolate'
+        ? { direction: 'both' }
+        : readParameters(vocabulary.find?.(family), givenParameters(step, verb)),
+    ...readLasting(step),
+    ...step.optional('was', 'was', readWord),
+  }
+}
+
+function readFamily(name: Written, { families, find }: Vocabulary): string {
+  return find === undefined ? name.text('the name of a fault family') : name.oneOf('fault family', families)
+}
+
+function givenParameters(step: Written, verb: string): readonly (readonly [string, Written])[] {
+  if (step.has('by')) return [['offset', step.at('by')]]
+  const inside = step.at('with')
+  if (step.has('with') && !inside.isMapping) throw inside.expected('a mapping of parameters')
+  return [
+    ...step.keys.filter((key) => key !== verb && !STEP_KEYS.includes(key)).map((key) => [key, step.at(key)] as const),
+    ...inside.keys.map((key) => [key, inside.at(key)] as const),
+  ]
+}
+
+function readLasting(step: Written): { readonly forNs?: number; readonly flapNs?: number } {
+  const lasting = {
+    ...step.optional('for', 'forNs', (time) => time.time()),
+    ...step.optional('flap', 'flapNs', (time) => time.positiveTime()),
+  }
+  const { forNs, flapNs } = lasting
+  if (flapNs === undefined) return lasting
+  if (forNs === undefined)
+    throw step.at('flap').mistake("'flap' needs 'for'", 'Say how long it flaps, as in `flap: 100ms, for: 5s`.')
+  if (flapNs > forNs)
+    throw step
+      .at('flap')
+      .mistake("'flap' is longer than 'for'", '`flap` is the length of one phase, and `for` that of all.')
+  return lasting
+}

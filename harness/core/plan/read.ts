@@ -1,0 +1,132 @@
+/**
+ * Turns plain values into the steps of a plan. Files, lists in suites and the verbs of TypeScript plans all go through this reader,
+ * so they share one grammar. Every function throws UsageError PLAN_MISTAKE, with the place of the mistake.
+ */
+import { NAME, PLAN_KEYS, STEP_KEYS } from './grammar.ts'
+import type { Vocabulary } from './parameters.ts'
+import { allowBeside, readAction, verbOf } from './read-action.ts'
+import { readTrigger } from './read-trigger.ts'
+import { type Action, type Body, type FaultPlan, IT, NODE_WORDS, type PlanStep } from './step.ts'
+import { type PlaceOf, Written } from './written.ts'
+
+/** Editors read `$schema` from a JSON file. */
+const TOP_KEYS = [...Object.keys(PLAN_KEYS), '$schema']
+
+/** Reads a list of steps, or a single one. */
+export function readSteps(json: unknown, vocabulary: Vocabulary, placeOf?: PlaceOf): readonly PlanStep[] {
+  return stepsIn(new Written(json, placeOf), vocabulary)
+}
+
+/** Reads a whole plan: its steps, or a mapping with its steps and settings. `vocabulary` must have the families of `familyFilesOf`. */
+export function readPlan(json: unknown, name: string, vocabulary: Vocabulary, placeOf?: PlaceOf): FaultPlan {
+  const plan = new Written(json, placeOf)
+  if (!hasSettings(plan)) return { name, body: stepsIn(plan, vocabulary) }
+  plan.allowOnly(TOP_KEYS, 'key of a plan:')
+  const [verb, second] = plan.keys.filter((key) => key === 'steps' || key === 'parallel')
+  if (verb === undefined) throw plan.mistake('the plan has no steps', 'List them under `steps` or `parallel`.')
+  if (second !== undefined)
+    throw plan.at(second).mistake("a plan has either 'steps' or 'parallel'", 'Make `parallel` one of the steps.')
+  const steps = plan.at(verb)
+  return {
+    name,
+    ...plan.optional('summary', 'summary', (summary) => summary.text().trim()),
+    ...plan.optional('time', 'timeNs', (time) => time.positiveTime()),
+    ...plan.optional('tolerance', 'toleranceNs', (time) => time.time()),
+    body:
+      verb === 'steps' ? bodyIn(steps, vocabulary) : [{ action: groupIn(steps, verb, vocabulary), ...placed(steps) }],
+  }
+}
+
+/** Returns the paths under a plan's `families`, as they are written. */
+export function familyFilesOf(json: unknown, placeOf?: PlaceOf): readonly string[] {
+  const plan = new Written(json, placeOf)
+  const files = plan.has('families') ? plan.at('families').items() : []
+  return files.map((file) => file.text('the path of a file, such as ./mine.ts'))
+}
+
+/** Tells the mapping of a whole plan from a single step, which may have `steps` or `parallel` too. */
+function hasSettings(plan: Written): boolean {
+  if (plan.keys.some((key) => TOP_KEYS.includes(key) && !STEP_KEYS.includes(key))) return true
+  if (!plan.has('steps') && !plan.has('parallel')) return false
+  return plan.keys.every((key) => TOP_KEYS.includes(key)) || plan.keys.some((key) => !STEP_KEYS.includes(key))
+}
+
+function stepsIn(list: Written, vocabulary: Vocabulary): readonly PlanStep[] {
+  return list.items().map((step) => readStep(step, vocabulary))
+}
+
+function bodyIn(body: Written, vocabulary: Vocabulary): Body {
+  return typeof body.value === 'function' ? (body.value as Body) : stepsIn(body, vocabulary)
+}
+
+function groupIn(group: Written, verb: 'steps' | 'parallel', vocabulary: Vocabulary): Action {
+  return { do: 'steps', bodies: (verb === 'steps' ? [group] : group.items()).map((body) => bodyIn(body, vocabulary)) }
+}
+
+function placed({ place }: Written): Pick<PlanStep, 'place'> {
+  return place === undefined ? {} : { place }
+}
+
+function readStep(step: Written, vocabulary: Vocabulary): PlanStep {
+  if (!step.isMapping) {
+    const hint = step.isList ? 'Put a list of steps under `steps`.' : 'A colon and a space follow each key.'
+    throw step.expected('steps such as { kill: leader, for: 3s }', hint)
+  }
+  const read: PlanStep = { action: actionOf(step, vocabulary), ...placed(step), ...readTiming(step) }
+  refuseContradictions(step, read)
+  const isEndless = read.everyNs !== undefined && read.times === undefined && read.duringNs === undefined
+  return isEndless ? { ...read, times: 'forever' } : read
+}
+
+function actionOf(step: Written, vocabulary: Vocabulary): Action {
+  const verb = verbOf(step, vocabulary)
+  if (verb === undefined) return { do: 'wait', ns: 0 }
+  if (verb !== 'steps' && verb !== 'parallel') return readAction(step, verb, vocabulary)
+  allowBeside(step, verb)
+  return groupIn(step.at(verb), verb, vocabulary)
+}
+
+function readTiming(step: Written): Omit<PlanStep, 'action'> {
+  return {
+    ...step.optional('at', 'atNs', (time) => time.time()),
+    ...step.optional('when', 'when', readTrigger),
+    ...step.optional('after', 'afterNs', (time) => time.time()),
+    ...step.optional('within', 'withinNs', (time) => time.positiveTime()),
+    ...step.optional('times', 'times', (times) =>
+      times.value === 'forever' ? 'forever' : times.integer(1, 'a whole number of at least 1, or forever'),
+    ),
+    ...step.optional('during', 'duringNs', (time) => time.positiveTime()),
+    ...step.optional('every', 'everyNs', (time) => time.positiveTime()),
+    ...step.optional('as', 'as', readName),
+    ...(step.has('background') && step.at('background').flag() && { isBackground: true }),
+    ...step.optional('tolerance', 'toleranceNs', (time) => time.time()),
+  }
+}
+
+function readName(written: Written): string {
+  const name = written.text('a name')
+  if (!NAME.test(name)) throw written.expected('a name of letters, digits and dashes that begins with a letter')
+  if ([...NODE_WORDS, IT].includes(name))
+    throw written.mistake(
+      `'${name}' already chooses nodes, so it cannot be a name`,
+      'Take another name, such as `old`.',
+    )
+  return name
+}
+
+function refuseContradictions(step: Written, { action, when, times, duringNs, everyNs, as }: PlanStep): void {
+  if (everyNs !== undefined && when !== undefined)
+    throw step
+      .at('every')
+      .mistake("'every' cannot go with 'when'", 'Each event begins a round. Use `times` or `during` to repeat.')
+  if (times === 'forever' && duringNs !== undefined)
+    throw step.at('during').mistake("'during' cannot go with 'times: forever'", 'Remove one of them.')
+  if (everyNs !== undefined && 'forNs' in action && (action.forNs ?? 0) > everyNs)
+    throw step
+      .at('every')
+      .mistake("'every' is shorter than 'for'", '`every` counts from the start of a round, so it includes `for`.')
+  if (as !== undefined && when === undefined && action.do === 'wait')
+    throw step
+      .at('as')
+      .mistake("'as' names nodes, but this step has none", 'Use `choose` to name nodes without hitting them.')
+}

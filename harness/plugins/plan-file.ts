@@ -1,0 +1,56 @@
+/** Reads a plan of faults from YAML or JSON. Every function throws UsageError PLAN_MISTAKE, with the file and the line. */
+import { statSync } from 'node:fs'
+import { parse } from 'node:path'
+import { FAULT_FAMILIES } from '../../nemesis/index.ts'
+import type { FaultFamily } from '../contracts/nemesis.ts'
+import { UsageError } from '../core/errors.ts'
+import { planMistake } from '../core/plan/mistake.ts'
+import { vocabularyOf } from '../core/plan/parameters.ts'
+import { familyFilesOf, readPlan } from '../core/plan/read.ts'
+import type { FaultPlan } from '../core/plan/step.ts'
+import type { PlaceOf } from '../core/plan/written.ts'
+import { parseData, type Refusal, readUsersText } from './data-file.ts'
+
+/** A plan is read in two stages, because its verbs are known only when the files of its own families have been loaded. */
+export type ParsedPlan = {
+  /** The paths under `families`, as they are written. */
+  readonly families: readonly string[]
+  /** `own` has the user's families that are not registered. The plan is named after its file by default. */
+  read(own?: readonly FaultFamily[], name?: string): FaultPlan
+}
+
+export function isPlanFile(path: string): boolean {
+  return /\.(ya?ml|jsonc?)$/i.test(path)
+}
+
+/** Reads a plan whose own families, if it has any, are already loaded. */
+export function loadPlanFile(path: string, own: readonly FaultFamily[] = []): FaultPlan {
+  return parsePlanText(readPlanText(path), path).read(own)
+}
+
+/** Throws UsageError NEMESIS_FILE_MISSING if there is no such file. */
+export function readPlanText(path: string): string {
+  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true)
+    throw new UsageError('NEMESIS_FILE_MISSING', `there is no file ${path}`, {
+      hint: '`ordeal new plan NAME` writes a plan to begin with.',
+      facts: { file: path },
+    })
+  return readUsersText(path, refusal(path))
+}
+
+/** `file` is the name that places and errors have. */
+export function parsePlanText(text: string, file: string): ParsedPlan {
+  const { value, lineOf } = parseData(text, file, 'core', refusal(file))
+  if (value === null)
+    throw planMistake({ file }, 'the plan is empty', 'Write one step a line, such as `- { kill: leader, for: 3s }`.')
+  const placeOf: PlaceOf = (path) => ({ file, line: lineOf(path) })
+  return {
+    families: familyFilesOf(value, placeOf),
+    read: (own = [], name = parse(file).name) =>
+      readPlan(value, name, vocabularyOf([...own, ...FAULT_FAMILIES]), placeOf),
+  }
+}
+
+function refusal(file: string): Refusal {
+  return (message, line, hint) => planMistake({ file, ...(line !== undefined && { line }) }, message, hint)
+}
