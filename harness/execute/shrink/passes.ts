@@ -1,0 +1,65 @@
+/** The order in which smaller timelines are tried, once one is known to show the anomaly. */
+import { without } from '../../campaign/shrink/edits.ts'
+import { GAP_NS, longestGapNs, scaled, tightened, withOneNodeOf, withPartOf } from './edits.ts'
+import { mostSuspectFirst } from './suspects.ts'
+import { inOrder, type TimedFault, type Timeline } from './timeline.ts'
+
+export type Shrinking = {
+  /** Returns the smallest timeline so far. */
+  readonly best: () => Timeline
+  /** Tries the candidates in turn. Resolves with true as soon as one has become the best. */
+  readonly attempt: (candidates: readonly Timeline[]) => Promise<boolean>
+  /** Resolves with whether this timeline shows the anomaly at least once. Where tries are exact, it is always true. */
+  readonly showsOnce: (timeline: Timeline) => Promise<boolean>
+  /** No fault, pause or run is shortened to less than this. */
+  readonly leastNs: number
+}
+
+export async function runPasses(shrinking: Shrinking): Promise<void> {
+  const { best, attempt } = shrinking
+  const isTight = () => longestGapNs(best()) <= 1.1 * GAP_NS
+  if (!isTight()) await attempt([tightened(best())])
+  if (isTight()) await removeFaults(shrinking, best().faults.length, tightened)
+  // A fault may be needed only for the time that it lets pass, so this pass keeps the times.
+  await removeFaults(shrinking, isTight() ? 1 : best().faults.length, (timeline) => timeline)
+  await editEachFault(shrinking, (fault) => attempt(withOneNodeOf(best(), fault)))
+  await shorten(shrinking)
+  await attempt([{ ...best(), isByRole: true }])
+}
+
+/** Halves all times together, then each fault, and then the pauses, each for as long as the anomaly stays. */
+async function shorten(shrinking: Shrinking): Promise<void> {
+  const { best, attempt, showsOnce, leastNs } = shrinking
+  // A time just above a timeout of the system would pass today and miss on a busier day, so a third must work as well.
+  const halve = async (lengthsNs: readonly number[], edit: (share: number) => Timeline) =>
+    Math.min(...lengthsNs) >= 2 * leastNs && (await showsOnce(edit(1 / 3))) && (await attempt([edit(1 / 2)]))
+  const allLengths = () => [longestGapNs(best()), ...best().faults.map(({ forNs }) => forNs)]
+  while (await halve(allLengths(), (share) => scaled(best(), share)));
+  for (const kept of ['beginning', 'end'] as const)
+    await editEachFault(shrinking, (fault) => halve([fault.forNs], (share) => withPartOf(best(), fault, share, kept)))
+  while (
+    best().faults.length > 0 &&
+    (await halve([longestGapNs(best())], (share) => tightened(best(), longestGapNs(best()) * share)))
+  );
+}
+
+/** This is delta debugging: it removes chunks of `largest` faults, then of half as many, and so on, the least suspect first. */
+async function removeFaults(
+  { best, attempt }: Shrinking,
+  largest: number,
+  shaped: (timeline: Timeline) => Timeline,
+): Promise<void> {
+  for (let size = largest; size > 0; size = size === 1 ? 0 : Math.ceil(size / 2)) {
+    for (let at = 0; at < best().faults.length; ) {
+      const faults = inOrder(without(mostSuspectFirst(best().faults).toReversed(), at, size))
+      if (!(await attempt([shaped({ ...best(), faults })]))) at += size
+    }
+  }
+}
+
+/** Edits each fault again and again, until `edit` resolves with false. */
+async function editEachFault({ best }: Shrinking, edit: (fault: TimedFault) => Promise<boolean>): Promise<void> {
+  for (let at = 0; at < best().faults.length; ) {
+    if (!(await edit(best().faults[at] as TimedFault))) at += 1
+  }
+}

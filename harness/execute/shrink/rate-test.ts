@@ -1,0 +1,57 @@
+/**
+ * Decides from repeated tries whether a smaller plan shows the anomaly about as often as the original does. This is Wald's
+ * sequential probability ratio test of "its rate is `rate`" against "its rate is only `worse(rate)`". After each try it
+ * compares the likelihoods of the two, and it stops as soon as one is clearly ahead. A bad plan is therefore dropped
+ * after few tries, and the lower the rate is, the more tries are made:
+ *
+ * | rate | worse | hits in a row that accept | misses in a row that reject |
+ * |------|-------|---------------------------|-----------------------------|
+ * | 0.95 | 0.60  | 5                         | 1                           |
+ * | 0.80 | 0.43  | 4                         | 2                           |
+ * | 0.50 | 0.17  | 3                         | 3                           |
+ * | 0.20 | 0.05  | 3                         | 9                           |
+ *
+ * By Wald's bounds, the test accepts at most 1 in 8 plans with the worse rate, and rejects at most 2 in 9 with the full
+ * rate. The first error is the dearer one, because it replaces a reliable plan, while the second only keeps a larger one.
+ * The tries are assumed to be independent, which holds as far as each has a fresh cluster.
+ */
+
+/** A hit is a try that showed the anomaly. */
+export type Tally = { readonly hits: number; readonly tries: number }
+
+export type Decision = 'accepted' | 'rejected' | 'open'
+
+export const NO_TRIES: Tally = { hits: 0, tries: 0 }
+
+/** No higher rate is ever asked for, so a plan that passes at this rate is good enough whatever the original's rate is. */
+export const RELIABLE = 0.95
+
+const ACCEPT_FROM = Math.log(8)
+const REJECT_FROM = Math.log(2 / 9)
+/** At low rates one or two hits would satisfy the test, but luck must not decide. */
+const HITS_MIN = 3
+
+function worse(rate: number): number {
+  return Math.max(rate / 4, (rate * rate) / 1.5)
+}
+
+export function decide({ hits, tries }: Tally, rate: number): Decision {
+  const low = worse(rate)
+  const evidence = hits * Math.log(rate / low) + (tries - hits) * Math.log((1 - rate) / (1 - low))
+  if (evidence <= REJECT_FROM) return 'rejected'
+  return evidence >= ACCEPT_FROM && hits >= HITS_MIN ? 'accepted' : 'open'
+}
+
+/** Estimates the rate with Jeffreys' prior, which keeps a few tries from giving 0 or 1. */
+export function rateOf({ hits, tries }: Tally): number {
+  return Math.min(RELIABLE, (hits + 0.5) / (tries + 1))
+}
+
+/** Orders tallies by their rate, but puts those with too few hits to rule out luck first. */
+export function compareEvidence(a: Tally, b: Tally): number {
+  return Math.min(a.hits, HITS_MIN) - Math.min(b.hits, HITS_MIN) || rateOf(a) - rateOf(b)
+}
+
+export function withTry({ hits, tries }: Tally, isHit: boolean): Tally {
+  return { hits: hits + Number(isHit), tries: tries + 1 }
+}

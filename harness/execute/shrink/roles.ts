@@ -1,0 +1,151 @@
+/**
+ * Turns a timeline into the steps of a plan. On a fresh cluster another node leads, so a plan that names its nodes would
+ * hit the wrong ones. By role, a node is chosen as what it was when a fault first hit it, and later steps find it by a name.
+ */
+import type { NodeChoice, PlanStep } from '../../core/plan/step.ts'
+import { endOf, type FaultAction, namesIn, nodesOf, type TimedFault, type Timeline } from './timeline.ts'
+
+/** `kindOf` returns the fixed role of a node, such as 'worker', in a cluster that has several kinds of node. */
+export type ClusterShape = { readonly nodes: readonly string[]; readonly kindOf: (node: string) => string | undefined }
+
+/** A node that a step chose by its role. The plan gives it a name only if another choice refers to it. */
+type Chosen = { readonly node: string; readonly fault: TimedFault; readonly choice: NodeChoice; name?: string }
+
+export function stepsOf({ faults, isByRole }: Timeline, cluster: ClusterShape): readonly PlanStep[] {
+  if (!isByRole) return sideBySide(faults.map((fault) => stepOf(fault, fault.action)))
+  const roles = new Roles(cluster)
+  // All choices are made first, because a later step decides whether an earlier one needs `as`.
+  const choosers = faults.map((fault) => roles.choose(fault))
+  return faults.flatMap((fault, i) => {
+    const steps = (choosers[i] as () => readonly PlanStep[])()
+    const overlapsNext = endOf(fault) > (faults[i + 1]?.atNs ?? Number.POSITIVE_INFINITY)
+    return steps.map((step) => (overlapsNext && step.action.do !== 'choose' ? { ...step, isBackground: true } : step))
+  })
+}
+
+/** This is the form in which every run writes its plan, so what a removal leaves runs as it did in the original run. */
+function sideBySide(steps: readonly PlanStep[]): readonly PlanStep[] {
+  return steps.length < 2 ? steps : [{ action: { do: 'steps', bodies: steps.map((step) => [step]) } }]
+}
+
+function stepOf({ atNs, forNs }: TimedFault, action: FaultAction): PlanStep {
+  return { atNs, action: { ...action, forNs } }
+}
+
+class Roles {
+  readonly #cluster: ClusterShape
+  readonly #chosen = new Map<string, Chosen>()
+  #names = 0
+
+  constructor(cluster: ClusterShape) {
+    this.#cluster = cluster
+  }
+
+  /** Returns a function that makes the fault's steps, which must be called after all faults have been chosen. */
+  choose(fault: TimedFault): () => readonly PlanStep[] {
+    const { action, atNs } = fault
+    const hit = nodesOf(action)
+    if (action.do === 'fault' && hit.length === this.#cluster.nodes.length)
+      return () => [
+        stepOf(
+          fault,
+          withNodes(action, () => 'all'),
+        ),
+      ]
+    const fresh: Chosen[] = []
+    const known = new Map<string, string>()
+    for (const node of hit) {
+      const name = this.#knownName(node, fault)
+      if (name !== undefined) known.set(node, name)
+      else fresh.push(this.#chooseAnew(node, fault))
+    }
+    return () => {
+      const [first] = fresh
+      if (hit.length === 1 && first?.name !== undefined)
+        return [
+          {
+            ...stepOf(
+              fault,
+              withNodes(action, () => first.choice),
+            ),
+            as: first.name,
+          },
+        ]
+      const choiceOf = (node: string): NodeChoice => {
+        const chosen = fresh.find((each) => each.node === node)
+        return chosen?.name ?? chosen?.choice ?? (known.get(node) as string)
+      }
+      const naming = fresh.flatMap(({ choice, name }): PlanStep[] =>
+        name === undefined ? [] : [{ atNs, action: { do: 'choose', nodes: choice }, as: name }],
+      )
+      return [
+        ...naming,
+        stepOf(
+          fault,
+          withNodes(action, (nodes) => oneOrList(nodes.map(choiceOf))),
+        ),
+      ]
+    }
+  }
+
+  /** Returns undefined if no step has chosen the node, or if it has won an election since, which another may win next time. */
+  #knownName(node: string, { led }: TimedFault): string | undefined {
+    const { kindOf } = this.#cluster
+    if (led === undefined || kindOf(node) !== kindOf(led.leader)) return node
+    const earlier = this.#chosen.get(node)
+    if (earlier === undefined) return undefined
+    return node === led.leader && earlier.fault.led?.timeNs !== led.timeNs ? undefined : this.#nameOf(earlier)
+  }
+
+  #chooseAnew(node: string, fault: TimedFault): Chosen {
+    const choice = node === fault.led?.leader ? this.#leader(node, fault) : this.#follower(node, fault)
+    const chosen = { node, fault, choice }
+    this.#chosen.set(node, chosen)
+    return chosen
+  }
+
+  /** A former leader that is still under its fault may still claim to lead, so the step waits for its successor. */
+  #leader(node: string, { atNs }: TimedFault): NodeChoice {
+    const deposed = this.#others(node).filter(
+      (other) => other.node === other.fault.led?.leader && endOf(other.fault) > atNs,
+    )
+    return this.#narrowed('leader', deposed)
+  }
+
+  #follower(node: string, fault: TimedFault): NodeChoice {
+    const { nodes, kindOf } = this.#cluster
+    // The items of one list prefer different nodes anyway, but the two sides of a cut are two choices.
+    const others = this.#others(node).filter(
+      (other) => other.fault !== fault || (fault.action.do === 'cut' && other.node !== fault.led?.leader),
+    )
+    const peers = nodes.filter((each) => kindOf(each) === kindOf(node))
+    // If the leader is among those left out, any other node will do, and the step need not wait until somebody leads.
+    const isAnyRight = others.some((other) => other.node === fault.led?.leader) || others.length === peers.length - 1
+    return this.#narrowed(isAnyRight ? (kindOf(node) ?? 'one') : 'follower', others)
+  }
+
+  #others(node: string): readonly Chosen[] {
+    return [...this.#chosen.values()].filter((other) => other.node !== node)
+  }
+
+  #narrowed(role: string, not: readonly Chosen[]): NodeChoice {
+    return not.length === 0 ? role : { role, not: oneOrList(not.map((other) => this.#nameOf(other))) }
+  }
+
+  #nameOf(chosen: Chosen): string {
+    const role = chosen.node === chosen.fault.led?.leader ? 'leader' : 'follower'
+    while (chosen.name === undefined || this.#cluster.nodes.includes(chosen.name))
+      chosen.name = `${role}${++this.#names}`
+    return chosen.name
+  }
+}
+
+function withNodes(action: FaultAction, choiceOf: (nodes: readonly string[]) => NodeChoice): FaultAction {
+  if (action.do === 'cut') return { ...action, from: choiceOf(namesIn(action.from)), to: choiceOf(namesIn(action.to)) }
+  const { was: _, ...rest } = action
+  return { ...rest, nodes: choiceOf(namesIn(action.nodes)) }
+}
+
+function oneOrList(choices: readonly NodeChoice[]): NodeChoice {
+  return choices.length === 1 ? (choices[0] as NodeChoice) : choices
+}

@@ -1,0 +1,70 @@
+/** Guesses which faults caused an anomaly, from the times and nodes of the operations in its witnesses. */
+import { tightened } from './edits.ts'
+import { endOf, inOrder, nodesOf, type TimedFault, type Timeline } from './timeline.ts'
+
+/** One operation of a witness. */
+export type Moment = { readonly timeNs: number; readonly node?: string }
+
+/** Each witness lists the moments of one occurrence of the anomaly. */
+export type Witnesses = readonly (readonly Moment[])[]
+
+/** A fault that is this far from an operation is half as suspect as one that was in force during it. */
+const NEAR_NS = 1e9
+/** A fault that begins this long after an operation can still lose its effect, as a kill loses a write. */
+const AFTERMATH_NS = 2e9
+const SINGLES_MAX = 3
+const GROUP_SIZES = [2, 3, 5]
+
+/** Gives each fault its suspicion. Operations after the main phase are ignored, because they only reveal what was lost before. */
+export function withSuspicion(timeline: Timeline, witnesses: Witnesses): Timeline {
+  const suspicionOf = (fault: TimedFault) => {
+    const nodes = nodesOf(fault.action)
+    const hitsLeader = nodes.includes(fault.led?.leader ?? '')
+    const nearness = ({ timeNs, node = '' }: Moment) => {
+      const distanceNs = Math.max(0, fault.atNs - timeNs, timeNs - endOf(fault))
+      return (hitsLeader || nodes.includes(node) ? 2 : 1) / (1 + distanceNs / NEAR_NS)
+    }
+    const scores = inMainPhase(timeline, witnesses).flatMap((moments) =>
+      moments.map((each) => nearness(each) / moments.length),
+    )
+    // Without any witness, the faults on the leader come first.
+    return scores.reduce((sum, score) => sum + score, hitsLeader ? 0.01 : 0)
+  }
+  return { ...timeline, faults: timeline.faults.map((fault) => ({ ...fault, suspicion: suspicionOf(fault) })) }
+}
+
+function inMainPhase({ timeNs }: Timeline, witnesses: Witnesses): Witnesses {
+  return witnesses.map((moments) => moments.filter((each) => each.timeNs <= timeNs)).filter(({ length }) => length > 0)
+}
+
+export function mostSuspectFirst(faults: readonly TimedFault[]): readonly TimedFault[] {
+  return faults.toSorted((a, b) => b.suspicion - a.suspicion)
+}
+
+/** Ends the run soon after the first occurrence of the anomaly, or after the faults that had begun by then. */
+export function untilAnomaly(timeline: Timeline, witnesses: Witnesses): Timeline {
+  const ends = inMainPhase(timeline, witnesses).map((moments) => Math.max(...moments.map(({ timeNs }) => timeNs)))
+  const untilNs = Math.min(...ends) + AFTERMATH_NS
+  const faults = timeline.faults.filter(({ atNs }) => atNs <= untilNs)
+  const lastNs = Math.max(untilNs, ...faults.map(endOf))
+  return { ...timeline, faults, timeNs: Math.min(timeline.timeNs, Math.ceil(lastNs / 1e9 + 1) * 1e9) }
+}
+
+/** Returns short timelines that are likely to show the anomaly, the smallest first: no fault, single suspects, and groups of them. */
+export function guesses(timeline: Timeline): readonly Timeline[] {
+  const suspects = mostSuspectFirst(timeline.faults)
+  const singles = suspects.slice(0, SINGLES_MAX).flatMap((fault) => [[fault], ...onLeader(fault)])
+  const groups = GROUP_SIZES.map((size) => inOrder(suspects.slice(0, size)))
+  return [[], ...singles, ...groups].map((faults) => tightened({ ...timeline, faults }))
+}
+
+/**
+ * Aims the fault at the leader instead. In a system with many partitions, a node that seemed to follow may have led
+ * another one, and only the leader that ordeal can see is sure to be found again.
+ */
+function onLeader(fault: TimedFault): readonly (readonly TimedFault[])[] {
+  const { action, led } = fault
+  if (action.do !== 'fault' || led === undefined) return []
+  const { was: _, ...rest } = action
+  return [[{ ...fault, action: { ...rest, nodes: led.leader } }]]
+}

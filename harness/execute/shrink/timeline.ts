@@ -1,0 +1,83 @@
+/** The form in which the search sees a plan: a flat list of faults, each with its time, its length and the nodes that it hit. */
+import type { Action, FaultPlan, NodeChoice, PlanStep } from '../../core/plan/step.ts'
+import type { LeaderSeen } from '../../core/results/record.ts'
+
+export type FaultAction = Extract<Action, { readonly do: 'fault' | 'cut' }>
+
+export type TimedFault = {
+  readonly atNs: number
+  readonly forNs: number
+  /** The action names its nodes. Its own `forNs` is not used. */
+  readonly action: FaultAction
+  /** The node that led when the fault began in the original run, and since when. It is absent if no leader was seen. */
+  readonly led?: LeaderSeen
+  /** The higher this number, the more likely the fault caused the anomaly. */
+  readonly suspicion: number
+}
+
+export type Timeline = {
+  /** The faults are in order of time. */
+  readonly faults: readonly TimedFault[]
+  readonly timeNs: number
+  /** If true, the plan chooses its nodes by who leads, and otherwise by name. */
+  readonly isByRole: boolean
+}
+
+/** Flattens the plan that a run of `timeNs` wrote. Faults that were skipped hit no node, and are left out. */
+export function timelineOf(written: FaultPlan, timeNs: number, leaders: readonly LeaderSeen[]): Timeline {
+  const faults = stepsIn(written.body).flatMap(({ action, atNs = 0 }): TimedFault[] => {
+    if ((action.do !== 'fault' && action.do !== 'cut') || nodesOf(action).length === 0) return []
+    const led = leaderAt(atNs, action, leaders)
+    return [{ atNs, forNs: action.forNs ?? Math.max(1, timeNs - atNs), action, ...(led && { led }), suspicion: 0 }]
+  })
+  return { faults: inOrder(faults), timeNs, isByRole: false }
+}
+
+function stepsIn(body: FaultPlan['body']): readonly PlanStep[] {
+  if (typeof body === 'function') return []
+  return body.flatMap((step) => (step.action.do === 'steps' ? step.action.bodies.flatMap(stepsIn) : [step]))
+}
+
+/** The leader is only polled, so a fault that was aimed at the leader knows better who led. */
+function leaderAt(atNs: number, action: FaultAction, leaders: readonly LeaderSeen[]): LeaderSeen | undefined {
+  const seen = leaders.findLast(({ timeNs }) => timeNs <= atNs) ?? leaders[0]
+  const aimed = action.do === 'fault' && action.was === 'leader' ? nodesOf(action)[0] : undefined
+  return aimed === undefined || aimed === seen?.leader ? seen : { timeNs: atNs, leader: aimed }
+}
+
+export function inOrder(faults: readonly TimedFault[]): readonly TimedFault[] {
+  return faults.toSorted((a, b) => a.atNs - b.atNs)
+}
+
+export function endOf({ atNs, forNs }: TimedFault): number {
+  return atNs + forNs
+}
+
+export function nodesOf(action: FaultAction): readonly string[] {
+  return action.do === 'fault' ? namesIn(action.nodes) : [...namesIn(action.from), ...namesIn(action.to)]
+}
+
+export function namesIn(choice: NodeChoice): readonly string[] {
+  if (typeof choice === 'string') return [choice]
+  return 'role' in choice ? [] : choice.flatMap(namesIn)
+}
+
+/**
+ * Orders timelines by the number of faults, then by the number of nodes hit, and then by time. Of two that are otherwise
+ * equal, the one with roles is the smaller, because it also works where another node leads.
+ */
+export function compareSize(a: Timeline, b: Timeline): number {
+  const [first, second] = [sizeOf(a), sizeOf(b)]
+  return first.map((figure, i) => figure - (second[i] as number)).find((difference) => difference !== 0) ?? 0
+}
+
+function sizeOf({ faults, timeNs, isByRole }: Timeline): readonly number[] {
+  const sum = (figure: (fault: TimedFault) => number) => faults.reduce((total, fault) => total + figure(fault), 0)
+  const isByName = !isByRole && faults.length > 0
+  return [
+    faults.length,
+    sum(({ action }) => nodesOf(action).length),
+    timeNs + sum(({ forNs }) => forNs),
+    Number(isByName),
+  ]
+}
