@@ -11,7 +11,7 @@ import { createRaftMonitor } from '../../checkers/raft/monitor/raft-monitor.ts'
 import { watchCluster } from '../../checkers/raft/monitor/watch.ts'
 import { resolveTarget } from '../../nemesis/targets.ts'
 import { Conductor } from '../conductor/conductor.ts'
-import { Nemesis } from '../conductor/nemesis-script.ts'
+import { Nemesis, type ResolveTarget } from '../conductor/nemesis-script.ts'
 import type { SimRaftTiming } from '../contracts/sim-system.ts'
 import type { Case } from '../core/case.ts'
 import { InternalError } from '../core/errors.ts'
@@ -156,9 +156,9 @@ function nemesisOf(planned: Case, { families }: CaseParts, nodes: readonly strin
   const schedule = cut === undefined ? planned.faults : [...planned.faults, cut.planned]
   // Each fault has its own random stream, so removing a fault does not change which nodes the others hit.
   const targets = Random.stream(planned.seed, 'targets')
-  return new Nemesis(schedule, families, nodes, ({ target }, leader, id) =>
-    id === cut?.planned.id ? cut.hit : resolveTarget(target, nodes, leader, targets.stream(String(id))),
-  )
+  const resolve: ResolveTarget = ({ target }, leader, id) =>
+    id === cut?.planned.id ? cut.hit : resolveTarget(target, nodes, leader, targets.stream(String(id)))
+  return new Nemesis(schedule, families, nodes, resolve, { isCase: true })
 }
 
 function settle({ nowNs, advance }: Pick<ObservableSimCluster, 'nowNs' | 'advance'>): void {

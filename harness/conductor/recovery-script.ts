@@ -4,14 +4,14 @@
  * with a broker that hangs after a pause.
  */
 import type { Liveness, RecoveryStep, StuckNode } from '../core/results/liveness.ts'
-import type { Answer, Ask } from './nemesis-script.ts'
+import type { Task } from './ask.ts'
 
 /**
  * `failure` is the reason why the system did not recover. `liveness` is absent if the system cannot report stuck nodes.
  */
 export type Recovered = { readonly failure?: string; readonly liveness?: Liveness }
 
-export function* recoverySteps(): Generator<Ask, Recovered, Answer> {
+export function* recoverySteps(): Task<Recovered> {
   const steps: RecoveryStep[] = []
   let healedNs: number | undefined
   for (;;) {
@@ -30,7 +30,7 @@ export function* recoverySteps(): Generator<Ask, Recovered, Answer> {
   }
 }
 
-function* allAnswer(): Generator<Ask, Recovered, Answer> {
+function* allAnswer(): Task<Recovered> {
   const { failure } = yield { ask: 'ready' }
   return failure === undefined ? {} : { failure }
 }

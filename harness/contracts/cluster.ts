@@ -115,6 +115,8 @@ export interface SimCluster {
    * already passed.
    */
   wakeAt(timeNs: number, wake: () => void): void
+  /** Schedules `wake` before the other events of this time, which is moved to the next microsecond unless it lies ahead. */
+  wakeFirstAt?(timeNs: number, wake: () => void): void
   /** Returns whether all nodes are running and there is a leader that could commit now. */
   ready(): boolean
   leader?(): string | undefined

@@ -2,7 +2,7 @@
  * Waits until the cluster is available again, for the recovery time that its system declares. Nodes that show progress
  * get longer, since a restart would only throw their work away.
  */
-import type { Standing } from '../conductor/nemesis-script.ts'
+import type { Standing } from '../conductor/ask.ts'
 import type { Recovery } from '../contracts/cluster.ts'
 
 const INTERVAL_MS = 250

@@ -4,20 +4,19 @@
  * never answers cannot block a run.
  */
 
+import type { Host } from '../conductor/ask.ts'
 import type { Conductor } from '../conductor/conductor.ts'
-import type { Answer, Ask, Nemesis, NemesisScript } from '../conductor/nemesis-script.ts'
+import type { Nemesis } from '../conductor/nemesis-script.ts'
 import type { Command, ConductorEvent } from '../conductor/protocol.ts'
 import type { AsyncClient, Completion } from '../contracts/client.ts'
 import type { AsyncCluster } from '../contracts/cluster.ts'
 import { PluginError } from '../core/errors.ts'
 import type { Op } from '../core/history/op.ts'
-import { awaitAvailable } from './await-available.ts'
+import { AsyncHost } from './async-host.ts'
 import { LeaderLog, SAMPLE_INTERVAL_NS } from './leader-log.ts'
 
 /** The driver waits this long past a client's deadline before it gives up on the answer. */
 const GRACE_MS = 100
-/** A healed cluster gets this long to become ready again. */
-const READY_DEADLINE_MS = 60_000
 /** A client gets this long to close its connection. After that, the run continues without waiting for it. */
 const CLOSE_DEADLINE_MS = 2_000
 /**
@@ -28,12 +27,14 @@ const EVENTS_PER_TURN = 200
 
 export type AsyncDrive = {
   readonly conductor: Conductor
-  readonly cluster: Pick<AsyncCluster, 'ports' | 'open' | 'ready' | 'recovery' | 'leader'>
+  readonly cluster: Pick<AsyncCluster, 'nodes' | 'ports' | 'open' | 'ready' | 'recovery' | 'leader' | 'watch'>
   readonly nemesis: Nemesis
   readonly deadlineMs: number
   readonly record: (ops: readonly Op[]) => void
   /** This monotonic clock returns whole nanoseconds since the start of the run. */
   readonly nowNs: () => number
+  /** This function starts the run's plans, once the main phase has begun. */
+  readonly begin?: ((host: Host) => void) | undefined
   /** Aborting this signal ends the run immediately. */
   readonly signal?: AbortSignal
 }
@@ -63,6 +64,7 @@ class AsyncDriver {
   readonly leaders: LeaderLog = new LeaderLog()
   readonly finished: Promise<void>
   readonly #drive: AsyncDrive
+  readonly #host: AsyncHost
   readonly #clients = new Map<number, { readonly process: number; readonly client: AsyncClient }>()
   readonly #closing = new Set<Promise<void>>()
   readonly #settle: { readonly resolve: () => void; readonly reject: (error: unknown) => void }
@@ -74,6 +76,12 @@ class AsyncDriver {
 
   constructor(drive: AsyncDrive) {
     this.#drive = drive
+    this.#host = new AsyncHost({
+      cluster: drive.cluster,
+      nowNs: drive.nowNs,
+      record: (family, value) => this.#dispatch({ type: 'fault', family, value }),
+      fail: (error) => this.#end(error),
+    })
     const { promise, resolve, reject } = Promise.withResolvers<void>()
     this.finished = promise
     this.#settle = { resolve, reject }
@@ -81,9 +89,11 @@ class AsyncDriver {
     if (drive.signal?.aborted === true) this.#end(drive.signal.reason)
     if (drive.cluster.leader !== undefined) void this.#sampleLeader()
     this.#dispatch({ type: 'tick' })
+    if (!this.#over) drive.begin?.(this.#host)
   }
 
   async close(): Promise<void> {
+    this.#host.close()
     clearTimeout(this.#wakeTimer)
     clearTimeout(this.#leaderTimer)
     for (const { client } of this.#clients.values()) this.#close(client)
@@ -130,7 +140,8 @@ class AsyncDriver {
   #carryOut(command: Command): void {
     if (command.type === 'finished') this.#end()
     else if (command.type === 'invoke') void this.#invoke(command)
-    else if (command.type === 'nemesis') void this.#runScript(this.#drive.nemesis.run(command.action))
+    else if (command.type === 'nemesis')
+      this.#host.spawn(this.#drive.nemesis.run(command.action), () => this.#dispatch({ type: 'nemesis-done' }))
     else {
       clearTimeout(this.#wakeTimer)
       // The delay is rounded up, because Node drops fractions of a millisecond and would fire the timer early.
@@ -189,50 +200,10 @@ class AsyncDriver {
     void closing.then(() => this.#closing.delete(closing))
   }
 
-  async #runScript(script: NemesisScript): Promise<void> {
-    try {
-      let step = script.next({})
-      while (step.done !== true) step = script.next(await this.#answer(step.value))
-      this.#dispatch({ type: 'nemesis-done' })
-    } catch (error) {
-      this.#end(error)
-    }
-  }
-
-  async #answer(ask: Ask): Promise<Answer> {
-    const { cluster } = this.#drive
-    if (ask.ask === 'leader') {
-      const leader = await cluster.leader?.()
-      return leader === undefined ? {} : { leader }
-    }
-    if (ask.ask === 'perform') await cluster.ports.perform(ask.step)
-    else if (ask.ask === 'wait') await sleep(ask.ms)
-    else if (ask.ask === 'measure') return { measurement: await cluster.ports.measure(ask.check) }
-    else if (ask.ask === 'record') {
-      this.#dispatch({ type: 'fault', family: ask.family, value: ask.value })
-    } else if (ask.ask === 'available') {
-      const { recovery } = cluster
-      return recovery === undefined ? {} : { standing: await awaitAvailable(recovery, this.#drive.nowNs, sleep) }
-    } else {
-      try {
-        // A time that a fault names is a hard limit, because all other faults wait meanwhile.
-        const limitMs = ask.ask === 'ready' ? ask.withinMs : undefined
-        await cluster.ready(limitMs ?? READY_DEADLINE_MS, limitMs)
-      } catch (error) {
-        return { failure: error instanceof Error ? error.message : String(error) }
-      }
-    }
-    return {}
-  }
-
   async #sampleLeader(): Promise<void> {
     const leader = await (async () => this.#drive.cluster.leader?.())().catch(() => undefined)
     if (this.#over) return
     this.leaders.note(this.#drive.nowNs(), leader)
     this.#leaderTimer = setTimeout(() => void this.#sampleLeader(), SAMPLE_INTERVAL_NS / 1e6)
   }
-}
-
-function sleep(timeMs: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, timeMs))
 }

@@ -31,6 +31,7 @@ export type RunCircumstances = Pick<
   | 'confirmation'
   | 'stopped'
   | 'limitsReached'
+  | 'steps'
 > & {
   /** The reason why the system did not recover after all faults were healed. It is absent if the system recovered. */
   readonly notRecovered?: string
@@ -56,6 +57,7 @@ export function circumstancesOf(record: RunRecord): RunCircumstances {
     confirmation,
     stopped,
     limitsReached,
+    steps,
   } = record
   const notRecovered = record.results.find(({ checker }) => checker === RECOVERY)?.reason?.replace(NOT_LIVE, '')
   return {
@@ -73,6 +75,7 @@ export function circumstancesOf(record: RunRecord): RunCircumstances {
     ...(confirmation === undefined ? {} : { confirmation }),
     ...(stopped === undefined ? {} : { stopped }),
     ...(limitsReached === undefined ? {} : { limitsReached }),
+    ...(steps === undefined ? {} : { steps }),
     ...(notRecovered === undefined ? {} : { notRecovered }),
   }
 }
@@ -131,6 +134,7 @@ const CIRCUMSTANCES: { readonly [name in keyof RunCircumstances]-?: 1 } = {
   confirmation: 1,
   stopped: 1,
   limitsReached: 1,
+  steps: 1,
   notRecovered: 1,
 }
 

@@ -6,8 +6,9 @@
 import { nemesisGenerator } from '../../nemesis/nemesis-generator.ts'
 import { SYSTEMS } from '../../systems/index.ts'
 import type { Program } from '../conductor/protocol.ts'
-import type { Generator } from '../contracts/generator.ts'
+import { DONE, type Generator } from '../contracts/generator.ts'
 import type { Workload } from '../contracts/workload.ts'
+import { SETTLE_NS } from '../core/plan/step.ts'
 import { Random } from '../core/random.ts'
 import type { Schedule } from '../core/results/record.ts'
 import type { Scenario } from '../core/scenario.ts'
@@ -17,6 +18,7 @@ import { restAfterFail } from '../generator/rest-after-fail.ts'
 import { clients, nemesis } from '../generator/route.ts'
 import { sequence } from '../generator/sequence.ts'
 import { rate } from '../generator/stagger.ts'
+import { earliest, pending } from '../generator/steps.ts'
 import { timeLimit } from '../generator/time-limit.ts'
 import { electionOf } from './election-of.ts'
 
@@ -28,6 +30,7 @@ export function runProgram(
   workload: Workload,
   schedule: Schedule,
   nodes: readonly string[],
+  plans?: { readonly endNs: number },
 ): Program {
   const { concurrency, seed, settings } = scenario
   const system = SYSTEMS.find(({ name }) => name === scenario.system)
@@ -44,7 +47,8 @@ export function runProgram(
   const asked = restAfterFail(REST_AFTER_FAIL_NS, workload.generator(context('workload')))
   const paced = rate(Random.stream(seed, 'rate'), scenario.rate, asked)
   // The nemesis comes first, so that a fault does not wait for the clients when both are due.
-  const main = timeLimit(scenario.timeMs * 1e6, any(nemesis(nemesisGenerator(schedule)), clients(paced)))
+  const both = any(nemesis(nemesisGenerator(schedule)), clients(paced))
+  const main = plans === undefined ? timeLimit(scenario.timeMs * 1e6, both) : whilePlansRun(plans, both)
   // Skip waiting for recovery if the system promises an election within a fixed time of the heal, because the clients
   // must observe that election.
   const recover = election?.isBoundExact === true ? [] : [nemesisOp('recover')]
@@ -57,6 +61,23 @@ export function runProgram(
     schema: workload.schema,
     concurrency,
     nodes,
+  }
+}
+
+/** Lasts until the time that the plans give, which may be known only once they have ended, even if the clients run out of work. */
+function whilePlansRun(plans: { readonly endNs: number }, inner: Generator | undefined): Generator {
+  return {
+    next(context) {
+      const { endNs } = plans
+      if (context.timeNs >= endNs) return DONE
+      const step = inner?.next(context) ?? DONE
+      const next = whilePlansRun(plans, step.type === 'done' ? undefined : step.next)
+      if (step.type === 'op') return { ...step, next }
+      // The run ends no sooner than this after the last plan, so a wake-up by then cannot miss the end.
+      const limitNs = Number.isFinite(endNs) ? endNs : context.timeNs + SETTLE_NS
+      return pending(next, earliest(step.type === 'done' ? undefined : step.wakeAtNs, limitNs))
+    },
+    update: (event) => whilePlansRun(plans, inner?.update(event)),
   }
 }
 

@@ -5,7 +5,7 @@ import { isClientOp, isPhaseOp, type Op, type RunPhase } from '../core/history/o
 export type RunStatus = {
   readonly phase: RunPhase | 'starting' | 'checking'
   readonly timeNs: number
-  /** The length of the main phase. */
+  /** The length of the main phase. It is infinite while the run waits for a plan to end. */
   readonly mainNs: number
   /** This field and the next two count the completed operations by outcome. */
   readonly ok: number
@@ -16,13 +16,13 @@ export type RunStatus = {
 }
 
 export class Progress {
-  readonly #mainNs: number
+  readonly #mainNs: () => number
   readonly #nemesis: Nemesis
   readonly #counts = { ok: 0, fail: 0, info: 0 }
   #phase: RunPhase | 'starting' = 'starting'
   #timeNs = 0
 
-  constructor(mainNs: number, nemesis: Nemesis) {
+  constructor(mainNs: () => number, nemesis: Nemesis) {
     this.#mainNs = mainNs
     this.#nemesis = nemesis
   }
@@ -36,7 +36,7 @@ export class Progress {
   get status(): RunStatus {
     const { ok, fail, info } = this.#counts
     const inForce = this.#nemesis.inForce()
-    return { phase: this.#phase, timeNs: this.#timeNs, mainNs: this.#mainNs, ok, fail, info, inForce }
+    return { phase: this.#phase, timeNs: this.#timeNs, mainNs: this.#mainNs(), ok, fail, info, inForce }
   }
 }
 
@@ -46,7 +46,7 @@ const NS_PER_S = 1e9
 export function statusText(status: RunStatus): string {
   const { phase, timeNs, mainNs, ok, fail, info, inForce } = status
   if (phase === 'starting' || phase === 'checking') return phase
-  const left = phase === 'main' ? `, ${wholeSeconds(Math.max(0, mainNs - timeNs))} left` : ''
+  const left = phase === 'main' && Number.isFinite(mainNs) ? `, ${wholeSeconds(Math.max(0, mainNs - timeNs))} left` : ''
   const faults = inForce.length === 0 ? '' : ` · in force: ${inForce.join(', ')}`
   return `${phase} ${wholeSeconds(timeNs)}${left} · ${ok} ok, ${fail} fail, ${info} info${faults}`
 }

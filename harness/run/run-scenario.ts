@@ -10,21 +10,20 @@
  */
 
 import { planFaults } from '../../nemesis/plan-faults.ts'
-import { Conductor } from '../conductor/conductor.ts'
-import { Nemesis } from '../conductor/nemesis-script.ts'
-import type { RunFacts, Watch } from '../contracts/checker.ts'
+import type { PlanRunner } from '../conductor/plan/runner.ts'
+import type { RunFacts } from '../contracts/checker.ts'
 import type { AsyncCluster, SimCluster } from '../contracts/cluster.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'
-import type { Workload } from '../contracts/workload.ts'
 import { type History, NEMESIS } from '../core/history/history.ts'
 import { isPhaseOp, type Op } from '../core/history/op.ts'
 import type { Json } from '../core/json.ts'
 import { refuseUnknown } from '../core/nearest.ts'
-import { LEADERS_KEPT, type RunRecord, type Schedule, type Sighting } from '../core/results/record.ts'
+import { planText } from '../core/plan/write.ts'
+import { LEADERS_KEPT, type RunRecord, type Schedule } from '../core/results/record.ts'
 import { failureRows, type SystemFailure } from '../core/results/system-failure.ts'
-import { nodesWithClients } from '../core/roles.ts'
 import type { Scenario } from '../core/scenario.ts'
 import type { CheckResult } from '../core/verdict.ts'
+import { type ActorParts, type Actors, createActors } from './actors.ts'
 import { driveAsync } from './drive-async.ts'
 import { driveSim } from './drive-sim.ts'
 import { leaderFactsOf } from './election-of.ts'
@@ -32,13 +31,14 @@ import { collectEvidence, type EvidenceReader } from './evidence.ts'
 import { insideFacts } from './inside.ts'
 import { judge } from './judge.ts'
 import type { LeaderLog } from './leader-log.ts'
-import { runProgram } from './phases.ts'
-import { Progress, type RunStatus } from './progress.ts'
-import { resolveTargets } from './resolve-targets.ts'
+import type { RunStatus } from './progress.ts'
+import { rememberedSteps } from './remembered-faults.ts'
 import { runFacts } from './run-facts.ts'
-import { type RunStore, SCHEDULE_FILE } from './store.ts'
+import { PLAN_FILE, type RunStore, SCHEDULE_FILE } from './store.ts'
 import { storeFailures } from './store-failures.ts'
 import { readHistoryFile } from './store-reader.ts'
+import { faultSummaries } from './summary.ts'
+import { planComment, writtenPlan } from './written-plan.ts'
 
 /** In containers, the recorded ops are written to the history file at least this often. */
 const FLUSH_INTERVAL_MS = 100
@@ -55,19 +55,14 @@ export type RunRuntime =
       start(ports: FaultFamily['needs']): Promise<AsyncCluster>
     }
 
-export type RunParts = {
-  readonly scenario: Scenario
-  readonly workload: Workload
-  /** The scenario's fault families that this runtime supports. */
-  readonly families: readonly FaultFamily[]
+export type RunParts = ActorParts & {
+  /** A stored schedule, which replaces the one that the seed would draw. */
+  readonly schedule?: Schedule
+  /** The files of the user's own families, relative to the run's folder. The written plan names them. */
+  readonly familyFiles?: readonly string[]
   readonly runtime: RunRuntime
   readonly store: RunStore
   readonly check: (history: History, facts: RunFacts) => readonly CheckResult[] | Promise<readonly CheckResult[]>
-  /**
-   * A checker that sees each op during the run, and ends the main phase at the first violation. Without it, the phase
-   * runs for its full time.
-   */
-  readonly watch?: Watch
   /** The reader of the nodes' Raft logs. It is absent for systems that have no such log. */
   readonly raftLog?: EvidenceReader
   /** The wall-clock time just before the run. */
@@ -87,6 +82,9 @@ const PARTS: { readonly [name in keyof RunParts]-?: 1 } = {
   scenario: 1,
   workload: 1,
   families: 1,
+  plans: 1,
+  schedule: 1,
+  familyFiles: 1,
   runtime: 1,
   store: 1,
   check: 1,
@@ -126,14 +124,17 @@ export async function runScenario(parts: RunParts): Promise<RunResult> {
   driven.conductor.assertNoBreach()
   parts.onStatus?.({ ...driven.progress.status, phase: 'checking' })
   const { history } = readHistoryFile(store.path('history.jsonl'))
+  const steps = storePlan(parts, history, schedule, driven.plans)
   const checked = await parts.check(history, {
     ...runFacts(scenario, workload),
     ...insideFacts(store.directory, scenario, parts.raftLog),
   })
   const { notRecovered, liveness } = driven.nemesis
-  const { failures = [] } = driven
+  const { failures = [], plans } = driven
   storeFailures(store, failures)
-  const record = judge(scenario, history, [...failureRows(failures), ...checked], {
+  const results = [...failureRows(failures), ...checked, ...(plans === undefined ? [] : [plans.log.result()])]
+  const record = judge(scenario, history, results, {
+    ...(steps && { steps }),
     versions: { ...parts.versions, ...driven.versions },
     startedAt: parts.startedAt.toISOString(),
     leftOut: [...parts.leftOut, ...driven.leftOut, ...missedRate(scenario, history)],
@@ -150,6 +151,25 @@ export async function runScenario(parts: RunParts): Promise<RunResult> {
   return { record, history }
 }
 
+/** Writes the run's faults as a plan, and returns the records of the steps if the run had plans. */
+function storePlan(
+  parts: RunParts,
+  history: History,
+  schedule: Schedule,
+  plans: PlanRunner | undefined,
+): RunRecord['steps'] {
+  const { scenario, runtime, store, familyFiles = [] } = parts
+  const byId = new Map(schedule.map((planned) => [planned.id, planned]))
+  const scheduled = (fault: number) => (plans?.scheduled ?? byId).get(fault)
+  const steps =
+    plans &&
+    [...plans.log.steps, ...rememberedSteps(faultSummaries(history), scheduled)].sort((a, b) => a.beganNs - b.beganNs)
+  const exactly = { ...(steps && { steps }), ...(runtime.kind === 'sim' && { scheduled }), timeNs: plans?.endNs }
+  const comment = planComment(scenario, runtime.kind === 'sim')
+  store.writeText(PLAN_FILE, planText(writtenPlan(history, scenario, exactly), { comment, families: familyFiles }))
+  return steps
+}
+
 function wallClock(at: Date, laterNs: number): string {
   return new Date(at.getTime() + laterNs / 1e6).toISOString()
 }
@@ -158,9 +178,10 @@ function portsNeeded({ families }: RunParts): FaultFamily['needs'] {
   return [...new Set(families.flatMap(({ needs }) => needs))]
 }
 
-type PlanParts = Omit<ActorParts, 'store'> & { readonly runtime: Pick<RunRuntime, 'hasLeader'> }
+type PlanParts = ActorParts & Pick<RunParts, 'schedule'>
 
-function scheduleOf({ scenario, workload, families, runtime }: PlanParts): Schedule {
+function scheduleOf({ scenario, workload, families, runtime, schedule }: PlanParts): Schedule {
+  if (schedule !== undefined) return schedule
   const requests = scenario.nemeses.flatMap(({ family: type, target, role }) => {
     const family = families.find((candidate) => candidate.type === type)
     return family === undefined ? [] : [{ family, target, role }]
@@ -169,11 +190,7 @@ function scheduleOf({ scenario, workload, families, runtime }: PlanParts): Sched
   return planFaults(scenario, requests, hasLeader, faultMs)
 }
 
-type DrivenRun = {
-  readonly conductor: Conductor
-  readonly nemesis: Nemesis
-  readonly progress: Progress
-  readonly early: EarlyEnd
+type DrivenRun = Actors & {
   readonly leaders: LeaderLog
   /** The reading of the monotonic clock at time 0 of the history. It is absent in the simulator. */
   readonly zeroNs?: number
@@ -185,41 +202,16 @@ type DrivenRun = {
   readonly failures?: readonly SystemFailure[]
 }
 
-type ActorParts = Pick<RunParts, 'scenario' | 'workload' | 'families' | 'watch'> & {
-  readonly store: Pick<RunStore, 'append'>
-}
-
-function createActors(
-  { scenario, workload, families, store, watch }: ActorParts,
-  nodes: readonly string[],
-  schedule: Schedule,
-) {
-  const resolve = resolveTargets(scenario, nodes, families)
-  const nemesis = new Nemesis(schedule, families, nodes, resolve)
-  const progress = new Progress(scenario.timeMs * 1e6, nemesis)
-  const conductor = new Conductor(runProgram(scenario, workload, schedule, nodesWithClients(nodes, scenario.roles)))
-  const early = new EarlyEnd(watch, () => conductor.endPhase())
-  const record = (ops: readonly Op[]) => {
-    for (const op of ops) {
-      store.append(op)
-      progress.note(op)
-      early.note(op)
-    }
-  }
-  return { conductor, nemesis, progress, early, record }
-}
-
 async function runInSimulator(parts: RunParts, cluster: SimCluster, schedule: Schedule): Promise<DrivenRun> {
-  const { record, ...roles } = createActors(parts, cluster.nodes, schedule)
-  const { conductor, nemesis, progress } = roles
-  const driving = driveSim({ conductor, cluster, nemesis, deadlineMs: parts.scenario.deadlineMs, record })
+  const actors = createActors(parts, cluster.nodes, schedule, (op) => parts.store.append(op))
+  const driving = driveSim({ ...actors, cluster, deadlineMs: parts.scenario.deadlineMs })
   for (;;) {
     const step = driving.next()
     parts.store.flush()
-    parts.onStatus?.(progress.status)
+    parts.onStatus?.(actors.progress.status)
     if (step.done === true) {
       const failures = cluster.failures?.() ?? []
-      return { ...roles, leaders: step.value, versions: cluster.versions, leftOut: [], failures }
+      return { ...actors, leaders: step.value, versions: cluster.versions, leftOut: [], failures }
     }
     await new Promise((resolve) => setImmediate(resolve))
     parts.signal?.throwIfAborted()
@@ -231,8 +223,8 @@ async function runInSimulator(parts: RunParts, cluster: SimCluster, schedule: Sc
  * stop.
  */
 export function repeatInSimulator(parts: PlanParts, cluster: SimCluster, append: (op: Op) => void): Iterable<void> {
-  const { conductor, nemesis, record } = createActors({ ...parts, store: { append } }, cluster.nodes, scheduleOf(parts))
-  return driveSim({ conductor, cluster, nemesis, deadlineMs: parts.scenario.deadlineMs, record })
+  const actors = createActors(parts, cluster.nodes, scheduleOf(parts), append)
+  return driveSim({ ...actors, cluster, deadlineMs: parts.scenario.deadlineMs })
 }
 
 /**
@@ -263,59 +255,29 @@ async function driveContainers(
   startNs: number,
 ): Promise<Omit<DrivenRun, 'leftOut'>> {
   const { store, monotonicNs, onStatus } = parts
-  const { record, ...roles } = createActors(parts, cluster.nodes, schedule)
-  const { conductor, nemesis, progress } = roles
+  const actors = createActors(parts, cluster.nodes, schedule, (op) => store.append(op))
   const failing = new AbortController()
   const flushing = setInterval(() => {
     try {
       store.flush()
       // Report progress only after writing the buffered ops, so that every op that it counts is in the history file.
-      onStatus?.(progress.status)
+      onStatus?.(actors.progress.status)
     } catch (error) {
       failing.abort(error)
     }
   }, FLUSH_INTERVAL_MS)
   try {
     const leaders = await driveAsync({
-      conductor,
+      ...actors,
       cluster,
-      nemesis,
       deadlineMs: parts.scenario.deadlineMs,
-      record,
       nowNs: () => monotonicNs() - startNs,
       signal: AbortSignal.any([failing.signal, parts.signal, cluster.lost].filter((signal) => signal !== undefined)),
     })
     const limitsReached = cluster.limitsReached?.() ?? []
-    return { ...roles, leaders, versions: cluster.versions, ...(limitsReached.length > 0 && { limitsReached }) }
+    return { ...actors, leaders, versions: cluster.versions, ...(limitsReached.length > 0 && { limitsReached }) }
   } finally {
     clearInterval(flushing)
-  }
-}
-
-/**
- * Passes the ops of the main phase to a live checker (the watch), and ends that phase at the first violation. Healing,
- * the final reads and the full check follow as usual, and only the full check gives the verdict.
- */
-class EarlyEnd {
-  readonly #watch: Watch | undefined
-  readonly #endPhase: () => void
-  #isMain = false
-  /** The violation that ended the main phase, or undefined if there was none so far. */
-  sighting: Sighting | undefined
-
-  constructor(watch: Watch | undefined, endPhase: () => void) {
-    this.#watch = watch
-    this.#endPhase = endPhase
-  }
-
-  /** The caller must pass every op to this method, in order. */
-  note(op: Op): void {
-    if (this.#watch === undefined) return
-    if (isPhaseOp(op)) this.#isMain = op.value.phase === 'main'
-    else if (this.#isMain && this.sighting === undefined) {
-      this.sighting = this.#watch.note(op)
-      if (this.sighting !== undefined) this.#endPhase()
-    }
   }
 }
 

@@ -36,7 +36,7 @@ export function summarize(history: History): HistorySummary {
   }
 }
 
-function faultSummaries(history: History): readonly FaultSummary[] {
+export function faultSummaries(history: History): readonly FaultSummary[] {
   type Growing = Omit<FaultSummary, 'phases'> & { readonly phases: { [phase in FaultPhase]?: number } }
   const faults = new Map<number, Growing>()
   for (let index = 0; index < history.length; index++) {

@@ -27,6 +27,7 @@ const BANS: readonly { readonly what: string; readonly pattern: RegExp; readonly
     what: 'timers',
     pattern: /\b(setTimeout|setInterval|setImmediate)\(/,
     but: [
+      'harness/run/async-host.ts',
       'harness/run/drive-async.ts',
       'harness/runtime/readiness.ts',
       'harness/run/run-scenario.ts',

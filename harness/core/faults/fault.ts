@@ -63,6 +63,8 @@ export type PlannedFault = {
    * observe elections. It still ends at the planned time, or at once if that has passed. Later faults wait for it.
    */
   readonly afterElectionNs?: number
+  /** If set, the fault hits these nodes instead of drawing them, and it is skipped if there are none. */
+  readonly nodes?: readonly string[]
 }
 
 /** A network partition: for each node, the nodes whose packets it drops on arrival. A two-way cut needs two entries. */

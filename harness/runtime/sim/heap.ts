@@ -7,6 +7,8 @@ import { InternalError } from '../../core/errors.ts'
 
 const INITIAL_CAPACITY = 1024
 const EVENT_QUEUE_MAX = 4_000_000
+/** Subtracting this from a sequence number puts it before all ordinary ones, and keeps it exact. */
+const FIRST = 2 ** 52
 
 export class EventHeap<Item> {
   readonly #maximum: number
@@ -28,8 +30,11 @@ export class EventHeap<Item> {
     return this.#items.length === 0 ? undefined : this.#times[0]
   }
 
-  /** Queues an event. Throws InternalError EVENT_QUEUE_FULL if the queue has reached its maximum size. */
-  push(timeUs: number, item: Item): void {
+  /**
+   * Queues an event. With `isFirst`, it comes before the ordinary events of its time. Throws InternalError EVENT_QUEUE_FULL if the
+   * queue has reached its maximum size.
+   */
+  push(timeUs: number, item: Item, isFirst = false): void {
     const size = this.#items.length
     if (size >= this.#maximum)
       throw new InternalError('EVENT_QUEUE_FULL', `more than ${this.#maximum} events are queued in the simulator`, {
@@ -37,7 +42,7 @@ export class EventHeap<Item> {
       })
     if (size === this.#times.length) this.#grow()
     this.#items.push(item)
-    this.#siftUp(size, timeUs, this.#nextSequence++, item)
+    this.#siftUp(size, timeUs, this.#nextSequence++ - (isFirst ? FIRST : 0), item)
   }
 
   /** Removes and returns the next event, or undefined if the queue is empty. */

@@ -25,6 +25,11 @@ export class Timeline {
     this.#events.push(Math.max(timeUs, this.nowUs), event)
   }
 
+  /** Queues an event before all ordinary events of its time, which is at least a microsecond from now. */
+  pushFirst(timeUs: number, event: WorldEvent): void {
+    this.#events.push(Math.max(timeUs, this.nowUs + 1), event, true)
+  }
+
   after(delayUs: number, event: WorldEvent): void {
     this.#events.push(this.nowUs + delayUs, event)
   }

@@ -1,0 +1,72 @@
+/**
+ * The protocol between the nemesis and the code that runs it. Each action of the nemesis is a task: a generator function that yields
+ * one request at a time and is resumed with the answer. The same task runs asynchronously on containers and synchronously in the
+ * simulator.
+ */
+import type { Measurement, PortCheck, PortStep } from '../contracts/ports.ts'
+import type { WatchCluster } from '../contracts/watch.ts'
+import type { FaultPhaseValue } from '../core/history/op.ts'
+import type { StuckNode } from '../core/results/liveness.ts'
+
+/**
+ * A request that the nemesis yields to the code that runs it, such as "find the leader" or "perform this fault action".
+ * In the `Answer`, the result of 'leader' is in `leader`, that of 'measure' in `measurement`, that of 'ready' in
+ * `failure`, and that of 'available' in `standing`.
+ */
+export type Ask =
+  | { readonly ask: 'leader' }
+  | { readonly ask: 'perform'; readonly step: PortStep }
+  | { readonly ask: 'measure'; readonly check: PortCheck }
+  | { readonly ask: 'record'; readonly family: string; readonly value: FaultPhaseValue }
+  /** Waits until every node answers, for at most `withinMs`. The default is the driver's time limit. */
+  | { readonly ask: 'ready'; readonly withinMs?: number }
+  /** Waits until no node blocks the system's availability, for at most the system's own time limit. */
+  | { readonly ask: 'available' }
+  | { readonly ask: 'wait'; readonly ms: number }
+  /** Waits until `delayNs` after the next election, for at most the driver's time limit. */
+  | { readonly ask: 'election'; readonly delayNs: number }
+  | { readonly ask: 'now' }
+  /** Waits until somebody calls `resume`, which must happen exactly once and only after `park` has returned. */
+  | { readonly ask: 'park'; park(resume: () => void): void }
+  /**
+   * A plan asks this before each action. The simulator gives each action a microsecond of its own, in which it comes before every
+   * other event. The time of an action then fixes its place among the events, whatever triggered it, and a written plan repeats it.
+   */
+  | { readonly ask: 'turn' }
+
+export type Answer = {
+  readonly nowNs?: number
+  readonly leader?: string
+  readonly measurement?: Measurement
+  /** The reason why the system is not ready. It is absent if the system is ready. */
+  readonly failure?: string
+  /** The result of waiting for availability. It is absent if the system cannot report which nodes are stuck. */
+  readonly standing?: Standing
+}
+
+/**
+ * The nodes that were stuck when the wait ended. If there are none, the system is available. Times count from the run's
+ * start.
+ */
+export type Standing = {
+  readonly withinMs: number
+  readonly askedNs: number
+  readonly nowNs: number
+  readonly stuck: readonly StuckNode[]
+}
+
+export type Task<Result = void> = Generator<Ask, Result, Answer>
+
+/** Executes tasks side by side, on containers or in the simulator. An error in a task ends the run. */
+export interface Host {
+  readonly nodes: readonly string[]
+  /** The pause between two questions for the leader, while something waits for a new one. */
+  readonly leaderPollNs: number
+  /** It is absent if the cluster reports no events. */
+  readonly watch: WatchCluster | undefined
+  nowNs(): number
+  /** Starts the task at once, and returns when it first has to wait. */
+  spawn(task: Task, done?: () => void): void
+  /** Calls `wake` at this time, but never before returning. */
+  wakeAt(timeNs: number, wake: () => void): void
+}

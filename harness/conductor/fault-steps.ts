@@ -1,0 +1,70 @@
+/** Injects, measures and heals one fault, and records that in the history. Random schedules and plans share these steps. */
+import type { AppliedFault, FaultFamily, FaultStep } from '../contracts/nemesis.ts'
+import type { Measurement } from '../contracts/ports.ts'
+import type { FaultPhase } from '../core/faults/fault.ts'
+import type { Json } from '../core/json.ts'
+import type { Ask, Task } from './ask.ts'
+
+export type Measured = readonly (Measurement | undefined)[]
+
+/** The fields that all ops of one fault share. */
+export type FaultLabel = { readonly family: string; readonly fault: number; readonly target: string }
+
+export function recordOf(
+  { family, fault, target }: FaultLabel,
+  phase: FaultPhase,
+  nodes: readonly string[],
+  detail: Json = null,
+): Ask {
+  return { ask: 'record', family, value: { fault, phase, target, nodes, detail } }
+}
+
+/** Performs the steps that put a fault in force, and returns the measurements among them. */
+export function* performAll(steps: readonly FaultStep[]): Task<Measured> {
+  const measured: (Measurement | undefined)[] = []
+  for (const step of steps) {
+    if ('port' in step) yield { ask: 'perform', step }
+    else if (step.do === 'wait') yield { ask: 'wait', ms: step.ms }
+    else if (step.do === 'measure') measured.push((yield { ask: 'measure', check: step.check }).measurement)
+    else measured.push(yield* awaitReady(step.withinMs))
+  }
+  return measured
+}
+
+/** A wait for the nodes to answer that times out is noted, but does not make the fault unconfirmed. */
+function* awaitReady(withinMs: number): Task<Measurement> {
+  const { failure } = yield { ask: 'ready', withinMs }
+  // The rest of the failure is the log of the unresponsive node, which the run stores anyway.
+  const [why] = failure?.split('\n', 1) ?? []
+  return { holds: true, detail: why === undefined ? 'all answer' : `not all answer: ${why}` }
+}
+
+export function* measureAll(family: FaultFamily, applied: AppliedFault): Task<Measured> {
+  const measured: (Measurement | undefined)[] = []
+  for (const check of family.verify(applied)) measured.push((yield { ask: 'measure', check }).measurement)
+  return measured
+}
+
+export function isConfirmed(measured: Measured): boolean {
+  return measured.length > 0 && measured.every((measurement) => measurement?.holds === true)
+}
+
+export function recordMeasured(label: FaultLabel, nodes: readonly string[], measured: Measured): Ask {
+  const details = measured.map((measurement) => measurement?.detail ?? 'not measured')
+  return recordOf(label, isConfirmed(measured) ? 'verified' : 'impugned', nodes, details)
+}
+
+/**
+ * Returns the detail of an `applied` op. That op follows the last step, so it gives the time of the first if the steps wait. It also
+ * keeps the chosen nodes if the steps hit others, because a written plan must choose the same ones.
+ */
+export function appliedDetail(
+  steps: readonly FaultStep[],
+  beganNs: number,
+  chosen: readonly string[],
+  hit: readonly string[],
+): { readonly [name: string]: Json } | null {
+  const waits = steps.some((step) => !('port' in step) && step.do !== 'measure')
+  const differs = chosen.join() !== hit.join()
+  return waits || differs ? { ...(waits && { beganNs }), ...(differs && { chosen }) } : null
+}

@@ -1,0 +1,194 @@
+/** Carries out the actions of a plan that touch the cluster: it chooses nodes, injects a fault, or heals. */
+import type { FaultFamily } from '../../contracts/nemesis.ts'
+import { HarnessError } from '../../core/errors.ts'
+import { type Fault, isRole } from '../../core/faults/fault.ts'
+import { type Action, type NodeChoice, type Place, type PlanStep, WITHIN_NS } from '../../core/plan/step.ts'
+import { actionText } from '../../core/plan/text.ts'
+import type { Random } from '../../core/random.ts'
+import type { Roles } from '../../core/roles.ts'
+import type { Host, Task } from '../ask.ts'
+import { recordOf } from '../fault-steps.ts'
+import { faultOf, targetFor, targetNamed } from './fault-of-step.ts'
+import { type ActiveFault, isEnding, type PlanFaults } from './faults.ts'
+import { Missed, Mistake, RunEnded } from './mistake.ts'
+import { type ChoiceContext, candidatesOf, chooseNodes, needsLeader, PLAN_TARGET, trueTarget } from './node-choice.ts'
+import type { Scope } from './scope.ts'
+import { seconds } from './step-log.ts'
+import { type Bell, Group } from './waiting.ts'
+
+export type FaultAction = Action & { readonly do: 'fault' | 'cut' }
+
+export type Stage = {
+  readonly host: Host
+  readonly roles: Roles | undefined
+  readonly hasLeader: boolean
+  readonly random: Random
+  readonly faults: PlanFaults
+  readonly bell: Bell
+  /** Returns the family, or undefined if this run does not have it. */
+  family(type: string): FaultFamily | undefined
+  isOver(): boolean
+}
+
+/** A step at the moment when its action is due. */
+export type Due = { readonly step: PlanStep; readonly scope: Scope; readonly dueNs: number }
+
+type Chosen = {
+  readonly sides: readonly (readonly string[])[]
+  readonly leader: string | undefined
+  readonly waitedNs: number
+}
+
+export function contextOf({ host, roles, faults, random }: Stage, names: Scope, leader?: string): ChoiceContext {
+  return { nodes: host.nodes, roles, names, leader, faulty: faults.active.flatMap(({ hit }) => hit), random }
+}
+
+function* leaderFor(stage: Stage, choice: NodeChoice, scope: Scope): Task<string | undefined> {
+  if (!needsLeader(choice, scope)) return undefined
+  if (!stage.hasLeader)
+    throw new Mistake('this system does not say which node leads', 'Choose nodes by name, by role or at random.')
+  return (yield { ask: 'leader' }).leader
+}
+
+/** Waits until each choice can be met, and returns with the turn to act. Later choices avoid the nodes of earlier ones. */
+export function* choose(stage: Stage, choices: readonly NodeChoice[], { step, scope }: Due): Task<Chosen> {
+  const { host, bell, isOver } = stage
+  const { withinNs = WITHIN_NS } = step
+  let firstNs: number | undefined
+  for (;;) {
+    if (!isOver()) yield { ask: 'turn' }
+    if (isOver()) throw new RunEnded(`'${actionText(step.action)}'`)
+    const askedNs = host.nowNs()
+    firstNs ??= askedNs
+    const leader = yield* leaderFor(stage, choices, scope)
+    const sides: (readonly string[])[] = []
+    for (const choice of choices) {
+      const nodes = chooseNodes(choice, contextOf(stage, scope, leader), sides.flat())
+      if (nodes !== undefined) sides.push(nodes)
+    }
+    if (sides.length === choices.length) return { sides, leader, waitedNs: askedNs - firstNs }
+    if (!needsLeader(choices, scope)) throw new Mistake(`too few nodes are left for '${actionText(step.action)}'`)
+    if (host.nowNs() >= firstNs + withinNs) {
+      const seen = leader === undefined ? 'no leader was known' : `${leader} led`
+      throw new Missed(
+        `'${actionText(step.action)}' found no such node within ${seconds(withinNs)}, when ${seen}`,
+        'Raise `within`, or change the steps before it.',
+      )
+    }
+    yield* bell.until(isOver, host.nowNs() + host.leaderPollNs)
+  }
+}
+
+/** Returns when the fault is in force. It returns undefined for a fault that the run which wrote the plan had skipped. */
+export function* inject(stage: Stage, action: FaultAction, due: Due): Task<ActiveFault | undefined> {
+  const { host, faults } = stage
+  const type = action.do === 'cut' ? 'cut' : action.family
+  const family = stage.family(type)
+  if (family === undefined)
+    throw new Mistake(
+      `this run has no fault family '${type}'`,
+      "`ordeal list nemeses` lists them. If only some runs of a plan reach this step, name it in the plan's option `uses`.",
+    )
+  const { sides, leader, waitedNs } = yield* choose(
+    stage,
+    action.do === 'cut' ? [action.from, action.to] : [action.nodes],
+    due,
+  )
+  const hit = host.nodes.filter((node) => sides.flat().includes(node))
+  const number = faults.nextFault()
+  const random = stage.random.stream(`fault ${number}`)
+  const fault = faultOfAction(stage, family, action, sides, random, due.step.place)
+  const isRemembered = action.do === 'fault' && action.was !== undefined
+  const leading = isRemembered && isRole(fault.target) ? (yield { ask: 'leader' }).leader : leader
+  const target = isRemembered
+    ? trueTarget({ fault, nodes: hit }, leading, { nodes: host.nodes, roles: stage.roles })
+    : PLAN_TARGET
+  const label = { family: type, fault: number, target }
+  if (hit.length === 0) {
+    yield recordOf(label, 'planned', [], fault.parameters)
+    yield recordOf(label, 'skipped', [], 'the plan names no node')
+    return undefined
+  }
+  const applied = { id: number, fault, hit, nodes: host.nodes }
+  tryFamily(() => [family.apply(applied), family.verify(applied), family.heal(applied)])
+  yield* faults.awaitProcesses(family, hit)
+  const origin = due.scope.originOf(due.step)
+  return yield* faults.inject({
+    origin,
+    text: actionText(action),
+    family,
+    label,
+    applied,
+    plannedNs: due.dueNs,
+    waitedNs,
+    flapNs: action.flapNs,
+  })
+}
+
+function faultOfAction(
+  { host }: Stage,
+  family: FaultFamily,
+  action: FaultAction,
+  [from = [], to = []]: Chosen['sides'],
+  random: Random,
+  place: Place | undefined,
+): Fault {
+  if (action.do === 'cut') {
+    if (from.every((sender) => to.every((receiver) => receiver === sender)))
+      throw new Mistake(`both sides of the cut are ${from.join(', ')}`)
+    return { type: family.type, target: 'all', parameters: { from, to, oneWay: action.isOneWay } }
+  }
+  const aim =
+    action.was === undefined ? { target: targetFor(family, from.length, host.nodes.length) } : targetNamed(action.was)
+  return faultOf(family, aim, action.parameters, random, place)
+}
+
+/** A family refuses a parameter only when it is asked for its steps. That is a mistake of the step, which has a place. */
+function tryFamily(ask: () => unknown): void {
+  try {
+    ask()
+  } catch (error) {
+    throw error instanceof HarnessError ? new Mistake(error.message, error.hint) : error
+  }
+}
+
+/** Keeps the fault in force, or flaps it, until its time is over, and then heals it. */
+export function* last({ faults, bell, isOver }: Stage, fault: ActiveFault, forNs: number): Task {
+  const endNs = fault.beganNs + forNs
+  if (fault.flapNs !== undefined) yield* faults.flap(fault, fault.flapNs, endNs, isOver)
+  yield* bell.until(() => isOver() || isEnding(fault), endNs)
+  if (!isOver()) yield* faults.heal(fault, { origin: fault.origin, plannedNs: endNs, isOver })
+}
+
+/** Heals the faults side by side, so that a slow restart does not hold up the end of a partition. Returns their nodes. */
+export function* heal(stage: Stage, what: NodeChoice, { step, scope, dueNs }: Due): Task<readonly string[]> {
+  const { host, faults, isOver } = stage
+  if (isOver()) return []
+  const context = contextOf(stage, scope, yield* leaderFor(stage, what, scope))
+  const own = faults.active.filter(({ origin }) => origin.plan === scope.plan.name)
+  const meant = new Set(faultsMeant(stage, what, own, { ...context, names: scope }))
+  const healing = new Group(host)
+  for (const fault of own)
+    if (meant.has(fault)) healing.spawn(faults.heal(fault, { origin: scope.originOf(step), plannedNs: dueNs, isOver }))
+  yield* healing.join()
+  return host.nodes.filter((node) => [...meant].some(({ hit }) => hit.includes(node)))
+}
+
+function faultsMeant(
+  stage: Stage,
+  what: NodeChoice,
+  own: readonly ActiveFault[],
+  context: ChoiceContext & { names: Scope },
+): readonly ActiveFault[] {
+  const on = (nodes: readonly string[] = []) => own.filter(({ hit }) => hit.some((node) => nodes.includes(node)))
+  if (typeof what !== 'string')
+    return 'role' in what
+      ? on(chooseNodes(what, context))
+      : what.flatMap((each) => faultsMeant(stage, each, own, context))
+  const named = context.names.named(what)?.faults ?? []
+  if (named.length > 0) return own.filter(({ label }) => named.includes(label.fault))
+  if (what === 'all') return own
+  if (context.names.get(what) === undefined && stage.family(what) !== undefined)
+    return own.filter(({ label }) => label.family === what)
+  return on(candidatesOf(what, context))
+}

@@ -1,0 +1,44 @@
+/** Turns a step's verb, nodes and parameters into the fault that its family understands. */
+import type { FaultFamily } from '../../contracts/nemesis.ts'
+import { EVERY_TARGET, type Fault, type Target } from '../../core/faults/fault.ts'
+import { completeParameters } from '../../core/plan/parameters.ts'
+import type { Place } from '../../core/plan/step.ts'
+import type { Random } from '../../core/random.ts'
+import { Mistake } from './mistake.ts'
+
+/** Returns the target and role that `was` names. A word that is no target is a role, as in `kill:worker`. */
+export function targetNamed(was: string): Pick<Fault, 'target' | 'role'> {
+  const target = EVERY_TARGET.find((each) => each === was)
+  return target === undefined ? { target: 'one', role: was } : { target }
+}
+
+/**
+ * Returns the first of the family's targets that may mean `count` of the cluster's nodes. It depends only on that count, so that a
+ * written plan gives the family the same fault. Throws Mistake if the family cannot hit so many.
+ */
+export function targetFor({ type, targets, minNodes = 1 }: FaultFamily, count: number, nodes: number): Target {
+  if (nodes < minNodes) throw new Mistake(`'${type}' needs at least ${minNodes} nodes, and the cluster has ${nodes}`)
+  const fits: { readonly [target in Target]: boolean } = {
+    all: count === nodes,
+    one: count === 1,
+    leader: count === 1,
+    follower: count === 1,
+    minority: 2 * count < nodes,
+    majority: 2 * count >= nodes && count < nodes,
+  }
+  const target = (Object.keys(fits) as Target[]).find((each) => fits[each] && targets.includes(each))
+  if (target !== undefined) return target
+  throw new Mistake(`'${type}' cannot hit ${count} of ${nodes} nodes`, `It can hit: ${targets.join(', ')}.`)
+}
+
+/** A parameter that the step does not give has the family's default for plans, or else is drawn. */
+export function faultOf(
+  family: FaultFamily,
+  aim: Pick<Fault, 'target' | 'role'>,
+  given: Fault['parameters'],
+  random: Random,
+  place?: Place,
+): Fault {
+  const drawn = family.plan(random, aim.target)
+  return { ...drawn, ...aim, parameters: completeParameters(family, given, drawn.parameters, place) }
+}

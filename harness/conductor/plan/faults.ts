@@ -1,0 +1,239 @@
+/**
+ * Keeps the faults that plans have put in force. It injects, flaps and heals them, and measures them in the background, so that a
+ * measurement delays only the heal of its own fault.
+ */
+import type { AppliedFault, FaultFamily } from '../../contracts/nemesis.ts'
+import { nodesHit } from '../../contracts/nodes-hit.ts'
+import type { PortStep } from '../../contracts/ports.ts'
+import type { Host, Task } from '../ask.ts'
+import {
+  appliedDetail,
+  type FaultLabel,
+  isConfirmed,
+  type Measured,
+  measureAll,
+  performAll,
+  recordMeasured,
+  recordOf,
+} from '../fault-steps.ts'
+import type { Origin } from './scope.ts'
+import type { StepLog } from './step-log.ts'
+import { type Bell, Group } from './waiting.ts'
+
+/** A fault that a step asks for, with its nodes and parameters resolved. */
+export type Injection = {
+  readonly origin: Origin
+  readonly text: string
+  readonly family: FaultFamily
+  readonly label: FaultLabel
+  readonly applied: AppliedFault
+  readonly plannedNs: number
+  readonly waitedNs: number
+  readonly flapNs: number | undefined
+}
+
+export type ActiveFault = Injection & {
+  /** The nodes that the fault's steps really hit. */
+  readonly hit: readonly string[]
+  readonly beganNs: number
+  /** The fault cannot end before this time, because its own steps wait until then. */
+  earliestEndNs: number
+  /** `acting` means that one of its steps is under way. */
+  state: 'acting' | 'measuring' | 'steady' | 'healing' | 'healed'
+  isConfirmed: boolean
+  countFlaps?: ReturnType<StepLog['add']>
+}
+
+/** A measurement that another step disturbed is repeated, up to this many times in all. */
+const MEASUREMENTS_MAX = 4
+
+export class PlanFaults {
+  readonly #host: Host
+  readonly #log: StepLog
+  readonly #bell: Bell
+  readonly #measurements: Group
+  readonly #active = new Set<ActiveFault>()
+  #count = 0
+  /** These count the actions that have begun and ended, which tells whether the cluster changed during a measurement. */
+  readonly #actions = { begun: 0, ended: 0 }
+
+  /** `bell` rings whenever a fault changes its state. */
+  constructor(host: Host, log: StepLog, bell: Bell) {
+    this.#host = host
+    this.#log = log
+    this.#bell = bell
+    this.#measurements = new Group(host)
+  }
+
+  /** The faults in force, in the order in which they began. */
+  get active(): readonly ActiveFault[] {
+    return [...this.#active]
+  }
+
+  nextFault(): number {
+    return this.#count++
+  }
+
+  *measured(): Task {
+    yield* this.#measurements.join()
+  }
+
+  /** A kill would make the measurement of a pause on the same node fail, so it lets that measurement finish. */
+  *awaitProcesses(family: FaultFamily, nodes: readonly string[]): Task {
+    const isInTheWay = (other: ActiveFault): boolean =>
+      other.state === 'measuring' &&
+      other.family.needs.includes('process') &&
+      other.hit.some((node) => nodes.includes(node))
+    if (family.needs.includes('process')) yield* this.#bell.until(() => !this.active.some(isInTheWay))
+  }
+
+  /** Returns when the fault is in force. The caller must have its turn. */
+  *inject(injection: Injection): Task<ActiveFault> {
+    const { origin, text, family, label, applied, plannedNs, waitedNs, flapNs } = injection
+    const steps = family.apply(applied)
+    const hit = nodesHit(steps, applied.hit, applied.nodes, family.type)
+    const beganNs = this.#host.nowNs()
+    const fault: ActiveFault = {
+      ...injection,
+      hit,
+      beganNs,
+      earliestEndNs: beganNs,
+      state: 'acting',
+      isConfirmed: false,
+    }
+    this.#active.add(fault)
+    yield recordOf(label, 'planned', [], applied.fault.parameters)
+    const measured = yield* this.#act(performAll(steps))
+    const doneNs = this.#host.nowNs()
+    const detail = appliedDetail(steps, beganNs, applied.hit, hit)
+    if (detail?.['beganNs'] !== undefined) fault.earliestEndNs = doneNs
+    yield recordOf(label, 'applied', hit, flapNs === undefined ? detail : { ...detail, flapNs })
+    const waited = waitedNs > 0 && { waitedNs }
+    fault.countFlaps = this.#log.add(origin, {
+      did: 'inject',
+      text,
+      nodes: hit,
+      fault: label.fault,
+      plannedNs,
+      ...waited,
+      beganNs,
+      doneNs,
+    })
+    fault.state = 'measuring'
+    this.#measurements.spawn(this.#confirm(fault, measured))
+    return fault
+  }
+
+  /**
+   * Heals and injects the fault in turn until `endNs`, or until `isOver` holds or another step heals it. The times count from the
+   * fault's start, so one slow step does not shift the rest.
+   */
+  *flap(fault: ActiveFault, flapNs: number, endNs: number, isOver: () => boolean): Task {
+    const { family, applied, origin, text } = fault
+    const hasEnded = (): boolean => isOver() || isEnding(fault) || this.#host.nowNs() >= endNs
+    const flaps = { count: 1, confirmed: 0 }
+    const measuring = new Group(this.#host)
+    let isOnTime = true
+    yield* this.#bell.until(() => fault.state !== 'measuring')
+    flaps.confirmed += Number(fault.isConfirmed)
+    for (let turn = 1; fault.beganNs + turn * flapNs < endNs; turn++) {
+      const dueNs = fault.beganNs + turn * flapNs
+      if (yield* this.#bell.until(hasEnded, dueNs)) break
+      yield { ask: 'turn' }
+      if (hasEnded()) break
+      if (isOnTime) isOnTime = this.#log.checkTime(origin, `a flap of '${text}'`, this.#host.nowNs(), dueNs)
+      const isOn = turn % 2 === 0
+      fault.state = 'acting'
+      yield* this.#act(performAll(isOn ? family.apply(applied) : this.#healSteps(fault)))
+      this.#set(fault, 'steady')
+      flaps.count += Number(isOn)
+      if (isOn && measuring.isIdle) measuring.spawn(this.#countFlap(fault, flaps))
+    }
+    this.#measurements.spawn(this.#endFlaps(fault, measuring, flaps))
+  }
+
+  /** Heals the fault unless another step has. `step` is absent for the heal at the end of the run. */
+  *heal(fault: ActiveFault, step?: { readonly origin: Origin; readonly plannedNs: number; isOver(): boolean }): Task {
+    const isBusy = (): boolean => fault.state === 'acting' || fault.state === 'measuring'
+    do {
+      yield* this.#bell.until(() => !isBusy())
+      if (step !== undefined && !isEnding(fault)) yield { ask: 'turn' }
+    } while (isBusy())
+    if (step?.isOver() === true) return
+    if (isEnding(fault)) {
+      yield* this.#bell.until(() => fault.state === 'healed')
+      return
+    }
+    const beganNs = this.#host.nowNs()
+    this.#set(fault, 'healing')
+    yield* this.#act(performAll(this.#healSteps(fault)))
+    const { label, hit: nodes, earliestEndNs } = fault
+    this.#active.delete(fault)
+    yield recordOf(label, 'healed', nodes)
+    if (step !== undefined) {
+      const times = { plannedNs: Math.max(step.plannedNs, earliestEndNs), beganNs, doneNs: this.#host.nowNs() }
+      this.#log.add(step.origin, { did: 'heal', text: `heal ${label.family}`, nodes, fault: label.fault, ...times })
+    }
+    this.#set(fault, 'healed')
+  }
+
+  #set(fault: ActiveFault, state: ActiveFault['state']): void {
+    fault.state = state
+    this.#bell.ring()
+  }
+
+  /** A process has no count of the faults on it, so a node stays dead or paused until the last such fault ends. */
+  #healSteps(fault: ActiveFault): readonly PortStep[] {
+    const others = this.active.filter((other) => other !== fault && other.family === fault.family && !isEnding(other))
+    const held = others.flatMap(({ hit }) => hit)
+    return fault.family.heal(fault.applied).flatMap((step): readonly PortStep[] => {
+      if (step.port !== 'process') return [step]
+      const nodes = step.nodes.filter((node) => !held.includes(node))
+      return nodes.length === 0 ? [] : [{ ...step, nodes }]
+    })
+  }
+
+  *#act<Result>(action: Task<Result>): Task<Result> {
+    this.#actions.begun += 1
+    const result = yield* action
+    this.#actions.ended += 1
+    return result
+  }
+
+  /** `isDisturbed` is true if some action overlapped the measurement. */
+  *#measure({ family, applied }: ActiveFault): Task<{ readonly measured: Measured; readonly isDisturbed: boolean }> {
+    const { ended } = this.#actions
+    const measured = yield* measureAll(family, applied)
+    return { measured, isDisturbed: this.#actions.begun > ended }
+  }
+
+  *#confirm(fault: ActiveFault, during: Measured): Task {
+    let last = yield* this.#measure(fault)
+    for (let count = 1; count < MEASUREMENTS_MAX && last.isDisturbed && !isConfirmed(last.measured); count++)
+      last = yield* this.#measure(fault)
+    const measured = [...during, ...last.measured]
+    yield recordMeasured(fault.label, fault.hit, measured)
+    fault.isConfirmed = isConfirmed(measured)
+    if (!fault.isConfirmed)
+      this.#log.doubt(
+        fault.origin,
+        `no measurement confirmed '${fault.text}' on ${fault.hit.join(', ')}`,
+        'The table of faults shows what was measured.',
+      )
+    this.#set(fault, 'steady')
+  }
+
+  *#countFlap(fault: ActiveFault, flaps: { confirmed: number }): Task {
+    const { measured } = yield* this.#measure(fault)
+    flaps.confirmed += Number(isConfirmed(measured))
+  }
+
+  *#endFlaps(fault: ActiveFault, measuring: Group, flaps: { count: number; confirmed: number }): Task {
+    yield* measuring.join()
+    fault.countFlaps?.(flaps)
+  }
+}
+
+export function isEnding({ state }: ActiveFault): boolean {
+  return state === 'healing' || state === 'healed'
+}

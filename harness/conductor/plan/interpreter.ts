@@ -1,0 +1,335 @@
+/**
+ * Interprets the steps of plans and directed scenarios. It decides when each action is due: in sequence, side by side, in rounds, or
+ * upon an event. actions.ts carries the actions out. Every method that executes a step returns undefined if the step failed, after
+ * the reason has been noted in the log.
+ */
+import { HarnessError, messageOf, PluginError } from '../../core/errors.ts'
+import {
+  type Body,
+  IT,
+  NODE_WORDS,
+  type PlanScript,
+  type PlanStep,
+  STEPS_MAX,
+  type StepAnswer,
+  type StepOutcome,
+  type Trigger,
+  WITHIN_NS,
+} from '../../core/plan/step.ts'
+import { triggerText } from '../../core/plan/text.ts'
+import type { Task } from '../ask.ts'
+import { choose, contextOf, type Due, heal, inject, last, type Stage } from './actions.ts'
+import { Missed, Mistake, RunEnded } from './mistake.ts'
+import { candidatesOf, needsLeader } from './node-choice.ts'
+import type { Scope } from './scope.ts'
+import { type StepLog, seconds } from './step-log.ts'
+import type { EventSource, Fired } from './triggers.ts'
+import { Group } from './waiting.ts'
+
+type Done = Task<StepOutcome | undefined>
+
+/** A rehearsal executes only this many rounds of a step whose number of rounds depends on the run. */
+const ROUNDS_REHEARSED = 2
+/** A round that takes less time than this has no pause in it, and must not repeat without a count. */
+const ROUND_MIN_NS = 1_000_000
+
+export class Interpreter {
+  /** The steps that run in the background and that the end of the plans waits for. */
+  readonly background: Group
+  /** The steps that repeat until the run ends, and whatever they start. */
+  readonly endless: Group
+  hasEndlessStep = false
+  readonly #stage: Stage
+  readonly #events: EventSource
+  readonly #log: StepLog
+  readonly #isRehearsal: boolean
+  #stepCount = 0
+
+  constructor(stage: Stage, events: EventSource, log: StepLog, isRehearsal: boolean) {
+    this.#stage = stage
+    this.#events = events
+    this.#log = log
+    this.#isRehearsal = isRehearsal
+    this.background = new Group(stage.host)
+    this.endless = new Group(stage.host)
+  }
+
+  /** Executes a list of steps or a script in sequence, and returns the outcome of its last step. */
+  *body(body: Body, scope: Scope): Done {
+    let outcome: StepOutcome | undefined = this.#outcome(scope.get(IT) ?? [])
+    if (typeof body === 'function') return yield* this.#script(body, scope, outcome)
+    const lasting = new Group(this.#stage.host)
+    for (const [i, step] of body.entries()) {
+      // A step with `at` keeps its time, so it does not wait until the fault before it has lasted its `for`.
+      outcome = yield* this.step(step, scope, body[i + 1]?.atNs === undefined ? undefined : lasting)
+      if (outcome === undefined) break
+    }
+    yield* lasting.join()
+    return outcome
+  }
+
+  /** If `lasting` is given, the step returns as soon as its fault is in force, and heals it in that group. */
+  *step(step: PlanStep, scope: Scope, lasting?: Group): Done {
+    const isEndless = step.times === 'forever'
+    if (step.isBackground !== true && !isEndless)
+      return yield* this.#noting(step, scope, this.#timed(step, scope, lasting))
+    this.hasEndlessStep ||= isEndless
+    const branch = scope.branch(step)
+    const group = branch.isEndless ? this.endless : this.background
+    // A fault that is due now begins before the next step, which may then use its name.
+    if (isImmediateFault(step)) return yield* this.#noting(step, scope, this.#timed(step, scope, group))
+    group.spawn(ignoring(this.#noting(step, branch, this.#timed(step, branch))))
+    return this.#outcome([])
+  }
+
+  *#script(body: Body & ((event: StepOutcome) => PlanScript), scope: Scope, event: StepOutcome): Done {
+    const script = ofUser(scope, () => body(event))
+    let outcome: StepOutcome | undefined = event
+    while (outcome !== undefined) {
+      const answer: StepAnswer = { timeNs: this.#stage.host.nowNs(), outcome }
+      const { done, value: command } = ofUser(scope, () => script.next(answer))
+      if (done === true) break
+      if (command?.do !== 'step')
+        throw planThrew(scope, 'it yielded something that is no step. Call each verb with `yield*`')
+      outcome = yield* this.step(command.step, scope)
+    }
+    return outcome
+  }
+
+  *#noting(step: PlanStep, scope: Scope, task: Done): Done {
+    try {
+      return yield* task
+    } catch (error) {
+      if (!(error instanceof Missed)) throw error
+      if (!(error instanceof RunEnded && scope.isEndless))
+        this.#log.doubt(scope.originOf(step), error.message, error.hint)
+      return undefined
+    }
+  }
+
+  *#timed(step: PlanStep, scope: Scope, lasting?: Group): Done {
+    const { host } = this.#stage
+    const { atNs, afterNs = 0, when } = step
+    const reachedNs = host.nowNs()
+    if (atNs !== undefined && this.#isRehearsal && reachedNs > atNs && step.toleranceNs === undefined)
+      throw new Mistake(
+        `the step is due at ${seconds(atNs)}, but the steps before it last until ${seconds(reachedNs)}`,
+        '`at` counts from the start of the run. Use `after` for a delay, or `background: true` on the step before.',
+      )
+    if (when !== undefined) return yield* this.#reacting(step, when, scope)
+    const dueNs = (atNs ?? reachedNs) + afterNs
+    const isOnce = step.times === undefined && step.duringNs === undefined
+    return yield* isOnce ? this.#round({ step, scope, dueNs }, lasting) : this.#repeating(step, scope, dueNs)
+  }
+
+  *#repeating(step: PlanStep, scope: Scope, firstNs: number): Done {
+    const { host, isOver } = this.#stage
+    const { times, duringNs = Number.POSITIVE_INFINITY, everyNs } = step
+    const isCounted = typeof times === 'number'
+    const rounds = isCounted
+      ? times
+      : this.#isRehearsal && times === 'forever'
+        ? ROUNDS_REHEARSED
+        : Number.POSITIVE_INFINITY
+    let outcome: StepOutcome | undefined
+    for (let round = 0, dueNs = firstNs; round < rounds && dueNs < firstNs + duringNs; round++) {
+      outcome = yield* this.#round({ step, scope, dueNs })
+      if (outcome === undefined || (scope.isEndless && isOver())) break
+      if (
+        this.#isRehearsal &&
+        !isCounted &&
+        everyNs === undefined &&
+        host.nowNs() - dueNs < ROUND_MIN_NS &&
+        step.action.do !== 'steps'
+      )
+        throw new Mistake('the step repeats without a pause', 'Add `for` or `every`.')
+      dueNs = everyNs === undefined ? host.nowNs() : firstNs + (round + 1) * everyNs
+    }
+    return outcome
+  }
+
+  /** Each event begins a round at once, so that an election during a pause of the last leader is answered on time. */
+  *#reacting(step: PlanStep, trigger: Trigger, scope: Scope): Done {
+    const { host, bell, isOver } = this.#stage
+    const { atNs = 0, afterNs = 0, times, duringNs } = step
+    if (trigger.on === 'new-leader' && !this.#stage.hasLeader)
+      throw new Mistake('this system does not say which node leads')
+    this.#events.arm(trigger)
+    yield* bell.until(isOver, atNs)
+    const reachedNs = host.nowNs()
+    const needed = typeof times === 'number' && duringNs === undefined ? times : 1
+    const most =
+      typeof times === 'number'
+        ? times
+        : (times ?? duringNs) === undefined || this.#isRehearsal
+          ? 1
+          : Number.POSITIVE_INFINITY
+    const lastNs = reachedNs + (duringNs ?? Number.POSITIVE_INFINITY)
+    const rounds = new Branches(this.#stage, scope)
+    let count = 0
+    for (; count < most && !rounds.hasFailed; count++) {
+      const isOpenEnded = times === 'forever' || duringNs !== undefined
+      const withinNs = count >= needed ? undefined : (step.withinNs ?? (isOpenEnded ? duringNs : WITHIN_NS))
+      const event = yield* this.#nextEvent(
+        step,
+        trigger,
+        scope,
+        Math.min(lastNs, host.nowNs() + (withinNs ?? Number.POSITIVE_INFINITY)),
+      )
+      if (event === undefined && count < needed)
+        throw neverFired(trigger, count, needed, isOver() ? undefined : withinNs)
+      if (event === undefined) break
+      scope.setIt(event.node)
+      const branch = scope.branch(step)
+      branch.setIt(event.node)
+      rounds.spawn(
+        branch,
+        this.#noting(
+          step,
+          branch,
+          this.#round({ step, scope: branch, dueNs: Math.max(event.timeNs + afterNs, reachedNs) }),
+        ),
+      )
+    }
+    if (duringNs !== undefined && count >= most && this.#isRehearsal && times === undefined)
+      yield* bell.until(isOver, lastNs)
+    return yield* rounds.join()
+  }
+
+  *#nextEvent(step: PlanStep, trigger: Trigger, scope: Scope, untilNs: number): Task<Fired | undefined> {
+    const { host, bell, isOver } = this.#stage
+    const words = 'nodes' in trigger ? trigger.nodes : undefined
+    if (needsLeader(words, scope))
+      throw new Mistake('a trigger cannot follow a leader or a follower', 'Name the node first with `choose` and `as`.')
+    const nodes = words?.flatMap((word) => candidatesOf(word, contextOf(this.#stage, scope)))
+    const wanted = { trigger, used: scope.used, sinceNs: step.atNs ?? 0, nodes }
+    let event: Fired | undefined
+    const hasCome = (): boolean => {
+      if (!isOver()) event ??= this.#events.next(wanted)
+      return event !== undefined || isOver()
+    }
+    yield* bell.until(hasCome, untilNs)
+    if (event === undefined) return undefined
+    const times = { plannedNs: event.timeNs, beganNs: host.nowNs(), doneNs: host.nowNs() }
+    this.#log.add(scope.originOf(step), { did: 'trigger', text: triggerText(trigger), nodes: [event.node], ...times })
+    return event
+  }
+
+  *#round(due: Due, lasting?: Group): Done {
+    const stage = this.#stage
+    const { step, scope, dueNs } = due
+    const { action } = step
+    this.#stepCount += 1
+    if (this.#stepCount > STEPS_MAX)
+      throw new Mistake(
+        `the plan has more than ${STEPS_MAX} steps`,
+        'Put a pause into its loop. To repeat until the run ends, use `times: forever`.',
+      )
+    yield* stage.bell.until(stage.isOver, dueNs + (action.do === 'wait' ? action.ns : 0))
+    switch (action.do) {
+      case 'wait':
+        if (step.atNs !== undefined && !stage.isOver())
+          this.#log.checkTime(scope.originOf(step), 'the step', stage.host.nowNs() - action.ns, dueNs)
+        return this.#named(due, step.when === undefined ? [] : (scope.get(IT) ?? []))
+      case 'choose':
+        return this.#named(due, (yield* choose(stage, [action.nodes], due)).sides.flat())
+      case 'heal':
+        return this.#named(due, yield* heal(stage, action.what, due))
+      case 'steps': {
+        const branches = new Branches(stage, scope)
+        for (const body of action.bodies) {
+          const branch = scope.branch(step)
+          branches.spawn(branch, this.body(body, branch))
+        }
+        const outcome = yield* branches.join()
+        return outcome && this.#named(due, outcome.nodes)
+      }
+      default: {
+        const fault = yield* inject(stage, action, due)
+        const outcome = this.#named(due, fault?.applied.hit ?? [], fault?.label.fault)
+        if (fault === undefined || action.forNs === undefined) return outcome
+        if (lasting === undefined) yield* last(stage, fault, action.forNs)
+        else lasting.spawn(last(stage, fault, action.forNs))
+        return outcome
+      }
+    }
+  }
+
+  #named({ step: { as: name }, scope }: Due, nodes: readonly string[], fault?: number): StepOutcome {
+    if (name === undefined) return this.#outcome(nodes)
+    if ([...this.#stage.host.nodes, ...NODE_WORDS, IT].includes(name))
+      throw new Mistake(`'${name}' already names nodes`, 'Give `as` another name.')
+    scope.name(name, nodes, fault)
+    return this.#outcome(nodes)
+  }
+
+  #outcome(nodes: readonly string[]): StepOutcome {
+    return { node: nodes[0] ?? '', nodes, timeNs: this.#stage.host.nowNs() }
+  }
+}
+
+/** The parts of one step that run side by side. The step fails if one of them does. */
+class Branches {
+  hasFailed = false
+  readonly #stage: Stage
+  readonly #scope: Scope
+  readonly #group: Group
+  readonly #nodes = new Set<string>()
+
+  constructor(stage: Stage, scope: Scope) {
+    this.#stage = stage
+    this.#scope = scope
+    this.#group = new Group(stage.host)
+  }
+
+  spawn(branch: Scope, task: Done): void {
+    this.#group.spawn(this.#run(branch, task))
+  }
+
+  *join(): Done {
+    const { host } = this.#stage
+    yield* this.#group.join()
+    const nodes = host.nodes.filter((node) => this.#nodes.has(node))
+    return this.hasFailed ? undefined : { node: nodes[0] ?? '', nodes, timeNs: host.nowNs() }
+  }
+
+  *#run(branch: Scope, task: Done): Task {
+    const outcome = yield* task
+    this.#scope.merge(branch)
+    this.hasFailed ||= outcome === undefined
+    for (const node of outcome?.nodes ?? []) this.#nodes.add(node)
+  }
+}
+
+function isImmediateFault({ action, atNs, when, afterNs, times, duringNs }: PlanStep): boolean {
+  return (action.do === 'fault' || action.do === 'cut') && (atNs ?? when ?? afterNs ?? times ?? duringNs) === undefined
+}
+
+export function* ignoring(task: Task<unknown>): Task {
+  yield* task
+}
+
+function neverFired(trigger: Trigger, count: number, needed: number, withinNs: number | undefined): Missed {
+  const what =
+    count === 0
+      ? `the trigger '${triggerText(trigger)}' never fired`
+      : `the trigger '${triggerText(trigger)}' fired only ${count} of ${needed} times`
+  return withinNs === undefined
+    ? new Missed(`${what} before the run ended`, 'Give a longer `--time`, or add a step that causes the event.')
+    : new Missed(`${what} in a wait of ${seconds(withinNs)}`, 'Raise `within`, or add a step that causes the event.')
+}
+
+function ofUser<Result>(scope: Scope, code: () => Result): Result {
+  try {
+    return code()
+  } catch (error) {
+    throw error instanceof HarnessError ? error : planThrew(scope, messageOf(error), error)
+  }
+}
+
+function planThrew({ plan }: Scope, why: string, cause?: unknown): PluginError {
+  return new PluginError('PLAN_THREW', `the plan '${plan.name}' failed: ${why}`, {
+    hint: 'A plan runs twice: once against an imaginary cluster, to find mistakes, and then against the real one.',
+    cause,
+  })
+}

@@ -1,0 +1,27 @@
+/** The ways in which a step fails. The interpreter notes a doubt with the place of the step, and leaves out the steps after it. */
+import { unknownName } from '../../core/nearest.ts'
+
+/** The step did not happen in this run, for example because its trigger never fired. */
+export class Missed extends Error {
+  readonly hint: string | undefined
+
+  constructor(message: string, hint?: string) {
+    super(message)
+    this.hint = hint
+  }
+}
+
+/** The step can never work on this cluster. A rehearsal finds that before the cluster starts. */
+export class Mistake extends Missed {}
+
+/** The main phase ended before the step could begin. That is no fault of a step that repeats forever. */
+export class RunEnded extends Missed {
+  constructor(what: string) {
+    super(`the run ended before ${what}`, 'Give a longer `--time`, or none.')
+  }
+}
+
+export function unknownWord(what: string, got: string, valid: readonly string[]): Mistake {
+  const { message, hint } = unknownName('PLAN_MISTAKE', what, got, [...new Set(valid)])
+  return new Mistake(message, hint)
+}

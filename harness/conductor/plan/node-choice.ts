@@ -1,0 +1,138 @@
+/** Resolves the nodes that a step names, at the moment when the step begins. */
+import type { PlannedFault } from '../../core/faults/fault.ts'
+import { IT, NODE_WORDS, type NodeChoice } from '../../core/plan/step.ts'
+import type { Random } from '../../core/random.ts'
+import { nodesWithRole, type Roles, roleNames } from '../../core/roles.ts'
+import { Mistake, unknownWord } from './mistake.ts'
+
+/** The nodes that `as` and `it` have named. */
+export type Names = { get(name: string): readonly string[] | undefined; keys(): Iterable<string> }
+
+export type ClusterShape = { readonly nodes: readonly string[]; readonly roles?: Roles | undefined }
+
+export type ChoiceContext = ClusterShape & {
+  readonly names: Names
+  readonly leader: string | undefined
+  /** A random choice avoids these nodes if it can, since a fault on a node that is already down would test nothing. */
+  readonly faulty: readonly string[]
+  readonly random: Random
+}
+
+/** The candidates of a word, and how many of them it takes. */
+type Pool = { readonly among: readonly string[]; readonly count: number | 'all' }
+
+export function needsLeader(choice: NodeChoice | undefined, names: Names): boolean {
+  if (choice === undefined) return false
+  if (typeof choice === 'string')
+    return names.get(choice) === undefined && ['leader', 'follower', 'followers'].includes(choice)
+  if ('role' in choice) return needsLeader(choice.role, names) || needsLeader(choice.not, names)
+  return choice.some((each) => needsLeader(each, names))
+}
+
+/**
+ * Returns the chosen nodes in the order of the cluster, or undefined if too few nodes have the role now. A choice avoids the nodes
+ * in `taken` if it can. Throws Mistake for an unknown word.
+ */
+export function chooseNodes(
+  choice: NodeChoice,
+  context: ChoiceContext,
+  taken: readonly string[] = [],
+): readonly string[] | undefined {
+  if (typeof choice === 'string') return draw(poolOf(choice, context), context, taken)
+  if ('role' in choice) {
+    const excluded = choice.not === undefined ? [] : chooseNodes(choice.not, context)
+    if (excluded === undefined) return undefined
+    const { among, count } = poolOf(choice.role, context)
+    return draw(
+      { among: among.filter((node) => !excluded.includes(node)), count: choice.count ?? count },
+      context,
+      taken,
+    )
+  }
+  const chosen = new Set<string>()
+  // Fixed choices go first, so that `[one, leader]` is two nodes just as `[leader, one]` is.
+  for (const each of choice.toSorted((a, b) => Number(isDrawn(a, context)) - Number(isDrawn(b, context)))) {
+    const nodes = chooseNodes(each, context, [...taken, ...chosen])
+    if (nodes === undefined) return undefined
+    for (const node of nodes) chosen.add(node)
+  }
+  return context.nodes.filter((node) => chosen.has(node))
+}
+
+/** Returns true if the choice is made at random. */
+export function isDrawn(choice: NodeChoice, context: Pick<ChoiceContext, 'names' | 'nodes'>): boolean {
+  if (typeof choice !== 'string')
+    return 'role' in choice ? isDrawn(choice.role, context) : choice.some((each) => isDrawn(each, context))
+  return context.names.get(choice) === undefined && ![...context.nodes, 'leader', 'followers', 'all'].includes(choice)
+}
+
+/** Returns every node that a word may mean. A heal and a trigger take all of them, where a fault would draw. */
+export function candidatesOf(word: string, context: ChoiceContext): readonly string[] {
+  return poolOf(word, context).among
+}
+
+function poolOf(word: string, { nodes, roles, names, leader, random }: ChoiceContext): Pool {
+  const named = names.get(word)
+  if (named !== undefined) return { among: named, count: 'all' }
+  if (nodes.includes(word)) return { among: [word], count: 'all' }
+  const half = Math.floor(nodes.length / 2)
+  switch (word) {
+    case 'leader':
+      return { among: nodes.filter((node) => node === leader), count: 1 }
+    case 'follower':
+    case 'followers': {
+      // In a cluster with several kinds of node, only those of the leader's kind follow it.
+      const kind = roles?.[nodes.indexOf(leader ?? '')]?.role
+      const peers = leader === undefined ? [] : kind === undefined ? nodes : nodesWithRole(nodes, roles, kind)
+      return { among: peers.filter((node) => node !== leader), count: word === 'follower' ? 1 : 'all' }
+    }
+    case 'one':
+    case 'random':
+      return { among: nodes, count: 1 }
+    case 'minority':
+      if (nodes.length < 3)
+        throw new Mistake(`a cluster of ${nodes.length} has no minority`, 'Use at least three nodes.')
+      return { among: nodes, count: random.integer(1, nodes.length - half - 1) }
+    case 'majority':
+      return { among: nodes, count: half + 1 }
+    case 'all':
+      return { among: nodes, count: 'all' }
+  }
+  if (roleNames(roles).includes(word)) return { among: nodesWithRole(nodes, roles, word), count: 1 }
+  if (word === IT)
+    throw new Mistake("'it' names the node at which a trigger fired, but no trigger comes before it", 'Add `when`.')
+  throw unknownWord('node', word, [...names.keys(), ...nodes, ...roleNames(roles), ...NODE_WORDS])
+}
+
+function draw({ among, count }: Pool, { nodes, faulty, random }: ChoiceContext, taken: readonly string[]) {
+  if (count === 'all') return among.length === 0 ? undefined : among
+  if (among.length < count) return undefined
+  const cost = (node: string): number => (taken.includes(node) ? 2 : 0) + (faulty.includes(node) ? 1 : 0)
+  const drawn = random.shuffle(among).sort((a, b) => cost(a) - cost(b))
+  return nodes.filter((node) => drawn.slice(0, count).includes(node))
+}
+
+/** The history gives this as the target of a plan's faults. The record of the step says how it chose its nodes. */
+export const PLAN_TARGET = 'plan'
+
+/**
+ * Returns the target that a written plan remembers for these nodes if it describes them now, and otherwise `PLAN_TARGET`. The user may
+ * have edited the nodes, and another node may lead.
+ */
+export function trueTarget(
+  { fault: { target, role }, nodes: hit = [] }: Pick<PlannedFault, 'fault' | 'nodes'>,
+  leader: string | undefined,
+  { nodes, roles }: ClusterShape,
+): string {
+  const [first = ''] = hit
+  const isOne = hit.length === 1
+  const holds = {
+    one: isOne && (role === undefined || nodesWithRole(nodes, roles, role).includes(first)),
+    minority: 2 * hit.length < nodes.length,
+    majority: 2 * hit.length > nodes.length,
+    all: hit.length === nodes.length,
+    leader: isOne && first === leader,
+    follower: isOne && leader !== undefined && first !== leader,
+  }
+  return hit.length === 0 || holds[target] ? (role ?? target) : PLAN_TARGET
+}

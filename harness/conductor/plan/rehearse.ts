@@ -1,0 +1,120 @@
+/**
+ * Executes plans against an imaginary cluster, in which every trigger fires and every role is filled at once. That finds mistakes
+ * before a real cluster starts, in TypeScript plans too. It also tells the run which faults and triggers to prepare.
+ */
+import type { FaultFamily } from '../../contracts/nemesis.ts'
+import type { Rehearsal } from '../../contracts/rehearsal.ts'
+import { HarnessError, UsageError } from '../../core/errors.ts'
+import type { FaultPlan, Trigger } from '../../core/plan/step.ts'
+import { nodesWithRole, type Roles } from '../../core/roles.ts'
+import { type HostedCluster, SimHost } from '../sim-host.ts'
+import { PlanRunner } from './runner.ts'
+import { doubtText } from './step-log.ts'
+import type { EventSource } from './triggers.ts'
+
+export type RehearsalSetting = {
+  readonly nodes: readonly string[]
+  readonly roles?: Roles | undefined
+  readonly hasLeader: boolean
+  readonly seed: number
+  /** It may throw or return undefined for a name that is no family. */
+  family(type: string): FaultFamily | undefined
+  /** The length of the run, if something fixes it. A step that cannot begin in that time is a mistake. */
+  readonly timeNs?: number | undefined
+  readonly toleranceNs?: number | undefined
+}
+
+/** Throws UsageError PLAN_MISTAKE for the first step that cannot work, and PluginError PLAN_THREW if a plan's own code throws. */
+export function rehearse(plans: readonly FaultPlan[], setting: RehearsalSetting): Rehearsal {
+  const cluster = new ImaginaryCluster(setting.nodes, setting.roles)
+  const families = new Set(plans.flatMap(({ uses = [] }) => uses))
+  const host = new SimHost(cluster, (family, { phase, nodes }) => {
+    families.add(family)
+    if (phase === 'applied' && DEPOSING.test(family)) cluster.depose(nodes)
+    cluster.isAskedAgain = false
+  })
+  const triggers = new Map<string, Trigger>()
+  const rehearsed: EventSource = {
+    arm: (trigger) => void triggers.set(JSON.stringify(trigger), trigger),
+    next: ({ nodes }) => ({ node: nodes?.[0] ?? cluster.leading, timeNs: cluster.nowNs() }),
+  }
+  const { timeNs = Number.POSITIVE_INFINITY } = setting
+  const runner = new PlanRunner(host, { ...setting, family: (type) => familyOrNone(setting, type), timeNs, rehearsed })
+  runner.start(plans, [])
+  while (runner.log.doubts.length === 0 && cluster.advance());
+  const [doubt] = runner.log.doubts
+  if (doubt !== undefined) {
+    const { hint, origin } = doubt
+    throw new UsageError('PLAN_MISTAKE', doubtText(doubt), {
+      ...(hint && { hint }),
+      facts: { plan: origin.plan, ...origin.place },
+    })
+  }
+  const { log, endedNs = 0, interpreter } = runner
+  return {
+    steps: log.steps,
+    families: [...families],
+    triggers: [...triggers.values()],
+    lengthNs: endedNs,
+    isEndless: interpreter.hasEndlessStep,
+  }
+}
+
+/** The imaginary leader loses its place to these faults, so that the timeline reads like a real one. */
+const DEPOSING = /^(kill|pause|power|partition)$/
+
+function familyOrNone({ family }: RehearsalSetting, type: string): FaultFamily | undefined {
+  try {
+    return family(type)
+  } catch (error) {
+    if (error instanceof HarnessError && error.code === 'UNKNOWN_NEMESIS') return undefined
+    throw error
+  }
+}
+
+class ImaginaryCluster implements HostedCluster {
+  readonly nodes: readonly string[]
+  readonly ports: HostedCluster['ports'] = {
+    names: [],
+    perform: () => {},
+    measure: () => ({ holds: true, detail: null }),
+  }
+  leading: string
+  /** A step that asks again without having acted did not like the answer, and gets another leader. */
+  isAskedAgain = false
+  readonly #voters: readonly string[]
+  readonly #wakes: { readonly timeNs: number; readonly wake: () => void }[] = []
+  #nowNs = 0
+
+  constructor(nodes: readonly string[], roles: Roles | undefined) {
+    this.nodes = nodes
+    this.#voters = roles?.[0] === undefined ? nodes : nodesWithRole(nodes, roles, roles[0].role)
+    this.leading = nodes[0] ?? ''
+  }
+
+  readonly nowNs = (): number => this.#nowNs
+  readonly ready = (): boolean => true
+
+  readonly wakeAt = (timeNs: number, wake: () => void): void => {
+    const later = this.#wakes.findIndex((other) => other.timeNs > timeNs)
+    this.#wakes.splice(later < 0 ? this.#wakes.length : later, 0, { timeNs, wake })
+  }
+
+  readonly leader = (): string => {
+    if (this.isAskedAgain) this.depose([this.leading])
+    this.isAskedAgain = true
+    return this.leading
+  }
+
+  depose(nodes: readonly string[]): void {
+    const voters = this.#voters
+    if (nodes.includes(this.leading)) this.leading = voters[(voters.indexOf(this.leading) + 1) % voters.length] ?? ''
+  }
+
+  advance(): boolean {
+    const next = this.#wakes.shift()
+    this.#nowNs = Math.max(this.#nowNs, next?.timeNs ?? 0)
+    next?.wake()
+    return next !== undefined
+  }
+}

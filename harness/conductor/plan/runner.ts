@@ -1,0 +1,133 @@
+/** Runs the plans of one run beside its clients, and knows when they have ended. */
+import type { FaultFamily } from '../../contracts/nemesis.ts'
+import type { PlannedFault } from '../../core/faults/fault.ts'
+import type { Op } from '../../core/history/op.ts'
+import { type FaultPlan, SETTLE_NS, type Trigger } from '../../core/plan/step.ts'
+import { Random } from '../../core/random.ts'
+import type { Roles } from '../../core/roles.ts'
+import type { Host, Task } from '../ask.ts'
+import type { InForce, PlansBeside } from '../nemesis-script.ts'
+import type { Stage } from './actions.ts'
+import { PlanFaults } from './faults.ts'
+import { Interpreter, ignoring } from './interpreter.ts'
+import { Mistake } from './mistake.ts'
+import { trueTarget } from './node-choice.ts'
+import { Scope } from './scope.ts'
+import { StepLog } from './step-log.ts'
+import { type EventSource, Triggers } from './triggers.ts'
+import { Bell } from './waiting.ts'
+
+export type PlanSetting = {
+  readonly roles?: Roles | undefined
+  readonly hasLeader: boolean
+  readonly seed: number
+  family(type: string): FaultFamily | undefined
+  /** No step begins at this time or later. With `untilPlansEnd`, it is only the least length of the run. */
+  readonly timeNs: number
+  readonly untilPlansEnd?: boolean | undefined
+  /** It replaces the tolerance of every plan and step. */
+  readonly toleranceNs?: number | undefined
+  /** A rehearsal gives its imaginary events here. */
+  readonly rehearsed?: EventSource
+}
+
+/** Creating a runner does nothing to the cluster, and schedules nothing. */
+export class PlanRunner implements PlansBeside {
+  readonly log: StepLog
+  readonly faults: PlanFaults
+  readonly interpreter: Interpreter
+  /** The faults of the random schedule, by their numbers in the history. */
+  readonly scheduled: Map<number, PlannedFault> = new Map()
+  readonly #host: Host
+  readonly #setting: PlanSetting
+  readonly #bell: Bell
+  readonly #triggers: Triggers
+  #isStopped = false
+  #endedNs: number | undefined
+
+  constructor(host: Host, setting: PlanSetting) {
+    const { roles, hasLeader, seed, family, rehearsed } = setting
+    const bell = new Bell(host)
+    this.#host = host
+    this.#setting = setting
+    this.#bell = bell
+    this.log = new StepLog(setting.toleranceNs)
+    this.faults = new PlanFaults(host, this.log, bell)
+    this.#triggers = new Triggers(host, bell, roles, () => this.faults.active)
+    const isOver = (): boolean => this.#isStopped || host.nowNs() >= this.endNs
+    const stage: Stage = {
+      host,
+      roles,
+      hasLeader,
+      random: Random.stream(seed, 'plan'),
+      faults: this.faults,
+      bell,
+      family,
+      isOver,
+    }
+    this.interpreter = new Interpreter(stage, rehearsed ?? this.#triggers, this.log, rehearsed !== undefined)
+  }
+
+  /** The time at which the last plan ended, apart from steps that repeat forever. */
+  get endedNs(): number | undefined {
+    return this.#endedNs
+  }
+
+  /** The end of the main phase, in whole milliseconds. It is infinite while the run waits for a plan to end. */
+  get endNs(): number {
+    const { timeNs, untilPlansEnd } = this.#setting
+    if (untilPlansEnd !== true) return timeNs
+    return Math.max(timeNs, Math.ceil(((this.#endedNs ?? Number.POSITIVE_INFINITY) + SETTLE_NS) / 1e6) * 1e6)
+  }
+
+  /** Arms the triggers that a rehearsal has met, and starts the plans side by side. */
+  start(plans: readonly FaultPlan[], triggers: readonly Trigger[]): void {
+    for (const trigger of triggers) {
+      try {
+        this.#triggers.arm(trigger)
+      } catch (error) {
+        // The step arms its trigger again, and then reports the mistake with its place.
+        if (!(error instanceof Mistake)) throw error
+      }
+    }
+    const { background } = this.interpreter
+    for (const plan of plans) background.spawn(ignoring(this.interpreter.body(plan.body, new Scope(plan))))
+    this.#host.spawn(background.join(), () => {
+      this.#endedNs = this.#host.nowNs()
+    })
+  }
+
+  /** The caller must pass every op of the history. */
+  note(op: Op): void {
+    this.#triggers.note(op)
+  }
+
+  numberOf(planned: PlannedFault): number {
+    const number = this.faults.nextFault()
+    this.scheduled.set(number, planned)
+    return number
+  }
+
+  targetOf(planned: PlannedFault, leader: string | undefined): string {
+    return trueTarget(planned, leader, { nodes: this.#host.nodes, roles: this.#setting.roles })
+  }
+
+  inForce(): readonly InForce[] {
+    return this.faults.active.map(({ applied: { id, fault, hit }, family, beganNs }) => ({
+      planned: { id, atNs: beganNs, durationNs: 0, fault },
+      family,
+      hit,
+    }))
+  }
+
+  /** Lets the actions and measurements that are under way finish. Every step that has not begun is noted as a doubt. */
+  *stop(): Task<ReadonlyMap<number, Task>> {
+    this.#isStopped = true
+    this.#triggers.stop()
+    this.#bell.ring()
+    yield* this.interpreter.background.join()
+    yield* this.interpreter.endless.join()
+    yield* this.faults.measured()
+    return new Map(this.faults.active.map((fault) => [fault.label.fault, this.faults.heal(fault)]))
+  }
+}

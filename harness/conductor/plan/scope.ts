@@ -1,0 +1,72 @@
+/** The state that belongs to one sequence of steps. Steps that run side by side each have a scope of their own. */
+import { type FaultPlan, IT, type Place, type PlanStep } from '../../core/plan/step.ts'
+import type { Names } from './node-choice.ts'
+
+/** The nodes that a name stands for, and the faults that `heal` ends when it is given that name. */
+type Named = { readonly nodes: readonly string[]; readonly faults: readonly number[] }
+
+/** Says which step a record or a doubt is about. */
+export type Origin = {
+  readonly plan: string
+  readonly place: Place | undefined
+  readonly toleranceNs: number | undefined
+}
+
+export type PlanHead = Pick<FaultPlan, 'name' | 'toleranceNs'>
+
+export class Scope implements Names {
+  readonly plan: PlanHead
+  /** True within a step that repeats forever. The end of the run may cut such a step short. */
+  readonly isEndless: boolean
+  /** For each trigger, this counts the events that the steps of this sequence have used or passed over. */
+  readonly used: Map<string, number>
+  readonly #parent: Scope | undefined
+  readonly #toleranceNs: number | undefined
+  readonly #names = new Map<string, Named>()
+
+  constructor(plan: PlanHead, parent?: Scope, step?: PlanStep) {
+    this.plan = plan
+    this.#parent = parent
+    this.isEndless = parent?.isEndless === true || step?.times === 'forever'
+    this.used = new Map(parent?.used)
+    this.#toleranceNs = step?.toleranceNs ?? (parent === undefined ? undefined : parent.#toleranceNs)
+  }
+
+  /** Returns the scope for a part of this step that runs beside other steps. */
+  branch(step: PlanStep): Scope {
+    return new Scope(this.plan, this, step)
+  }
+
+  /** Takes over what a branch has used, so that the next step does not fire on the same events again. */
+  merge(branch: Scope): void {
+    for (const [trigger, count] of branch.used) this.used.set(trigger, Math.max(count, this.used.get(trigger) ?? 0))
+  }
+
+  originOf({ place, toleranceNs = this.#toleranceNs }: PlanStep): Origin {
+    return { plan: this.plan.name, place, toleranceNs: toleranceNs ?? this.plan.toleranceNs }
+  }
+
+  /** Later steps outside this branch see the name too. Rounds that overlap each keep their own meaning of it. */
+  name(name: string, nodes: readonly string[], fault?: number): void {
+    const faults = this.#names.get(name)?.faults ?? []
+    this.#names.set(name, { nodes, faults: fault === undefined ? [] : [...faults, fault] })
+    this.#parent?.name(name, nodes, fault)
+  }
+
+  /** Unlike a name, `it` is not passed outwards, because a trigger in the background would change it under other steps. */
+  setIt(node: string): void {
+    this.#names.set(IT, { nodes: [node], faults: [] })
+  }
+
+  named(name: string): Named | undefined {
+    return this.#names.get(name) ?? this.#parent?.named(name)
+  }
+
+  get(name: string): readonly string[] | undefined {
+    return this.named(name)?.nodes
+  }
+
+  keys(): readonly string[] {
+    return [...this.#names.keys(), ...(this.#parent?.keys() ?? [])]
+  }
+}

@@ -1,0 +1,81 @@
+/** Collects what the steps of the plans did, and the reasons to doubt that the run tested what the plans ask for. */
+import { TOLERANCE_NS } from '../../core/plan/step.ts'
+import { placeText } from '../../core/plan/text.ts'
+import type { StepRecord } from '../../core/results/step-record.ts'
+import type { CheckResult } from '../../core/verdict.ts'
+import type { Origin } from './scope.ts'
+
+export type Doubt = { readonly origin: Origin; readonly sentence: string; readonly hint?: string | undefined }
+
+/** The verdict quotes this many doubts. One late step often makes all later ones late. */
+const DOUBTS_SHOWN = 3
+
+export function seconds(timeNs: number): string {
+  return `${Number((timeNs / 1e9).toFixed(3))} s`
+}
+
+export function doubtText({ origin: { plan, place }, sentence }: Doubt): string {
+  return `${place === undefined ? `plan '${plan}'` : placeText(place)}: ${sentence}`
+}
+
+export class StepLog {
+  readonly #steps: StepRecord[] = []
+  readonly #doubts: Doubt[] = []
+  readonly #toleranceNs: number | undefined
+
+  /** `toleranceNs` replaces the tolerance of every plan and step. */
+  constructor(toleranceNs?: number) {
+    this.#toleranceNs = toleranceNs
+  }
+
+  get steps(): readonly StepRecord[] {
+    return this.#steps.toSorted((a, b) => a.beganNs - b.beganNs)
+  }
+
+  get doubts(): readonly Doubt[] {
+    return this.#doubts
+  }
+
+  /** Returns a function that adds the counts of a flap, which are known only when it has ended. */
+  add(origin: Origin, step: Omit<StepRecord, 'plan' | 'place'>): (flaps: NonNullable<StepRecord['flaps']>) => void {
+    const { plan, place } = origin
+    const record: StepRecord = { plan, ...(place && { place }), ...step }
+    const index = this.#steps.push(record) - 1
+    if (step.did !== 'trigger')
+      this.checkTime(origin, `'${step.text}'`, step.beganNs - (step.waitedNs ?? 0), step.plannedNs)
+    return (flaps) => {
+      this.#steps[index] = { ...record, flaps }
+    }
+  }
+
+  /** Notes a doubt and returns false if `what` began too late. */
+  checkTime(origin: Origin, what: string, beganNs: number, plannedNs: number): boolean {
+    const toleranceNs = this.#toleranceNs ?? origin.toleranceNs ?? TOLERANCE_NS
+    if (beganNs - plannedNs <= toleranceNs) return true
+    const late = `${what} was due at ${seconds(plannedNs)} and began ${seconds(beganNs - plannedNs)} late`
+    this.doubt(
+      origin,
+      `${late}, which is more than the tolerance of ${seconds(toleranceNs)}`,
+      'Give the steps more time, or raise `--tolerance`.',
+    )
+    return false
+  }
+
+  doubt(origin: Origin, sentence: string, hint?: string): void {
+    this.#doubts.push({ origin, sentence, hint })
+  }
+
+  /** A plan finds no anomaly, so its result is valid if every step happened on time, and unknown otherwise. */
+  result(): CheckResult {
+    const common = { checker: 'plan', anomalies: [], stats: { steps: this.#steps.length } }
+    const [first] = this.#doubts
+    if (first === undefined) return { ...common, verdict: 'valid' }
+    const more = this.#doubts.length - DOUBTS_SHOWN
+    const shown = [...this.#doubts.slice(0, DOUBTS_SHOWN).map(doubtText), ...(more > 0 ? [`and ${more} more`] : [])]
+    return {
+      ...common,
+      verdict: 'unknown',
+      reason: `${shown.join('; ')}${first.hint === undefined ? '' : `. ${first.hint}`}`,
+    }
+  }
+}

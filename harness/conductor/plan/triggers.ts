@@ -1,0 +1,159 @@
+/**
+ * Collects the events that the triggers of plans wait for. A trigger is armed before its step is reached, so that an event during
+ * another step is not missed. Each sequence of steps then uses the events in order.
+ */
+import type { Watched } from '../../contracts/watch.ts'
+import { type ClientOp, isClientOp, type Op } from '../../core/history/op.ts'
+import type { Trigger } from '../../core/plan/step.ts'
+import { triggerText } from '../../core/plan/text.ts'
+import { nodesWithRole, type Roles } from '../../core/roles.ts'
+import type { Host, Task } from '../ask.ts'
+import { Mistake } from './mistake.ts'
+import type { Bell } from './waiting.ts'
+
+export type Fired = { readonly node: string; readonly timeNs: number }
+
+/** The events that a waiting step accepts. `used` is its scope's count for each trigger, which `next` advances. */
+export type Wanted = {
+  readonly trigger: Trigger
+  readonly used: Map<string, number>
+  readonly sinceNs: number
+  readonly nodes: readonly string[] | undefined
+}
+
+export interface EventSource {
+  /** Throws Mistake if the cluster cannot report such events. */
+  arm(trigger: Trigger): void
+  /** Returns the next event and marks it as used. It returns undefined if none has come yet. */
+  next(wanted: Wanted): Fired | undefined
+}
+
+/** Returns the nodes and starting times of the faults in force. */
+export type FaultsInForce = () => readonly { readonly hit: readonly string[]; readonly beganNs: number }[]
+
+/** A trigger keeps between this many and twice as many of its latest events. */
+const EVENTS_KEPT = 1_000
+/** The same node counts as a new leader if nobody led for this long in between. A shorter gap may be one lost answer. */
+const LEADERLESS_NS = 500_000_000
+
+type Queue = { readonly trigger: Trigger; readonly events: Fired[]; dropped: number; matches: number }
+
+export class Triggers implements EventSource {
+  readonly #host: Host
+  readonly #bell: Bell
+  readonly #roles: Roles | undefined
+  readonly #inForce: FaultsInForce
+  readonly #queues = new Map<string, Queue>()
+  #leader: string | undefined
+  #isStopped = false
+
+  constructor(host: Host, bell: Bell, roles: Roles | undefined, inForce: FaultsInForce) {
+    this.#host = host
+    this.#bell = bell
+    this.#roles = roles
+    this.#inForce = inForce
+  }
+
+  arm(trigger: Trigger): void {
+    const key = JSON.stringify(trigger)
+    if (this.#queues.has(key)) return
+    const queue: Queue = { trigger, events: [], dropped: 0, matches: 0 }
+    if (trigger.on === 'new-leader') this.#host.spawn(this.#followLeader(queue))
+    else if (trigger.on !== 'operation') {
+      const isWatched = this.#host.watch?.(watchedOf(trigger), ({ node, agoNs = 0 }) =>
+        this.#add(queue, { node, timeNs: Math.max(0, this.#host.nowNs() - Math.round(agoNs)) }),
+      )
+      if (isWatched !== true) throw new Mistake(`this cluster cannot report ${triggerText(trigger)}`)
+    }
+    this.#queues.set(key, queue)
+  }
+
+  stop(): void {
+    this.#isStopped = true
+  }
+
+  /** The caller must pass every op of the history. */
+  note(op: Op): void {
+    if (!isClientOp(op)) return
+    for (const queue of this.#queues.values()) {
+      const { trigger } = queue
+      if (trigger.on !== 'operation' || !matches(op, trigger) || !this.#mayBeAt(op.node ?? '', trigger.nodes)) continue
+      queue.matches += 1
+      if (queue.matches % (trigger.nth ?? 1) === 0) this.#add(queue, { node: op.node ?? '', timeNs: op.time })
+    }
+  }
+
+  next({ trigger, used, sinceNs, nodes }: Wanted): Fired | undefined {
+    const key = JSON.stringify(trigger)
+    const { events = [], dropped = 0 } = this.#queues.get(key) ?? {}
+    const isLeader = trigger.on === 'new-leader'
+    // Only the latest leader can still lead. While nobody does, its event stays unused.
+    if (isLeader && this.#leader === undefined) return undefined
+    const first = Math.max((used.get(key) ?? 0) - dropped, isLeader ? events.length - 1 : 0, 0)
+    for (let i = first; i < events.length; i++) {
+      const event = events[i] as Fired
+      used.set(key, dropped + i + 1)
+      const isWanted = event.timeNs >= sinceNs && nodes?.includes(event.node) !== false
+      if (isWanted && !(isLeader && this.#isOldLeader(event, dropped + i === 0))) return event
+    }
+    return undefined
+  }
+
+  /** A step that follows a fault means the leader that the fault brings about, and not the one that it found. */
+  #isOldLeader({ node, timeNs }: Fired, isFirst: boolean): boolean {
+    return this.#inForce().some(({ hit, beganNs }) => isFirst || (hit.includes(node) && beganNs >= timeNs))
+  }
+
+  /** A word that is neither a node nor a role is a name that a step gives later, so it may mean any node. */
+  #mayBeAt(node: string, words: readonly string[] | undefined): boolean {
+    const { nodes } = this.#host
+    const mayMean = (word: string): boolean => {
+      const meant = nodes.includes(word) ? [word] : nodesWithRole(nodes, this.#roles, word)
+      return meant.length === 0 || meant.includes(node)
+    }
+    return words?.some(mayMean) !== false
+  }
+
+  #add(queue: Queue, event: Fired): void {
+    if (this.#isStopped) return
+    if (queue.events.push(event) >= 2 * EVENTS_KEPT) queue.dropped += queue.events.splice(0, EVENTS_KEPT).length
+    this.#bell.ring()
+  }
+
+  *#followLeader(queue: Queue): Task {
+    const host = this.#host
+    let leaderlessSinceNs: number | undefined
+    while (!this.#isStopped) {
+      const { leader } = yield { ask: 'leader' }
+      const timeNs = host.nowNs()
+      this.#leader = leader
+      if (leader === undefined) leaderlessSinceNs ??= timeNs
+      else {
+        const gapNs = timeNs - (leaderlessSinceNs ?? timeNs)
+        if (leader !== queue.events.at(-1)?.node || gapNs >= LEADERLESS_NS) this.#add(queue, { node: leader, timeNs })
+        else if (leaderlessSinceNs !== undefined) this.#bell.ring()
+        leaderlessSinceNs = undefined
+      }
+      yield { ask: 'park', park: (resume) => host.wakeAt(host.nowNs() + host.leaderPollNs, resume) }
+    }
+  }
+}
+
+function watchedOf(trigger: Exclude<Trigger, { on: 'new-leader' | 'operation' }>): Watched {
+  if (trigger.on === 'message') return trigger
+  if (trigger.on !== 'log') return { on: trigger.on }
+  // With these two flags, a regular expression would remember where its last match ended.
+  return { on: 'log', pattern: new RegExp(trigger.pattern, trigger.flags?.replace(/[gy]/g, '')) }
+}
+
+function matches(
+  op: ClientOp,
+  { f = op.f, type = 'invoke', key = op.key, value }: Trigger & { on: 'operation' },
+): boolean {
+  return (
+    op.type === type &&
+    op.f === f &&
+    op.key === key &&
+    (value === undefined || JSON.stringify(op.value) === JSON.stringify(value))
+  )
+}

@@ -1,0 +1,103 @@
+/** Writes the faults of a finished run as a plan, with their times and the nodes that they hit. */
+import { PLAN_TARGET } from '../conductor/plan/node-choice.ts'
+import type { PlannedFault } from '../core/faults/fault.ts'
+import { type History, NEMESIS } from '../core/history/history.ts'
+import { type FaultOp, isFaultOp, isPhaseOp } from '../core/history/op.ts'
+import type { Json } from '../core/json.ts'
+import type { Action, FaultPlan, PlanStep } from '../core/plan/step.ts'
+import type { RunRecord } from '../core/results/record.ts'
+import type { Scenario } from '../core/scenario.ts'
+
+/** What a run knows beyond its history. A stored run does without the last two. */
+export type Exactly = Pick<RunRecord, 'steps'> & {
+  readonly timeNs?: number | undefined
+  /** Returns the scheduled fault that has this number in the history. Only the simulator repeats its planned times exactly. */
+  scheduled?(fault: number): PlannedFault | undefined
+}
+
+type Ops = { planned: FaultOp; applied?: FaultOp; healed?: FaultOp }
+type Fields = { readonly [name: string]: Json }
+
+/** The plan has one step, whose branches each inject one fault at its time. A fault that the end of the run healed has no `for`. */
+export function writtenPlan(history: History, scenario: Scenario, exactly: Exactly = {}): FaultPlan {
+  const { faults, mainNs } = faultsOfMain(history)
+  // A real cluster repeats no time more exactly than this, and short times are easier to edit.
+  const grainNs = exactly.scheduled === undefined ? 1e6 : 1e3
+  const round = (timeNs: number): number => Math.ceil(timeNs / grainNs) * grainNs
+  const timeNs = exactly.timeNs ?? (scenario.untilPlansEnd === true ? Math.ceil(mainNs / 1e6) : scenario.timeMs) * 1e6
+  const heals = new Map(exactly.steps?.flatMap(({ did, fault, beganNs }) => (did === 'heal' ? [[fault, beganNs]] : [])))
+  const steps = faults.flatMap((ops): PlanStep[] => {
+    const { fault } = ops.planned.value
+    const scheduled = exactly.scheduled?.(fault)
+    const atNs = round(scheduled?.atNs ?? ops.planned.time)
+    const healedNs =
+      scheduled === undefined ? (heals.get(fault) ?? ops.healed?.time) : scheduled.atNs + scheduled.durationNs
+    const { flapNs } = fieldsOf(ops.applied) as { readonly flapNs?: number }
+    const endNs = healedNs ?? (flapNs === undefined ? undefined : timeNs)
+    const lasting = {
+      ...(endNs !== undefined && { forNs: Math.max(round(endNs) - atNs, grainNs) }),
+      ...(flapNs && { flapNs }),
+    }
+    // On a real cluster, a slow fault can hold up the next one until the main phase is over.
+    return atNs < timeNs ? [{ atNs, action: { ...actionOf(ops), ...lasting } }] : []
+  })
+  const body: readonly PlanStep[] =
+    steps.length === 0 ? [] : [{ action: { do: 'steps', bodies: steps.map((step) => [step]) } }]
+  return { name: 'plan', timeNs, body }
+}
+
+/** Returns the comment at the top of a written plan. */
+export function planComment({ seed }: Scenario, isSimulated: boolean): string {
+  return [
+    'These are the faults of one run, each at its own time. To change them, edit a copy of this file and give it to --nemesis.',
+    isSimulated
+      ? `With --seed ${seed} and the other options of that run, the unchanged plan gives the same history.`
+      : 'Another node may lead in the next cluster. To follow the role, write `leader` or `follower` in place of a name.',
+  ].join('\n')
+}
+
+function actionOf({ planned, applied }: Ops): Action & { readonly do: 'fault' | 'cut' } {
+  const parameters = fieldsOf(planned)
+  const { target } = planned.value
+  if (planned.f === 'cut' && target === PLAN_TARGET) {
+    const { from, to, oneWay } = parameters as {
+      readonly from: string[]
+      readonly to: string[]
+      readonly oneWay: boolean
+    }
+    return { do: 'cut', from: choiceOf(from), to: choiceOf(to), isOneWay: oneWay }
+  }
+  const { chosen = applied?.value.nodes ?? [] } = fieldsOf(applied) as { readonly chosen?: readonly string[] }
+  return {
+    do: 'fault',
+    family: planned.f,
+    nodes: choiceOf(chosen),
+    parameters,
+    ...(target !== PLAN_TARGET && { was: target }),
+  }
+}
+
+function choiceOf(nodes: readonly string[]): string | readonly string[] {
+  return nodes.length === 1 ? (nodes[0] as string) : nodes
+}
+
+function fieldsOf(op: FaultOp | undefined): Fields {
+  return (op?.value.detail ?? {}) as Fields
+}
+
+function faultsOfMain(history: History): { readonly faults: readonly Ops[]; readonly mainNs: number } {
+  const faults = new Map<number, Ops>()
+  let mainNs = 0
+  for (let index = 0; index < history.length; index++) {
+    if (history.columns.process[index] !== NEMESIS) continue
+    const op = history.op(index)
+    mainNs = op.time
+    if (isPhaseOp(op) && op.value.phase !== 'main') break
+    if (!isFaultOp(op)) continue
+    const { fault, phase } = op.value
+    const ops = faults.get(fault)
+    if (phase === 'planned') faults.set(fault, { planned: op })
+    else if (ops !== undefined && (phase === 'applied' || phase === 'healed')) ops[phase] = op
+  }
+  return { faults: [...faults.values()], mainNs }
+}
