@@ -200,6 +200,7 @@ export const IMPORT_TABLE: readonly ImportRow[] = [
     may: [
       CORE,
       CONTRACTS,
+      'harness/conductor/plan/',
       'harness/plugins/',
       'harness/run/',
       'harness/runtime/',
