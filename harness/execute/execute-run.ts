@@ -9,9 +9,10 @@ import { faultFamily } from '../../nemesis/index.ts'
 import { systemNamed } from '../../systems/index.ts'
 import { isLocal, type System } from '../contracts/system.ts'
 import { workloadFor } from '../contracts/workload.ts'
-import { replayCommand } from '../core/replay-command.ts'
+import { repeatCommand } from '../core/replay-command.ts'
 import { nodesWithClients } from '../core/roles.ts'
 import type { Scenario } from '../core/scenario.ts'
+import { keepCode } from '../plugins/plugin-files.ts'
 import { keepSigned } from '../plugins/trust.ts'
 import { leaderFactsOf } from '../run/election-of.ts'
 import { statusText } from '../run/progress.ts'
@@ -22,11 +23,14 @@ import { afterFirstHolder } from '../runtime/holders/first-holder.ts'
 import { withHolders } from '../runtime/holders/with-holders.ts'
 import { tryToStart } from '../runtime/sim/cluster.ts'
 import { type RuntimeOptions, removeDeadRuns, startContainers } from '../runtime/start.ts'
-import { possibleFamilies, tryWhatIsNeeded } from '../scenario/possible-families.ts'
+import { rehearsePlans } from '../scenario/check-plans.ts'
+import { possibleFamilies, possiblePart, tryWhatIsNeeded } from '../scenario/possible-families.ts'
 import type { RunPlan } from '../scenario/run-plan.ts'
+import { keepPlanDigest } from '../scenario/stored-plan.ts'
 import { workloadNamed } from '../workloads/index.ts'
 import { withClientChecked } from './check-new-client.ts'
 import { checkersOf, raftLogOf } from './checkers-of-run.ts'
+import { displayPath } from './display-path.ts'
 import { type FinishedRun, withRecheck } from './finished-run.ts'
 import type { Observer } from './observer.ts'
 import { runTraced } from './trace-run.ts'
@@ -38,7 +42,6 @@ import { withImages } from './with-images.ts'
  * suite discards most runs. Rejects as `runScenario` does.
  */
 export async function executeRun(plan: RunPlan, out: string, observer: Observer): Promise<FinishedRun> {
-  const { own, nemeses, plugins } = plan
   const { signal = new AbortController().signal, onBegun, onProgress } = observer
   const { onStep = () => {}, onMessage = onStep, compute = async (work) => work() } = observer
   signal.throwIfAborted()
@@ -48,21 +51,18 @@ export async function executeRun(plan: RunPlan, out: string, observer: Observer)
     await removeDeadRuns(onStep, onMessage)
   const functions = Object.keys(workload.schema)
   const { pinned: scenario, images } = await withImages(system, plan.scenario, functions, { ...observer, onMessage })
-  await tryWhatIsNeeded(
-    system,
-    scenario.nemeses.map(({ family }) => faultFamily(family, own)),
-  )
-  const { families, leftOut } = possibleFamilies(scenario, system, own)
+  const faults = await faultsOf({ ...plan, scenario }, system)
   const watch = scenario.stopOnViolation === true ? watchOf(workload.checkers, runFacts(scenario, workload)) : undefined
   const startedAt = new Date()
   const store = RunStore.create(out, scenario, startedAt)
   const { directory } = store
-  keepSigned(store, { nemeses, plugins })
+  const familyFiles = keepFiles(store, plan)
   onBegun?.(directory)
   const { record, history } = await runTraced(system, {
     scenario,
     workload,
-    families,
+    ...faults,
+    ...(familyFiles.length > 0 && { familyFiles }),
     runtime: withClientChecked(runtimeOf(system, scenario, { directory, signal, onProgress: onStep, images }), {
       system,
       schema: workload.schema,
@@ -77,13 +77,43 @@ export async function executeRun(plan: RunPlan, out: string, observer: Observer)
     ...(watch && { watch }),
     startedAt,
     versions: ownVersions(),
-    leftOut,
-    replay: replayCommand(scenario),
+    replay: repeatCommand(scenario, displayPath(directory)),
     ...monotonicClock(),
     onStatus: (status) => onProgress?.(() => statusText(status)),
     signal,
-  })
+  }).finally(() => keepPlanDigest(store))
   return { record: withRecheck(record, history), history, directory }
+}
+
+/**
+ * Returns the faults that this machine can inject. A random family that it cannot inject is left out, but a plan is
+ * refused, because its other steps would test something else.
+ */
+async function faultsOf(
+  { scenario, own, faultPlans = [], schedule }: RunPlan,
+  system: System,
+): Promise<Pick<RunParts, 'families' | 'leftOut' | 'plans' | 'schedule'>> {
+  const requested = scenario.nemeses.map(({ family }) => faultFamily(family, own))
+  await tryWhatIsNeeded(system, [...requested, ...rehearsePlans(scenario, faultPlans, own).families])
+  // The engine has now been asked what it can do, so this rehearsal may refuse what the first one let pass.
+  const { families: planned, triggers } = rehearsePlans(scenario, faultPlans, own)
+  const { families, leftOut } = possibleFamilies(scenario, system, own)
+  return {
+    families: [...new Set([...families, ...planned])],
+    leftOut,
+    ...(faultPlans.length > 0 && { plans: { plans: faultPlans, triggers } }),
+    ...(schedule && { schedule: possiblePart(schedule, families) }),
+  }
+}
+
+/** Copies the user's files into the run's folder, and returns the copies that its plan.yaml needs for their families. */
+export function keepFiles(
+  store: RunStore,
+  { nemeses, plugins, planFiles = [], familyFiles = [] }: RunPlan,
+): readonly string[] {
+  keepCode(store, 'plans', planFiles)
+  const copies = keepSigned(store, { nemeses, plugins })
+  return [...copies].flatMap(([from, copy]) => (familyFiles.includes(from) ? `./${copy}` : []))
 }
 
 function runtimeOf(system: System, scenario: Scenario, options: RuntimeOptions): RunRuntime {

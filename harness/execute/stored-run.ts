@@ -6,7 +6,7 @@ import { SYSTEMS } from '../../systems/index.ts'
 import { type Budget, DEFAULT_BUDGET, WHITE_BOX_CHECKERS } from '../contracts/checker.ts'
 import { UsageError } from '../core/errors.ts'
 import type { History } from '../core/history/history.ts'
-import { replayCommand } from '../core/replay-command.ts'
+import { repeatCommand } from '../core/replay-command.ts'
 import type { RunRecord } from '../core/results/record.ts'
 import { isScriptRun } from '../run/directed/attempt-files.ts'
 import { insideFacts } from '../run/inside.ts'
@@ -16,6 +16,7 @@ import { readHistoryFile, readRun, type StoredRun } from '../run/store-reader.ts
 import { isKnownWorkload, workloadNamed } from '../workloads/index.ts'
 import { checkersOf, raftLogOf } from './checkers-of-run.ts'
 import { judgeStored } from './directed/stored-attempt.ts'
+import { displayPath } from './display-path.ts'
 
 /** Judges a stored run with this version of ordeal. It uses the checkers in `only`, or else those of the workload. */
 export function judgeAgain(
@@ -36,7 +37,10 @@ export function judgeAgain(
   const results = [...checked, ...seenByTheRun(checked, history, record, only !== undefined)]
   if (record !== undefined) return judge(scenario, history, results, circumstancesOf(record))
   const interrupted = { versions: {}, startedAt: 'unknown', leftOut: ['the run was cut off before its end'] }
-  return judge(scenario, history, results, { ...interrupted, replay: replayCommand(scenario) })
+  return judge(scenario, history, results, {
+    ...interrupted,
+    replay: repeatCommand(scenario, displayPath(run.directory)),
+  })
 }
 
 function mayUseEvidence(checker: string): boolean {

@@ -82,15 +82,38 @@ export async function importPlugin(
   at?: string,
   errors = ERRORS,
 ): Promise<UserCode & { readonly exported: unknown }> {
+  const { module, ...code } = await importModule(path, at, errors)
+  return { ...code, exported: defaultExport(module, path, at ?? fileOf(path), errors) }
+}
+
+export type Module = { readonly [name: string]: unknown }
+
+/** Throws PluginError with the code `errors.noDefault` if the module has no default export. */
+export function defaultExport(module: Module, path: string, file: string, errors: Errors): unknown {
+  if (module['default'] !== undefined) return module['default']
+  throw new PluginError(errors.noDefault, `${path} has no default export`, {
+    hint: errors.hint,
+    facts: { file, exports: Object.keys(module) },
+  })
+}
+
+/** Imports a file as `importPlugin` does, and returns all its exports. */
+export async function importModule(
+  path: string,
+  at: string | undefined,
+  errors: Errors,
+): Promise<UserCode & { readonly module: Module }> {
   hook()
   const file = at ?? fileOf(path)
   // The files of a package are not stored, because its name is enough to find it again.
   const files = new Set(isPluginPath(path) ? [file] : [])
   noted = files
-  let module: { readonly default?: unknown }
+  let module: Module
   try {
     module = await inFolder(dirname(resolve(path)), () => import(pathToFileURL(file).href))
   } catch (cause) {
+    // A mistake in a plan already names its file and line.
+    if (cause instanceof UsageError && cause.code === 'PLAN_MISTAKE') throw cause
     if (cause instanceof PluginError) {
       const { code, message, hint, facts } = cause
       throw new PluginError(code, `${path}: ${message}`, { ...(hint && { hint }), facts: { ...facts, file } })
@@ -102,11 +125,7 @@ export async function importPlugin(
   }
   const code = imported.get(file) ?? [...files].map((each) => ({ path: each, text: readFileSync(each, 'utf8') }))
   imported.set(file, code)
-  if (module.default !== undefined) return { from: path, exported: module.default, files: code }
-  throw new PluginError(errors.noDefault, `${path} has no default export`, {
-    hint: errors.hint,
-    facts: { file, exports: Object.keys(module) },
-  })
+  return { from: path, module, files: code }
 }
 
 /**

@@ -1,7 +1,7 @@
 /**
- * Loads a user's fault families, as in `--nemesis ./mine.ts`. A file's default export is a FaultFamily or an array of
- * them. The families are validated before a run starts, and the results of their functions at every call, so that a bug
- * in them is reported as the plugin's.
+ * Loads a user's fault families and TypeScript plans, as in `--nemesis ./mine.ts`. A file exports plans, or its default
+ * export is a FaultFamily or an array of them. The families are validated before a run starts, and the results of their
+ * functions at every call, so that a bug in them is reported as the plugin's.
  */
 
 import { existsSync } from 'node:fs'
@@ -9,11 +9,12 @@ import { resolve } from 'node:path'
 import * as v from 'valibot'
 import { FAULT_FAMILIES, rememberFile } from '../../nemesis/index.ts'
 import { FAULT_EFFECTS, type FaultFamily } from '../contracts/nemesis.ts'
+import { isPlan, type Plan } from '../contracts/plan.ts'
 import { PORT_NAMES } from '../contracts/ports.ts'
 import { PluginError, UsageError } from '../core/errors.ts'
 import { EVERY_TARGET } from '../core/faults/fault.ts'
 import { nearestName } from '../core/nearest.ts'
-import { importPlugin, isScript } from './import-plugin.ts'
+import { defaultExport, importModule, isScript, type Module } from './import-plugin.ts'
 import { nonEmpty, requireShape } from './shape.ts'
 
 /** The fault families that each of the user's files exports, keyed by the path as the user typed it. */
@@ -22,29 +23,88 @@ export type OwnNemeses = ReadonlyMap<string, readonly FaultFamily[]>
 const ERRORS = {
   notLoaded: 'NEMESIS_NOT_LOADED',
   noDefault: 'NEMESIS_NO_DEFAULT',
-  hint: 'export default { type, summary, needs, targets, plan, apply, verify, heal }',
+  hint: 'export default { type, summary, needs, targets, plan, apply, verify, heal }, or export default plan(...)',
 }
 
-/**
- * Loads the files. `kept` maps a path to a stored copy to load in its place. Rejects with UsageError NEMESIS_FILE or
- * NEMESIS_FILE_MISSING, or with PluginError NEMESIS_NOT_LOADED, NEMESIS_NO_DEFAULT, NEMESIS_SHAPE (which names the
- * field) or NEMESIS_TWICE (if another family has the same name).
- */
-export async function loadOwnNemeses(
-  paths: readonly string[],
-  kept: ReadonlyMap<string, string> = new Map(),
-): Promise<OwnNemeses> {
-  const own = new Map<string, readonly FaultFamily[]>()
-  for (const path of new Set(paths)) {
-    const file = kept.get(path) ?? resolve(path)
-    requireScript(path, file)
-    own.set(path, familiesIn(path, (await importPlugin(path, file, ERRORS)).exported))
+/** The user's files of one run, with the families and the plans that they export. */
+export class FaultFiles {
+  readonly #own = new Map<string, readonly FaultFamily[]>()
+  readonly #kept: ReadonlyMap<string, string>
+  /** The exports by absolute path, so that './mine.ts' and 'mine.ts' count as one file. */
+  readonly #exports = new Map<string, Exports & { readonly file: string }>()
+
+  /** `kept` maps a path to a stored copy to load in its place. */
+  constructor(kept: ReadonlyMap<string, string> = new Map()) {
+    this.#kept = kept
   }
-  // A file that the config has already loaded as a plugin must not count as a duplicate when `--nemesis` names it too.
-  const fresh = [...own].flatMap(([path, families]) => (ofPlugins.has(resolve(path)) ? [] : families))
-  refuseTwice(fresh)
-  for (const [path, families] of own) rememberFile(path, families)
-  return own
+
+  get own(): OwnNemeses {
+    return this.#own
+  }
+
+  get families(): readonly FaultFamily[] {
+    return [...this.#exports.values()].flatMap(({ families }) => families)
+  }
+
+  /** Returns the file that is executed for this path. */
+  fileOf(path: string): string {
+    return this.#kept.get(path) ?? this.#exports.get(resolve(path))?.file ?? resolve(path)
+  }
+
+  /** Returns the plans of a loaded file, by the names of their exports. */
+  plansOf(path: string): Exports['plans'] {
+    return this.#exports.get(resolve(path))?.plans ?? new Map()
+  }
+
+  /**
+   * Loads the files. Rejects with UsageError NEMESIS_FILE or NEMESIS_FILE_MISSING, or with
+   * PluginError NEMESIS_NOT_LOADED, NEMESIS_NO_DEFAULT, NEMESIS_SHAPE (which names the field) or NEMESIS_TWICE (if another
+   * family has the same name).
+   */
+  async load(paths: readonly string[]): Promise<void> {
+    for (const path of paths) {
+      const file = this.fileOf(path)
+      requireScript(path, file)
+      const exports =
+        this.#exports.get(resolve(path)) ?? exportsOf(path, file, (await importModule(path, file, ERRORS)).module)
+      this.#exports.set(resolve(path), { file, ...exports })
+      this.#own.set(path, exports.families)
+    }
+    // A file that the config has already loaded as a plugin must not count as a duplicate when `--nemesis` names it too.
+    refuseTwice([...this.#exports].flatMap(([path, { families }]) => (ofPlugins.has(path) ? [] : families)))
+    for (const [path, families] of this.#own) rememberFile(path, families)
+  }
+}
+
+type Exports = { readonly families: readonly FaultFamily[]; readonly plans: ReadonlyMap<string, Plan> }
+
+/** In a file with a plan, every exported family counts, and so do those that its plans were given. */
+function exportsOf(path: string, file: string, module: Module): Exports {
+  const parts = Object.entries(module).flatMap(([name, value]) =>
+    name === 'default' && Array.isArray(value) ? value.map((part) => [part?.name ?? name, part]) : [[name, value]],
+  ) as readonly (readonly [string, unknown])[]
+  const plans = parts.flatMap(([name, part]) => (isPlan(part) ? [[name, part] as const] : []))
+  if (plans.length === 0)
+    return { families: familiesIn(path, defaultExport(module, path, file, ERRORS)), plans: new Map() }
+  if (new Map(plans).size < plans.length)
+    throw new PluginError('NEMESIS_TWICE', `${path} exports two plans of the same name`, {
+      hint: 'Export each under its own name: export const failover = plan(...)',
+    })
+  const given = [...parts.map(([, part]) => part).filter(isFamily), ...plans.flatMap(([, plan]) => plan.families)]
+  const own = [...new Set(given)].filter((family) => !FAULT_FAMILIES.includes(family as FaultFamily))
+  return { families: own.flatMap((family) => familiesIn(path, family)), plans: new Map(plans) }
+}
+
+export function isFamily(part: unknown): boolean {
+  return typeof part === 'object' && part !== null && ('heal' in part || 'targets' in part)
+}
+
+/** Validates a family that a plan was given as an object. Throws PluginError NEMESIS_SHAPE or NEMESIS_TWICE. */
+export function familyOfPlan(family: FaultFamily, plan: string): FaultFamily {
+  if (FAULT_FAMILIES.includes(family)) return family
+  const checked = familiesIn(`the plan '${plan}'`, family)
+  refuseTwice(checked)
+  return checked[0] as FaultFamily
 }
 
 /** The families that plugins have registered, by the plugin's absolute path. */
@@ -76,7 +136,7 @@ function refuseTwice(fresh: readonly FaultFamily[]): void {
 function requireScript(path: string, file: string): void {
   if (!isScript(path))
     throw new UsageError('NEMESIS_FILE', `'${path}' is no file of JavaScript or TypeScript`, {
-      hint: 'A nemesis of your own is a .ts, .mts, .js or .mjs file; see docs/extend/adding-a-nemesis.md.',
+      hint: 'A nemesis of your own is a .ts, .mts, .js or .mjs file, or a plan in a .yaml or .json file; see docs/extend/adding-a-nemesis.md.',
     })
   if (!existsSync(file)) throw new UsageError('NEMESIS_FILE_MISSING', `there is no file ${file}`, { facts: { file } })
 }
@@ -109,6 +169,7 @@ const familySchema = v.looseObject({
   isInstant: v.optional(v.literal(true)),
   plan: func,
   planLasting: v.optional(func),
+  planDefaults: v.optional(func),
   apply: func,
   verify: func,
   heal: func,
@@ -163,11 +224,12 @@ function guarded(family: FaultFamily, path: string): FaultFamily {
       return answer
     }
   }
-  const { planLasting } = family
+  const { planLasting, planDefaults } = family
   return {
     ...family,
     plan: guard('plan', plannedSchema, family.plan),
     ...(planLasting && { planLasting: guard('planLasting', plannedSchema, planLasting) }),
+    ...(planDefaults && { planDefaults: guard('planDefaults', v.record(v.string(), v.any()), planDefaults) }),
     apply: guard('apply', stepsSchema, family.apply),
     verify: guard('verify', checksSchema, family.verify),
     heal: guard('heal', stepsSchema, family.heal),

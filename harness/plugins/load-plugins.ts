@@ -13,7 +13,7 @@ import { PluginError, UsageError } from '../core/errors.ts'
 import { SCENARIOS } from '../directed/index.ts'
 import { WORKLOADS } from '../workloads/index.ts'
 import { importPlugin, isPluginPath, type UserCode } from './import-plugin.ts'
-import { addFamily } from './load-nemeses.ts'
+import { addFamily, isFamily } from './load-nemeses.ts'
 import { nonEmpty, requireShape } from './shape.ts'
 
 export type LoadedPlugin = UserCode & {
@@ -125,7 +125,32 @@ const KINDS: readonly Kind[] = [
       ),
       functions: v.array(nonEmpty),
       script: func,
-      facts: func,
+      facts: v.optional(func),
+      load: v.optional(
+        v.union([
+          nonEmpty,
+          v.strictObject({
+            workload: nonEmpty,
+            rate: v.optional(v.pipe(v.number(), v.gtValue(0))),
+            concurrency: v.optional(v.pipe(v.number(), v.integer(), v.minValue(1))),
+          }),
+        ]),
+      ),
+      uses: v.optional(
+        v.array(
+          v.union([
+            nonEmpty,
+            v.looseObject({
+              type: nonEmpty,
+              needs: v.array(nonEmpty),
+              plan: func,
+              apply: func,
+              verify: func,
+              heal: func,
+            }),
+          ]),
+        ),
+      ),
     }),
   },
 ]
@@ -198,10 +223,6 @@ export function addParts(given: readonly unknown[], from: string): Omit<LoadedPl
   }
   const namesOf = (what: string) => parts.filter(({ kind }) => kind.what === what).map(({ part }) => part.name)
   return { systems: namesOf('system'), workloads: namesOf('workload'), scenarios: namesOf('scenario') }
-}
-
-function isFamily(part: unknown): boolean {
-  return typeof part === 'object' && part !== null && ('heal' in part || 'targets' in part)
 }
 
 function kindOf(part: unknown, where: string): Kind {

@@ -7,7 +7,7 @@
  *     plugins/2/...      the files of a second plugin
  *
  * Fault families have a separate list, `nemeses.json`, which includes each file's hash. ordeal 0.1.0 writes and reads
- * that format.
+ * that format. TypeScript plans are in that list too. YAML plans are not code, so they have a third list, `plans.json`.
  */
 import { createHash } from 'node:crypto'
 import { existsSync, readFileSync, realpathSync } from 'node:fs'
@@ -18,26 +18,30 @@ import type { RunStore } from '../run/store.ts'
 import type { UserCode } from './import-plugin.ts'
 
 /** The name of both the JSON list and the folder in which a run stores this kind of code. */
-type Kind = 'plugins' | 'nemeses'
+type Kind = 'plugins' | 'nemeses' | 'plans'
 
 const listSchema = v.array(v.strictObject({ from: v.string(), file: v.string(), sha256: v.optional(v.string()) }))
 
-/** Copies the code into the run's folder. It writes nothing if there is no code, and passes on the store's errors. */
+/**
+ * Copies the code into the run's folder, and returns where each main file lies in it. It writes nothing if there is no
+ * code, and passes on the store's errors.
+ */
 export function keepCode(
   store: Pick<RunStore, 'writeJson' | 'writeText'>,
   kind: Kind,
   loaded: readonly UserCode[],
-): void {
+): ReadonlyMap<string, string> {
   const codes = loaded.filter(({ files }) => files.length > 0)
-  if (codes.length === 0) return
+  if (codes.length === 0) return new Map()
   const list = codes.map(({ from, files }, i) => {
     const root = commonFolder(files.map(({ path }) => path))
     const places = files.map(({ path }) => join(kind, i === 0 ? '' : String(i + 1), relative(root, path)))
     for (const [at, { text }] of files.entries()) store.writeText(places[at] as string, text)
-    const hash = kind === 'nemeses' ? { sha256: sha256(files[0]?.text ?? '') } : {}
+    const hash = kind === 'plugins' ? {} : { sha256: sha256(files[0]?.text ?? '') }
     return { from, file: places[0] as string, ...hash }
   })
   store.writeJson(`${kind}.json`, list)
+  return new Map(list.map(({ from, file }) => [from, file]))
 }
 
 /**

@@ -18,15 +18,19 @@ const CODE = ['nemeses', 'nemeses.json', 'plugins', 'plugins.json']
 const SCENARIO = 'scenario.json'
 export const SIGNATURE_FILE = 'code-signature.txt'
 
-/** Stores the user's code in the folder of the run that uses it, and signs it. It passes on the store's errors. */
+/**
+ * Stores the user's code in the folder of the run that uses it, and signs it. It returns where each of `nemeses` lies in
+ * the folder, and passes on the store's errors.
+ */
 export function keepSigned(
   store: Pick<RunStore, 'directory' | 'writeJson' | 'writeText'>,
   { nemeses = [], plugins }: { readonly nemeses?: readonly UserCode[]; readonly plugins: readonly UserCode[] },
-): void {
-  keepCode(store, 'nemeses', nemeses)
+): ReadonlyMap<string, string> {
+  const copies = keepCode(store, 'nemeses', nemeses)
   keepCode(store, 'plugins', plugins)
   const signature = signatureOf(store.directory)
   if (signature !== undefined) store.writeText(SIGNATURE_FILE, `${signature}\n`)
+  return copies
 }
 
 /**
@@ -49,6 +53,23 @@ export function signatureOf(directory: string): string | undefined {
 export function requireTrust(directory: string): void {
   if (isTrusted(directory)) return
   throw notTrusted(directory)
+}
+
+/**
+ * Throws UsageError PLUGINS_NOT_TRUSTED unless the file is among the signed code of the folder. A plan is plain data that
+ * anybody may have written, so it must not be able to have other files executed.
+ */
+export function requireTrustedCode(directory: string, file: string): void {
+  requireTrust(directory)
+  if (existsSync(file) && codeIn(directory).some((code) => realpathSync(code) === realpathSync(file))) return
+  throw new UsageError(
+    'PLUGINS_NOT_TRUSTED',
+    `a plan in ${directory} needs ${file}, which is not code that the run kept`,
+    {
+      hint: 'Read that file. To execute it, add --trust-plugins.',
+      facts: { path: directory, file },
+    },
+  )
 }
 
 function notTrusted(path: string): UsageError {

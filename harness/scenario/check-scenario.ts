@@ -18,21 +18,26 @@ import { optionsOfRun, unsupported, workloadFor } from '../contracts/workload.ts
 import { UsageError } from '../core/errors.ts'
 import { LIMIT_OPTIONS } from '../core/node-limits.ts'
 import { nodeNames } from '../core/node-names.ts'
+import type { FaultPlan } from '../core/plan/step.ts'
 import { Random } from '../core/random.ts'
 import type { Schedule } from '../core/results/record.ts'
 import { nodesWithClients, roleNames } from '../core/roles.ts'
 import type { Scenario } from '../core/scenario.ts'
-import { leaderFactsOf } from '../run/election-of.ts'
 import { runFacts } from '../run/run-facts.ts'
 import { WORKLOADS, workloadNamed } from '../workloads/index.ts'
+import { leaderFactsIn, rehearsePlans, requireTimeFor } from './check-plans.ts'
 import { checkUpgrade } from './check-upgrade.ts'
 
 /**
  * Returns the scenario with all settings filled in, since a stored one lacks those that later releases added. `own`
- * holds the fault families from the user's files. Throws UsageError for the first value that is unknown, out of range
+ * holds the fault families from the user's files, and `plans` the scenario's plans. Throws UsageError for the first value that is unknown, out of range
  * or in conflict with another.
  */
-export function checkScenario(given: Scenario, own: readonly FaultFamily[] = []): Scenario {
+export function checkScenario(
+  given: Scenario,
+  own: readonly FaultFamily[] = [],
+  plans: readonly FaultPlan[] = [],
+): Scenario {
   const system = systemNamed(given.system)
   const workload = workloadNamed(given.workload)
   const scenario = { ...given, settings: resolveSettings(optionsOfRun(system, workload), given.settings) }
@@ -44,16 +49,16 @@ export function checkScenario(given: Scenario, own: readonly FaultFamily[] = [])
   }
   checkRoles(scenario, system)
   checkVersion(scenario, system)
-  checkUpgrade(
-    scenario,
-    system,
-    scenario.nemeses.map(({ family }) => faultFamily(family, own)),
-  )
+  const drawn = scenario.nemeses.map(({ family }) => faultFamily(family, own))
+  const rehearsed = rehearsePlans(scenario, plans, own)
+  requireTimeFor(scenario, rehearsed)
+  checkUpgrade(scenario, system, [...drawn, ...rehearsed.families])
   checkWorkload(scenario, system)
   const functions = Object.keys(workloadFor(workload, system).schema)
   checkCombination(system, { ...scenario, functions })
   checkConcurrency(scenario, workload.minWorkersPerNode?.(functions) ?? 0)
-  checkFaults(scenario, system, own)
+  // The schedule is drawn only to raise its errors early, before a folder is created and a cluster is started.
+  tryOwnFamilies(drawSchedule(scenario, drawn), own, nodeNames(scenario.nodes))
   return scenario
 }
 
@@ -133,15 +138,15 @@ export function checkCombination(system: System, combination: Combination): void
   if (refusal !== undefined) throw new UsageError('NOT_TOGETHER', refusal.message, { hint: refusal.hint })
 }
 
-/** Plans the fault schedule only to raise its errors early, before a folder is created and a cluster is started. */
-function checkFaults(scenario: Scenario, system: System, own: readonly FaultFamily[]): void {
-  const requests = scenario.nemeses.map(({ family: type, target, role = target }) => {
-    const family = faultFamily(type, own)
+/** Draws the scenario's random faults as its run does. Requests for other families than these are left out. */
+export function drawSchedule(scenario: Scenario, families: readonly FaultFamily[]): Schedule {
+  const requests = scenario.nemeses.flatMap(({ family: type, target, role = target }) => {
+    const family = families.find((each) => each.type === type)
+    if (family === undefined) return []
     return { family, ...(role !== undefined && targetOf(family, role, roleNames(scenario.roles))) }
   })
-  const { hasLeader, faultMs } = leaderFactsOf(scenario, workloadNamed(scenario.workload), system.leader !== undefined)
-  const schedule = planFaults(scenario, requests, hasLeader, faultMs)
-  tryOwnFamilies(schedule, own, nodeNames(scenario.nodes))
+  const { hasLeader, faultMs } = leaderFactsIn(scenario)
+  return planFaults(scenario, requests, hasLeader, faultMs)
 }
 
 /**

@@ -7,6 +7,7 @@
  *     kill,pause --intensity harsh     the same, with a more aggressive schedule
  *     all                              every family that the system supports
  *     all,./mine.ts                    the same, plus the families of a user's file
+ *     failover,./mine.yaml,kill        two plans, and random faults beside them
  *
  * Several families rotate because independent ones would leave a cluster of three without a majority most of the time.
  * No write would be acknowledged then, so none could be lost (nemesis/limits.ts).
@@ -24,20 +25,20 @@ import type { ImageObserver } from '../runtime/docker/images/image-progress.ts'
 import { getHelperImage } from '../runtime/start.ts'
 import { allFamilies } from './all-families.ts'
 import { DEFAULTS } from './defaults.ts'
+import type { LoadedPlans } from './load-faults.ts'
+import { itemsOf } from './nemesis-items.ts'
+import { duration } from './option-values.ts'
 import { tryWhatIsNeeded } from './possible-families.ts'
+import { shippedPlans } from './shipped-plans.ts'
 
 export type NemesisOptions = {
   readonly nemesis?: string
   readonly intensity?: string
   readonly beyondPromises?: boolean
+  readonly tolerance?: string
 }
 
 const ALL = 'all'
-
-/** Returns the files that `--nemesis` names, as the user typed them but without their targets. */
-export function nemesisFilesIn(text: string): readonly string[] {
-  return itemsOf(text).flatMap((word) => fileWithWord(word)?.from ?? [])
-}
 
 /** Returns true if `--nemesis` includes `all`. */
 export function asksForAll(text: string): boolean {
@@ -65,14 +66,16 @@ export function nemesesOf(
   options: NemesisOptions,
   place: Pick<Scenario, 'settings' | 'nodes'> & { readonly system: System; readonly roles?: Roles | undefined },
   own: OwnNemeses,
+  plans: LoadedPlans = new Map(),
 ): Pick<Scenario, 'nemeses' | 'intensity' | 'beyondPromises'> {
   const roles = roleNames(place.roles)
   const beyond = options.beyondPromises === true ? ({ beyondPromises: true } as const) : {}
   const nemeses = itemsOf(text).flatMap((word): readonly NemesisRequest[] => {
+    if (plans.has(word)) return []
     if (word === ALL)
       return allFamilies(place.system, { ...place, ...beyond }).families.map(({ type }) => ({ family: type }))
     const file = fileWithWord(word)
-    return file === undefined ? [parseNemesis(word, roles)] : requestsFrom(file, own, roles)
+    return file === undefined ? [requestOf(word, roles)] : requestsFrom(file, own, roles)
   })
   const intensity = intensityOf(asksForAll(text) || isSeveral(nemeses), options)
   if (intensity === undefined) {
@@ -89,8 +92,27 @@ export function nemesesOf(
   })
 }
 
-function itemsOf(text: string): readonly string[] {
-  return text.trim() === '' || text === 'none' ? [] : text.split(',').map((word) => word.trim())
+/** Parses a family with its target. The error for an unknown name also offers the names of the shipped plans. */
+function requestOf(word: string, roles: readonly string[]): NemesisRequest {
+  const [name = ''] = word.split(':').map((part) => part.trim())
+  const families = FAULT_FAMILIES.map(({ type }) => type)
+  if (families.includes(name)) return parseNemesis(word, roles)
+  if (!shippedPlans().has(name))
+    throw unknownName('UNKNOWN_NEMESIS', 'nemesis', name, [...families, ...shippedPlans().keys()])
+  throw new UsageError('UNKNOWN_TARGET', `'${name}' is a plan, and its steps choose their own nodes`, {
+    hint: `Leave out the target: --nemesis ${name}`,
+  })
+}
+
+/** Returns the plans of a scenario with their tolerance. Throws UsageError BAD_OPTION for a tolerance without a plan. */
+export function plansOf({ tolerance }: NemesisOptions, plans: LoadedPlans): Pick<Scenario, 'plans' | 'toleranceMs'> {
+  const requests = [...plans.values()].map(({ request }) => request)
+  if (tolerance === undefined) return requests.length === 0 ? {} : { plans: requests }
+  const toleranceMs = duration('tolerance', tolerance)
+  if (requests.length > 0) return { plans: requests, toleranceMs }
+  throw new UsageError('BAD_OPTION', '--tolerance is about the steps of a plan, and --nemesis names no plan', {
+    hint: 'Leave it out, or name a plan: --nemesis failover',
+  })
 }
 
 function requestsFrom(

@@ -6,6 +6,7 @@ import { faultFamily } from '../../nemesis/index.ts'
 import type { FaultFamily } from '../contracts/nemesis.ts'
 import { type PortName, portFacts } from '../contracts/ports.ts'
 import { isLocal, type System } from '../contracts/system.ts'
+import type { Schedule } from '../core/results/record.ts'
 import type { Scenario } from '../core/scenario.ts'
 import { engineRefusals, tryEngine } from '../runtime/docker/engine-support.ts'
 import { CONTAINER_PORTS, PROXIED_PORTS } from '../runtime/docker/port-names.ts'
@@ -35,19 +36,32 @@ function isBadLinks(port: PortName): port is 'quality' | 'rate' {
  * `own` has the families from the user's files.
  */
 export function possibleFamilies(
-  { nemeses, settings, attached }: Pick<Scenario, 'nemeses' | 'settings' | 'attached'>,
+  scenario: Pick<Scenario, 'nemeses' | 'settings' | 'attached'>,
   system: System,
   own: readonly FaultFamily[] = [],
 ): PossibleFamilies {
-  const requested = [...new Set(nemeses.map(({ family }) => faultFamily(family, own)))]
-  const examined = requested.map((family) => {
-    const refused = attached === undefined ? [] : refusedIfAttached(family, system)
-    return { family, lacks: refused.length > 0 ? refused : lacking(family, system, settings) }
-  })
+  const requested = [...new Set(scenario.nemeses.map(({ family }) => faultFamily(family, own)))]
+  const examined = requested.map((family) => ({ family, lacks: whyNotInjected(family, system, scenario) }))
   return {
     families: examined.flatMap(({ family, lacks }) => (lacks.length === 0 ? [family] : [])),
     leftOut: examined.flatMap(({ family, lacks }) => lacks.map((lack) => `${family.type}: ${lack}`)),
   }
+}
+
+/** Returns the faults of a stored schedule whose families are possible, and numbers them anew. */
+export function possiblePart(schedule: Schedule, families: readonly FaultFamily[]): Schedule {
+  const possible = schedule.filter(({ fault }) => families.some(({ type }) => type === fault.type))
+  return possible.map((planned, id) => ({ ...planned, id }))
+}
+
+/** Returns the reasons why the family cannot be injected into this cluster. There are none if it can. */
+export function whyNotInjected(
+  family: FaultFamily,
+  system: System,
+  { settings, attached }: Pick<Scenario, 'settings' | 'attached'>,
+): readonly string[] {
+  const refused = attached === undefined ? [] : refusedIfAttached(family, system)
+  return refused.length > 0 ? refused : lacking(family, system, settings)
 }
 
 /** Returns the reasons why the family may not run on a cluster that the user started. */

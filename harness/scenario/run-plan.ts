@@ -1,40 +1,46 @@
-/** Turns options or a stored scenario into a plan: a checked scenario, with the user's code that it needs loaded. */
-import { existsSync } from 'node:fs'
-import { join } from 'node:path'
+/** Turns options into what a run needs: a checked scenario, with the user's code and plans of faults loaded. */
 import type { FaultFamily } from '../contracts/nemesis.ts'
+import type { FaultPlan } from '../core/plan/step.ts'
+import type { Schedule } from '../core/results/record.ts'
 import type { Scenario } from '../core/scenario.ts'
-import { ATTACHED, registerAttached, withoutSecrets } from '../plugins/attached-system.ts'
+import { ATTACHED, withoutSecrets } from '../plugins/attached-system.ts'
 import type { UserCode } from '../plugins/import-plugin.ts'
-import { codeOf } from '../plugins/import-plugin.ts'
-import { loadOwnNemeses, usersFamilies } from '../plugins/load-nemeses.ts'
-import { loadPlugins } from '../plugins/load-plugins.ts'
-import { codeKeptIn } from '../plugins/plugin-files.ts'
 import { loadNamed } from '../plugins/plugins-of-options.ts'
-import { requireTrust, requireTrustedFile } from '../plugins/trust.ts'
-import { SCENARIO_FILE } from '../run/store.ts'
-import { inFile, readScenario } from '../run/store-reader.ts'
 import type { ImageObserver } from '../runtime/docker/images/image-progress.ts'
 import { type AttachOptions, attachedBy } from './attach-option.ts'
-import { checkScenario } from './check-scenario.ts'
-import { nemesisFilesIn, tryForAll } from './nemesis-option.ts'
+import { type LoadedFaults, loadFaults } from './load-faults.ts'
+import { itemsOf } from './nemesis-items.ts'
+import { tryForAll } from './nemesis-option.ts'
 import { type ScenarioOptions, scenarioFromOptions } from './scenario-options.ts'
 
 export type RunPlan = {
   readonly scenario: Scenario
   /** The fault families that come from the user's files. */
   readonly own: readonly FaultFamily[]
-  /** The source code of the user's fault families, which the run keeps in its folder. */
+  /** The plans of faults, in the order of `scenario.plans`. */
+  readonly faultPlans?: readonly FaultPlan[]
+  /** The random faults to execute in place of those that the seed draws. */
+  readonly schedule?: Schedule
+  /** The source code of the user's fault families and TypeScript plans, which the run keeps in its folder. */
   readonly nemeses: readonly UserCode[]
+  /** The files among `nemeses` that export families, as they were typed. */
+  readonly familyFiles?: readonly string[]
+  /** The texts of the YAML and JSON plans, which the run keeps in its folder. */
+  readonly planFiles?: readonly UserCode[]
   /** The source code of the user's plugins, which the run keeps in its folder. */
   readonly plugins: readonly UserCode[]
 }
 
-export type RunPlanner = Pick<RunPlan, 'nemeses' | 'plugins'> & {
+export type RunPlanner = {
+  /** The user's plugins, families and plans, as they were loaded. */
+  readonly code: readonly UserCode[]
   /**
    * Validates every option and returns a provisional scenario, without contacting the container engine. With `--nemesis
    * all`, it may therefore include faults that the engine's kernel cannot inject.
    */
   draft(): Scenario
+  /** Plans a run as `plan` does, but never contacts the engine, and so has the same caveat as `draft`. */
+  planOffline(seed: number): RunPlan
   /**
    * Plans a run with this seed, unless the options name another. For `--nemesis all`, it probes the engine's kernel, and
    * `observer` follows the build of the image for that.
@@ -42,50 +48,36 @@ export type RunPlanner = Pick<RunPlan, 'nemeses' | 'plugins'> & {
   plan(seed: number, observer?: ImageObserver): Promise<RunPlan>
 }
 
-/** Loads the plugins and fault families that the options name. Rejects with UsageError or PluginError. */
-export async function runPlanner(typed: ScenarioOptions & AttachOptions): Promise<RunPlanner> {
+/** Loads the plugins, fault families and plans that the options name. Rejects with UsageError or PluginError. */
+export async function runPlanner(typed: ScenarioOptions & AttachOptions, trustPlugins = false): Promise<RunPlanner> {
   const { options: named, plugins } = await loadNamed(typed)
   const running = await attachedBy(named)
   const options = running?.attached.client === undefined ? named : { ...named, system: ATTACHED }
-  const own = await loadOwnNemeses(nemesisFilesIn(options.nemesis ?? ''))
-  const nemeses = codeOf(own.keys())
+  const faults = await loadFaults(itemsOf(options.nemesis ?? ''), { trustPlugins })
+  const scenarioOf = (seed: number) => scenarioFromOptions(options, seed, faults.own, running, faults.plans)
+  const planOffline = (seed: number) => runPlanOf(scenarioOf(seed), faults, plugins)
   return {
-    nemeses,
-    plugins,
-    draft: () => scenarioFromOptions(options, 0, own, running),
+    code: [...plugins, ...faults.code, ...faults.planFiles],
+    draft: () => scenarioOf(0),
+    planOffline,
     async plan(seed, observer = {}) {
       await tryForAll(options, observer)
-      const scenario = withSecretsHidden(scenarioFromOptions(options, seed, own, running))
-      return { scenario, own: [...own.values()].flat(), nemeses, plugins }
+      return planOffline(seed)
     },
   }
 }
 
-/**
- * Plans a run from a scenario file or from the folder of a run. Unless `trustPlugins` is set, it refuses to execute
- * code that came from another machine.
- */
-export async function planStoredRun(path: string, trustPlugins: boolean): Promise<RunPlan> {
-  const inside = join(path, SCENARIO_FILE)
-  const file = existsSync(inside) ? inside : path
-  const scenario = readScenario(file)
-  const named = scenario.nemeses.flatMap(({ from }) => from ?? [])
-  // Given a run's folder, load its copies of the user's code, because the originals may have changed or be gone.
-  const isKept = existsSync(inside)
-  if (!trustPlugins) isKept ? requireTrust(path) : requireTrustedFile(file, scenario)
-  const plugins = await loadPlugins(scenario.plugins ?? [], isKept ? codeKeptIn(path, 'plugins') : undefined)
-  if (scenario.attached !== undefined) registerAttached(scenario.attached, scenario.workload)
-  const kept = isKept ? codeKeptIn(path, 'nemeses') : undefined
-  const families = await loadOwnNemeses(named, kept)
-  const own = usersFamilies(families)
-  const complete = inFile(file, () => checkScenario(scenario, own))
-  return { scenario: withSecretsHidden(complete), own, nemeses: codeOf(families.keys(), kept), plugins }
-}
-
-/**
- * Replaces the secrets in an attached cluster's shell commands with placeholders, because the scenario is stored with
- * the run.
- */
-function withSecretsHidden(scenario: Scenario): Scenario {
-  return scenario.attached === undefined ? scenario : { ...scenario, attached: withoutSecrets(scenario.attached) }
+export function runPlanOf(scenario: Scenario, faults: LoadedFaults, plugins: readonly UserCode[]): RunPlan {
+  const { own, plans, code, planFiles } = faults
+  const { attached } = scenario
+  return {
+    // The scenario is stored with the run, so the secrets in an attached cluster's commands give way to placeholders.
+    scenario: attached === undefined ? scenario : { ...scenario, attached: withoutSecrets(attached) },
+    own: [...own.values()].flat(),
+    faultPlans: [...plans.values()].map(({ plan }) => plan),
+    nemeses: code,
+    familyFiles: [...own].flatMap(([path, families]) => (families.length === 0 ? [] : path)),
+    planFiles,
+    plugins,
+  }
 }

@@ -16,9 +16,11 @@ import { nodesWithClients, type Roles } from '../core/roles.ts'
 import { type AttachedCluster, IMAGE_PIN, SCENARIO_FORMAT, type Scenario } from '../core/scenario.ts'
 import { type OwnNemeses, usersFamilies } from '../plugins/load-nemeses.ts'
 import { workloadOn } from '../workloads/index.ts'
+import { lengthOfPlans } from './check-plans.ts'
 import { checkScenario } from './check-scenario.ts'
 import { DEFAULTS } from './defaults.ts'
-import { type NemesisOptions, nemesesOf } from './nemesis-option.ts'
+import type { LoadedPlans } from './load-faults.ts'
+import { type NemesisOptions, nemesesOf, plansOf } from './nemesis-option.ts'
 import { duration, expectationOf, integer, malformed, parseSettings, SEED_MAX } from './option-values.ts'
 
 /**
@@ -75,27 +77,49 @@ function usualFaults(system: System, attached: AttachedCluster | undefined): str
 }
 
 /**
- * `own` holds the fault families from the files that `--nemesis` names. `running` is the cluster to test, if it is
- * already running. Throws UsageError for the first wrong option, with the given value and the valid ones.
+ * `own` holds the fault families and `plans` the plans that `--nemesis` names. `running` is the cluster to test, if it
+ * is already running. Throws UsageError for the first wrong option, with the given value and the valid ones.
  */
 export function scenarioFromOptions(
   options: ScenarioOptions,
   randomSeed: number,
   own: OwnNemeses = new Map(),
   running?: RunningCluster,
+  plans: LoadedPlans = new Map(),
 ): Scenario {
+  const [families, faultPlans] = [usersFamilies(own), [...plans.values()].map(({ plan }) => plan)]
+  const lasting = (length: Length) => uncheckedScenario(options, length, { randomSeed, own, running, plans })
+  const draft = lasting({ timeMs: duration('time', options.time ?? DEFAULTS.time) })
+  // Some settings depend on the length, so the scenario is made anew once the plans have given theirs.
+  const scenario =
+    options.time === undefined && plans.size > 0 ? lasting(lengthOfPlans(draft, faultPlans, families)) : draft
+  checkScenario(scenario, families, faultPlans)
+  return scenario
+}
+
+type Length = Pick<Scenario, 'timeMs' | 'untilPlansEnd'>
+
+type Loaded = {
+  readonly randomSeed: number
+  readonly own: OwnNemeses
+  readonly running: RunningCluster | undefined
+  readonly plans: LoadedPlans
+}
+
+function uncheckedScenario(options: ScenarioOptions, length: Length, loaded: Loaded): Scenario {
+  const { randomSeed, own, running, plans } = loaded
   const system = systemNamed(options.system ?? DEFAULTS.system)
   const workload = workloadOn(system, options.workload ?? system.usual?.workload ?? DEFAULTS.workload)
   const { nodes, roles } = running === undefined ? nodesOf(system, options) : nodesRunning(running)
   const rate = options.rate === undefined ? (workload.pace ?? DEFAULTS).rate : rateOf(options.rate)
-  const timeMs = duration('time', options.time ?? DEFAULTS.time)
   const table = optionsOfRun(system, workload)
-  const usual = { ...defaultsOfLength(table, (rate * timeMs) / 1000), ...system.usual?.settings?.(nodes) }
+  const usual = { ...defaultsOfLength(table, (rate * length.timeMs) / 1000), ...system.usual?.settings?.(nodes) }
   const settings = resolveSettings(table, { ...usual, ...parseSettings(options.set ?? []) })
   const place = { system, settings: { ...settings }, nodes, roles }
-  const faults = nemesesOf(options.nemesis ?? usualFaults(system, running?.attached), options, place, own)
+  const nemesis = options.nemesis ?? usualFaults(system, running?.attached)
+  const faults = { ...nemesesOf(nemesis, options, place, own, plans), ...plansOf(options, plans) }
   const version = versionOf(system, options)
-  const scenario: Scenario = {
+  return {
     format: SCENARIO_FORMAT,
     name: options.name ?? scenarioName({ system: system.name, workload: workload.name, ...faults }),
     ...(options.plugin === undefined || options.plugin.length === 0 ? {} : { plugins: [...options.plugin] }),
@@ -119,14 +143,12 @@ export function scenarioFromOptions(
       workload.pace ?? DEFAULTS,
     ),
     rate,
-    timeMs,
+    ...length,
     deadlineMs: duration('deadline', options.deadline ?? DEFAULTS.deadline),
     seed: options.seed === undefined ? randomSeed : integer('seed', options.seed, 0, SEED_MAX),
     ...(options.stopOnViolation === true ? { stopOnViolation: true } : {}),
     ...(options.expect === undefined ? {} : { expect: expectationOf(options.expect) }),
   }
-  checkScenario(scenario, usersFamilies(own))
-  return scenario
 }
 
 type Nodes = { readonly nodes: number; readonly roles?: Roles | undefined }

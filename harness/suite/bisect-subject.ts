@@ -8,7 +8,7 @@ import { errorForReport } from '../execute/error-text.ts'
 import { type Observer, prefixed } from '../execute/observer.ts'
 import { SCENARIO_FILE } from '../run/store.ts'
 import { checkScenario } from '../scenario/check-scenario.ts'
-import { planStoredRun } from '../scenario/run-plan.ts'
+import { planStoredRun } from '../scenario/stored-plan.ts'
 import type { Search } from './bisect-text.ts'
 import { bisectVersions, type Certainty } from './bisection.ts'
 import { type CellRunner, cellRunner, runAsCell } from './cell-runner.ts'
@@ -56,7 +56,7 @@ export async function runnerOf(
       `${subjectName} tested a cluster that was running, so ordeal cannot change its version`,
     )
   const scenario = { ...stored, ...tested }
-  checkScenario(scenario, plan.own)
+  checkScenario(scenario, plan.own, plan.faultPlans)
   return {
     firstSeed: stored.seed,
     run: (seed, context) => runAsCell({ ...plan, scenario: { ...scenario, seed } }, context),

@@ -48,13 +48,13 @@ export type CellRunner = {
   /** The user's source code that the cell needs. */
   readonly code: readonly UserCode[]
   /**
-   * A lower bound on the real time that one run of this cell takes. It is the value of `--time` for an ordinary run on
+   * A lower bound on the real time that one run of this cell takes. It is the least length of an ordinary run on
    * real servers, and otherwise 0.
    */
   readonly leastMs: number
   /**
-   * True if the cell runs random simulator cases on a system that a plugin defines. A failure must then be repeated
-   * with `ordeal suite`, because `ordeal explore` loads no plugins.
+   * True if only `ordeal suite` can repeat a failure. That is so for a result of `plan()`, which no option can name,
+   * and for random simulator cases on a system that a plugin defines, because `ordeal explore` loads no plugins.
    */
   readonly needsSuiteToRepeat?: boolean
   /** Cells with the same key need the same images. */
@@ -74,7 +74,8 @@ export async function cellRunner(options: Cell['options']): Promise<CellRunner> 
   const system = systemNamed(draft.system)
   return {
     system,
-    code: [...planner.plugins, ...planner.nemeses],
+    code: planner.code,
+    needsSuiteToRepeat: draft.plans?.some(({ from }) => from === undefined) === true,
     leastMs: system.runtime === 'sim' ? 0 : draft.timeMs,
     imagesKey: imagesKeyOf(draft),
     getImages: (observer) => getImages(system, draft, observer),

@@ -8,7 +8,7 @@ import { describe, expect, it } from 'vitest'
 import type { FaultFamily } from '../../harness/contracts/nemesis.ts'
 import { PORT_NAMES, type PortName } from '../../harness/contracts/ports.ts'
 import type { FaultSummary, RunRecord } from '../../harness/core/results/record.ts'
-import { loadOwnNemeses } from '../../harness/plugins/load-nemeses.ts'
+import { FaultFiles } from '../../harness/plugins/load-nemeses.ts'
 import { lacking } from '../../harness/scenario/possible-families.ts'
 import { BUILT_IN_FAMILIES, faultFamily } from '../../nemesis/index.ts'
 import { explainingFaults } from '../../reports/diagnosis/explaining-faults.ts'
@@ -42,7 +42,7 @@ async function loadMine(fields: object): Promise<string> {
   const path = join(temporaryFolder(), 'mine.mjs')
   const data = JSON.stringify({ type: 'mine', summary: 'mine', needs: ['exec'], targets: ['one'], ...fields })
   writeFileSync(path, `export default { ...${data}, plan() {}, apply() {}, verify() {}, heal() {} }`)
-  await loadOwnNemeses([path])
+  await new FaultFiles().load([path])
   return path
 }
 

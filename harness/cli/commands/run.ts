@@ -13,12 +13,14 @@ import type { AttachOptions } from '../../scenario/attach-option.ts'
 import { asksForAll } from '../../scenario/nemesis-option.ts'
 import { integer } from '../../scenario/option-values.ts'
 import { randomSeed } from '../../scenario/random-seed.ts'
-import { planStoredRun, type RunPlan, runPlanner } from '../../scenario/run-plan.ts'
+import { type RunPlan, runPlanner } from '../../scenario/run-plan.ts'
 import type { ScenarioOptions } from '../../scenario/scenario-options.ts'
-import { exitCodeOf, worstExitCode } from '../exit-codes.ts'
+import { planStoredRun } from '../../scenario/stored-plan.ts'
+import { EXIT, exitCodeOf, worstExitCode } from '../exit-codes.ts'
 import { interruptible } from '../terminal/interruptible.ts'
 import { coloursOn, MESSAGES, print, printColoured, printMessage } from '../terminal/output.ts'
 import { executeAtTerminal } from '../terminal/run-at-terminal.ts'
+import { printDryRun } from './dry-run.ts'
 
 export type RunCommandOptions = ScenarioOptions &
   AttachOptions & {
@@ -26,6 +28,7 @@ export type RunCommandOptions = ScenarioOptions &
     readonly json?: boolean
     readonly verbose?: boolean
     readonly confirm?: string
+    readonly dryRun?: boolean
     /** This flag executes the plugins in a run's folder, even if another machine made the run. */
     readonly trustPlugins?: boolean
   }
@@ -36,13 +39,25 @@ const CONFIRM_MAX = 1000
 
 /** Runs the scenarios of these files in turn, or else the one that the options describe. Resolves with the exit code. */
 export async function run(paths: readonly string[], options: RunCommandOptions): Promise<number> {
-  const { out, json = false, verbose = false, confirm = '0', trustPlugins = false, ...scenarioOptions } = options
+  const {
+    out,
+    json = false,
+    verbose = false,
+    confirm = '0',
+    trustPlugins = false,
+    dryRun = false,
+    ...scenarioOptions
+  } = options
   const reruns = integer('confirm', confirm, 0, CONFIRM_MAX)
   if (paths.length > 0) refuseTogether(scenarioOptions)
-  const plans = paths.length === 0 ? [await planFromOptions(scenarioOptions)] : []
+  const plans = paths.length === 0 ? [await planFromOptions(scenarioOptions, trustPlugins, dryRun)] : []
   // Load the scenario files one at a time, because paths in a plugin are resolved relative to the file that is being
   // loaded.
-  for (const path of paths) plans.push(await planStoredRun(path, trustPlugins))
+  for (const path of paths) plans.push(await planStoredRun(path, trustPlugins, printMessage))
+  if (dryRun) {
+    for (const plan of plans) printDryRun(plan, json)
+    return EXIT.valid
+  }
   const exitCodes: number[] = []
   for (const plan of plans) {
     const finished = await executeAtTerminal(plan, out)
@@ -56,9 +71,14 @@ export async function run(paths: readonly string[], options: RunCommandOptions):
   return worstExitCode(exitCodes)
 }
 
-async function planFromOptions(options: ScenarioOptions & AttachOptions): Promise<RunPlan> {
-  const planner = await runPlanner(options)
+async function planFromOptions(
+  options: ScenarioOptions & AttachOptions,
+  trustPlugins: boolean,
+  isDry: boolean,
+): Promise<RunPlan> {
+  const planner = await runPlanner(options, trustPlugins)
   const seed = randomSeed()
+  if (isDry) return planner.planOffline(seed)
   if (!asksForAll(options.nemesis ?? '')) return planner.plan(seed)
   const plan = await interruptible(
     (terminal) => planner.plan(seed, terminal),
@@ -78,7 +98,7 @@ function refuseTogether(options: ScenarioOptions): void {
   if (given.length === 0) return
   throw new UsageError('SCENARIO_AND_OPTIONS', `a scenario file makes every choice: leave out ${given.join(', ')}`, {
     hint:
-      'Only --out, --json, --verbose, --confirm and the options of this machine may go with it.\n' +
+      'Only --out, --json, --verbose, --confirm, --dry-run and the options of this machine may go with it.\n' +
       'To change a choice, copy the replay command and change it there.',
     facts: { given },
   })

@@ -14,6 +14,7 @@ export function addRun(program: Command, ended: Ended): void {
   addTested(command)
   addRunningCluster(command)
   addFaults(command)
+  command.option('--dry-run', 'print the timeline of the faults, and start nothing')
   addLoad(command, 'repeats all random choices (default: a random seed, which is printed)')
   addOutcome(command)
   addNodeLimits(command)
@@ -59,21 +60,25 @@ export function addFaults(command: Command): void {
   command
     .optionsGroup('Faults:')
     .option(
-      '--nemesis <families>',
-      `such as kill,partition:leader or ./mine.ts; all; none; see \`ordeal list nemeses\` (default: ${DEFAULTS.nemesis})`,
+      '--nemesis <faults>',
+      `such as kill,partition:leader or ./plan.yaml; all; none; see \`ordeal list nemeses\` (default: ${DEFAULTS.nemesis})`,
     )
     .option(
       '--intensity <name>',
       'calm, normal or harsh: rotate through random subsets of the faults (default with several faults: normal)',
     )
     .option('--beyond-promises', 'with --nemesis all: also faults that the system does not claim to tolerate')
+    .option('--tolerance <duration>', 'a step of a plan that is later than this makes the run unknown (default: 2s)')
 }
 
 export function addLoad(command: Command, seedHelp: string): void {
   command
     .optionsGroup('Clients:')
     .option('--workload <name>', `what clients do; see \`ordeal list workloads\` (default: ${DEFAULTS.workload})`)
-    .option('--time <duration>', `how long clients and faults run: 500ms, 60s, 2m (default: ${DEFAULTS.time})`)
+    .option(
+      '--time <duration>',
+      `how long clients and faults run: 500ms, 60s, 2m (default: ${DEFAULTS.time}, or as a plan needs)`,
+    )
     .option('--rate <operations>', `operations per second of all clients together (default: ${DEFAULTS.rate})`)
     .option('--concurrency <clients>', `in total, or per node as in 2n (default: ${DEFAULTS.workersPerNode}n)`)
     .option('--deadline <duration>', `after it an operation's outcome is unknown (default: ${DEFAULTS.deadline})`)

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest'
 import type { FaultFamily } from '../../../harness/contracts/nemesis.ts'
 import { PluginError } from '../../../harness/core/errors.ts'
 import { Random } from '../../../harness/core/random.ts'
-import { loadOwnNemeses } from '../../../harness/plugins/load-nemeses.ts'
+import { FaultFiles } from '../../../harness/plugins/load-nemeses.ts'
 import { ordeal, ordealHere, temporaryFolder } from '../../support/ordeal-command.ts'
 import { unpacked } from '../../support/unpacked.ts'
 
@@ -30,7 +30,9 @@ function written(code: string, name = 'mine.mjs'): string {
 }
 const loaded = async (code: string): Promise<readonly FaultFamily[]> => {
   const file = written(code)
-  return (await loadOwnNemeses([file])).get(file) ?? []
+  const files = new FaultFiles()
+  await files.load([file])
+  return files.families
 }
 
 describe('a nemesis from a user’s file', () => {
@@ -62,8 +64,8 @@ describe('a nemesis from a user’s file', () => {
   })
 
   it('is refused if the file is missing or is not a script', async () => {
-    await expect(loadOwnNemeses(['./nowhere.ts'])).rejects.toMatchObject({ code: 'NEMESIS_FILE_MISSING' })
-    await expect(loadOwnNemeses(['./README'])).rejects.toMatchObject({ code: 'NEMESIS_FILE' })
+    await expect(new FaultFiles().load(['./nowhere.ts'])).rejects.toMatchObject({ code: 'NEMESIS_FILE_MISSING' })
+    await expect(new FaultFiles().load(['./README'])).rejects.toMatchObject({ code: 'NEMESIS_FILE' })
   })
 
   it.each([

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { planStoredRun } from '../../../harness/scenario/run-plan.ts'
+import { planStoredRun } from '../../../harness/scenario/stored-plan.ts'
 import { temporaryFolder } from '../../support/ordeal-command.ts'
 
 /** The configuration of a run, exactly as ordeal 0.1.0 stored it. */

@@ -1,0 +1,45 @@
+/** `ordeal run --dry-run` prints the faults that a run would inject, and starts nothing. */
+import { seconds } from '../../../reports/format.ts'
+import { table } from '../../../reports/text/table.ts'
+import { formatDurationMs } from '../../core/duration.ts'
+import { SETTLE_NS } from '../../core/plan/step.ts'
+import { placeText } from '../../core/plan/text.ts'
+import type { RunPlan } from '../../scenario/run-plan.ts'
+import { type Moment, type Timeline, timelineOf } from '../../scenario/timeline.ts'
+import { print } from '../terminal/output.ts'
+
+/** A plan that repeats forever can have thousands of steps. `--json` has them all. */
+const ROWS_MAX = 200
+
+export function printDryRun(plan: RunPlan, isJson: boolean): void {
+  const timeline = timelineOf(plan)
+  print(isJson ? `${JSON.stringify(timeline)}\n` : timelineText(timeline))
+}
+
+function timelineText({ scenario, timeline, leftOut, isEndless }: Timeline): string {
+  const { name, seed, timeMs, untilPlansEnd, plans } = scenario
+  const time = formatDurationMs(timeMs)
+  const length = untilPlansEnd
+    ? `at least ${time}, until ${formatDurationMs(SETTLE_NS / 1e6)} after the last step`
+    : time
+  const rows = timeline.slice(0, ROWS_MAX).map(rowOf)
+  const notes = [
+    ...(timeline.length > ROWS_MAX
+      ? [`${timeline.length - ROWS_MAX} more lines are left out. --json prints all.`]
+      : []),
+    ...(isEndless ? ['A step repeats until the run ends.'] : []),
+    ...(plans === undefined ? [] : ['Nodes that depend on a role or a trigger are examples.']),
+    ...(timeline.some(({ did }) => did === 'trigger')
+      ? ['Triggers fire here as early as they can, so a run is later.']
+      : []),
+    ...leftOut.map((reason) => `left out: ${reason}`),
+    'Nothing was started.',
+  ]
+  const faults = rows.length === 0 ? '  no faults\n' : table([['time', 'step', 'nodes', 'from'], ...rows])
+  return `${name}, seed ${seed}, ${length}\n\n${faults}\n${notes.join('\n')}\n`
+}
+
+function rowOf({ atNs, did, text, nodes, place, plan }: Moment): readonly string[] {
+  const from = place === undefined ? (plan ?? 'schedule') : placeText(place)
+  return [seconds(atNs).padStart(9), did === 'trigger' ? `when ${text}` : text, nodes.join(', '), from]
+}

@@ -1,0 +1,136 @@
+/** Rehearses the plans of a scenario, and refuses what could never work on its cluster, before that cluster starts. */
+import { cut } from '../../nemesis/cut.ts'
+import { faultFamily } from '../../nemesis/index.ts'
+import { systemNamed } from '../../systems/index.ts'
+import { Mistake } from '../conductor/plan/mistake.ts'
+import { rehearse } from '../conductor/plan/rehearse.ts'
+import type { FaultFamily } from '../contracts/nemesis.ts'
+import { isPlan } from '../contracts/plan.ts'
+import type { Rehearsal } from '../contracts/rehearsal.ts'
+import { workloadFor } from '../contracts/workload.ts'
+import { formatDurationMs } from '../core/duration.ts'
+import { UsageError } from '../core/errors.ts'
+import { unknownName } from '../core/nearest.ts'
+import { nodeNames } from '../core/node-names.ts'
+import { planMistake } from '../core/plan/mistake.ts'
+import { type FaultPlan, SETTLE_NS, type Trigger } from '../core/plan/step.ts'
+import { placeText, triggerText } from '../core/plan/text.ts'
+import type { StepRecord } from '../core/results/step-record.ts'
+import type { Scenario } from '../core/scenario.ts'
+import { familyOfPlan } from '../plugins/load-nemeses.ts'
+import { leaderFactsOf } from '../run/election-of.ts'
+import { whyNotWatched } from '../runtime/watchable.ts'
+import { workloadNamed } from '../workloads/index.ts'
+import { DEFAULTS } from './defaults.ts'
+import { duration } from './option-values.ts'
+import { whyNotInjected } from './possible-families.ts'
+
+export type Rehearsed = Omit<Rehearsal, 'families'> & { readonly families: readonly FaultFamily[] }
+
+const IMPOSSIBLE_HINT = 'Take another fault for this step. `ordeal list nemeses` shows them all.'
+const NO_PLANS: Rehearsed = { steps: [], families: [], triggers: [], lengthNs: 0, isEndless: false }
+
+export function leaderFactsIn(scenario: Scenario): ReturnType<typeof leaderFactsOf> {
+  return leaderFactsOf(scenario, workloadNamed(scenario.workload), systemNamed(scenario.system).leader !== undefined)
+}
+
+/**
+ * Returns what the plans would do. `own` holds the user's families. Throws UsageError PLAN_MISTAKE for a step that
+ * cannot work, and so also for a fault or a trigger that the system or its runtime lacks.
+ */
+export function rehearsePlans(scenario: Scenario, plans: readonly FaultPlan[], own: readonly FaultFamily[]): Rehearsed {
+  if (plans.length === 0) return NO_PLANS
+  const system = systemNamed(scenario.system)
+  const found = new Map<string, FaultFamily>()
+  const family = (type: string) => {
+    const known = found.get(type) ?? familyOf(type, plans, own)
+    found.set(type, known)
+    const [why] = whyNotInjected(known, system, scenario)
+    if (why === undefined) return known
+    throw new Mistake(`'${type}' is not possible on ${system.name} here: ${why}`, IMPOSSIBLE_HINT)
+  }
+  const { nodes, roles, seed } = scenario
+  const { hasLeader } = leaderFactsIn(scenario)
+  for (const plan of plans) checkUses(plan, family)
+  const rehearsal = rehearse(plans, { nodes: nodeNames(nodes), roles, hasLeader, seed, family })
+  for (const trigger of rehearsal.triggers) checkTrigger(trigger, rehearsal.steps, scenario)
+  return { ...rehearsal, families: rehearsal.families.map(family) }
+}
+
+/** A TypeScript plan may give a family as an object, which is known only once the plan has come to that step. */
+function familyOf(type: string, plans: readonly FaultPlan[], own: readonly FaultFamily[]): FaultFamily {
+  if (type === cut.type) return cut
+  if (own.some((family) => family.type === type)) return faultFamily(type, own)
+  for (const plan of plans) {
+    const given = isPlan(plan) ? plan.families.find((family) => family.type === type) : undefined
+    if (given !== undefined) return familyOfPlan(given, plan.name)
+  }
+  return faultFamily(type, own)
+}
+
+function checkUses({ name, uses = [] }: FaultPlan, family: (type: string) => FaultFamily): void {
+  try {
+    for (const type of uses) family(type)
+  } catch (error) {
+    if (!(error instanceof Mistake || error instanceof UsageError)) throw error
+    throw planMistake(undefined, `\`uses\` of the plan '${name}': ${error.message}`, error.hint)
+  }
+}
+
+function checkTrigger(trigger: Trigger, steps: readonly StepRecord[], scenario: Scenario): void {
+  if (trigger.on === 'new-leader') return
+  const why =
+    trigger.on === 'operation'
+      ? whyNoOperation(trigger.f, scenario)
+      : whyNotWatched(systemNamed(scenario.system), scenario, trigger.on)
+  if (why === undefined) return
+  const text = triggerText(trigger)
+  const step = steps.find((each) => each.did === 'trigger' && each.text === text)
+  throw planMistake(step?.place, `the step waits for ${text}, which this run can never see`, why)
+}
+
+function whyNoOperation(f: string | undefined, { system, workload }: Scenario): string | undefined {
+  const functions = Object.keys(workloadFor(workloadNamed(workload), systemNamed(system)).schema)
+  if (f === undefined || functions.includes(f)) return undefined
+  return `The workload '${workload}' has no function '${f}'. ${unknownName('PLAN_MISTAKE', 'function', f, functions).hint}`
+}
+
+/**
+ * Returns the length of a run whose options give none. That is the longest `time` of its plans, and for a plan without
+ * one the time that its steps take.
+ */
+export function lengthOfPlans(
+  scenario: Scenario,
+  plans: readonly FaultPlan[],
+  own: readonly FaultFamily[],
+): Pick<Scenario, 'timeMs' | 'untilPlansEnd'> {
+  const givenMs = Math.max(...plans.map(({ timeNs = 0 }) => toMs(timeNs)))
+  const open = plans.filter(({ timeNs }) => timeNs === undefined)
+  if (open.length === 0) return { timeMs: givenMs }
+  const { lengthNs, isEndless } = rehearsePlans(scenario, open, own)
+  const usualMs = givenMs === 0 && (isEndless || scenario.nemeses.length > 0) ? duration('time', DEFAULTS.time) : 0
+  return { timeMs: Math.max(givenMs, usualMs, toMs(lengthNs + SETTLE_NS)), untilPlansEnd: true }
+}
+
+/** Throws UsageError PLAN_TOO_LONG if the run would end before its plans can. */
+export function requireTimeFor({ timeMs, untilPlansEnd }: Scenario, { steps, lengthNs }: Rehearsed): void {
+  if (untilPlansEnd === true || toMs(lengthNs) <= timeMs) return
+  const late = steps.find(({ plannedNs }) => plannedNs > timeMs * 1e6)
+  const [needed, given] = [toMs(lengthNs), timeMs].map(formatDurationMs)
+  throw new UsageError(
+    'PLAN_TOO_LONG',
+    `${prefixOf(late)}the plan takes at least ${needed}, but the run lasts ${given}`,
+    {
+      hint: "Give a longer time. Without --time and without the plan's `time`, a run lasts as long as its plans need.",
+      facts: { neededMs: toMs(lengthNs), timeMs },
+    },
+  )
+}
+
+function prefixOf(step: StepRecord | undefined): string {
+  return step?.place === undefined ? '' : `${placeText(step.place)}: `
+}
+
+function toMs(ns: number): number {
+  return Math.ceil(ns / 1e6)
+}

@@ -1,0 +1,170 @@
+/** Loads what the items of `--nemesis` name beyond the built-in families: the user's families, and plans of faults. */
+import { existsSync, realpathSync } from 'node:fs'
+import { dirname, isAbsolute, join, parse, relative, resolve } from 'node:path'
+import { FAULT_FAMILIES } from '../../nemesis/index.ts'
+import type { Plan } from '../contracts/plan.ts'
+import { UsageError } from '../core/errors.ts'
+import { unknownName } from '../core/nearest.ts'
+import type { FaultPlan } from '../core/plan/step.ts'
+import type { PlanRequest } from '../core/scenario.ts'
+import { codeOf, fileWithWord, type UserCode } from '../plugins/import-plugin.ts'
+import { FaultFiles, type OwnNemeses } from '../plugins/load-nemeses.ts'
+import { isPlanFile, parsePlanText, readPlanText } from '../plugins/plan-file.ts'
+import { codeKeptIn } from '../plugins/plugin-files.ts'
+import { requireTrustedCode } from '../plugins/trust.ts'
+import { HISTORY_FILE, isRun } from '../run/store.ts'
+import { freeName, isInline, valueOfItem } from './nemesis-items.ts'
+import { shippedPlans } from './shipped-plans.ts'
+
+/** The plans, by the item of `--nemesis` that names each. */
+export type LoadedPlans = ReadonlyMap<string, { readonly request: PlanRequest; readonly plan: FaultPlan }>
+
+export type LoadedFaults = {
+  readonly own: OwnNemeses
+  readonly plans: LoadedPlans
+  /** The source code of the families and of the TypeScript plans. */
+  readonly code: readonly UserCode[]
+  /** The texts of the YAML and JSON plans. */
+  readonly planFiles: readonly UserCode[]
+}
+
+export type LoadOptions = {
+  /** The folder of a stored run, whose copies are loaded in place of the files that the items name. */
+  readonly folder?: string | undefined
+  /** The files that the stored run's random families come from. */
+  readonly randomFiles?: readonly string[]
+  /** The files whose families the stored run's plans may use. */
+  readonly verbFiles?: readonly string[]
+  readonly trustPlugins: boolean
+}
+
+/** The name of a plan that has neither a name of its own nor a file. */
+const UNNAMED = 'plan'
+
+type Found = { readonly plan: FaultPlan; readonly from?: string; readonly file?: UserCode }
+
+/** Rejects with UsageError or PluginError. Items that name a built-in family, or nothing at all, are left to the caller. */
+export async function loadFaults(items: readonly string[], options: LoadOptions): Promise<LoadedFaults> {
+  const loader = new Loader(options)
+  await loader.files.load(options.randomFiles ?? [])
+  // All scripts come first, so that a plan can use the families of any other item as verbs.
+  await loader.loadCode([...(options.verbFiles ?? []), ...items.flatMap((item) => scriptOf(item)?.from ?? [])])
+  const found = new Map<string, Found>()
+  for (const item of new Set(items)) {
+    const plan = await loader.planOf(item)
+    if (plan !== undefined) found.set(item, plan)
+  }
+  const { own } = loader.files
+  const families = [...own].flatMap(([path, ofFile]) => (ofFile.length === 0 ? [] : path))
+  const plans = new Map<string, { request: PlanRequest; plan: FaultPlan }>()
+  for (const [item, { plan, from }] of found) {
+    // The record tells plans apart by their names.
+    const name = freeName(
+      plan.name,
+      [...plans.values()].map(({ request }) => request.name),
+    )
+    const request = { name, ...(from !== undefined && { from }), ...(families.length > 0 && { families }) }
+    plans.set(item, { request, plan: { ...plan, name } })
+  }
+  const planFiles = [...found.values()].flatMap(({ file }) => file ?? [])
+  return { own, plans, code: codeOf(own.keys(), loader.keptCode), planFiles }
+}
+
+/** Returns the path as a user would type it in the working folder. */
+export function pathFromHere(path: string): string {
+  const short = relative('.', path)
+  return short.startsWith('..') || isAbsolute(short) ? resolve(path) : `./${short}`
+}
+
+class Loader {
+  readonly keptCode: ReadonlyMap<string, string>
+  readonly files: FaultFiles
+  readonly #keptPlans: ReadonlyMap<string, string>
+  readonly #options: LoadOptions
+
+  constructor(options: LoadOptions) {
+    const { folder } = options
+    this.#options = options
+    this.keptCode = folder === undefined ? new Map() : codeKeptIn(folder, 'nemeses')
+    this.#keptPlans = folder === undefined ? new Map() : codeKeptIn(folder, 'plans')
+    this.files = new FaultFiles(this.keptCode)
+  }
+
+  /** Executes these files. If a plan in the folder of a run asks for them, they must be code that this machine kept there. */
+  async loadCode(paths: readonly string[], folder = this.#options.folder): Promise<void> {
+    if (folder !== undefined && !this.#options.trustPlugins)
+      for (const path of paths) requireTrustedCode(folder, this.files.fileOf(path))
+    await this.files.load(paths)
+  }
+
+  async planOf(item: string): Promise<Found | undefined> {
+    const value = valueOfItem(item)
+    if (value !== undefined) return { plan: value }
+    if (isInline(item)) return this.#inline(item)
+    if (isPlanFile(item)) return this.#file(withoutLatest(item))
+    const script = scriptOf(item)
+    if (script !== undefined) return exportedPlan(script, this.files.plansOf(script.from), this.files.own)
+    if (FAULT_FAMILIES.some(({ type }) => type === item)) return undefined
+    const shipped = this.#keptPlans.get(item) ?? shippedPlans().get(item)
+    return shipped === undefined ? undefined : this.#file(item, shipped)
+  }
+
+  async #inline(item: string): Promise<Found> {
+    const parsed = parsePlanText(item, 'inline plan')
+    await this.loadCode(parsed.families)
+    return { plan: parsed.read(this.files.families, UNNAMED), from: item }
+  }
+
+  /** `shipped` is the file of a plan that `from` names by its name. */
+  async #file(from: string, shipped?: string): Promise<Found> {
+    const path = shipped ?? this.#keptPlans.get(from) ?? from
+    const text = readPlanText(path)
+    const parsed = parsePlanText(text, shipped === undefined ? from : `${from}.yaml`)
+    const paths = parsed.families.map((file) => (isAbsolute(file) ? file : pathFromHere(join(dirname(from), file))))
+    await this.loadCode(paths, this.#options.folder ?? runAround(path))
+    return { plan: parsed.read(this.files.families), from, file: { from, files: [{ path: resolve(path), text }] } }
+  }
+}
+
+function scriptOf(item: string): ReturnType<typeof fileWithWord> {
+  if (isInline(item) || isPlanFile(item)) return undefined
+  const [, file] = /^(.*):[^/]*$/.exec(item) ?? []
+  if (file === undefined || !isPlanFile(file)) return fileWithWord(item)
+  throw new UsageError('UNKNOWN_TARGET', `${file} is a plan, and its steps choose their own nodes`, {
+    hint: `Leave out the target: --nemesis ${file}`,
+  })
+}
+
+/**
+ * Returns the plan that './mine.ts' or './mine.ts:NAME' stands for. It returns undefined if the item means the file's
+ * families, as './mine.ts:leader' does.
+ */
+function exportedPlan(
+  { from, word }: NonNullable<ReturnType<typeof fileWithWord>>,
+  plans: ReadonlyMap<string, Plan>,
+  own: OwnNemeses,
+): Found | undefined {
+  const names = [...plans.keys()]
+  if (names.length === 0 || (word !== undefined && !plans.has(word) && own.get(from)?.length !== 0)) return undefined
+  const exported = word ?? (names.length === 1 ? (names[0] as string) : 'default')
+  const plan = plans.get(exported)
+  if (plan === undefined && word !== undefined) throw unknownName('UNKNOWN_NEMESIS', `plan in ${from}:`, word, names)
+  if (plan === undefined)
+    throw new UsageError('PLUGIN_NAMES', `${from} exports several plans: ${names.join(', ')}`, {
+      hint: `Name the one to run: --nemesis ${from}:${names[0]}`,
+    })
+  const fallback = exported === 'default' ? parse(from).name : exported
+  const name = plan.name === UNNAMED ? fallback : plan.name
+  return { plan: { ...plan, name }, from: word === undefined ? from : `${from}:${word}` }
+}
+
+/** The link `latest` will soon point to the new run, so a replay command that went through it would name another plan. */
+function withoutLatest(path: string): string {
+  return path.split('/').includes('latest') && existsSync(path) ? pathFromHere(realpathSync(path)) : path
+}
+
+/** Returns the folder of the run in which the plan lies. Such a plan may have come from anybody, in a bundle. */
+function runAround(file: string): string | undefined {
+  const folder = dirname(file)
+  return isRun(folder) && existsSync(join(folder, HISTORY_FILE)) ? folder : undefined
+}

@@ -1,0 +1,105 @@
+/** Plans a run again from a scenario file or from the folder of a run, and obeys what a user has edited there. */
+import { createHash } from 'node:crypto'
+import { existsSync, readFileSync, realpathSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
+import { UsageError } from '../core/errors.ts'
+import { quoted, scenarioName } from '../core/replay-command.ts'
+import type { Scenario } from '../core/scenario.ts'
+import { registerAttached } from '../plugins/attached-system.ts'
+import { usersFamilies } from '../plugins/load-nemeses.ts'
+import { loadPlugins } from '../plugins/load-plugins.ts'
+import { codeKeptIn } from '../plugins/plugin-files.ts'
+import { requireTrust, requireTrustedFile } from '../plugins/trust.ts'
+import { isRun, PLAN_FILE, type RunStore, SCENARIO_FILE, SCHEDULE_FILE } from '../run/store.ts'
+import { inFile, readScenario } from '../run/store-reader.ts'
+import { lengthOfPlans } from './check-plans.ts'
+import { checkScenario } from './check-scenario.ts'
+import { loadFaults, pathFromHere } from './load-faults.ts'
+import { refuseOtherKinds } from './other-folders.ts'
+import { type RunPlan, runPlanOf } from './run-plan.ts'
+import { differingSchedule, scenarioWith } from './stored-schedule.ts'
+
+const DIGEST_FILE = 'plan.sha256'
+
+/** Notes the digest of the plan that the run wrote, so that an edit of it is noticed later. */
+export function keepPlanDigest(store: Pick<RunStore, 'directory' | 'writeText'>): void {
+  if (existsSync(join(store.directory, PLAN_FILE))) store.writeText(DIGEST_FILE, digestLine(store.directory))
+}
+
+/** The line has the format of `sha256sum`. */
+function digestLine(directory: string): string {
+  const text = readFileSync(join(directory, PLAN_FILE))
+  return `${createHash('sha256').update(text).digest('hex')}  ${PLAN_FILE}\n`
+}
+
+function isPlanEdited(directory: string): boolean {
+  if (!existsSync(join(directory, PLAN_FILE))) return false
+  const digest = join(directory, DIGEST_FILE)
+  return !existsSync(digest) || readFileSync(digest, 'utf8') !== digestLine(directory)
+}
+
+/**
+ * Unless `trustPlugins` is set, it refuses to execute code that came from another machine. `onMessage` is told if the
+ * faults come from a file that differs from the scenario.
+ */
+export async function planStoredRun(
+  path: string,
+  trustPlugins: boolean,
+  onMessage: (line: string) => void = () => {},
+): Promise<RunPlan> {
+  refuseOtherKinds(path)
+  const folder = isRun(path) ? path : undefined
+  const file = folder === undefined ? path : join(folder, SCENARIO_FILE)
+  const stored = readScenario(file)
+  if (!trustPlugins) folder === undefined ? requireTrustedFile(file, stored) : requireTrust(folder)
+  const hasValue = stored.plans?.some(({ from }) => from === undefined) === true
+  if (folder === undefined && (hasValue || stored.storedSchedule === true)) throw needsFolder(file)
+  // Given a run's folder, load its copies of the user's files, because the originals may have changed or be gone.
+  const plugins = await loadPlugins(
+    stored.plugins ?? [],
+    folder === undefined ? undefined : codeKeptIn(folder, 'plugins'),
+  )
+  if (stored.attached !== undefined) registerAttached(stored.attached, stored.workload)
+  if (folder !== undefined && (hasValue || isPlanEdited(folder))) {
+    const plan = await fromWrittenPlan(folder, stored, trustPlugins)
+    const why = hasValue ? 'holds the faults of a plan that a program gave' : 'was edited'
+    onMessage(`${join(folder, PLAN_FILE)} ${why}, so it runs in place of the scenario's faults and of ${SCHEDULE_FILE}`)
+    return { ...plan, plugins }
+  }
+  const { nemeses, plans = [] } = stored
+  const randomFiles = nemeses.flatMap(({ from }) => from ?? [])
+  const verbFiles = plans.flatMap(({ families = [] }) => families)
+  const items = plans.flatMap(({ from }) => from ?? [])
+  const faults = await loadFaults(items, { folder, randomFiles, verbFiles, trustPlugins })
+  const own = usersFamilies(faults.own)
+  const faultPlans = [...faults.plans.values()].map(({ plan }) => plan)
+  const lost = items.find((item) => !faults.plans.has(item))
+  if (lost !== undefined) throw new UsageError('UNKNOWN_NEMESIS', `${file}: '${lost}' is not a plan`)
+  const scenario = inFile(file, () => checkScenario(stored, own, faultPlans))
+  const schedule = folder === undefined ? undefined : differingSchedule(folder, scenario, own)
+  if (folder === undefined || schedule === undefined) return runPlanOf(scenario, faults, plugins)
+  onMessage(`the faults of ${join(folder, SCHEDULE_FILE)} run, which are not those that the seed draws`)
+  const obeyed = inFile(file, () => checkScenario(scenarioWith(schedule, scenario), own, faultPlans))
+  return { ...runPlanOf(obeyed, faults, plugins), schedule }
+}
+
+/** The written plan holds all faults of its run, the random ones too, and the run's length. */
+async function fromWrittenPlan(folder: string, stored: Scenario, trustPlugins: boolean): Promise<RunPlan> {
+  // The link `latest` is resolved, because it will soon point to the new run.
+  const item = pathFromHere(join(realpathSync(folder), PLAN_FILE))
+  const faults = await loadFaults([item], { trustPlugins })
+  const own = usersFamilies(faults.own)
+  const loaded = [...faults.plans.values()]
+  const plans = loaded.map(({ plan }) => plan)
+  const { intensity: _, beyondPromises: __, storedSchedule: ___, untilPlansEnd: ____, ...rest } = stored
+  const draft = { ...rest, nemeses: [], plans: loaded.map(({ request }) => request) }
+  const name = stored.name === scenarioName(stored) ? scenarioName(draft) : stored.name
+  return runPlanOf(checkScenario({ ...draft, name, ...lengthOfPlans(draft, plans, own) }, own, plans), faults, [])
+}
+
+function needsFolder(file: string): UsageError {
+  return new UsageError('NOT_A_SCENARIO', `${file} does not describe the faults of its run, which are in other files`, {
+    hint: `Give the run's folder: ordeal run ${basename(file) === SCENARIO_FILE ? quoted(dirname(file)) : 'FOLDER'}`,
+    facts: { path: file },
+  })
+}

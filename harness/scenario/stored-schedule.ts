@@ -1,0 +1,115 @@
+/** Decides which random faults a stored run repeats: those of its schedule.json, which a user may have edited. */
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
+import { faultFamily, targetOf } from '../../nemesis/index.ts'
+import { isPossibleTarget, resolveTarget } from '../../nemesis/targets.ts'
+import { systemNamed } from '../../systems/index.ts'
+import type { FaultFamily } from '../contracts/nemesis.ts'
+import { formatDurationMs } from '../core/duration.ts'
+import { HarnessError, messageOf, UsageError } from '../core/errors.ts'
+import type { PlannedFault } from '../core/faults/fault.ts'
+import { parseSchedule, SCHEDULE_HINT } from '../core/faults/schedule-file.ts'
+import { unknownName } from '../core/nearest.ts'
+import { nodeNames } from '../core/node-names.ts'
+import { Random } from '../core/random.ts'
+import type { Schedule } from '../core/results/record.ts'
+import { roleNames } from '../core/roles.ts'
+import type { Scenario } from '../core/scenario.ts'
+import { SCHEDULE_FILE } from '../run/store.ts'
+import { inFile, readParsed, readRun } from '../run/store-reader.ts'
+import { leaderFactsIn } from './check-plans.ts'
+import { drawSchedule } from './check-scenario.ts'
+import { possibleFamilies } from './possible-families.ts'
+
+/**
+ * Returns the folder's schedule if the scenario's seed does not draw the same. That is so after an edit, and for a run
+ * of a version of ordeal that drew otherwise. Throws UsageError SCHEDULE_FORMAT or NOT_JSON.
+ */
+export function differingSchedule(
+  directory: string,
+  scenario: Scenario,
+  own: readonly FaultFamily[],
+): Schedule | undefined {
+  const file = join(directory, SCHEDULE_FILE)
+  if (!existsSync(file) && scenario.storedSchedule !== true) return undefined
+  const stored = readParsed(file, parseSchedule)
+  if (scenario.storedSchedule !== true && (isDrawnBy(scenario, stored, own) || isOutdated(directory, stored, own)))
+    return undefined
+  inFile(file, () => {
+    for (const planned of stored) checkFault(planned, scenario, own)
+  })
+  return stored.toSorted((a, b) => a.atNs - b.atNs).map((planned, id) => ({ ...planned, id }))
+}
+
+/** Returns the scenario with exactly the families of the schedule, so that no other is missed in the verdict. */
+export function scenarioWith(schedule: Schedule, scenario: Scenario): Scenario {
+  const types = [...new Set(schedule.map(({ fault }) => fault.type))]
+  const kept = scenario.nemeses.filter(({ family }) => types.includes(family))
+  const added = types.filter((type) => !kept.some(({ family }) => family === type)).map((family) => ({ family }))
+  const { intensity: _, beyondPromises: __, ...calm } = scenario
+  return { ...(types.length === 0 ? calm : scenario), nemeses: [...kept, ...added], storedSchedule: true }
+}
+
+function isDrawnBy(scenario: Scenario, stored: Schedule, own: readonly FaultFamily[]): boolean {
+  const { families } = possibleFamilies(scenario, systemNamed(scenario.system), own)
+  return isDeepStrictEqual(JSON.parse(JSON.stringify(drawSchedule(scenario, families))), stored)
+}
+
+/** Returns true if the schedule is untouched and scenario.json was edited instead, for example to try another seed. */
+function isOutdated(directory: string, stored: Schedule, own: readonly FaultFamily[]): boolean {
+  try {
+    const original = readRun(directory).record?.scenario
+    return original !== undefined && original.storedSchedule !== true && isDrawnBy(original, stored, own)
+  } catch (error) {
+    if (error instanceof HarnessError) return false
+    throw error
+  }
+}
+
+function checkFault(planned: PlannedFault, scenario: Scenario, own: readonly FaultFamily[]): void {
+  try {
+    const family = faultFamily(planned.fault.type, own)
+    checkPlace(planned, family, scenario)
+    checkParameters(planned, family, nodeNames(scenario.nodes))
+  } catch (error) {
+    const hint = (error instanceof UsageError && error.hint) || SCHEDULE_HINT
+    throw new UsageError('SCHEDULE_FORMAT', `entry ${planned.id + 1}: ${messageOf(error)}`, { hint })
+  }
+}
+
+function checkPlace({ atNs, fault, nodes = [] }: PlannedFault, family: FaultFamily, scenario: Scenario): void {
+  const { target, role } = fault
+  if (atNs >= scenario.timeMs * 1e6)
+    throw new Error(`atNs is ${atNs}, but the run ends after ${formatDurationMs(scenario.timeMs)}`)
+  targetOf(family, role ?? target, roleNames(scenario.roles))
+  const cluster = { nodes: scenario.nodes, hasLeader: leaderFactsIn(scenario).hasLeader }
+  if (!isPossibleTarget(target, cluster) || cluster.nodes < (family.minNodes ?? 1))
+    throw new Error(`${family.type}:${target} cannot hit anything in this cluster`)
+  const names = nodeNames(scenario.nodes)
+  const stranger = nodes.find((node) => !names.includes(node))
+  if (stranger !== undefined) throw unknownName('SCHEDULE_FORMAT', 'node', stranger, names)
+}
+
+/** A family may draw different parameters each time, so this many draws show which names and types it has. */
+const DRAWS = 200
+
+function checkParameters({ id, fault }: PlannedFault, family: FaultFamily, nodes: readonly string[]): void {
+  const random = Random.stream(id, 'try')
+  const drawn = Array.from({ length: DRAWS }, () => family.plan(random, fault.target).parameters)
+  const lasting = drawn.flatMap(() => family.planLasting?.(random, fault.target).parameters ?? [])
+  const samples = [...drawn, ...lasting]
+  const names = [...new Set(samples.flatMap((sample) => Object.keys(sample)))]
+  for (const [name, value] of Object.entries(fault.parameters)) {
+    if (!names.includes(name)) throw unknownName('SCHEDULE_FORMAT', `parameter of ${family.type}:`, name, names)
+    const example = samples.find((sample) => name in sample)?.[name]
+    if (!samples.some((sample) => typeof sample[name] === typeof value))
+      throw new Error(`the parameter ${name} must be a value such as ${JSON.stringify(example)}`)
+  }
+  const missing = names.find((name) => !(name in fault.parameters) && samples.every((sample) => name in sample))
+  if (missing !== undefined) throw new Error(`the parameter ${missing} of ${family.type} is missing`)
+  const applied = { id, fault, hit: resolveTarget(fault.target, nodes, nodes[0], random) ?? nodes, nodes }
+  family.apply(applied)
+  family.verify(applied)
+  family.heal(applied)
+}

@@ -1,0 +1,43 @@
+/** Works out when a run would inject and heal its faults, without a cluster and without an engine. */
+import { systemNamed } from '../../systems/index.ts'
+import type { PlannedFault } from '../core/faults/fault.ts'
+import type { StepRecord } from '../core/results/step-record.ts'
+import type { Scenario } from '../core/scenario.ts'
+import { rehearsePlans } from './check-plans.ts'
+import { drawSchedule } from './check-scenario.ts'
+import { possibleFamilies, possiblePart } from './possible-families.ts'
+import type { RunPlan } from './run-plan.ts'
+
+/** A random fault has no `plan`, and no `nodes` either, because it chooses them only when it begins. */
+export type Moment = Pick<StepRecord, 'did' | 'text' | 'nodes' | 'place'> & {
+  readonly atNs: number
+  readonly plan?: string
+}
+
+export type Timeline = {
+  readonly scenario: Scenario
+  readonly timeline: readonly Moment[]
+  /** True if a step repeats until the run ends. */
+  readonly isEndless: boolean
+  readonly leftOut: readonly string[]
+}
+
+export function timelineOf({ scenario, own, faultPlans = [], schedule }: RunPlan): Timeline {
+  const { families, leftOut } = possibleFamilies(scenario, systemNamed(scenario.system), own)
+  const random = schedule === undefined ? drawSchedule(scenario, families) : possiblePart(schedule, families)
+  const { steps, isEndless } = rehearsePlans(scenario, faultPlans, own)
+  const planned = steps.map(({ plannedNs, did, text, nodes, plan, place }) => ({
+    atNs: plannedNs,
+    ...{ did, text, nodes, plan },
+    ...(place && { place }),
+  }))
+  const timeline = [...planned, ...random.flatMap(momentsOf)].filter(({ atNs }) => atNs <= scenario.timeMs * 1e6)
+  return { scenario, timeline: timeline.sort((a, b) => a.atNs - b.atNs), isEndless, leftOut }
+}
+
+function momentsOf({ atNs, durationNs, fault: { type, target, role = target }, nodes = [] }: PlannedFault): Moment[] {
+  return [
+    { atNs, did: 'inject', text: `${type} ${role}`, nodes },
+    { atNs: atNs + durationNs, did: 'heal', text: `heal ${type}`, nodes },
+  ]
+}
