@@ -184,10 +184,16 @@ export type ContainerSystem = SystemFacts & {
   /** If this is set, `examine` is also called for containers that the user started. */
   readonly examinesAttached?: true
   /**
-   * Returns the current leader as the nodes report it, or undefined unless exactly one node leads the highest term
-   * seen.
+   * Returns the current leader as the nodes report it, or undefined if there is none. A plan that waits for a new leader
+   * calls it every few tens of ms, so it should not wait for a silent node once a majority agrees. It may keep
+   * connections open until `stopped` aborts, which is the same signal in all calls for one cluster.
    */
-  leader?(nodes: readonly NodeAddress[], deadlineMs: number, settings: Settings): Promise<string | undefined>
+  leader?(
+    nodes: readonly NodeAddress[],
+    deadlineMs: number,
+    settings: Settings,
+    stopped?: AbortSignal,
+  ): Promise<string | undefined>
   /**
    * Returns the features that the running cluster has enabled, with their levels. The record stores them with the
    * versions.

@@ -9,6 +9,7 @@ import type { MessageRule } from '../core/faults/message-rule.ts'
 import type { MessagePattern, Trace, TraceRecord } from '../core/raft/message.ts'
 import type { ServerAddress } from '../core/server-address.ts'
 import type { NodeAddress } from './container-system.ts'
+import type { WatchedEvent } from './watch.ts'
 
 export type PeerProxyPlan = {
   readonly nodes: readonly NodeAddress[]
@@ -69,6 +70,8 @@ export interface PeerProxy {
    * Returns all trace records so far, timed by the machine's monotonic clock (CLOCK_MONOTONIC, like process.hrtime).
    */
   trace(): Promise<Trace>
+  /** Calls `notify` for each matching message from now on, even if the trace leaves it out, until the proxy stops. */
+  watch?(pattern: MessagePattern, notify: (event: WatchedEvent) => void): void
   /** Ends the proxy's process. It never rejects, and may be called repeatedly. */
   stop(): Promise<void>
 }

@@ -3,6 +3,7 @@
 import { resolve } from 'node:path'
 import { setTimeout as later } from 'node:timers/promises'
 import * as v from 'valibot'
+import { leaderOfMajority } from '../../systems/leader/majority.ts'
 import type { ClientRequest } from '../contracts/client.ts'
 import type { ContainerSystem, ImageSource, NodeAddress } from '../contracts/container-system.ts'
 import { electionSchema, USUAL_ELECTION } from '../core/election.ts'
@@ -64,6 +65,7 @@ const fields = v.strictObject({
   nodes: v.optional(v.strictObject({ min: v.number(), max: v.number() })),
   roles: v.optional(roles),
   leader: v.optional(func),
+  leaderSeenBy: v.optional(func),
   options: v.optional(
     v.record(v.string(), v.looseObject({ summary: nonEmpty, values: v.array(nonEmpty), default: nonEmpty })),
   ),
@@ -104,6 +106,10 @@ function definitionSchema(isLocal: boolean): v.GenericSchema {
     v.check(
       ({ nodes, roles: given }) => nodes === undefined || given === undefined,
       'nodes: leave it out, since each role says how many it has',
+    ),
+    v.check(
+      ({ leader, leaderSeenBy }) => leader === undefined || leaderSeenBy === undefined,
+      'leader: leave it out, since leaderSeenBy takes its place',
     ),
   )
 }
@@ -171,7 +177,7 @@ export function defineSystem(definition: SystemDefinition | LocalSystemDefinitio
     hint: 'See docs/guide/test-your-own-system.md.',
   })
   const home = folder ?? process.cwd()
-  const { name, client, functions, leader, roles = {} } = definition
+  const { name, client, functions, leader, leaderSeenBy, roles = {} } = definition
   const place = definition.local === true ? asProcesses(definition, home) : inContainers(definition, home)
   const serverOf = ({ address, port = place.clientPort }: NodeAddress) => serverAt(address, port)
   const open: ContainerSystem['open'] = (node, settings) =>
@@ -204,6 +210,7 @@ export function defineSystem(definition: SystemDefinition | LocalSystemDefinitio
       if (canRead) await answersRead(() => open(node, {}), deadlineMs)
     },
     ...(leader && { leader: (nodes, deadlineMs) => leaderInTime(leader, nodes, deadlineMs) }),
+    ...(leaderSeenBy && { leader: leaderOfMajority(leaderSeenBy) }),
     open,
   }
 }

@@ -60,6 +60,11 @@ export type SystemDefinition = {
    * as no leader.
    */
   readonly leader?: (nodes: readonly NodeAddress[], deadlineMs: number) => Promise<string | undefined>
+  /**
+   * Asks one node for the name of the leader that it follows, which is its own name if it leads. Give it instead of
+   * `leader`: ordeal then asks all nodes, takes the word of a majority, and does not wait for a node that is paused.
+   */
+  readonly leaderSeenBy?: (node: NodeAddress, deadlineMs: number) => Promise<string | undefined>
   readonly options?: OptionTable
   /** The isolation level that the system promises for its transactions. The default is serializable. */
   readonly isolation?: IsolationName | ((settings: Settings) => IsolationName)

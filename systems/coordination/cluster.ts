@@ -1,8 +1,9 @@
 /** Describes a cluster of one store and three candidates, which compete for a lease in that store. */
 import type { AsyncClient } from '../../harness/contracts/client.ts'
-import type { NodeAddress } from '../../harness/contracts/container-system.ts'
+import type { ContainerSystem, NodeAddress } from '../../harness/contracts/container-system.ts'
 import type { SystemFacts } from '../../harness/contracts/system-facts.ts'
 import type { Claim } from '../../harness/core/election.ts'
+import { leaderFinder } from '../leader/find-leader.ts'
 
 export function storeAndThree(role: string): Pick<SystemFacts, 'nodes' | 'roles' | 'functions' | 'usual'> {
   return {
@@ -17,20 +18,25 @@ export function isStore({ name }: NodeAddress): boolean {
   return name === 'n1'
 }
 
-/** Returns the candidate that claims leadership with the highest token. */
-export async function highestClaimant(
-  nodes: readonly NodeAddress[],
-  deadlineMs: number,
-  open: (node: NodeAddress) => AsyncClient,
-): Promise<string | undefined> {
-  const claims = nodes
-    .filter((node) => !isStore(node))
-    .map(async (node) => {
+/** Returns a system's `leader`, which finds the candidate that claims leadership with the highest token. */
+export function highestClaimant(open: (node: NodeAddress) => AsyncClient): NonNullable<ContainerSystem['leader']> {
+  const find = leaderFinder<number>({
+    connect(node) {
       const client = open(node)
-      const { type, value } = await client.invoke({ f: 'leads', value: null }, deadlineMs)
-      await client.close()
-      const token = type === 'ok' ? (value as Claim).token : null
-      return token === null ? [] : [{ name: node.name, token }]
-    })
-  return (await Promise.all(claims)).flat().sort((a, b) => b.token - a.token)[0]?.name
+      return {
+        async ask(deadlineMs) {
+          const { type, value, error } = await client.invoke({ f: 'leads', value: null }, deadlineMs)
+          if (type !== 'ok') throw new Error(error?.message)
+          return (value as Claim).token ?? undefined
+        },
+        close: () => client.close(),
+      }
+    },
+    withoutMajority: (tokens) => [...tokens].sort(([, a], [, b]) => b - a)[0]?.[0],
+  })
+  return (nodes, ...rest) =>
+    find(
+      nodes.filter((node) => !isStore(node)),
+      ...rest,
+    )
 }

@@ -15,6 +15,7 @@ import { isStore, storeAndThree } from '../coordination/cluster.ts'
 import { askOnce, httpConnection } from '../coordination/http.ts'
 import { WRONG_WALL_CLOCK } from '../coordination/promises.ts'
 import { DEBIAN_BASE } from '../debian-base.ts'
+import { leaderFinder } from '../leader/find-leader.ts'
 import { CLIENT_PORT } from './api.ts'
 import { createTable, openLease, readLease } from './lease.ts'
 import { promises } from './promises.ts'
@@ -28,6 +29,15 @@ export const STAND_INS: ImageRecipe = {
   prepare: { script: 'prepare.sh', tools: ['npm'] },
 }
 const versions = [STAND_INS.version]
+
+/** Only the store is asked, because its lease names the holder. */
+const findHolder = leaderFinder<string>({
+  connect(store) {
+    const { within, close } = httpConnection(store, CLIENT_PORT)
+    return { ask: async (deadlineMs) => (await readLease(within(deadlineMs)))?.holder.S, close }
+  },
+  withoutMajority: (holders) => [...holders.values()][0],
+})
 
 export const dynamodb: ContainerSystem = {
   name: 'dynamodb',
@@ -56,9 +66,7 @@ export const dynamodb: ContainerSystem = {
   async ready(node, deadlineMs) {
     await askOnce<unknown>(httpConnection(node, CLIENT_PORT), deadlineMs, isStore(node) ? createTable : readLease)
   },
-  leader: async ([store], deadlineMs) =>
-    store &&
-    (await askOnce(httpConnection(store, CLIENT_PORT), deadlineMs, readLease).catch(() => undefined))?.holder.S,
+  leader: (nodes, ...rest) => findHolder(nodes.slice(0, 1), ...rest),
   open: openLease,
 }
 

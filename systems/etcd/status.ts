@@ -1,11 +1,12 @@
 /**
- * Asks etcd's members whether they are serving, who the leader is and how far their logs have advanced. Each query uses
- * a new connection, because queries are rare and the nodes may be down.
+ * Asks etcd's members whether they are serving, who the leader is and how far their logs have advanced. Only the search
+ * for the leader keeps its connections, because the other queries are rare and the nodes may be down.
  */
 
 import type { NodeAddress } from '../../harness/contracts/container-system.ts'
 import { EnvironmentError } from '../../harness/core/errors.ts'
 import type { NodeStatus } from '../../harness/core/raft/evidence.ts'
+import { type Answers, type FindLeader, leaderFinder } from '../leader/find-leader.ts'
 import { Connection } from './connection.ts'
 import { CLIENT_PORT } from './container.ts'
 import { RANGE, STATUS, type StatusResponse } from './messages.ts'
@@ -26,11 +27,28 @@ export async function ready(target: string, deadlineMs: number): Promise<void> {
 }
 
 /**
- * Returns the member that claims leadership in the highest term that any member reports. Returns undefined if there is
- * none, because an election is then in progress and any leader of a lower term is being replaced.
+ * Returns the member that a majority follows and that claims leadership. Without such a majority, a claim counts only in
+ * the highest term that any member reports, because any leader of a lower term is being replaced.
  */
-export async function leader(nodes: readonly NodeAddress[], deadlineMs: number): Promise<string | undefined> {
-  return leaderAmong(await statuses(nodes, deadlineMs))
+export const leader: FindLeader = leaderFinder<StatusResponse>({
+  connect({ address }) {
+    const connection = new Connection(`${address}:${CLIENT_PORT}`)
+    return {
+      async ask(deadlineMs) {
+        const reply = await connection.call(STATUS, {}, deadlineMs)
+        if (reply.type === 'failed') throw new Error(reply.error.details)
+        return reply.response
+      },
+      close: () => connection.close(),
+    }
+  },
+  votes: (answers) => new Map(nodeStatuses(membersOf(answers)).map((each) => [each.node, each.leader])),
+  mustConfirm: true,
+  withoutMajority: (answers) => leaderAmong(membersOf(answers)),
+})
+
+function membersOf(answers: Answers<StatusResponse>): readonly MemberStatus[] {
+  return [...answers].map(([name, status]) => ({ name, status }))
 }
 
 /**

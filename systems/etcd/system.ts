@@ -54,7 +54,7 @@ export const etcd: ContainerSystem = {
   container,
   ready: async ({ address }, deadlineMs) =>
     (await import('./status.ts')).ready(`${address}:${CLIENT_PORT}`, deadlineMs),
-  leader: async (nodes, deadlineMs) => (await import('./status.ts')).leader(nodes, deadlineMs),
+  leader: async (...question) => (await import('./status.ts')).leader(...question),
   status: async (nodes, deadlineMs) => (await import('./status.ts')).status(nodes, deadlineMs),
   stateHashes: async (nodes, deadlineMs) => (await import('./state-hashes.ts')).stateHashes(nodes, deadlineMs),
   startPeerProxy: async (plan) => (await import('./peer-proxy/start.ts')).startPeerProxy(plan),

@@ -1,11 +1,12 @@
 /**
- * Asks Kafka's nodes whether they are serving, who the leader is and which features the cluster has enabled. Each query
- * uses a new connection, because queries are rare and the nodes may be down.
+ * Asks Kafka's nodes whether they are serving, who the leader is and which features the cluster has enabled. Only the
+ * search for the leader keeps its connections, because the other queries are rare and the nodes may be down.
  */
-import { apiVersionsV3, Connection, describeQuorumV0, metadataV12 } from '@platformatic/kafka'
+import { apiVersionsV3, Connection, describeQuorumV0, metadataV12, ResponseError } from '@platformatic/kafka'
 import type { NodeAddress } from '../../harness/contracts/container-system.ts'
 import { type Settings, setting } from '../../harness/contracts/options.ts'
 import { EnvironmentError } from '../../harness/core/errors.ts'
+import { type FindLeader, leaderFinder } from '../leader/find-leader.ts'
 import { CLIENT_PORT } from './container.ts'
 import { PARTITION } from './session.ts'
 
@@ -29,20 +30,43 @@ export async function ready(address: string, deadlineMs: number): Promise<void> 
 }
 
 /**
- * Returns the leader in the highest epoch that any node reports. Depending on the setting `leader`, this is the leader
- * of the log k0 or the active controller.
+ * Returns the leader that a majority names, or else that of the highest epoch. Depending on the setting `leader`, this is
+ * the leader of the log k0 or the active controller.
  */
-export async function leader(
+export function leader(
   nodes: readonly NodeAddress[],
   deadlineMs: number,
   settings: Settings,
+  stopped?: AbortSignal,
 ): Promise<string | undefined> {
-  const ask = setting(settings, 'leader') === 'controller' ? controllerClaim : logClaim
-  const claims = await Promise.allSettled(nodes.map(({ address }) => withConnection(address, deadlineMs, ask)))
-  const received = claims.flatMap((claim) =>
-    claim.status === 'fulfilled' && claim.value !== undefined ? [claim.value] : [],
-  )
-  return leaderAmong(nodes, received)
+  const find = setting(settings, 'leader') === 'controller' ? findController : findLogLeader
+  return find(nodes, deadlineMs, settings, stopped)
+}
+
+const findController = finderOf(controllerClaim)
+const findLogLeader = finderOf(logClaim)
+
+function finderOf(claimOf: (connection: Connection) => Promise<Claim | undefined>): FindLeader {
+  return leaderFinder<Claim>({
+    connect({ address }) {
+      let connection: Connection | undefined
+      return {
+        async ask(deadlineMs) {
+          if (connection === undefined) {
+            connection = newConnection(deadlineMs)
+            await connection.connect(address, CLIENT_PORT)
+          }
+          // An error in a response, such as for a log that has no leader, leaves the connection usable.
+          return claimOf(connection).catch((error) =>
+            error instanceof ResponseError ? undefined : Promise.reject(error),
+          )
+        },
+        close: () => connection?.socket?.destroy(),
+      }
+    },
+    votes: (claims, nodes) => new Map([...claims].map(([node, claim]) => [node, leaderAmong(nodes, [claim])])),
+    withoutMajority: (claims, nodes) => leaderAmong(nodes, [...claims.values()]),
+  })
 }
 
 export type Claim = { readonly leader: number; readonly epoch: number }
@@ -112,13 +136,18 @@ export async function withConnection<Answer>(
   deadlineMs: number,
   ask: (connection: Connection) => Promise<Answer>,
 ): Promise<Answer> {
-  const connection = new Connection('ordeal', { connectTimeout: deadlineMs, requestTimeout: deadlineMs })
-  // Connection errors are ignored here because they also reject the pending request.
-  connection.on('error', () => {})
+  const connection = newConnection(deadlineMs)
   try {
     await connection.connect(address, CLIENT_PORT)
     return await ask(connection)
   } finally {
     connection.socket?.destroy()
   }
+}
+
+function newConnection(deadlineMs: number): Connection {
+  const connection = new Connection('ordeal', { connectTimeout: deadlineMs, requestTimeout: deadlineMs })
+  // Connection errors are ignored here because they also reject the pending request.
+  connection.on('error', () => {})
+  return connection
 }

@@ -54,7 +54,7 @@ export const kcl: ContainerSystem = {
   },
   // Three JVMs start and assign the lease, which takes more than a minute on a busy machine.
   startsWithinMs: 240_000,
-  leader: (nodes, deadlineMs) => highestClaimant(nodes, deadlineMs, open),
+  leader: highestClaimant(open),
   open,
 }
 

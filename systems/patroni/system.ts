@@ -47,7 +47,7 @@ export const patroni: ContainerSystem = {
       await askOnce(httpConnection(node, REST_PORT), deadlineMs, requireSuccessor)
     }
   },
-  leader: (nodes, deadlineMs) => highestClaimant(nodes, deadlineMs, openClient),
+  leader: highestClaimant(openClient),
   open: openClient,
 }
 

@@ -3,7 +3,7 @@
  * messages. The numbers of a quorum queue are up to one tick old (1 s, set in container.ts), so they prove nothing
  * about a particular moment.
  */
-import { get } from 'node:http'
+import { type Agent, get } from 'node:http'
 
 const PORT = 15672
 
@@ -25,8 +25,8 @@ export type QueueReport = {
  * Lists the queues without message counts, which keeps the request fast while a node is down. Like all queries here, it
  * rejects unless a complete response arrives in time.
  */
-export function queues(address: string, deadlineMs: number): Promise<readonly QueueReport[]> {
-  return ask(address, '/api/queues?disable_stats=true', deadlineMs)
+export function queues(address: string, deadlineMs: number, agent?: Agent): Promise<readonly QueueReport[]> {
+  return ask(address, '/api/queues?disable_stats=true', deadlineMs, agent)
 }
 
 /**
@@ -60,10 +60,10 @@ export function members(address: string, queue: string, deadlineMs: number): Pro
   return ask(address, `/api/queues/quorum/%2F/${encodeURIComponent(queue)}/status`, deadlineMs)
 }
 
-function ask<Answer>(address: string, path: string, deadlineMs: number): Promise<Answer> {
+function ask<Answer>(address: string, path: string, deadlineMs: number, agent: Agent | false = false): Promise<Answer> {
   return new Promise((resolve, reject) => {
     const signal = AbortSignal.timeout(Math.max(1, Math.floor(deadlineMs)))
-    const request = get({ host: address, port: PORT, path, auth: 'guest:guest', agent: false, signal }, (response) => {
+    const request = get({ host: address, port: PORT, path, auth: 'guest:guest', agent, signal }, (response) => {
       const chunks: Buffer[] = []
       response.on('error', reject)
       response.on('data', (chunk: Buffer) => chunks.push(chunk))

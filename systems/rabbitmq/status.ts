@@ -1,11 +1,13 @@
 /**
- * Asks RabbitMQ's nodes whether they are serving and which node leads the queue. Each query uses a new connection,
- * because queries are rare and the nodes may be down.
+ * Asks RabbitMQ's nodes whether they are serving and which node leads the queue. Only the search for the leader keeps
+ * its connections, because the other queries are rare and the nodes may be down.
  */
 
+import { Agent } from 'node:http'
 import type { NodeAddress } from '../../harness/contracts/container-system.ts'
 import { EnvironmentError } from '../../harness/core/errors.ts'
 import type { NodeStatus } from '../../harness/core/raft/evidence.ts'
+import { type FindLeader, leaderFinder } from '../leader/find-leader.ts'
 import { Connection, messageOf } from './connection.ts'
 import { CLIENT_PORT, erlangName } from './container.ts'
 import { clusterMembers, type MemberReport, members, type QueueReport, queues } from './management.ts'
@@ -52,13 +54,19 @@ export async function requireOneCluster(
   await Promise.all(nodes.map(check))
 }
 
-/** Returns the node that leads the first queue by name, provided that all nodes that reply agree. */
-export async function leader(nodes: readonly NodeAddress[], deadlineMs: number): Promise<string | undefined> {
-  const reports = await Promise.all(nodes.map(({ address }) => queues(address, deadlineMs).catch(() => [])))
-  return leaderAmong(
-    nodes.map(({ name }) => name),
-    reports,
-  )
+/** Returns the node that leads the first queue by name, provided that a majority agrees, or else all nodes that reply. */
+export const leader: FindLeader = leaderFinder<readonly QueueReport[]>({
+  connect({ address }) {
+    const agent = new Agent({ keepAlive: true })
+    return { ask: (deadlineMs) => queues(address, deadlineMs, agent), close: () => agent.destroy() }
+  },
+  votes: (answers, nodes) =>
+    new Map([...answers].map(([node, report]) => [node, leaderAmong(namesOf(nodes), [report])])),
+  withoutMajority: (answers, nodes) => leaderAmong(namesOf(nodes), [...answers.values()]),
+})
+
+function namesOf(nodes: readonly NodeAddress[]): readonly string[] {
+  return nodes.map(({ name }) => name)
 }
 
 /**

@@ -62,7 +62,7 @@ export const rabbitmq: ContainerSystem = {
     withinMs: RECOVERS_WITHIN_MS,
     stuck: async (...question) => (await import('./recover.ts')).stuck(...question),
   },
-  leader: async (nodes, deadlineMs) => (await import('./status.ts')).leader(nodes, deadlineMs),
+  leader: async (...question) => (await import('./status.ts')).leader(...question),
   status: async (nodes, deadlineMs) => (await import('./status.ts')).status(nodes, deadlineMs),
   checkedClient: async () => (await import('./checked-client.ts')).rabbitmqClient,
   open: ({ address }, settings) =>

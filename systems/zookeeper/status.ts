@@ -1,8 +1,9 @@
 /** Queries the status of ZooKeeper servers with the four-letter command `srvr`. */
-import { connect } from 'node:net'
+import { connect, type Socket } from 'node:net'
 import { text } from 'node:stream/consumers'
 import type { NodeAddress } from '../../harness/contracts/container-system.ts'
 import type { NodeStatus } from '../../harness/core/raft/evidence.ts'
+import { type FindLeader, leaderFinder } from '../leader/find-leader.ts'
 import { CLIENT_PORT } from './container.ts'
 import { Session } from './session.ts'
 
@@ -20,20 +21,37 @@ export async function ready(node: NodeAddress, deadlineMs: number): Promise<void
  * election is left out, and a follower does not name its leader.
  */
 export async function status(nodes: readonly NodeAddress[], deadlineMs: number): Promise<readonly NodeStatus[]> {
-  const each = nodes.map(async ({ name, address, port = CLIENT_PORT }): Promise<NodeStatus[]> => {
+  const statuses = nodes.map(({ name, address, port = CLIENT_PORT }) => {
     const socket = connect({ host: address, port, signal: AbortSignal.timeout(Math.ceil(deadlineMs)) })
-    socket.write('srvr')
-    const [, hex, mode] = /^Zxid: (0x\w+)\nMode: (\w+)/m.exec(await text(socket).catch(() => '')) ?? []
-    if (hex === undefined) return []
-    const zxid = Number(hex)
-    const term = Math.floor(zxid / 2 ** 32)
-    return [{ node: name, ...(mode === 'leader' && { leader: name }), term, lastIndex: zxid, appliedIndex: zxid }]
+    return statusOn(socket, name).catch(() => undefined)
   })
-  return (await Promise.all(each)).flat()
+  return (await Promise.all(statuses)).filter((each) => each !== undefined)
 }
 
-export async function leader(nodes: readonly NodeAddress[], deadlineMs: number): Promise<string | undefined> {
-  const statuses = await status(nodes, deadlineMs)
-  const latest = Math.max(...statuses.map(({ term }) => term))
-  return statuses.find((each) => each.leader !== undefined && each.term === latest)?.node
+/** Returns the server that claims to lead in the latest epoch. A server closes the connection after each `srvr`. */
+export const leader: FindLeader = leaderFinder<NodeStatus>({
+  connect(node) {
+    let socket: Socket | undefined
+    return {
+      ask() {
+        socket = connect({ host: node.address, port: node.port ?? CLIENT_PORT })
+        return statusOn(socket, node.name)
+      },
+      close: () => socket?.destroy(),
+    }
+  },
+  withoutMajority(answers) {
+    const statuses = [...answers.values()]
+    const latest = Math.max(...statuses.map(({ term }) => term))
+    return statuses.find((each) => each.leader !== undefined && each.term === latest)?.node
+  },
+})
+
+async function statusOn(socket: Socket, name: string): Promise<NodeStatus | undefined> {
+  socket.write('srvr')
+  const [, hex, mode] = /^Zxid: (0x\w+)\nMode: (\w+)/m.exec(await text(socket)) ?? []
+  if (hex === undefined) return undefined
+  const zxid = Number(hex)
+  const term = Math.floor(zxid / 2 ** 32)
+  return { node: name, ...(mode === 'leader' && { leader: name }), term, lastIndex: zxid, appliedIndex: zxid }
 }

@@ -17,6 +17,7 @@ import { undoLater } from './cleanup.ts'
 import { type ClusterNetwork, makeNetwork } from './cluster-network.ts'
 import { clusterPorts } from './cluster-ports.ts'
 import { saveContainerLog } from './container-logs.ts'
+import { containerWatch } from './container-watch.ts'
 import { copyFolder } from './copy-folder.ts'
 import { connectEngine, type Engine } from './engine/engine.ts'
 import { whileAnswering } from './engine/engine-connections.ts'
@@ -101,12 +102,14 @@ export async function startCluster(system: ContainerSystem, options: ClusterOpti
   const administrator = new Administrator()
   const labels = clusterLabels(options.run)
   const started = Promise.withResolvers<void>()
+  const stopping = new AbortController()
   let lease: Lease | undefined
   let network: ClusterNetwork | undefined
   let wallClocks: WallClockPort | undefined
   let limits: LimitWatch | undefined
   // The cleanup waits for the start to settle, or it would miss a container that is being created when a signal comes.
   const stop = undoLater(async () => {
+    stopping.abort()
     await started.promise
     limits?.stop()
     lease?.release()
@@ -132,7 +135,7 @@ export async function startCluster(system: ContainerSystem, options: ClusterOpti
     const { nodes, settingOf } = await startNodes(system, options, engine, helperImage, labels, planned.plan)
     await planned.way.confirm(system.clientPort)
     if (options.ports?.some(isClock) === true) wallClocks = await WallClockPort.attach(nodes, options.run)
-    return { ...planned, nodes, settingOf, wallClocks, lease: own, limits: watched }
+    return { ...planned, nodes, settingOf, wallClocks, lease: own, limits: watched, stopped: stopping.signal }
   }
   try {
     const created = await make().finally(started.resolve)
@@ -157,6 +160,7 @@ type Started = ClusterNetwork &
     readonly wallClocks: WallClockPort | undefined
     readonly lease: Lease
     readonly limits: LimitWatch
+    readonly stopped: AbortSignal
   }
 
 /** Checks that the engine has all required images. Resolves with the server image's name and id for the record. */
@@ -236,12 +240,13 @@ async function clusterOf(
   system: ContainerSystem,
   options: ClusterOptions,
   engine: Engine,
-  { plan, nodes, way, proxy, wallClocks, lease, limits }: Started,
+  { plan, nodes, way, proxy, wallClocks, lease, limits, stopped }: Started,
   image: string,
   stop: () => Promise<void>,
 ): Promise<AsyncCluster> {
   const { raftLog } = system
   const processes = processPort(nodes)
+  const containerOf = ({ name }: Pick<NodeAddress, 'name'>) => `${prefixOf(options)}-${name}`
   return {
     nodes: plan.nodes.map(({ name }) => name),
     ports: await clusterPorts(nodes, { source: way.source, port: system.clientPort }, processes, proxy, wallClocks),
@@ -258,7 +263,15 @@ async function clusterOf(
     open: (name) => system.open(nodeNamed(plan.nodes, name), options.settings),
     ready: (deadlineMs, limitMs) =>
       awaitReady(plan.nodes, serverQuestions(system, nodes, 'may be dead'), { deadlineMs, limitMs }),
-    ...systemQuestions(system, () => plan.nodes, options.settings),
+    ...systemQuestions(system, () => plan.nodes, options.settings, stopped),
+    watch: containerWatch({
+      docker: engine.docker,
+      nodes,
+      containerOf,
+      proxy,
+      stopped,
+      onProgress: options.onProgress,
+    }),
     ...(proxy && { messages: proxy }),
     ...(raftLog && {
       saveRaftLogs: (directory: string) => saveRaftLogs(nodes, processes, raftLog.path, directory),

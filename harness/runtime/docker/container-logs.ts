@@ -65,6 +65,15 @@ export function followLog(container: Docker.Container, sinceLine?: string): Prom
   return openLog(container, { timestamps: true, follow: true, tail: MISSED_LINES_MAX, ...since })
 }
 
+/** The engine would scan a long log from its beginning for a time, so only this many of the last lines are searched. */
+const SEARCHED_LINES_MAX = 10_000
+
+/** Streams a server's output from this time on the engine's clock, until the server exits or the signal aborts. */
+export function followLogSince(container: Docker.Container, sinceMs: number, signal: AbortSignal): Promise<Readable> {
+  const since = (sinceMs / 1_000).toFixed(3)
+  return openLog(container, { timestamps: true, follow: true, tail: SEARCHED_LINES_MAX, since }, signal)
+}
+
 async function* payloads(stream: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   for await (const { bytes } of logFrames(stream)) yield bytes
 }
@@ -98,11 +107,13 @@ function openLog(
     /** The start time in Unix seconds, with up to nine fractional digits. */
     readonly since?: string
   },
+  abortSignal?: AbortSignal,
 ): Promise<Readable> {
   const request = {
     path: `/containers/${container.id}/logs?`,
     method: 'GET',
     isStream: true,
+    abortSignal,
     statusCodes: { 200: true, 404: 'no such container', 500: 'server error' },
     options: { stdout: true, stderr: true, ...options },
   }

@@ -11,11 +11,15 @@ const HASH_DEADLINE_MS = 5_000
 
 export type AskedSystem = Partial<Pick<ContainerSystem, 'leader' | 'status' | 'stateHashes' | 'recover'>>
 
-/** `nodes` is called for each query, so that it uses the nodes' current addresses. */
+/**
+ * `nodes` is called for each query, so that it uses the nodes' current addresses. `stopped` must abort when the cluster
+ * stops, which closes the connections that the system keeps for finding the leader.
+ */
 export function systemQuestions(
   system: AskedSystem,
   nodes: () => readonly NodeAddress[],
   settings: Settings,
+  stopped: AbortSignal,
 ): Pick<AsyncCluster, 'leader' | 'status' | 'stateHashes' | 'recovery'> {
   const askLeader = system.leader?.bind(system)
   const askStatus = system.status?.bind(system)
@@ -28,7 +32,7 @@ export function systemQuestions(
         stuck: (deadlineMs: number) => recover.stuck(nodes(), deadlineMs, settings),
       },
     }),
-    ...(askLeader && { leader: () => askLeader(nodes(), LEADER_DEADLINE_MS, settings) }),
+    ...(askLeader && { leader: () => askLeader(nodes(), LEADER_DEADLINE_MS, settings, stopped) }),
     ...(askStatus && { status: () => askStatus(nodes(), LEADER_DEADLINE_MS) }),
     ...(askHashes && { stateHashes: () => askHashes(nodes(), HASH_DEADLINE_MS) }),
   }

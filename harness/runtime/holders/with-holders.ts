@@ -42,10 +42,19 @@ export function withHolders(cluster: AsyncCluster, nodes: readonly string[]): As
       invoke: (request, deadlineMs) => (holders.get(node) as Holder).invoke(request, deadlineMs),
       close: async () => {},
     }),
-    leader: async () => nodes.find((node) => holders.get(node)?.claim().token !== null),
+    leader: async () => latestHolder(holders),
     async stop() {
       await Promise.allSettled([...holders.values()].map((holder) => holder.kill()))
       await cluster.stop()
     },
   }
+}
+
+/** A holder whose lock the service has ended early still claims it until its next renewal, so the highest token counts. */
+function latestHolder(holders: ReadonlyMap<string, Holder>): string | undefined {
+  const claims = [...holders].flatMap(([node, holder]) => {
+    const { token } = holder.claim()
+    return token === null ? [] : [{ node, token }]
+  })
+  return claims.sort((a, b) => b.token - a.token)[0]?.node
 }

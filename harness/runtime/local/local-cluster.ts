@@ -17,6 +17,7 @@ import { makeTemporaryFolder } from '../docker/temporary-folders.ts'
 import { awaitReady, type ReadinessQuestions } from '../readiness.ts'
 import { getPrograms } from './get-programs.ts'
 import { LocalServer } from './local-server.ts'
+import { localWatch } from './local-watch.ts'
 import { LOOPBACK, reservePorts } from './reserve-ports.ts'
 
 type LocalSystem = ContainerSystem & Required<Pick<ContainerSystem, 'localProcess'>>
@@ -39,7 +40,11 @@ export async function startLocalCluster(system: LocalSystem, options: LocalClust
   if (process.platform !== 'linux') throw new EnvironmentError('NOT_LINUX', 'nodes that are local processes need Linux')
   const { run, settings, version = INSTALLED, logs, signal, onProgress } = options
   const made = new UndoList()
-  const stop = undoLater(() => made.undoAll())
+  const stopping = new AbortController()
+  const stop = undoLater(() => {
+    stopping.abort()
+    return made.undoAll()
+  })
   try {
     const folder = await makeTemporaryFolder('nodes')
     made.add(() => rm(folder, { recursive: true, force: true }))
@@ -75,7 +80,8 @@ export async function startLocalCluster(system: LocalSystem, options: LocalClust
       },
       open: (name) => system.open(nodeNamed(nodes, name), settings),
       ready,
-      ...systemQuestions(system, () => nodes, settings),
+      ...systemQuestions(system, () => nodes, settings, stopping.signal),
+      watch: localWatch(servers, stopping.signal),
       saveLogs: async () => {}, // There is nothing to save, because the servers write directly to the run's log files.
       stop,
     }

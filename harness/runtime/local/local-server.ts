@@ -15,8 +15,11 @@ const LAST_LINES = 10
 
 export class LocalServer {
   readonly name: string
+  /** The file to which the server's output is appended. */
+  readonly log: string
+  /** These are called at each start and each exit of the server. */
+  readonly listeners: ((change: 'start' | 'exit') => void)[] = []
   readonly #spec: ProcessSpec
-  readonly #log: string
   readonly #owner: Owner | undefined
   readonly #onProcess: OnProcess
   #running: { readonly pid: number; readonly ended: Promise<void> } | undefined
@@ -27,7 +30,7 @@ export class LocalServer {
   constructor({ name, folder }: LocalNode, spec: ProcessSpec, log: string, onProcess: OnProcess) {
     this.name = name
     this.#spec = spec
-    this.#log = log
+    this.log = log
     this.#onProcess = onProcess
     this.#owner = spec.user !== undefined && process.getuid?.() === 0 ? ownerNamed(spec.user) : undefined
     mkdirSync(dirname(log), { recursive: true })
@@ -40,7 +43,7 @@ export class LocalServer {
     if (this.#running !== undefined || this.#isRemoved) return
     const { command, environment, workingFolder } = this.#spec
     const [program = '', ...args] = command
-    const output = openSync(this.#log, 'a')
+    const output = openSync(this.log, 'a')
     const child = spawn(program, args, {
       detached: true, // Start the server in a new session (setsid), whose id identifies its descendants.
       cwd: workingFolder,
@@ -62,8 +65,10 @@ export class LocalServer {
       this.#lastEnd = signal ?? `exit code ${code}`
       this.#running = undefined
       this.#onProcess('ended', pid)
+      for (const listener of this.listeners) listener('exit')
     })
     this.#running = { pid, ended }
+    for (const listener of this.listeners) listener('start')
   }
 
   async kill(): Promise<void> {
@@ -102,7 +107,7 @@ export class LocalServer {
   }
 
   lastLines(): readonly string[] {
-    return stripVTControlCharacters(readFileSync(this.#log, 'utf8'))
+    return stripVTControlCharacters(readFileSync(this.log, 'utf8'))
       .split('\n')
       .filter((line) => line !== '')
       .slice(-LAST_LINES)

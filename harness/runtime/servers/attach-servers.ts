@@ -8,12 +8,11 @@ import type { AsyncCluster } from '../../contracts/cluster.ts'
 import type { ContainerSystem, NodeAddress } from '../../contracts/container-system.ts'
 import type { Settings } from '../../contracts/options.ts'
 import { type AsyncPorts, type Measurement, noSuchPort, type PortCheck, type PortStep } from '../../contracts/ports.ts'
-import { serverAt } from '../../core/server-address.ts'
 import { undoLater } from '../docker/cleanup.ts'
 import { nodeNamed } from '../docker/node-named.ts'
 import { withOwnKeys } from '../own-keys.ts'
 import { awaitReady } from '../readiness.ts'
-import { takesConnections } from '../takes-connections.ts'
+import { ServerStates } from './server-states.ts'
 import { runUserCommand } from './user-command.ts'
 
 export type AttachServersOptions = {
@@ -34,7 +33,6 @@ export type AttachServersOptions = {
 }
 
 const READY_DEADLINE_MS = 60_000
-const CONNECT_MS = 1_000
 const ENDS_WITHIN_MS = 5_000
 const LOOK_AGAIN_MS = 20
 
@@ -51,15 +49,21 @@ export async function attachServers(
       { deadlineMs, limitMs, signal, onProgress },
     )
   await ready(READY_DEADLINE_MS)
-  const processes = process === undefined ? undefined : new Processes(nodes, process, logs)
+  const stopping = new AbortController()
+  const states = new ServerStates(nodes, stopping.signal)
+  const processes = process === undefined ? undefined : new Processes(nodes, process, logs, states)
   return {
     nodes: nodes.map(({ name }) => name),
     ports: processes ?? NO_PORTS,
     versions: { servers: nodes.map(({ name, address }) => `${name} ${address}`).join(', ') },
     open: (name) => withOwnKeys(system.open(nodeNamed(nodes, name), settings), run),
     ready,
+    watch: states.watch,
     saveLogs: async () => {}, // There is nothing to save, because the commands write directly to the run's log files.
-    stop: async () => processes?.startKilled(),
+    async stop() {
+      stopping.abort()
+      await processes?.startKilled()
+    },
   }
 }
 
@@ -78,16 +82,19 @@ class Processes implements AsyncPorts {
   readonly #nodes: readonly NodeAddress[]
   readonly #commands: { readonly kill: string; readonly start: string }
   readonly #logs: string
+  readonly #states: ServerStates
   readonly #killed = new Map<string, () => Promise<void>>()
 
   constructor(
     nodes: readonly NodeAddress[],
     commands: { readonly kill: string; readonly start: string },
     logs: string,
+    states: ServerStates,
   ) {
     this.#nodes = nodes
     this.#commands = commands
     this.#logs = logs
+    this.#states = states
   }
 
   async perform(step: PortStep): Promise<void> {
@@ -97,7 +104,7 @@ class Processes implements AsyncPorts {
 
   async measure(check: PortCheck): Promise<Measurement> {
     if (check.port !== 'process') throw noSuchPort(check.port)
-    const states = await Promise.all(check.nodes.map(async (name) => [name, await this.#stateOf(name)] as const))
+    const states = await Promise.all(check.nodes.map(async (name) => [name, await this.#states.stateOf(name)] as const))
     return { holds: states.every(([, state]) => state === check.state), detail: Object.fromEntries(states) }
   }
 
@@ -116,7 +123,7 @@ class Processes implements AsyncPorts {
     // Wait for the port to close, since a killed process keeps it for a moment and a graceful stop takes longer. If the
     // server stays up, `measure` reports it.
     const endMs = performance.now() + ENDS_WITHIN_MS
-    while ((await this.#stateOf(name)) === 'running' && performance.now() < endMs) await later(LOOK_AGAIN_MS)
+    while ((await this.#states.stateOf(name)) === 'running' && performance.now() < endMs) await later(LOOK_AGAIN_MS)
   }
 
   #run(what: 'kill' | 'start', name: string): Promise<void> {
@@ -126,13 +133,5 @@ class Processes implements AsyncPorts {
       environment: { ORDEAL_NODE: name, ORDEAL_TARGET: nodeNamed(this.#nodes, name).address },
       log: join(this.#logs, name, 'server.log'),
     })
-  }
-
-  /** A server counts as dead if its port accepts no connection, since nothing else about it can be observed. */
-  #stateOf(name: string): Promise<'running' | 'dead'> {
-    return takesConnections(serverAt(nodeNamed(this.#nodes, name).address), CONNECT_MS).then(
-      () => 'running',
-      () => 'dead',
-    )
   }
 }

@@ -21,6 +21,8 @@ export type Consequences = {
    */
   readonly ended: (process: Process, waiting: readonly NodeEvent[]) => void
   readonly handle: (process: Process, event: NodeEvent) => void
+  /** Called once for each start and each end of a process, before anything follows from it. */
+  readonly changed: (change: 'start' | 'exit', process: Process) => void
 }
 
 export class Machines {
@@ -52,6 +54,7 @@ export class Machines {
     process.begin(this.#timeline.nowUs)
     this.#timeline.happened(EVENT_KINDS.started, process, process.life)
     this.#observer.started?.(process.name, this.#timeline.nowUs, process.life)
+    this.#consequences.changed('start', process)
     this.#consequences.started(process, { type: 'start', disk: process.disk.image() })
   }
 
@@ -123,6 +126,7 @@ export class Machines {
     process.syncs.orphan()
     this.#timeline.happened(EVENT_KINDS.ended, process, how.length)
     this.#observer.ended?.(process.name, this.#timeline.nowUs, how, reason)
+    this.#consequences.changed('exit', process)
     this.#consequences.ended(process, waiting)
   }
 }

@@ -4,6 +4,8 @@
  */
 import type { SimRaft } from '../../contracts/sim-system.ts'
 import { decide, type MessageAction, type MessageRule, rulesForHeld } from '../../core/faults/message-rule.ts'
+import type { MessageFate } from '../../core/raft/message.ts'
+import type { SeenMessage } from '../../core/raft/watched-message.ts'
 import type { MessageEvent } from './events.ts'
 import type { MessageTrace } from './message-trace.ts'
 
@@ -28,6 +30,7 @@ export class Traffic {
   readonly #ways: Ways
   #rules: readonly MessageRule[] = []
   #held: MessageEvent[] = []
+  #listeners: ((seen: SeenMessage) => void)[] | undefined
 
   constructor(raft: SimRaft, trace: MessageTrace | undefined, ways: Ways) {
     this.#raft = raft
@@ -55,6 +58,11 @@ export class Traffic {
     }
   }
 
+  /** Reports every message from now on. Without a listener, no message is decoded for this. */
+  listen(listener: (seen: SeenMessage) => void): void {
+    this.#listeners = [...(this.#listeners ?? []), listener]
+  }
+
   /** Applies the rules to a message that has arrived over an open link. */
   arrive(event: MessageEvent): void {
     if (this.#rules.length === 0) this.#pass(event, 'passed')
@@ -62,8 +70,8 @@ export class Traffic {
   }
 
   /** Records in the trace that a message was lost to a partition, a dead receiver or a degraded link. */
-  noteLost({ from, to, message }: MessageEvent, fate: 'link-cut' | 'dropped'): void {
-    this.#trace?.note(this.#ways.nowUs(), from.name, to.name, message, fate)
+  noteLost(event: MessageEvent, fate: 'link-cut' | 'dropped'): void {
+    this.#note(event, fate)
   }
 
   #decide({ from, to, message }: MessageEvent, rules = this.#rules): MessageAction {
@@ -114,7 +122,11 @@ export class Traffic {
     this.#ways.deliver({ ...event, message: left })
   }
 
-  #note({ from, to, message }: MessageEvent, fate: Parameters<MessageTrace['note']>[4], left?: unknown): void {
+  #note({ from, to, message }: MessageEvent, fate: MessageFate, left?: unknown): void {
     this.#trace?.note(this.#ways.nowUs(), from.name, to.name, message, fate, left)
+    if (this.#listeners === undefined) return
+    const sent = this.#raft.describe(from.name, to.name, message)
+    const { commit, entries } = left === undefined ? sent : this.#raft.describe(from.name, to.name, left)
+    for (const listener of this.#listeners) listener({ message: { ...sent, commit }, fate, delivered: entries })
   }
 }

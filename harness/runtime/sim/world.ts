@@ -21,6 +21,7 @@ import type { SimObserver } from './observer.ts'
 import { clientOptions, networkOptions, type SimOptions } from './options.ts'
 import { Process } from './process.ts'
 import { Timeline } from './timeline.ts'
+import { Watches } from './watches.ts'
 
 /**
  * The most events that can wait at a paused node before further messages are lost, as when its socket buffers are full.
@@ -35,6 +36,7 @@ export class World {
   readonly clients: Clients
   readonly clientLinks: ClientLinks
   readonly machines: Machines
+  readonly watches: Watches
   readonly marks = new Map<string, number>()
   readonly crashes: NodeCrash[] = []
   readonly #observer: SimObserver
@@ -59,10 +61,12 @@ export class World {
     )
     this.#processes = this.nodes.map((_, i) => new Process(i, this.nodes, system, options, root))
     this.#byName = new Map(this.#processes.map((process) => [process.name, process]))
+    this.watches = new Watches(this.deliveries.traffic)
     this.machines = new Machines(this.timeline, observe, options, root, {
       started: (process, event) => this.#step(process, event),
       ended: (process, waiting) => this.#ended(process, waiting),
       handle: (process, event) => this.#handle(process, event),
+      changed: (change, process) => this.watches.report(change, process),
     })
     for (const process of this.#processes) this.machines.start(process)
   }

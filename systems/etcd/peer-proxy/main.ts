@@ -5,10 +5,12 @@
 import { execFileSync } from 'node:child_process'
 import { type AddressInfo, createServer, type Server } from 'node:net'
 import type { PeerProxyPlan } from '../../../harness/contracts/peer-proxy.ts'
+import type { MessagePattern } from '../../../harness/core/raft/message.ts'
+import { eventOfMessage } from '../../../harness/core/raft/watched-message.ts'
 import { PEER_PORT } from '../container.ts'
 import { memberServer } from './member-server.ts'
 import { Members } from './members.ts'
-import type { Answered, Numbered, ProxyRequest } from './protocol.ts'
+import type { Answered, Numbered, ProxyRequest, Sighting } from './protocol.ts'
 import { TraceLog } from './trace-log.ts'
 import { Traffic } from './traffic.ts'
 
@@ -28,7 +30,7 @@ process.on('message', ({ id, request }: Numbered) => {
 // process group.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => {})
 
-function answer(answered: Answered): void {
+function answer(answered: Answered | Sighting): void {
   process.send?.(answered)
 }
 
@@ -51,7 +53,17 @@ async function carryOut(request: ProxyRequest): Promise<unknown> {
       return (await trace.wait(request.patterns, request.sinceN, request.deadlineMs)) ?? null
     case 'trace':
       return trace.trace
+    case 'watch':
+      reportEach(request.watch, request.pattern)
+      return null
   }
+}
+
+function reportEach(watch: number, pattern: MessagePattern): void {
+  trace.listeners.push((seen, timeNs) => {
+    const event = eventOfMessage(pattern, seen)
+    if (event !== undefined && process.connected) answer({ watch, ...event, timeNs })
+  })
 }
 
 function listen({ nodes, listenAddress }: PeerProxyPlan): Promise<readonly number[]> {

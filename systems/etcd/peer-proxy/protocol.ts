@@ -24,8 +24,13 @@ export type ProxyRequest =
       readonly deadlineMs: number
     }
   | { readonly do: 'trace' }
+  /** Each matching message from now on causes a `Sighting` with this number. */
+  | { readonly do: 'watch'; readonly watch: number; readonly pattern: MessagePattern }
 
 export type Numbered = { readonly id: number; readonly request: ProxyRequest }
 
 /** The proxy's reply to a request. If the request failed, `failure` gives the reason. */
 export type Answered = { readonly id: number; readonly value?: unknown; readonly failure?: string }
+
+/** A watched message has passed the proxy. `timeNs` is on the machine's monotonic clock. */
+export type Sighting = { readonly watch: number; readonly node: string; readonly text: string; readonly timeNs: number }

@@ -5,12 +5,13 @@
 import { type ChildProcess, fork } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import type { LinkCount, PeerProxy, PeerProxyPlan, PeerTunnel } from '../../../harness/contracts/peer-proxy.ts'
+import type { WatchedEvent } from '../../../harness/contracts/watch.ts'
 import { EnvironmentError } from '../../../harness/core/errors.ts'
-import type { Trace, TraceRecord } from '../../../harness/core/raft/message.ts'
+import type { MessagePattern, Trace, TraceRecord } from '../../../harness/core/raft/message.ts'
 import { type ServerAddress, serverAt } from '../../../harness/core/server-address.ts'
 import { PEER_PORT } from '../container.ts'
 import { PROBE_PATH } from './member-server.ts'
-import type { Answered, ProxyRequest } from './protocol.ts'
+import type { Answered, ProxyRequest, Sighting } from './protocol.ts'
 
 const STDERR_KEPT = 2_000
 const END_MS = 2_000
@@ -60,6 +61,7 @@ function proxyOf(child: ProxyProcess, addressOf: ReadonlyMap<string, string>): P
     awaitMessages: async (patterns, sinceN, deadlineMs) =>
       ((await child.ask({ do: 'await', patterns, sinceN, deadlineMs })) as readonly TraceRecord[] | null) ?? undefined,
     trace: () => child.ask({ do: 'trace' }) as Promise<Trace>,
+    watch: (pattern, notify) => child.watch(pattern, notify),
     stop: () => child.end(),
   }
 }
@@ -79,6 +81,7 @@ type Pending = { readonly resolve: (value: unknown) => void; readonly reject: (e
 class ProxyProcess {
   readonly #process: ChildProcess
   readonly #pending = new Map<number, Pending>()
+  readonly #watchers: ((event: WatchedEvent) => void)[] = []
   readonly #ended: Promise<void>
   #stderr = ''
   #id = 0
@@ -97,7 +100,9 @@ class ProxyProcess {
     this.#process.stderr?.on('data', (text) => {
       this.#stderr = `${this.#stderr}${text}`.slice(-STDERR_KEPT)
     })
-    this.#process.on('message', (answered: Answered) => this.#answer(answered))
+    this.#process.on('message', (sent: Answered | Sighting) =>
+      'watch' in sent ? this.#report(sent) : this.#answer(sent),
+    )
     this.#process.on('error', (error) => this.#fail(error.message))
     this.#ended = new Promise((resolve) => {
       this.#process.once('exit', (code, signal) => {
@@ -118,6 +123,11 @@ class ProxyProcess {
     })
   }
 
+  watch(pattern: MessagePattern, notify: (event: WatchedEvent) => void): void {
+    // The request fails only if the proxy has ended, which the next fault or the collection of the trace reports.
+    this.ask({ do: 'watch', watch: this.#watchers.push(notify) - 1, pattern }).catch(() => {})
+  }
+
   /** Stops the proxy's process. It normally exits when the IPC channel closes, and is killed if it does not. */
   async end(): Promise<void> {
     this.#fail('it was stopped')
@@ -126,6 +136,10 @@ class ProxyProcess {
     const timer = setTimeout(() => this.#process.kill('SIGKILL'), END_MS)
     await this.#ended
     clearTimeout(timer)
+  }
+
+  #report({ watch, node, text, timeNs }: Sighting): void {
+    if (!this.#isOver) this.#watchers[watch]?.({ node, text, agoNs: Number(process.hrtime.bigint()) - timeNs })
   }
 
   #answer({ id, value, failure }: Answered): void {

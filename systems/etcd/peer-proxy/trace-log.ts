@@ -11,6 +11,7 @@ import {
   type Trace,
   type TraceRecord,
 } from '../../../harness/core/raft/message.ts'
+import type { SeenMessage } from '../../../harness/core/raft/watched-message.ts'
 
 /**
  * This many records take about 200 MB. A directed scenario produces a few thousand, and an ordinary run of one minute a
@@ -25,6 +26,8 @@ type Waiter = {
 }
 
 export class TraceLog {
+  /** These are called for every message, including those that are not recorded. */
+  readonly listeners: ((seen: SeenMessage, timeNs: number) => void)[] = []
   readonly #records: TraceRecord[] = []
   readonly #counts: Record<string, number> = {}
   readonly #waiters = new Set<Waiter>()
@@ -41,6 +44,7 @@ export class TraceLog {
 
   note(timeNs: number, message: RaftMessage, fate: MessageFate, delivered?: readonly EntryId[]): void {
     this.#counts[message.type] = (this.#counts[message.type] ?? 0) + 1
+    for (const listener of this.listeners) listener({ message, fate, ...(delivered && { delivered }) }, timeNs)
     if (fate === 'passed' && this.#repeatsHeartbeat(message)) return
     const record = { n: this.#n++, timeNs, message, fate, ...(delivered === undefined ? {} : { delivered }) }
     if (this.#records.length < this.#recordsMax) this.#records.push(record)

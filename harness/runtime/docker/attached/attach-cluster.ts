@@ -15,6 +15,7 @@ import type { Roles } from '../../../core/roles.ts'
 import { withOwnKeys } from '../../own-keys.ts'
 import { awaitReady } from '../../readiness.ts'
 import { saveContainerLog } from '../container-logs.ts'
+import { containerWatch } from '../container-watch.ts'
 import { connectEngine, type Engine } from '../engine/engine.ts'
 import { imageTag } from '../images/image-tag.ts'
 import { requireImage } from '../images/images.ts'
@@ -120,10 +121,11 @@ function amongOthers(system: AttachedSystem): AttachedSystem {
 async function clusterOf(
   system: AttachedSystem,
   { run, settings, onProgress }: AttachOptions,
-  { facts }: Engine,
+  { docker, facts }: Engine,
   { nodes, ports, lost, way }: Started,
   parts: AttachedParts,
 ): Promise<AsyncCluster> {
+  const { stopped } = parts
   return {
     nodes: nodes.map(({ name }) => name),
     ports,
@@ -131,9 +133,10 @@ async function clusterOf(
     versions: { ...(await imagesOf(nodes.map(({ server }) => server))), ...facts, ...way.facts },
     open: (name) => withOwnKeys(system.open(addressOf(nodeNamed(nodes, name)), settings), run),
     ...withoutRestarts(
-      systemQuestions(system, () => nodes.filter(({ clients }) => clients !== false).map(addressOf), settings),
+      systemQuestions(system, () => nodes.filter(({ clients }) => clients !== false).map(addressOf), settings, stopped),
       ports.names,
     ),
+    watch: containerWatch({ docker, nodes, containerOf: ({ server }) => server.id, stopped, onProgress }),
     ready: (deadlineMs, limitMs) =>
       awaitReady(nodes, serverQuestions(system, nodes, 'may be dead'), { deadlineMs, limitMs }),
     saveLogs: async (directory) => {

@@ -47,6 +47,7 @@ export class AttachedParts {
   readonly #image: string
   readonly #options: PartsOptions
   readonly #made = Promise.withResolvers<void>()
+  readonly #stopping = new AbortController()
   #keeper: Keeper | undefined
   #labels: Labels | undefined
   /**
@@ -71,6 +72,11 @@ export class AttachedParts {
   get left(): string {
     const names = this.#examined.containers.map(({ name }) => name)
     return `faults in ${names.join(', ')}; end them with: docker restart ${names.join(' ')}`
+  }
+
+  /** A signal that aborts before the containers are restored. */
+  get stopped(): AbortSignal {
+    return this.#stopping.signal
   }
 
   start(clientPort: number, wanted: readonly PortName[]): Promise<Started> {
@@ -165,6 +171,7 @@ export class AttachedParts {
   }
 
   async #undo(): Promise<void> {
+    this.#stopping.abort()
     await this.#made.promise
     await this.#following?.stop()
     this.#lease?.release()

@@ -1,0 +1,16 @@
+/** Turns a message into the event that a plan's trigger receives, in the same way for the simulator and for a peer proxy. */
+import { type MessagePattern, matchesPattern, type TraceRecord } from './message.ts'
+
+/** A message at the moment when its fate is decided, whether or not a trace keeps it. */
+export type SeenMessage = Pick<TraceRecord, 'message' | 'fate' | 'delivered'>
+
+/** Returns the receiver and a description if the message matches. It is seen now, so it is later than any `sinceNs`. */
+export function eventOfMessage(
+  pattern: MessagePattern,
+  seen: SeenMessage,
+): { readonly node: string; readonly text: string } | undefined {
+  const { type, from, to, term } = seen.message
+  if (type !== pattern.type || !matchesPattern(pattern, { ...seen, n: 0, timeNs: Number.POSITIVE_INFINITY }))
+    return undefined
+  return { node: to, text: `${type} from ${from} to ${to} in term ${term}` }
+}

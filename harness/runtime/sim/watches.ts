@@ -1,0 +1,33 @@
+/** Reports the simulation's starts, exits and messages to the triggers of a plan. It only reads, so it changes no event. */
+import type { Watched, WatchedEvent } from '../../contracts/watch.ts'
+import { eventOfMessage } from '../../core/raft/watched-message.ts'
+import type { Process } from './process.ts'
+import type { Traffic } from './traffic.ts'
+
+type Notify = (event: WatchedEvent) => void
+
+export class Watches {
+  readonly #traffic: Traffic | undefined
+  readonly #ofProcesses: { readonly on: 'start' | 'exit'; readonly notify: Notify }[] = []
+
+  constructor(traffic: Traffic | undefined) {
+    this.#traffic = traffic
+  }
+
+  add(watched: Watched, notify: Notify): boolean {
+    if (watched.on === 'log') return false
+    if (watched.on !== 'message') {
+      this.#ofProcesses.push({ on: watched.on, notify })
+      return true
+    }
+    this.#traffic?.listen((record) => {
+      const event = eventOfMessage(watched.pattern, record)
+      if (event !== undefined) notify(event)
+    })
+    return this.#traffic !== undefined
+  }
+
+  report(event: 'start' | 'exit', { name }: Process): void {
+    for (const { on, notify } of this.#ofProcesses) if (on === event) notify({ node: name })
+  }
+}

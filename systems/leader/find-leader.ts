@@ -1,0 +1,143 @@
+/**
+ * Finds a cluster's leader by asking all its nodes. A plan does that every few tens of ms, and just when the old leader is
+ * paused, dead or cut off. So a call ends as soon as a majority agrees, and the connections stay open between calls.
+ */
+import type { NodeAddress } from '../../harness/contracts/container-system.ts'
+import type { Settings } from '../../harness/contracts/options.ts'
+import { AskedNode, type Connect } from './asked-node.ts'
+
+/** The latest answer of each node that has answered, by the node's name. */
+export type Answers<Answer> = ReadonlyMap<string, Answer>
+
+export type LeaderRules<Answer> = {
+  readonly connect: Connect<Answer>
+  /**
+   * Returns the leader that each node follows, by the node's name. It is absent if only leaders say who leads. A claim
+   * then counts as soon as every other node has answered or has been silent for `CLAIM_GRACE_MS`.
+   */
+  votes?(answers: Answers<Answer>, nodes: readonly NodeAddress[]): ReadonlyMap<string, string | undefined>
+  /** If this is set, the choice of a majority counts only if that node has answered and agrees. */
+  readonly mustConfirm?: true
+  /** Returns the leader if no majority follows one node, for example because most nodes are down. */
+  withoutMajority(answers: Answers<Answer>, nodes: readonly NodeAddress[]): string | undefined
+}
+
+/** This fits `ContainerSystem.leader`. The settings are not used. */
+export type FindLeader = (
+  nodes: readonly NodeAddress[],
+  deadlineMs: number,
+  settings?: Settings,
+  stopped?: AbortSignal,
+) => Promise<string | undefined>
+
+/** While a call waits for a silent node, it asks the others again at this interval, since they may elect a leader. */
+const ASK_AGAIN_MS = 25
+const CLAIM_GRACE_MS = 200
+
+/** The returned function keeps its connections until `stopped` aborts. Without that signal, it keeps nothing. */
+export function leaderFinder<Answer>(rules: LeaderRules<Answer>): FindLeader {
+  const clusters = new WeakMap<AbortSignal, AskedCluster<Answer>>()
+  return (nodes, deadlineMs, _, stopped) => {
+    const cluster = (stopped?.aborted === false ? clusters.get(stopped) : undefined) ?? new AskedCluster(rules)
+    if (stopped?.aborted !== false) return cluster.leader(nodes, deadlineMs).finally(() => cluster.keepOnly([]))
+    if (!clusters.has(stopped)) stopped.addEventListener('abort', () => cluster.keepOnly([]))
+    clusters.set(stopped, cluster)
+    return cluster.leader(nodes, deadlineMs)
+  }
+}
+
+class AskedCluster<Answer> {
+  readonly #rules: LeaderRules<Answer>
+  readonly #asked = new Map<string, AskedNode<Answer>>()
+  /** The nodes that a majority has followed. All but `#followed` are deposed, whatever they say while they are cut off. */
+  readonly #everFollowed = new Set<string>()
+  #followed: string | undefined
+
+  constructor(rules: LeaderRules<Answer>) {
+    this.#rules = rules
+  }
+
+  /** Closes the connections to all other nodes. A node may have left the cluster, or have got another address. */
+  keepOnly(nodes: readonly NodeAddress[]): void {
+    const kept = nodes.map(keyOf)
+    for (const [key, asked] of this.#asked) {
+      if (kept.includes(key)) continue
+      asked.close()
+      this.#asked.delete(key)
+    }
+  }
+
+  leader(nodes: readonly NodeAddress[], deadlineMs: number): Promise<string | undefined> {
+    this.keepOnly(nodes)
+    const all = new Map(nodes.map((node) => [node.name, this.#askedNode(node)]))
+    const [idle, awaited] = [new Map(all), new Map(all)]
+    const answers = new Map<string, Answer>()
+    const { promise, resolve, reject } = Promise.withResolvers<string | undefined>()
+    let isOver = false
+    const look = () => {
+      try {
+        const found = isOver ? undefined : this.#decide(answers, nodes, [...awaited.values()])
+        if (found !== undefined) resolve(found.leader)
+      } catch (error) {
+        reject(error)
+      }
+    }
+    const askIdle = () => {
+      for (const [name, asked] of idle)
+        void asked.ask(deadlineMs).then((answer) => {
+          if (answer === undefined) answers.delete(name)
+          else answers.set(name, answer)
+          awaited.delete(name)
+          idle.set(name, asked)
+          look()
+        })
+      idle.clear()
+      look()
+    }
+    const timer = setInterval(askIdle, ASK_AGAIN_MS)
+    askIdle()
+    return promise.finally(() => {
+      isOver = true
+      clearInterval(timer)
+    })
+  }
+
+  #askedNode(node: NodeAddress): AskedNode<Answer> {
+    const asked = this.#asked.get(keyOf(node)) ?? new AskedNode(node, this.#rules.connect)
+    this.#asked.set(keyOf(node), asked)
+    return asked
+  }
+
+  /** Returns undefined if the nodes that have neither answered nor failed may still change the result. */
+  #decide(
+    answers: Answers<Answer>,
+    nodes: readonly NodeAddress[],
+    awaited: readonly AskedNode<Answer>[],
+  ): { readonly leader: string | undefined } | undefined {
+    const rules = this.#rules
+    const votes = rules.votes?.(answers, nodes)
+    if (votes === undefined) {
+      const leader = rules.withoutMajority(answers, nodes)
+      const isSettled = awaited.every(({ silentMs }) => leader !== undefined && silentMs >= CLAIM_GRACE_MS)
+      return isSettled ? { leader } : undefined
+    }
+    const chosen = choiceOfMajority([...votes.values()], nodes.length)
+    if (chosen !== undefined) {
+      this.#followed = chosen
+      this.#everFollowed.add(chosen)
+      if (rules.mustConfirm !== true || votes.get(chosen) === chosen) return { leader: chosen }
+    }
+    if (awaited.length > 0) return undefined
+    const leader = chosen === undefined ? rules.withoutMajority(answers, nodes) : undefined
+    const isDeposed = leader !== undefined && leader !== this.#followed && this.#everFollowed.has(leader)
+    return { leader: isDeposed ? undefined : leader }
+  }
+}
+
+function choiceOfMajority(votes: readonly (string | undefined)[], nodes: number): string | undefined {
+  return votes.find((vote) => vote !== undefined && votes.filter((other) => other === vote).length > nodes / 2)
+}
+
+function keyOf({ name, address, port }: NodeAddress): string {
+  return `${name} ${address} ${port}`
+}
