@@ -13,7 +13,7 @@ import { type FaultView, faultTotals } from '../fault-view.ts'
 import { count, counted, seconds } from '../format.ts'
 import { guaranteeText } from '../guarantee-sentences.ts'
 import { levelSentences } from '../isolation-sentences.ts'
-import { hasFaults, isPlanInDoubt, isWorthShrinking } from '../plan-steps.ts'
+import { hasFaults, isPlanInDoubt, isWorthShrinking, PLAN_CHECKER, PLAN_REASON_LENGTH } from '../plan-steps.ts'
 import {
   againCommand,
   expectationText,
@@ -135,7 +135,9 @@ function reasons(record: RunRecord): Content {
   if (all.length === 0) return undefined
   const rest = all.length - MOST_REASONS
   const title = record.verdict === 'unknown' ? 'Why there is no verdict' : 'Notes'
-  const items = all.slice(0, MOST_REASONS).map((reason) => clipped(reason, 600))
+  const items = all
+    .slice(0, MOST_REASONS)
+    .map((reason) => clipped(reason, reason.startsWith(`${PLAN_CHECKER}: `) ? PLAN_REASON_LENGTH : 600))
   if (rest > 0) items.push(`And ${count(rest)} more in record.json.`)
   return html`<h2 class="lead">${title}</h2>${bulletList(items, 'reasons')}`
 }

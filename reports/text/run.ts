@@ -15,7 +15,7 @@ import { count, counted, listed, seconds, wrapped } from '../format.ts'
 import { fitRows, type Row } from '../labelled-rows.ts'
 import { leadershipRows } from '../leadership-sentences.ts'
 import { livenessRow } from '../liveness-sentences.ts'
-import { hasFaults, isWorthShrinking, stepSummary } from '../plan-steps.ts'
+import { hasFaults, isWorthShrinking, PLAN_CHECKER, PLAN_REASON_LENGTH, stepSummary } from '../plan-steps.ts'
 import {
   againCommand,
   anomaliesOf,
@@ -152,7 +152,8 @@ function row(label: string, text: string, paint: Paint): string {
 
 /** Formats text as a bullet item, wrapped to the width of the terminal. */
 function item(text: string): readonly string[] {
-  return wrapped(line(text, ITEM_LENGTH), WIDTH - 4).map((part, i) => `${i === 0 ? '  - ' : '    '}${part}`)
+  const length = text.startsWith(`${PLAN_CHECKER}: `) ? PLAN_REASON_LENGTH : ITEM_LENGTH
+  return wrapped(line(text, length), WIDTH - 4).map((part, i) => `${i === 0 ? '  - ' : '    '}${part}`)
 }
 
 /** Formats a labelled row whose text wraps over several lines. */

@@ -59,6 +59,12 @@ describe('the report of a run with a plan', () => {
     expect(junitReport(run.record)).toContain(`<error type="unknown" message="${reason}">`)
   })
 
+  it('does not cut the advice off a long reason', () => {
+    const run = missedPlanRun(`${'x.yaml:1: a step was late; '.repeat(25)}Raise the tolerance.`)
+    for (const text of [terminal(run, { verbose: true }), page(run)])
+      expect(words(text)).toContain('Raise the tolerance.')
+  })
+
   it("keeps the user's text from becoming markup or terminal codes", () => {
     const evil = '<img src=x>\u001b[2J\n'
     const step = planStep(1, 'inject', evil, [evil], 1, 5, { fault: 0, plan: evil, place: { file: evil, line: 1 } })
