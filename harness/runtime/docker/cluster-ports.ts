@@ -13,13 +13,15 @@ import {
   type PortOf,
   type StepOf,
 } from '../../contracts/ports.ts'
-import type { Grudge } from '../../core/faults/fault.ts'
 import { ClientLinksPort } from './client-links/client-links-port.ts'
 import type { ClientWay } from './client-links/rules.ts'
+import { type ChannelOf, HelperChannel } from './helper-channel.ts'
 import type { DockerNode } from './node.ts'
+import { nodeNamed } from './node-named.ts'
 import { CONTAINER_PORTS, PROXIED_PORTS } from './port-names.ts'
 import { type CpuNode, CpuPort } from './ports/cpu-port.ts'
 import { ExecPort } from './ports/exec-port.ts'
+import type { Grudges } from './ports/grudges.ts'
 import { type LinkNode, LinksPort } from './ports/links-port.ts'
 import type { ProcessPort } from './ports/process-port.ts'
 import { ProxiedLinksPort } from './ports/proxied-links-port.ts'
@@ -48,20 +50,25 @@ type Handler<Port extends PortName> = {
 type Handlers = { readonly [Port in Exclude<PortOf<'containers'>, 'admin' | 'version'>]: Handler<Port> | undefined }
 
 type Links = Handler<'links'> & {
-  /** The packets that the nodes drop now. It is absent if a proxy cuts the links instead. */
-  readonly dropped?: Grudge
-  renew?(): Promise<void>
+  readonly grudges: Grudges
+  /** Gives every node its packet rules. It is absent if a proxy cuts the links instead. */
+  install?(): Promise<void>
 }
 
 export type ClusterPorts = AsyncPorts & {
   /** Reapplies the active faults to a node that has a new network namespace, and perhaps a new address. */
   renew(node: string): Promise<void>
+  /** Closes the channels to the helpers. No packet rule changes after that, even if a step is still under way. */
+  close(): Promise<void>
 }
 
 /**
  * Builds the fault mechanisms (ports) of a cluster. Links are cut by packet rules in the nodes, or at the peer proxy if
  * there is one. Behind a proxy all peer packets come from the proxy's address, so links cannot be degraded or throttled
  * by sender, and the ports `quality` and `rate` are absent.
+ *
+ * Several steps may call `perform` and `measure` at once. The changes of one port apply to each node in the order of the
+ * calls. A measurement begins after the port's earlier changes, and later changes do not wait for it.
  */
 export async function clusterPorts(
   nodes: readonly PortNode[],
@@ -70,9 +77,13 @@ export async function clusterPorts(
   proxy: PeerProxy | undefined,
   wallClocks?: WallClockPort,
 ): Promise<ClusterPorts> {
-  const links = await linksOf(nodes, proxy)
-  const clients = new ClientLinksPort(nodes, clientWay, () => links.dropped ?? {})
-  const badLinks = proxy === undefined ? new BadLinks(nodes) : undefined
+  const channels = nodes.map((node) => ({ name: node.name, channel: new HelperChannel(node) }))
+  const channelOf: ChannelOf = ({ name }) => nodeNamed(channels, name).channel
+  const links: Links =
+    proxy === undefined ? new LinksPort(nodes, channelOf) : new ProxiedLinksPort(nodes, proxy, channelOf)
+  await links.install?.()
+  const clients = new ClientLinksPort(nodes, clientWay, links.grudges, channelOf)
+  const badLinks = proxy === undefined ? new BadLinks(nodes, channelOf) : undefined
   const handlers: Handlers = {
     process: keepingClocksSkewed(processes, wallClocks),
     links,
@@ -92,7 +103,10 @@ export async function clusterPorts(
     perform: async (step) => handlerOf(handlers, step.port).perform(step),
     measure: async (check) => handlerOf(handlers, check.port).measure(check),
     async renew(node) {
-      await Promise.all([links.renew?.(), clients.renew(node), badLinks?.renew(node)])
+      await Promise.all([links.install?.(), clients.renew(node), badLinks?.renew(node)])
+    },
+    async close() {
+      await Promise.all([...channels.map(({ channel }) => channel.close()), badLinks?.close()])
     },
   }
 }
@@ -125,11 +139,4 @@ function messageRules(proxy: PeerProxy): Handler<'messages'> {
       return { holds: JSON.stringify(rules) === JSON.stringify(check.rules), detail: { rules: rules.length } }
     },
   }
-}
-
-async function linksOf(nodes: readonly PortNode[], proxy: PeerProxy | undefined): Promise<Links> {
-  if (proxy !== undefined) return new ProxiedLinksPort(nodes, proxy)
-  const links = new LinksPort(nodes)
-  await links.install()
-  return links
 }

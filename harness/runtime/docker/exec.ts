@@ -1,6 +1,6 @@
 /**
- * Runs a command inside a running container and waits for it to exit. Each call takes about 40 ms, so avoid tight
- * loops.
+ * Runs a command inside a running container and waits for it to exit. Each call takes about 40 ms, so faults that must
+ * come on time use helper-channel.ts instead.
  */
 import type Docker from 'dockerode'
 import { logFrames } from './log-frames.ts'

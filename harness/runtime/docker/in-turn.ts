@@ -1,10 +1,52 @@
-/** Runs async actions one at a time, because a measurement that overlaps a change would show neither state. */
-export class InTurn {
-  #last: Promise<unknown> = Promise.resolve()
+/** Orders the changes and measurements that several steps ask for at the same time. */
+import type { Measurement } from '../../contracts/ports.ts'
 
+/** The most attempts at a measurement that changes keep overlapping. */
+const LOOKS_MAX = 3
+
+/** A failed action rejects only for its own caller, and the next one still runs. */
+export class InTurn {
+  /** This settles when the latest action of `take` has ended. */
+  #taken: Promise<void> = Promise.resolve()
+  /** This settles when all actions of `take` and `share` have ended. */
+  #all: Promise<void> = this.#taken
+
+  /** Runs the action alone, after all earlier ones. */
   take<Result>(action: () => Promise<Result>): Promise<Result> {
-    const result = this.#last.then(action)
-    this.#last = result.catch(() => {}) // A failed action rejects only for its own caller, and the next still runs.
+    const result = this.#all.then(action)
+    this.#taken = result.then(ignore, ignore)
+    this.#all = this.#taken
     return result
   }
+
+  /** Runs the action beside others that share the turn, but never beside one that takes it. */
+  share<Result>(action: () => Promise<Result>): Promise<Result> {
+    const result = this.#taken.then(action)
+    this.#all = Promise.allSettled([this.#all, result]).then(ignore)
+    return result
+  }
+
+  /** Runs the action after those that have taken the turn so far. Later ones do not wait for it. */
+  after<Result>(action: () => Promise<Result>): Promise<Result> {
+    return this.#taken.then(action)
+  }
+
+  /**
+   * Measures after the changes that have taken the turn so far, and delays no later change. A measurement that overlaps a
+   * change may show neither state, so it is repeated if it fails.
+   */
+  async observe(look: () => Promise<Measurement>): Promise<Measurement> {
+    for (let looks = 1; ; looks++) {
+      const taken = this.#taken
+      const measurement = await this.after(look)
+      if (measurement.holds || taken === this.#taken || looks === LOOKS_MAX) return measurement
+    }
+  }
 }
+
+/** Waits for all the work before it throws the first error, so that nothing is still under way when the caller goes on. */
+export async function allDone(work: readonly Promise<unknown>[]): Promise<void> {
+  for (const result of await Promise.allSettled(work)) if (result.status === 'rejected') throw result.reason
+}
+
+function ignore(): void {}

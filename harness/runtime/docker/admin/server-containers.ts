@@ -53,15 +53,19 @@ export class ServerContainers implements Servers {
 
   /**
    * Wraps the fault ports, so that a fault that needs a server's container, such as a kill, is not applied or verified
-   * while a container is being replaced. It also tracks which kills, pauses and partitions are active.
+   * while a container is being replaced. Such faults do not wait for each other. It also tracks which kills, pauses and partitions are active.
    */
   guard(ports: AsyncPorts): AsyncPorts {
     const inTurn = <Result>(port: PortName, act: () => Promise<Result>) =>
-      portFacts(port).usesServer ? this.#turns.take(act) : act()
+      portFacts(port).usesServer ? this.#turns.share(act) : act()
     return {
       names: ports.names,
       measure: (check) => inTurn(check.port, () => ports.measure(check)),
-      perform: (step) => inTurn(step.port, () => ports.perform(step).then(() => this.#note(step))),
+      perform: (step) =>
+        inTurn(step.port, () => {
+          this.#note(step) // Steps begin in the order of the calls, but may end in another.
+          return ports.perform(step)
+        }),
     }
   }
 

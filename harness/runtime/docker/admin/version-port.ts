@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { Versioning } from '../../../contracts/administration.ts'
 import type { Measurement, PortCheck, PortStep } from '../../../contracts/ports.ts'
 import { messageOf } from '../../../core/errors.ts'
+import { InTurn } from '../in-turn.ts'
 import type { Servers, Timing } from './servers.ts'
 
 export type Direction = { readonly from: string; readonly to: string }
@@ -16,6 +17,7 @@ export class VersionPort {
   readonly #servers: Servers
   readonly #timing: Timing
   readonly #results = new Map<number, Measurement>()
+  readonly #turns = new InTurn()
   #direction: Direction
   /** The nodes that already run the target version, in the order of their restarts. */
   #done: string[] = []
@@ -30,9 +32,11 @@ export class VersionPort {
     this.#timing = timing
   }
 
-  async perform(step: Extract<PortStep, { port: 'version' }>): Promise<void> {
-    if (step.do === 'end') this.#results.delete(step.fault)
-    else if (!this.#results.has(step.fault)) this.#results.set(step.fault, await this.#next(step.nodes))
+  perform(step: Extract<PortStep, { port: 'version' }>): Promise<void> {
+    return this.#turns.take(async () => {
+      if (step.do === 'end') this.#results.delete(step.fault)
+      else if (!this.#results.has(step.fault)) this.#results.set(step.fault, await this.#next(step.nodes))
+    })
   }
 
   measure({ fault }: Extract<PortCheck, { port: 'version' }>): Measurement {

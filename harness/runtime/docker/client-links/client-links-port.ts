@@ -7,10 +7,10 @@ import { setTimeout as later } from 'node:timers/promises'
 import type { Measurement } from '../../../contracts/ports.ts'
 import { EnvironmentError } from '../../../core/errors.ts'
 import type { ClientLinksCheck, ClientLinksStep } from '../../../core/faults/client-links.ts'
-import type { Grudge } from '../../../core/faults/fault.ts'
-import { execIn } from '../exec.ts'
-import { InTurn } from '../in-turn.ts'
+import type { ChannelOf } from '../helper-channel.ts'
+import { allDone, InTurn } from '../in-turn.ts'
 import { nodeNamed } from '../node-named.ts'
+import type { Grudges } from '../ports/grudges.ts'
 import type { LinkNode } from '../ports/links-port.ts'
 import { attempt, Witness } from './attempts.ts'
 import { type Finding, objections } from './findings.ts'
@@ -35,7 +35,8 @@ const TRY = 'timeout 1 bash -c ": > /dev/tcp/$0/$1"; test $? != 124'
 export class ClientLinksPort {
   readonly #nodes: readonly LinkNode[]
   readonly #way: ClientWay
-  readonly #cut: () => Grudge
+  readonly #grudges: Grudges
+  readonly #channelOf: ChannelOf
   readonly #faults: { readonly fault: number; readonly rule: ClientRule; readonly nodes: readonly string[] }[] = []
   /**
    * The installed packet rules, keyed by rule and node. A stall or reset rule maps to the probe connection that was
@@ -44,11 +45,12 @@ export class ClientLinksPort {
   readonly #ruled = new Map<string, Witness | undefined>()
   readonly #turns = new InTurn()
 
-  /** `cut` returns the links between nodes that are currently cut. */
-  constructor(nodes: readonly LinkNode[], way: ClientWay, cut: () => Grudge) {
+  /** `grudges` knows which links between nodes are cut. */
+  constructor(nodes: readonly LinkNode[], way: ClientWay, grudges: Grudges, channelOf: ChannelOf) {
     this.#nodes = nodes
     this.#way = way
-    this.#cut = cut
+    this.#grudges = grudges
+    this.#channelOf = channelOf
   }
 
   perform(step: ClientLinksStep): Promise<void> {
@@ -57,12 +59,12 @@ export class ClientLinksPort {
       if (step.do === 'restore') this.#forget(step.fault, rules)
       else if (!this.#faults.some(({ fault, rule }) => fault === step.fault && rule === step.do))
         this.#faults.push({ fault: step.fault, rule: step.do, nodes: step.nodes })
-      await Promise.all(rules.flatMap((rule) => this.#nodes.map((node) => this.#settle(rule, node))))
+      await allDone(rules.flatMap((rule) => this.#nodes.map((node) => this.#settle(rule, node))))
     })
   }
 
   measure(check: ClientLinksCheck): Promise<Measurement> {
-    return this.#turns.take(async () => {
+    return this.#turns.observe(async () => {
       const rule = check.port === 'clients' ? check.mishap : 'reset'
       const nodes = check.nodes.map((name) => nodeNamed(this.#nodes, name))
       const found = await Promise.all(nodes.map(async (node) => [node.name, await this.#look(rule, node)] as const))
@@ -98,9 +100,9 @@ export class ClientLinksPort {
     if (wanted) {
       const to = { address: node.address, port: this.#way.port }
       this.#ruled.set(key, rule === 'cut' ? undefined : await Witness.open(to, ANSWER_MS))
-      await setRules(node, addedRule(rule, this.#way))
+      await this.#setRules(node, addedRule(rule, this.#way))
     } else {
-      await setRules(node, endedRule(rule))
+      await this.#setRules(node, endedRule(rule))
       this.#ruled.get(key)?.close()
       this.#ruled.delete(key)
     }
@@ -109,10 +111,11 @@ export class ClientLinksPort {
   async #look(rule: ClientRule, node: LinkNode): Promise<Finding> {
     // Count only the packets that match the rule from now on, except for the reset rule. A connection is reset only
     // once, and that may have happened already.
-    const before = rule === 'reset' ? 0 : await packetsMet(rule, node)
+    const before = rule === 'reset' ? 0 : await this.#packetsMet(rule, node)
     const to = { address: node.address, port: this.#way.port }
     const witness = this.#ruled.get(`${rule} ${node.name}`)
-    const isOver = async () => (rule === 'reset' ? witness?.isReset === true : (await packetsMet(rule, node)) > before)
+    const isOver = async () =>
+      rule === 'reset' ? witness?.isReset === true : (await this.#packetsMet(rule, node)) > before
     witness?.sendByte()
     const [fresh, unheard] = await Promise.all([
       attempt(to, rule === 'cut' ? SILENCE_MS : ANSWER_MS),
@@ -122,39 +125,45 @@ export class ClientLinksPort {
     return {
       newConnection: fresh,
       oldConnection: witness === undefined ? 'none' : witness.isReset ? 'reset' : 'open',
-      packetsMet: (await packetsMet(rule, node)) - before,
+      packetsMet: (await this.#packetsMet(rule, node)) - before,
       unheard,
     }
   }
 
   /** Returns the peers, and the node itself, that cannot connect to the node although no partition explains it. */
   async #unheardAmong(node: LinkNode): Promise<readonly string[]> {
-    const cut = this.#cut()
-    const isCut = (from: string, at: string) => cut[at]?.includes(from) === true
-    const others = this.#nodes.filter(({ name }) => !isCut(name, node.name) && !isCut(node.name, name))
+    const cutMeanwhile = this.#grudges.watch()
+    const isExcused = (other: LinkNode) => {
+      const cut = cutMeanwhile()
+      return other.isOffline === true || cut[node.name]?.includes(other.name) || cut[other.name]?.includes(node.name)
+    }
+    const command = ['bash', '-c', TRY, node.address, String(this.#way.port)]
     const tried = await Promise.all(
-      others.map(async ({ name, helper }) => {
-        const { exitCode } = await execIn(helper, ['bash', '-c', TRY, node.address, String(this.#way.port)])
-        return exitCode === 0 ? [] : [name]
-      }),
+      this.#nodes.map(async (other) =>
+        isExcused(other) || (await this.#channelOf(other).run(command)).isOk || isExcused(other) ? [] : [other.name],
+      ),
     )
     return tried.flat()
   }
-}
 
-/** Returns the number of packets that matched the rule, or 0 if the rule is not installed. */
-async function packetsMet(rule: ClientRule, { helper }: LinkNode): Promise<number> {
-  const { exitCode, stdout } = await execIn(helper, ['nft', '-j', 'list', 'table', 'ip', tableOf(rule)])
-  return exitCode === 0 ? metPackets(stdout) : 0
-}
+  /** Returns the number of packets that matched the rule, or 0 if the rule is not installed. */
+  async #packetsMet(rule: ClientRule, node: LinkNode): Promise<number> {
+    const { isOk, output } = await this.#channelOf(node).nft(`list table ip ${tableOf(rule)}`)
+    return isOk ? metPackets(output) : 0
+  }
 
-async function setRules({ name, helper }: LinkNode, rules: string): Promise<void> {
-  const { exitCode, stderr } = await execIn(helper, ['nft', rules])
-  if (exitCode !== 0)
-    throw new EnvironmentError('LINKS_FAILED', `could not set the client rules of ${name}: ${stderr.trim()}`, {
-      hint: 'the kernel must have nf_tables with reject and sets, and the helper container of the node must run',
-      facts: { node: name },
-    })
+  async #setRules(node: LinkNode, rules: string): Promise<void> {
+    const { isOk, output } = await this.#channelOf(node).nft(rules)
+    if (!isOk)
+      throw new EnvironmentError(
+        'LINKS_FAILED',
+        `could not set the client rules of ${node.name}: ${output.split('\n')[0]}`,
+        {
+          hint: 'the kernel must have nf_tables with reject and sets, and the helper container of the node must run',
+          facts: { node: node.name },
+        },
+      )
+  }
 }
 
 async function until(isSo: () => Promise<boolean>, withinMs: number): Promise<void> {

@@ -3,12 +3,13 @@
  * on cgroup v1 and v2, and on dead and paused containers. To verify the fault, it reads the quota back and measures the
  * server's usage for one second.
  */
+import { setTimeout as later } from 'node:timers/promises'
 import type Docker from 'dockerode'
 import type { Measurement } from '../../../contracts/ports.ts'
 import { EnvironmentError, messageOf } from '../../../core/errors.ts'
 import type { CpuCheck, CpuStep } from '../../../core/faults/cpu-squeeze.ts'
 import { type CpuLimit, cpuLimitOf, PERIOD_US } from '../cpu-limit.ts'
-import { InTurn } from '../in-turn.ts'
+import { allDone, InTurn } from '../in-turn.ts'
 import { nodeNamed } from '../node-named.ts'
 
 /** The quota that removes the limit. It is not 0, because the engine reads 0 as "leave unchanged". */
@@ -18,6 +19,8 @@ const UNLIMITED = -1
  * overrun their slices.
  */
 const OVERRUN = 1.5
+/** The time that the engine needs to notice that a server has exited. */
+const EXIT_MS = 500
 
 /**
  * A node whose CPU can be limited. `ownCpu` is the container's original limit, if it had one, and is restored at the
@@ -60,12 +63,12 @@ export class CpuPort {
     return this.#turns.take(async () => {
       const others = this.#squeezes.filter(({ fault }) => fault !== step.fault)
       this.#squeezes = step.do === 'squeeze' ? [...others, step] : others
-      await Promise.all(this.#nodes.map((node) => this.#settle(node)))
+      await allDone(this.#nodes.map((node) => this.#settle(node)))
     })
   }
 
   measure({ nodes, percent }: CpuCheck): Promise<Measurement> {
-    return this.#turns.take(async () => {
+    return this.#turns.observe(async () => {
       const found = await Promise.all(
         nodes.map(async (name) => [name, await look(nodeNamed(this.#nodes, name))] as const),
       )
@@ -80,7 +83,8 @@ export class CpuPort {
     if (wanted === this.#applied.get(name)) return
     const limit = cpuUpdate(ownCpu, wanted)
     try {
-      await server.update(limit)
+      // The engine refuses an update that meets the server's exit, and accepts it once it knows of that exit.
+      await server.update(limit).catch(() => later(EXIT_MS).then(() => server.update(limit)))
     } catch (cause) {
       throw new EnvironmentError(
         'CPU_FAILED',

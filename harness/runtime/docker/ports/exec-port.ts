@@ -9,10 +9,12 @@ import type { Measurement, PortCheck, PortStep } from '../../../contracts/ports.
 import { EnvironmentError, messageOf } from '../../../core/errors.ts'
 import type { Json } from '../../../core/json.ts'
 import type { ExecResult } from '../exec.ts'
+import { allDone, InTurn } from '../in-turn.ts'
 import type { DockerNode } from '../node.ts'
 import { nodeNamed } from '../node-named.ts'
 import { CONTAINER_KINDS } from '../rights.ts'
 import { engineOf, runOnce } from '../run-once.ts'
+import { joining } from './joining.ts'
 
 type ExecStep = Extract<PortStep, { port: 'exec' }>
 type ExecCheck = Extract<PortCheck, { port: 'exec' }>
@@ -22,10 +24,10 @@ const DEADLINE_MS = 30_000
 const PRINTED_MAX = 2_000
 
 export class ExecPort {
-  readonly #nodes: readonly ExecNode[]
+  readonly #nodes: readonly { readonly name: string; readonly node: ExecNode; readonly turns: InTurn }[]
 
   constructor(nodes: readonly ExecNode[]) {
-    this.#nodes = nodes
+    this.#nodes = nodes.map((node) => ({ name: node.name, node, turns: new InTurn() }))
   }
 
   /**
@@ -33,10 +35,10 @@ export class ExecPort {
    * everywhere.
    */
   async perform({ nodes, command }: ExecStep): Promise<void> {
-    await Promise.all(
+    await allDone(
       nodes.map(async (name) => {
-        const node = nodeNamed(this.#nodes, name)
-        const result = await runBeside(node, command)
+        const { node, turns } = nodeNamed(this.#nodes, name)
+        const result = await turns.take(() => joining(node, () => runBeside(node, command)))
         if (result === undefined || result.exitCode === 0) return
         if (await isRunning(node)) throw failed(node, command, `exit code ${result.exitCode}: ${printed(result)}`)
       }),
@@ -45,7 +47,10 @@ export class ExecPort {
 
   async measure({ nodes, command }: ExecCheck): Promise<Measurement> {
     const results = await Promise.all(
-      nodes.map(async (name) => ({ name, result: await runBeside(nodeNamed(this.#nodes, name), command) })),
+      nodes.map(async (name) => {
+        const { node, turns } = nodeNamed(this.#nodes, name)
+        return { name, result: await turns.after(() => joining(node, () => runBeside(node, command))) }
+      }),
     )
     return {
       holds: results.length > 0 && results.every(({ result }) => result?.exitCode === 0),

@@ -1,6 +1,7 @@
 /**
  * Combines the grudges of partitions that overlap in time. A link stays cut as long as any active partition cuts it.
  */
+import type { StepOf } from '../../../contracts/ports.ts'
 import type { Grudge } from '../../../core/faults/fault.ts'
 
 /**
@@ -28,7 +29,39 @@ export function cutsNothing(grudge: Grudge): boolean {
   return Object.values(grudge).every((sources) => sources.length === 0)
 }
 
-/** Returns the nodes whose set of dropped peers differs between the two grudges. */
-export function changedNodes(nodes: readonly string[], before: Grudge, after: Grudge): readonly string[] {
-  return nodes.filter((node) => [...(before[node] ?? [])].sort().join() !== [...(after[node] ?? [])].sort().join())
+/**
+ * The partitions that steps have asked for. It also remembers the earlier ones, because a measurement that runs beside
+ * changes must know every link that may have been cut meanwhile.
+ */
+export class Grudges {
+  readonly #nodes: readonly string[]
+  readonly #inForce = new Map<number, Grudge>()
+  /** The union of the grudges after each step. */
+  readonly #history: Grudge[] = [{}]
+  /** The places in the history whose steps are still being applied. */
+  readonly #pending = new Set<number>()
+
+  constructor(nodes: readonly string[]) {
+    this.#nodes = nodes
+  }
+
+  get wanted(): Grudge {
+    return effectiveGrudge(this.#nodes, this.#inForce.values())
+  }
+
+  /** Records the step at once, and has `apply` put the resulting union in force. */
+  change(step: StepOf<'links'>, apply: (wanted: Grudge) => Promise<void>): Promise<void> {
+    if (step.do === 'drop') this.#inForce.set(step.fault, step.grudge)
+    else this.#inForce.delete(step.fault)
+    const { wanted } = this
+    const place = this.#history.push(wanted) - 1
+    this.#pending.add(place)
+    return apply(wanted).finally(() => this.#pending.delete(place))
+  }
+
+  /** Returns a function that gives every link that may have been cut at some moment between now and its call. */
+  watch(): () => Grudge {
+    const first = Math.min(this.#history.length, ...this.#pending) - 1
+    return () => effectiveGrudge(this.#nodes, this.#history.slice(first))
+  }
 }

@@ -22,6 +22,45 @@ export function linkState(source: string, before: Counters, after: Counters): Li
 /** The state of each link, by receiving node and then by source. */
 export type LinkStates = ReadonlyMap<string, ReadonlyMap<string, LinkState>>
 
+/** The counters of each node that was read. */
+type Reading = ReadonlyMap<string, Counters>
+
+/** Derives the states of the links between the nodes of two readings. */
+export function statesOf(before: Reading, after: Reading): LinkStates {
+  const nodes = [...after.keys()]
+  return new Map(
+    [...after].map(([node, later]) => {
+      const sources = nodes.filter((source) => source !== node)
+      return [node, new Map(sources.map((source) => [source, linkState(source, before.get(node) ?? later, later)]))]
+    }),
+  )
+}
+
+/**
+ * The kernel's counters of each link, such as `n2 -> n1`. `dropped` and `probesArrived` count during the measurement.
+ * `droppedInAll` also has the earlier cycles of a flap, and earlier faults.
+ */
+export type PacketCounts = {
+  readonly [link: string]: { readonly dropped: number; readonly probesArrived: number; readonly droppedInAll: number }
+}
+
+/** Returns the counters of the links that the grudge cuts. */
+export function packetCounts(grudge: Grudge, before: Reading, after: Reading): PacketCounts {
+  const links = Object.entries(grudge).flatMap(([node, sources]) =>
+    sources.map((source) => {
+      const count = (reading: Reading, what: keyof Counters) => reading.get(node)?.[what].get(source) ?? 0
+      const since = (what: keyof Counters) => Math.max(0, count(after, what) - count(before, what))
+      const counts = {
+        dropped: since('dropped'),
+        probesArrived: since('arrived'),
+        droppedInAll: count(after, 'dropped'),
+      }
+      return [`${source} -> ${node}`, counts] as const
+    }),
+  )
+  return Object.fromEntries(links)
+}
+
 export function isDecided(states: LinkStates): boolean {
   return [...states.values()].every((bySource) => ![...bySource.values()].includes('silent'))
 }
@@ -30,7 +69,7 @@ export function isDecided(states: LinkStates): boolean {
  * A partition is verified if every link in `wanted` is cut, and every link that no active fault (`inForce`) cuts is
  * open.
  */
-export function judgeLinks(states: LinkStates, wanted: Grudge, inForce: Grudge): Measurement {
+export function judgeLinks(states: LinkStates, wanted: Grudge, inForce: Grudge, packets?: PacketCounts): Measurement {
   const wrong: string[] = []
   const counts = { open: 0, cut: 0, silent: 0 }
   for (const [node, bySource] of states)
@@ -43,5 +82,5 @@ export function judgeLinks(states: LinkStates, wanted: Grudge, inForce: Grudge):
     }
   const missing = Object.keys(wanted).filter((node) => (wanted[node]?.length ?? 0) > 0 && !states.has(node))
   wrong.push(...missing.map((node) => `${node} was not measured`))
-  return { holds: wrong.length === 0, detail: { ...counts, wrong } }
+  return { holds: wrong.length === 0, detail: { ...counts, ...(packets && { packets }), wrong } }
 }

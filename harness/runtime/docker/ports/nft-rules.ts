@@ -1,11 +1,12 @@
 /**
  * Generates one node's nft rules for partitions, and parses their counters.
  *
- *     arriving packet -> chain drops (raw): counted and dropped if its source is in the grudge
+ *     arriving packet -> chain drops (raw): if its source is in the grudge -> that peer's chain: counted and dropped
  *                     -> chain arrivals (filter): a probe is counted by source and discarded, so that it gets no reply
  *
  * Counting in both chains distinguishes a cut link from a silent one on which nothing was sent. Only peers' addresses
- * are matched, so traffic from clients on the host is not affected.
+ * are matched, so traffic from clients on the host is not affected. A cut or a heal rewrites only the chain `drops`, which
+ * has no counter, so the counts go on through all the faults of a run.
  */
 import { EnvironmentError } from '../../../core/errors.ts'
 import { CUT_PROBE_PORT, QUALITY_PROBE_PORT, RATE_PROBE_PORT } from '../probe-ports.ts'
@@ -18,35 +19,38 @@ export type Peer = {
 }
 
 /**
- * Returns one nft transaction that replaces the node's rules atomically. The chains are kept, because removing a hook
- * makes the kernel drop the packets that the link daemon (quality/) is holding.
+ * Returns one nft transaction that replaces the node's rules atomically, and resets its counters. The chains are kept,
+ * because removing a hook makes the kernel drop the packets that the link daemon (quality/) is holding.
  */
 export function nftRules(peers: readonly Peer[], dropped: readonly string[]): string {
-  const drops = peers
-    .filter(({ name }) => dropped.includes(name))
-    .map(({ name, address, otherAddresses = [] }) => {
-      const from = otherAddresses.length === 0 ? address : `{ ${[address, ...otherAddresses].join(', ')} }`
-      return `ip saddr ${from} counter drop comment "drop ${name}"`
-    })
-  const arrivals = peers.map(
-    ({ name, address }) => `ip saddr ${address} udp dport ${CUT_PROBE_PORT} counter drop comment "probe ${name}"`,
-  )
   return [
     'add table ip ordeal',
     'flush table ip ordeal',
-    'table ip ordeal {',
-    ' chain drops { type filter hook input priority raw; policy accept;',
-    `  udp dport { ${QUALITY_PROBE_PORT}, ${RATE_PROBE_PORT} } accept comment "measures other faults"`,
-    ...drops.map((rule) => `  ${rule}`),
-    ' }',
-    ' chain arrivals { type filter hook input priority filter; policy accept;',
-    ...arrivals.map((rule) => `  ${rule}`),
-    ' }',
-    '}',
+    'add chain ip ordeal drops { type filter hook input priority raw; policy accept; }',
+    'add chain ip ordeal arrivals { type filter hook input priority filter; policy accept; }',
+    ...peers.flatMap(({ name, address }, i) => [
+      `add chain ip ordeal peer${i}`,
+      `add rule ip ordeal peer${i} counter drop comment "drop ${name}"`,
+      `add rule ip ordeal arrivals ip saddr ${address} udp dport ${CUT_PROBE_PORT} counter drop comment "probe ${name}"`,
+    ]),
+    nftDrops(peers, dropped),
   ].join('\n')
 }
 
-/** The packet counts by source since the rules were set. A source without a drop rule is absent from `dropped`. */
+/** Returns one nft transaction that changes which peers are dropped, on a node that has the `nftRules` for the same peers. */
+export function nftDrops(peers: readonly Peer[], dropped: readonly string[]): string {
+  return [
+    'flush chain ip ordeal drops',
+    `add rule ip ordeal drops udp dport { ${QUALITY_PROBE_PORT}, ${RATE_PROBE_PORT} } accept comment "measures other faults"`,
+    ...peers.flatMap(({ name, address, otherAddresses = [] }, i) =>
+      dropped.includes(name)
+        ? [address, ...otherAddresses].map((from) => `add rule ip ordeal drops ip saddr ${from} jump peer${i}`)
+        : [],
+    ),
+  ].join('\n')
+}
+
+/** The packet counts by source since `nftRules` was applied. */
 export type Counters = {
   readonly dropped: ReadonlyMap<string, number>
   readonly arrived: ReadonlyMap<string, number>
@@ -54,7 +58,9 @@ export type Counters = {
 
 type ListedRule = { readonly comment?: string; readonly expr?: readonly { readonly counter?: { packets: number } }[] }
 
-/** Parses the output of `nft -j list table ip ordeal`. */
+export const LIST_COUNTERS = 'list table ip ordeal'
+
+/** Parses what nft prints as JSON for `LIST_COUNTERS`. */
 export function parseCounters(text: string): Counters {
   const dropped = new Map<string, number>()
   const arrived = new Map<string, number>()

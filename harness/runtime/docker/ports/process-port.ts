@@ -6,10 +6,12 @@ import type Docker from 'dockerode'
 import type { Measurement, PortCheck, PortStep } from '../../../contracts/ports.ts'
 import { EnvironmentError, messageOf, UsageError } from '../../../core/errors.ts'
 import { traitsOf } from '../engine/engine.ts'
-import { tolerating } from '../engine/engine-errors.ts'
-import { InTurn } from '../in-turn.ts'
+import { statusOf, tolerating } from '../engine/engine-errors.ts'
+import { allDone, InTurn } from '../in-turn.ts'
 import type { DockerNode } from '../node.ts'
 import { nodeNamed } from '../node-named.ts'
+import { isFrozen } from './freezer.ts'
+import { joining, unjoined } from './joining.ts'
 import { countThreads, type HelperKind, resumeProcesses, stopProcesses, type Threads } from './stop-signals.ts'
 
 type ProcessStep = Extract<PortStep, { port: 'process' }>
@@ -20,34 +22,31 @@ export type ProcessPort = {
   measure(check: ProcessCheck): Promise<Measurement>
 }
 
-export function processPort(nodes: readonly DockerNode[]): ProcessPort {
-  const nodeOf = (name: string) => nodeNamed(nodes, name)
-  // Podman starts a dead container again when another joins its namespace, so a kill must not overlap stop-signals.ts.
-  const turns = new Map(nodes.map((node) => [node, new InTurn()]))
-  const inTurn = <Result>(node: DockerNode, action: () => Promise<Result>) =>
-    (hasFreezer(node) ? undefined : turns.get(node)?.take(action)) ?? action()
+/**
+ * The changes of one node apply in the order of the calls, and those of different nodes side by side. `follow` is called
+ * after a kill or a start, and the node's next change waits for it.
+ */
+export function processPort(nodes: readonly DockerNode[], follow?: () => Promise<void>): ProcessPort {
+  const servers = nodes.map((node) => ({ name: node.name, node, turns: new InTurn() }))
   return {
     async perform(step) {
       const { do: what } = step
       if (what === 'power') throw noPower()
-      await Promise.all(
-        step.nodes.map(nodeOf).map(async (node) => {
-          const { name } = node
-          try {
-            await inTurn(node, () => doTo(node, what))
-          } catch (cause) {
-            throw new EnvironmentError('PROCESS_FAILED', `the engine could not ${what} ${name}: ${messageOf(cause)}`, {
-              facts: { node: name, do: what },
-              cause,
-            })
-          }
-        }),
-      )
+      const change = async (node: DockerNode) => {
+        await CHANGES[what](node).catch((cause: unknown) => {
+          const message = `the engine could not ${what} ${node.name}: ${messageOf(cause)}`
+          throw new EnvironmentError('PROCESS_FAILED', message, { facts: { node: node.name, do: what }, cause })
+        })
+        if (what === 'kill' || what === 'start') await follow?.()
+      }
+      const hit = step.nodes.map((name) => nodeNamed(servers, name))
+      await allDone(hit.map(({ node, turns }) => turns.take(() => change(node))))
     },
 
     async measure(check) {
+      const hit = check.nodes.map((name) => nodeNamed(servers, name))
       const states = await Promise.all(
-        check.nodes.map(nodeOf).map(async (node) => [node.name, await inTurn(node, () => stateOf(node))] as const),
+        hit.map(async ({ name, node, turns }) => [name, await turns.after(() => stateOf(node))] as const),
       )
       const wanted = STATES[check.state]
       const holds = states.length > 0 && states.every(([, state]) => wanted.test(state))
@@ -57,22 +56,45 @@ export function processPort(nodes: readonly DockerNode[]): ProcessPort {
 }
 
 /**
- * Kills, starts, pauses or resumes a server, and does nothing if it is already in that state. The engine answers 409 to
- * killing a dead container and 304 to starting a running one. Its answers to other redundant calls vary by version, so
- * for those the state is read first.
+ * Each change does nothing if it has nothing to do, as for the pause of a dead server. The engine answers 409 to killing
+ * a dead container and 304 to starting a running one. Its answers to other redundant calls vary by version, so the state
+ * is read after a refusal. Reading it before each call would delay the fault.
  */
-async function doTo(node: DockerNode, what: 'kill' | 'start' | 'pause' | 'resume'): Promise<void> {
-  const { server } = node
-  if (what === 'kill') {
-    await tolerating([409], server.kill({ signal: 'SIGKILL' }))
-    return
+const CHANGES: { readonly [what in 'kill' | 'start' | 'pause' | 'resume']: (node: DockerNode) => Promise<void> } = {
+  kill: (node) => unjoined(node, () => tolerating([409], node.server.kill({ signal: 'SIGKILL' }))),
+  async start({ server }) {
+    if (!(await server.inspect()).State.Paused) await tolerating([304], server.start())
+  },
+  pause: (node) =>
+    unless(node, ({ Running, Paused }) => Paused || !Running, hasFreezer(node) ? freeze(node.server) : stop(node)),
+  resume: (node) =>
+    hasFreezer(node)
+      ? unless(node, ({ Paused }) => !Paused, node.server.unpause())
+      : helperKind(node).then((kind) => resumeProcesses(node.server, kind)),
+}
+
+type State = Docker.ContainerInspectInfo['State']
+
+/** Awaits a call of the engine, and accepts its failure if the server's state shows that the call was redundant. */
+async function unless(
+  { server }: DockerNode,
+  isRedundant: (state: State) => boolean,
+  call: Promise<unknown>,
+): Promise<void> {
+  try {
+    await call
+  } catch (error) {
+    if (isRedundant((await server.inspect()).State)) return
+    await sleep(EXIT_MS)
+    if (!isRedundant((await server.inspect()).State)) throw error
   }
-  const { Running, Paused } = (await server.inspect()).State
-  if (what === 'start' && !Paused) await tolerating([304], server.start())
-  else if (what === 'pause' && Running && !Paused)
-    await (hasFreezer(node) ? freeze(server) : stopProcesses(server, await helperKind(node)))
-  else if (what === 'resume' && Paused) await server.unpause()
-  else if (what === 'resume' && Running && !hasFreezer(node)) await resumeProcesses(server, await helperKind(node))
+}
+
+/** The time that the engine needs to notice that a server has exited by itself. */
+const EXIT_MS = 500
+
+async function stop(node: DockerNode): Promise<void> {
+  await stopProcesses(node.server, await helperKind(node))
 }
 
 function hasFreezer({ server }: DockerNode): boolean {
@@ -117,16 +139,20 @@ const STATES = { running: /^running/, dead: /^dead/, paused: /^paused, silent/ }
 const SILENCE_MS = 200
 
 /**
- * Describes a server as running, dead or paused. The engine's word that it is paused is no proof, so its CPU time is
- * measured too. Without a freezer the engine knows nothing of a pause, so the state of each thread is read.
+ * Describes a server as running, dead or paused. The engine's word that it is paused is no proof, so the kernel is asked,
+ * or else its CPU time is measured. Without a freezer the engine knows nothing of a pause, so the state of each thread is read.
  */
 async function stateOf(node: DockerNode): Promise<string> {
   const { server } = node
-  const threads = hasFreezer(node) ? undefined : await countThreads(server, await helperKind(node))
-  const { Running, Paused, ExitCode, Pid } = (await server.inspect()).State
+  const threads = hasFreezer(node)
+    ? undefined
+    : await joining(node, async () => countThreads(server, await helperKind(node)))
+  const { Id, State } = await server.inspect()
+  const { Running, Paused, ExitCode, Pid } = State
   if (!Running) return `dead, exit code ${ExitCode}`
   if (threads !== undefined && threads.stopped > 0) return standstill(threads)
   if (!Paused) return `running, pid ${Pid}`
+  if (isFrozen(Pid, Id)) return 'paused, silent: the kernel has frozen its control group'
   const before = await processorNs(server)
   await sleep(SILENCE_MS)
   return silence(before, await processorNs(server))
@@ -151,7 +177,10 @@ export function standstill({ stopped, running }: Threads): string {
 
 /** Returns the total CPU time of the container's processes, from its control group. */
 async function processorNs(server: Docker.Container): Promise<number | undefined> {
-  const stats = await server.stats({ stream: false, 'one-shot': true })
-  const { total_usage: used } = stats.cpu_stats.cpu_usage
+  // An engine may refuse the question if another step has killed the server meanwhile.
+  const stats = await server.stats({ stream: false, 'one-shot': true }).catch((error: unknown) => {
+    if (statusOf(error) === undefined) throw error
+  })
+  const used = stats?.cpu_stats?.cpu_usage?.total_usage ?? 0
   return used > 0 ? used : undefined
 }

@@ -3,19 +3,12 @@
  * address, so links are cut in the proxy. To verify a partition, every node probes each peer along the path of its
  * messages. A cut is also not confirmed if real messages crossed it.
  */
-import type Docker from 'dockerode'
 import type { LinkCount, PeerProxy } from '../../../contracts/peer-proxy.ts'
-import type { Measurement, PortCheck, PortStep } from '../../../contracts/ports.ts'
-import type { Grudge } from '../../../core/faults/fault.ts'
-import { execIn } from '../exec.ts'
+import type { CheckOf, Measurement, StepOf } from '../../../contracts/ports.ts'
+import type { ChannelOf } from '../helper-channel.ts'
 import { InTurn } from '../in-turn.ts'
-import { effectiveGrudge } from './grudges.ts'
+import { Grudges } from './grudges.ts'
 import { isDecided, judgeLinks, type LinkState, type LinkStates } from './link-states.ts'
-
-type LinksStep = Extract<PortStep, { port: 'links' }>
-type LinksCheck = Extract<PortCheck, { port: 'links' }>
-
-export type ProxiedNode = { readonly name: string; readonly helper: Docker.Container }
 
 /**
  * The most rounds of probes. Another round is sent if the proxy counted no probe on some link, which can happen while
@@ -24,39 +17,33 @@ export type ProxiedNode = { readonly name: string; readonly helper: Docker.Conta
 const ROUNDS = 3
 
 export class ProxiedLinksPort {
-  readonly #nodes: readonly ProxiedNode[]
+  readonly grudges: Grudges
   readonly #names: readonly string[]
   readonly #proxy: PeerProxy
-  readonly #inForce = new Map<number, Grudge>()
+  readonly #channelOf: ChannelOf
   readonly #turns = new InTurn()
 
-  constructor(nodes: readonly ProxiedNode[], proxy: PeerProxy) {
-    this.#nodes = nodes
+  constructor(nodes: readonly { readonly name: string }[], proxy: PeerProxy, channelOf: ChannelOf) {
     this.#names = nodes.map(({ name }) => name)
+    this.grudges = new Grudges(this.#names)
     this.#proxy = proxy
+    this.#channelOf = channelOf
   }
 
-  perform(step: LinksStep): Promise<void> {
-    return this.#turns.take(async () => {
-      if (step.do === 'drop') this.#inForce.set(step.fault, step.grudge)
-      else this.#inForce.delete(step.fault)
-      await this.#proxy.setGrudge(this.#wanted())
-    })
+  perform(step: StepOf<'links'>): Promise<void> {
+    return this.grudges.change(step, (wanted) => this.#turns.take(() => this.#proxy.setGrudge(wanted)))
   }
 
-  measure(check: LinksCheck): Promise<Measurement> {
-    return this.#turns.take(async () => {
+  measure(check: CheckOf<'links'>): Promise<Measurement> {
+    return this.#turns.after(async () => {
+      const cutMeanwhile = this.grudges.watch()
       const before = await this.#proxy.linkCounts()
       for (let round = 1; ; round++) {
-        await Promise.all(this.#nodes.map(({ name, helper }) => execIn(helper, this.#proxy.probeCommand(name))))
+        await Promise.all(this.#names.map((name) => this.#channelOf({ name }).run(this.#proxy.probeCommand(name))))
         const states = statesSince(this.#names, before, await this.#proxy.linkCounts())
-        if (isDecided(states) || round === ROUNDS) return judgeLinks(states, check.grudge, this.#wanted())
+        if (isDecided(states) || round === ROUNDS) return judgeLinks(states, check.grudge, cutMeanwhile())
       }
     })
-  }
-
-  #wanted(): Grudge {
-    return effectiveGrudge(this.#names, this.#inForce.values())
   }
 }
 

@@ -5,6 +5,7 @@
 
 import type { Measurement } from '../../../contracts/ports.ts'
 import type { QualityCheck, QualityStep, RateCheck, RateStep } from '../../../core/faults/link-quality.ts'
+import type { ChannelOf } from '../helper-channel.ts'
 import type { LinkNode } from '../ports/links-port.ts'
 import { LinkDaemon } from './link-daemon.ts'
 import { LinkProber, type ProbeNode } from './link-probes.ts'
@@ -12,13 +13,14 @@ import { QualityPort } from './quality-port.ts'
 import { RatePort } from './rate-port.ts'
 
 export class BadLinks {
+  readonly #prober: LinkProber
   readonly #quality: QualityPort
   readonly #rate: RatePort
 
-  constructor(nodes: readonly LinkNode[]) {
-    const prober = new LinkProber(nodes.map(probeNode))
-    this.#quality = new QualityPort(prober)
-    this.#rate = new RatePort(nodes, prober)
+  constructor(nodes: readonly LinkNode[], channelOf: ChannelOf) {
+    this.#prober = new LinkProber(nodes.map(probeNode))
+    this.#quality = new QualityPort(this.#prober)
+    this.#rate = new RatePort(nodes, this.#prober, channelOf)
   }
 
   /** Reapplies the active faults to a node that has a new network namespace, and possibly a new address. */
@@ -33,6 +35,10 @@ export class BadLinks {
 
   measure(check: QualityCheck | RateCheck): Promise<Measurement> {
     return check.port === 'quality' ? this.#quality.measure(check) : this.#rate.measure(check)
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(this.#prober.nodes.map(({ daemon }) => daemon.close()))
   }
 }
 

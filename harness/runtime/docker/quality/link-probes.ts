@@ -43,7 +43,7 @@ export type Sending = { readonly port: number; readonly intervalUs: number; read
 
 export class LinkProber {
   readonly nodes: readonly ProbeNode[]
-  /** Serialises all operations that change or measure links through the daemons. */
+  /** Measurements take turns, because a daemon sends and records one run of probes at a time. Changes do not wait for them. */
   readonly turns = new InTurn()
   #runs = 0
 

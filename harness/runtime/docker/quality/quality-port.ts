@@ -6,6 +6,7 @@
 import { setTimeout as later } from 'node:timers/promises'
 import type { Measurement } from '../../../contracts/ports.ts'
 import type { LinkQuality, QualityCheck, QualityStep } from '../../../core/faults/link-quality.ts'
+import { allDone, InTurn } from '../in-turn.ts'
 import { QUALITY_PROBE_PORT } from '../probe-ports.ts'
 import { judgeQualities, longestUs, probesFor } from './link-findings.ts'
 import { type Arrivals, type LinkProber, pairName, untilQuiet } from './link-probes.ts'
@@ -13,7 +14,7 @@ import { everyPair, isNamed, type Pair, type QualityFault, qualityLine, qualityO
 
 const INTERVAL_US = 200
 const PROBE_BYTES = 64
-/** A failed verification is repeated, because the machine may stall for as long as all the probes take. */
+/** A failed verification is repeated, because another fault may have changed the links, or the machine may have stalled. */
 const ROUNDS = 3
 /** The extra time to wait for probes, beyond the delay that the active faults add. */
 const GRACE_MS = 60
@@ -21,6 +22,7 @@ const GRACE_MS = 60
 export class QualityPort {
   readonly #prober: LinkProber
   readonly #pairs: readonly Pair[]
+  readonly #turns = new InTurn()
   readonly #inForce = new Map<number, QualityFault>()
   /** The quality that was last sent to the daemons, for each degraded link. */
   readonly #applied = new Map<string, LinkQuality>()
@@ -36,12 +38,11 @@ export class QualityPort {
   }
 
   perform(step: QualityStep): Promise<void> {
-    return this.#prober.turns.take(async () => {
+    return this.#turns.take(async () => {
       this.#isUsed ||= step.do === 'set'
       if (step.do === 'set') this.#inForce.set(step.fault, { links: step.links, quality: step.quality })
       else this.#inForce.delete(step.fault)
-      const results = await Promise.allSettled(this.#pairs.map((pair) => this.#reconcile(pair)))
-      for (const result of results) if (result.status === 'rejected') throw result.reason
+      await allDone(this.#pairs.map((pair) => this.#reconcile(pair)))
     })
   }
 
@@ -50,7 +51,7 @@ export class QualityPort {
    * changed.
    */
   renew(node: string): Promise<void> {
-    return this.#prober.turns.take(async () => {
+    return this.#turns.take(async () => {
       if (!this.#isUsed) return
       const pairs = this.#pairs.filter(({ from, to }) => from === node || to === node)
       await Promise.all(pairs.map((pair) => this.#apply(pair, this.#qualityOf(pair))))
@@ -60,7 +61,7 @@ export class QualityPort {
   measure(check: QualityCheck): Promise<Measurement> {
     return this.#prober.turns.take(async () => {
       for (let round = 1; ; round++) {
-        const measurement = await this.#measureOnce(check)
+        const measurement = await this.#turns.after(() => this.#measureOnce(check))
         if (measurement.holds || round === ROUNDS) return measurement
       }
     })

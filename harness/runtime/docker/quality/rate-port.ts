@@ -8,7 +8,8 @@ import type { Measurement } from '../../../contracts/ports.ts'
 import { EnvironmentError } from '../../../core/errors.ts'
 import type { Grudge } from '../../../core/faults/fault.ts'
 import type { RateCheck, RateStep } from '../../../core/faults/link-quality.ts'
-import { execIn } from '../exec.ts'
+import type { ChannelOf } from '../helper-channel.ts'
+import { allDone, InTurn } from '../in-turn.ts'
 import type { LinkNode } from '../ports/links-port.ts'
 import { RATE_PROBE_PORT } from '../probe-ports.ts'
 import { type LinkProber, pairName, untilQuiet } from './link-probes.ts'
@@ -27,17 +28,20 @@ const EXCESS = 2
 export class RatePort {
   readonly #nodes: readonly RateNode[]
   readonly #prober: LinkProber
+  readonly #channelOf: ChannelOf
+  readonly #turns = new InTurn()
   readonly #inForce = new Map<number, { readonly links: Grudge; readonly bitsPerSecond: number }>()
   /** The tc commands that were last applied to each node. */
   readonly #applied = new Map<string, string>()
 
-  constructor(nodes: readonly RateNode[], prober: LinkProber) {
+  constructor(nodes: readonly RateNode[], prober: LinkProber, channelOf: ChannelOf) {
     this.#nodes = nodes
     this.#prober = prober
+    this.#channelOf = channelOf
   }
 
   perform(step: RateStep): Promise<void> {
-    return this.#prober.turns.take(async () => {
+    return this.#turns.take(async () => {
       if (step.do === 'set') this.#inForce.set(step.fault, { links: step.links, bitsPerSecond: step.bitsPerSecond })
       else this.#inForce.delete(step.fault)
       await this.#reconcileAll()
@@ -49,41 +53,42 @@ export class RatePort {
    * its old address.
    */
   renew(node: string): Promise<void> {
-    return this.#prober.turns.take(async () => {
+    return this.#turns.take(async () => {
       this.#applied.delete(node)
       await this.#reconcileAll()
     })
   }
 
-  measure({ links, bitsPerSecond }: RateCheck): Promise<Measurement> {
-    return this.#prober.turns.take(async () => {
-      const intervalUs = Math.max(1, Math.floor((FRAME_BITS / bitsPerSecond / EXCESS) * 1_000_000))
-      const count = Math.min(4_000, Math.ceil((SENDING_SECONDS * 1_000_000) / intervalUs))
-      const everywhere = this.#prober.online(everyPair(this.#nodes.map(({ name }) => name)))
-      const pairs = everywhere.filter((pair) => isNamed(links, pair))
-      const before = await this.#classes()
-      const sending = { port: RATE_PROBE_PORT, intervalUs, bytes: PROBE_BYTES }
-      const arrivalsSoFar = await this.#prober.probe(
-        pairs.map((pair) => ({ ...pair, count })),
-        sending,
-      )
-      await later((count * intervalUs) / 1_000)
-      const after = await this.#classes()
-      const arrivals = await untilQuiet(arrivalsSoFar, () => false)
-      const figures = pairs.map((pair) => {
-        const link = pairName(pair)
-        const counts = { before: before.links.get(link), after: after.links.get(link) }
-        return rateFigures({ ...counts, link, arrivals: arrivals.get(link) }, FRAME_BITS)
-      })
-      const wrong = [...after.wrong, ...figures.flatMap((each) => rateObjections(each, bitsPerSecond))]
-      return { holds: pairs.length > 0 && wrong.length === 0, detail: { links: figures, wrong } }
+  measure(check: RateCheck): Promise<Measurement> {
+    return this.#prober.turns.take(() => this.#turns.observe(() => this.#measureOnce(check)))
+  }
+
+  async #measureOnce({ links, bitsPerSecond }: RateCheck): Promise<Measurement> {
+    const intervalUs = Math.max(1, Math.floor((FRAME_BITS / bitsPerSecond / EXCESS) * 1_000_000))
+    const count = Math.min(4_000, Math.ceil((SENDING_SECONDS * 1_000_000) / intervalUs))
+    const everywhere = this.#prober.online(everyPair(this.#nodes.map(({ name }) => name)))
+    const pairs = everywhere.filter((pair) => isNamed(links, pair))
+    const before = await this.#classes()
+    const sending = { port: RATE_PROBE_PORT, intervalUs, bytes: PROBE_BYTES }
+    const arrivalsSoFar = await this.#prober.probe(
+      pairs.map((pair) => ({ ...pair, count })),
+      sending,
+    )
+    await later((count * intervalUs) / 1_000)
+    const after = await this.#classes()
+    const arrivals = await untilQuiet(arrivalsSoFar, () => false)
+    const figures = pairs.map((pair) => {
+      const link = pairName(pair)
+      const counts = { before: before.links.get(link), after: after.links.get(link) }
+      return rateFigures({ ...counts, link, arrivals: arrivals.get(link) }, FRAME_BITS)
     })
+    const wrong = [...after.wrong, ...figures.flatMap((each) => rateObjections(each, bitsPerSecond))]
+    return { holds: pairs.length > 0 && wrong.length === 0, detail: { links: figures, wrong } }
   }
 
   async #reconcileAll(): Promise<void> {
     const online = this.#nodes.filter(({ isOffline }) => isOffline !== true)
-    const results = await Promise.allSettled(online.map((node) => this.#reconcile(node)))
-    for (const result of results) if (result.status === 'rejected') throw result.reason
+    await allDone(online.map((node) => this.#reconcile(node)))
   }
 
   async #reconcile(node: RateNode): Promise<void> {
@@ -93,9 +98,9 @@ export class RatePort {
     })
     const batch = rateBatch(limits)
     if (batch === (this.#applied.get(node.name) ?? '')) return
-    const { exitCode, stderr } = await execIn(node.helper, rateCommand(batch))
-    if (exitCode !== 0)
-      throw new EnvironmentError('RATE_FAILED', `could not limit the links of ${node.name}: ${stderr.trim()}`, {
+    const { isOk, output } = await this.#channelOf(node).run(rateCommand(batch))
+    if (!isOk)
+      throw new EnvironmentError('RATE_FAILED', `could not limit the links of ${node.name}: ${output.trim()}`, {
         hint: 'the kernel must have sch_htb and cls_u32; `ordeal doctor` shows whether they are there',
         facts: { node: node.name },
       })
@@ -116,7 +121,7 @@ export class RatePort {
     const links = new Map<string, LimitClass>()
     const wrong: string[] = []
     const online = this.#nodes.filter(({ isOffline }) => isOffline !== true)
-    for (const { node, found } of await Promise.all(online.map(classesOf))) {
+    for (const { node, found } of await Promise.all(online.map((node) => this.#classesOf(node)))) {
       const wanted = this.#limitsOf(node.name)
       const rates = found.map(({ bitsPerSecond }) => bitsPerSecond).join()
       if (rates !== wanted.map(({ bitsPerSecond }) => bitsPerSecond).join())
@@ -125,6 +130,11 @@ export class RatePort {
     }
     return { links, wrong }
   }
+
+  async #classesOf(node: RateNode): Promise<{ node: RateNode; found: readonly LimitClass[] }> {
+    const { isOk, output } = await this.#channelOf(node).run(LIST_CLASSES)
+    return { node, found: isOk ? parseClasses(output) : [] }
+  }
 }
 
 /**
@@ -132,8 +142,3 @@ export class RatePort {
  * requested ones.
  */
 type Classes = { readonly links: ReadonlyMap<string, LimitClass>; readonly wrong: readonly string[] }
-
-async function classesOf(node: RateNode): Promise<{ node: RateNode; found: readonly LimitClass[] }> {
-  const { stdout } = await execIn(node.helper, LIST_CLASSES)
-  return { node, found: parseClasses(stdout) }
-}

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { changedNodes, effectiveGrudge } from '../../../../harness/runtime/docker/ports/grudges.ts'
+import { effectiveGrudge, Grudges } from '../../../../harness/runtime/docker/ports/grudges.ts'
 import {
   isDecided,
   judgeLinks,
@@ -7,7 +7,7 @@ import {
   type LinkStates,
   linkState,
 } from '../../../../harness/runtime/docker/ports/link-states.ts'
-import { type Counters, nftRules, parseCounters } from '../../../../harness/runtime/docker/ports/nft-rules.ts'
+import { type Counters, nftDrops, nftRules, parseCounters } from '../../../../harness/runtime/docker/ports/nft-rules.ts'
 
 const NODES = ['n1', 'n2', 'n3']
 
@@ -18,18 +18,30 @@ describe('the effective grudge', () => {
   })
 
   it('keeps a link cut when one fault ends while another still cuts it', () => {
-    const before = effectiveGrudge(NODES, [{ n1: ['n2'] }, { n1: ['n2'], n2: ['n1'] }])
-    const after = effectiveGrudge(NODES, [{ n1: ['n2'] }])
-    expect(after).toEqual({ n1: ['n2'], n2: [], n3: [] })
-    expect(changedNodes(NODES, before, after)).toEqual(['n2'])
+    const grudges = new Grudges(NODES)
+    void grudges.change({ port: 'links', do: 'drop', fault: 1, grudge: { n1: ['n2'] } }, async () => {})
+    void grudges.change({ port: 'links', do: 'drop', fault: 2, grudge: { n1: ['n2'], n2: ['n1'] } }, async () => {})
+    void grudges.change({ port: 'links', do: 'restore', fault: 2 }, async () => {})
+    expect(grudges.wanted).toEqual({ n1: ['n2'], n2: [], n3: [] })
   })
 
   it('never makes a node drop its own packets or those of a node outside the cluster', () => {
     expect(effectiveGrudge(NODES, [{ n1: ['n1', 'n9'] }])).toEqual({ n1: [], n2: [], n3: [] })
   })
 
-  it('does not treat a node as changed if only the order of its dropped peers differs', () => {
-    expect(changedNodes(NODES, { n1: ['n3', 'n2'] }, { n1: ['n2', 'n3'] })).toEqual([])
+  it('counts for a measurement if it was in force at any moment of it, or if its heal was still under way', async () => {
+    const grudges = new Grudges(NODES)
+    const drop = (fault, grudge) => grudges.change({ port: 'links', do: 'drop', fault, grudge }, async () => {})
+    const restore = (fault) => grudges.change({ port: 'links', do: 'restore', fault }, async () => {})
+    await drop(1, { n1: ['n2'] })
+    await restore(1)
+    await drop(2, { n2: ['n3'] })
+    const healed = restore(2)
+    const cutMeanwhile = grudges.watch()
+    await healed
+    await drop(3, { n3: ['n1'] })
+    await restore(3)
+    expect(cutMeanwhile()).toEqual({ n1: [], n2: ['n3'], n3: ['n1'] })
   })
 })
 
@@ -42,9 +54,16 @@ describe('the packet rules of a node', () => {
   it('drop every packet of the sources in the grudge and of no other, in one transaction', () => {
     const lines = nftRules(peers, ['n3']).split('\n')
     expect(lines.slice(0, 2)).toEqual(['add table ip ordeal', 'flush table ip ordeal'])
-    expect(lines.filter((line) => line.includes('"drop '))).toEqual([
-      '  ip saddr 198.19.0.13 counter drop comment "drop n3"',
+    expect(lines.filter((line) => line.includes('peer1'))).toEqual([
+      'add chain ip ordeal peer1',
+      'add rule ip ordeal peer1 counter drop comment "drop n3"',
+      'add rule ip ordeal drops ip saddr 198.19.0.13 jump peer1',
     ])
+    expect(lines.filter((line) => line.includes('jump'))).toHaveLength(1)
+  })
+
+  it('keep their counters through a cut or a heal', () => {
+    expect(nftDrops(peers, ['n3'])).not.toMatch(/counter|flush table/)
   })
 
   it('count the probes of every peer, dropped or not', () => {

@@ -1,0 +1,193 @@
+/**
+ * Keeps a program running in a container, and exchanges lines with it over one stream of the engine. A request then
+ * costs a write and a read, where a new exec costs three calls of the engine and a start of runc. The program must exit
+ * at the end of its input, so that it never outlives this process.
+ */
+import type { Socket } from 'node:net'
+import type { Duplex } from 'node:stream'
+import { setTimeout as later } from 'node:timers/promises'
+import type Docker from 'dockerode'
+import { messageOf } from '../../core/errors.ts'
+import { statusOf } from './engine/engine-errors.ts'
+import { type LogFrame, logFrames } from './log-frames.ts'
+
+export type Line = { readonly channel: LogFrame['channel']; readonly text: string }
+
+export type Request = {
+  /** The line to send. It must be safe to repeat, because it is sent again if the program ends before it answers. */
+  readonly line: string
+  /** The name of the request in an error message. */
+  readonly name: string
+  /** Says whether a line is part of the answer. Each line goes to the oldest request that takes it. */
+  takes(line: Line): boolean
+  isLast(text: string): boolean
+}
+
+/** The programs answer within seconds, so one counts as hung after this much silence. */
+const ANSWER_SECONDS = 20
+/** The helper of an attached container is down for about a second while it moves to a new network namespace. */
+const RESTART_MS = 10_000
+const RETRY_MS = 50
+/** A restart can end a program twice: once with the old container, and once if it was started as that one stopped. */
+const SENDS_MAX = 3
+const CLOSE_MS = 2_000
+
+type Waiting = { readonly request: Request; readonly lines: string[]; end(lines: string[] | Error): void }
+
+export class KeptExec {
+  readonly #container: Docker.Container
+  readonly #command: readonly string[]
+  readonly #asked = new Set<Promise<unknown>>()
+  #session: Promise<Session> | undefined
+  #latest: Session | undefined
+  #isClosed = false
+
+  constructor(container: Docker.Container, command: readonly string[]) {
+    this.#container = container
+    this.#command = command
+  }
+
+  /** The last line of the program that was part of no answer, such as an error message. */
+  get stray(): string {
+    return this.#latest?.stray ?? ''
+  }
+
+  /** Resolves with the lines of the answer. The program is started first if it does not run. */
+  ask(request: Request): Promise<readonly string[]> {
+    const answer = this.#ask(request).finally(() => this.#asked.delete(answer))
+    this.#asked.add(answer)
+    return answer
+  }
+
+  /** Refuses further requests, gives those under way a moment to finish, and ends the program. */
+  async close(): Promise<void> {
+    this.#isClosed = true
+    const timer = new AbortController()
+    await Promise.race([Promise.allSettled(this.#asked), later(CLOSE_MS, undefined, timer)])
+    timer.abort()
+    this.#session?.then((session) => session.stop()).catch(() => {}) // A start that failed has left nothing to stop.
+  }
+
+  async #ask(request: Request): Promise<readonly string[]> {
+    for (let sends = 1; ; sends++) {
+      this.#session ??= this.#start()
+      const session = await this.#session
+      this.#latest = session
+      this.#requireOpen()
+      const answer = await session.send(request)
+      if (!(answer instanceof Error)) return answer
+      if (session.isHung || sends === SENDS_MAX) throw answer
+    }
+  }
+
+  async #start(): Promise<Session> {
+    const forget = () => {
+      this.#session = undefined
+    }
+    return this.#openPatiently().then(
+      (stream) => new Session(stream, forget),
+      (error: unknown) => {
+        forget()
+        throw error
+      },
+    )
+  }
+
+  async #openPatiently(): Promise<Duplex> {
+    const streams = { AttachStdin: true, AttachStdout: true, AttachStderr: true }
+    for (const endMs = performance.now() + RESTART_MS; ; await later(RETRY_MS)) {
+      this.#requireOpen()
+      try {
+        const exec = await this.#container.exec({ Cmd: [...this.#command], ...streams })
+        return await exec.start({ hijack: true, stdin: true })
+      } catch (error) {
+        if (performance.now() > endMs || !(await this.#mayBeRestarting(error))) throw error
+      }
+    }
+  }
+
+  /** Engines differ in the status with which they refuse an exec in a stopped container, but 404 may mean that it is gone. */
+  async #mayBeRestarting(error: unknown): Promise<boolean> {
+    const status = statusOf(error)
+    if (status !== 404) return status !== undefined
+    return this.#container.inspect().then(
+      () => true,
+      () => false,
+    )
+  }
+
+  #requireOpen(): void {
+    if (this.#isClosed) throw new Error('the cluster has stopped')
+  }
+}
+
+/** One run of the program, with the requests that wait for its answers. */
+class Session {
+  isHung = false
+  stray = ''
+  readonly #stream: Duplex
+  readonly #waiting = new Set<Waiting>()
+  #ended: Error | undefined
+
+  constructor(stream: Duplex, onEnd: () => void) {
+    this.#stream = stream
+    stream.on('error', () => {}) // `#listen` gets the same errors and reports them.
+    const socket = stream as Partial<Socket>
+    socket.setNoDelay?.(true)
+    socket.unref?.() // An idle program must not keep this process alive. The timer of a request does that.
+    void this.#listen().then((why) => {
+      this.#ended = new Error([why, this.stray].filter((text) => text !== '').join(': '))
+      onEnd()
+      stream.destroy()
+      for (const { end } of this.#waiting) end(this.#ended)
+    })
+  }
+
+  /** Resolves with the answer, or with the reason why the program ended without one. */
+  send(request: Request): Promise<string[] | Error> {
+    if (this.#ended !== undefined) return Promise.resolve(this.#ended)
+    return new Promise((resolve) => {
+      const timer = setTimeout(() => {
+        this.isHung = true
+        this.#stream.destroy(new Error(`it did not answer '${request.name}' in ${ANSWER_SECONDS} s`))
+      }, ANSWER_SECONDS * 1_000)
+      const end = (answer: string[] | Error) => {
+        clearTimeout(timer)
+        this.#waiting.delete(waiting)
+        resolve(answer)
+      }
+      const waiting: Waiting = { request, lines: [], end }
+      this.#waiting.add(waiting)
+      this.#stream.write(`${request.line}\n`)
+    })
+  }
+
+  stop(): void {
+    this.#stream.destroy()
+  }
+
+  /** Hands each line to its request, and resolves with the reason why the output ended. */
+  async #listen(): Promise<string> {
+    const unfinished = { stdout: '', stderr: '' }
+    const decoders = { stdout: new TextDecoder(), stderr: new TextDecoder() }
+    try {
+      for await (const { channel, bytes } of logFrames(this.#stream)) {
+        const texts = (unfinished[channel] + decoders[channel].decode(bytes, { stream: true })).split('\n')
+        unfinished[channel] = texts.pop() ?? ''
+        for (const text of texts) this.#deliver({ channel, text })
+      }
+      return 'it ended'
+    } catch (error) {
+      return messageOf(error)
+    }
+  }
+
+  #deliver(line: Line): void {
+    const waiting = [...this.#waiting].find(({ request }) => request.takes(line))
+    if (waiting === undefined) this.stray = line.text.trim()
+    else {
+      waiting.lines.push(line.text)
+      if (waiting.request.isLast(line.text)) waiting.end(waiting.lines)
+    }
+  }
+}

@@ -1,0 +1,28 @@
+/**
+ * Reads from the kernel whether a container is frozen. That takes no time, whereas Docker before version 25 reports the
+ * CPU time of a container only once a second. It works only if the engine runs on this machine.
+ */
+import { readFileSync } from 'node:fs'
+
+/**
+ * Returns true if process `pid` is in the control group of the container `id`, and the kernel has frozen all of that
+ * group. `root` is the root of the file system, which only tests change.
+ */
+export function isFrozen(pid: number, id: string, root = ''): boolean {
+  return textOf(`${root}/proc/${pid}/cgroup`)
+    .split('\n')
+    .some((entry) => {
+      const [, controllers, path = ''] = /^\d+:([^:]*):(.*)$/.exec(entry) ?? []
+      if (!path.includes(id)) return false
+      if (controllers === 'freezer') return textOf(`${root}/sys/fs/cgroup/freezer${path}/freezer.state`) === 'FROZEN\n'
+      return controllers === '' && /^frozen 1$/m.test(textOf(`${root}/sys/fs/cgroup${path}/cgroup.events`))
+    })
+}
+
+function textOf(file: string): string {
+  try {
+    return readFileSync(file, 'latin1')
+  } catch {
+    return '' // The process or its control group is not visible from here.
+  }
+}
