@@ -83,7 +83,7 @@ function isFamily(value: unknown): value is FaultFamily {
 type Parts = readonly [keys: object, options?: unknown]
 
 /** Returns the verbs. `fault` adds the families that it is given to `families`. */
-function verbsFor(families: FaultFamily[]): Verbs {
+export function verbsFor(families: FaultFamily[]): Verbs {
   /** `parts` gets the verb's arguments, and a function that turns one of them into steps for the reader. */
   const verb = (parts: (given: readonly unknown[], body: (steps: unknown) => unknown) => Parts) =>
     function called(...given: readonly unknown[]): Verb {

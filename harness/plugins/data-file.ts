@@ -1,7 +1,19 @@
 /** Reads the YAML and JSON files that people write, such as suites and plans, with the line of each value. */
 import { statSync } from 'node:fs'
 import { readHistoryText } from 'porcupine-ts/workers'
-import { type Document, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument } from 'yaml'
+import {
+  type Document,
+  isMap,
+  isNode,
+  isScalar,
+  isSeq,
+  Lexer,
+  LineCounter,
+  Parser,
+  parseDocument,
+  visit,
+  type YAMLError,
+} from 'yaml'
 import { messageOf } from '../core/errors.ts'
 
 type Path = readonly (string | number)[]
@@ -16,6 +28,9 @@ export type Data = {
 }
 
 const BYTES_MAX = 2 ** 20
+/** Without these limits, a file of nothing but brackets or aliases would keep the parser busy for many seconds. */
+const NESTING_MAX = 100
+const ALIASES_MAX = 1_000
 
 /** Returns the text of a file in UTF-8 or UTF-16, without a byte order mark and with Unix line ends. */
 export function readUsersText(path: string, refuse: Refusal): string {
@@ -28,14 +43,79 @@ export function readUsersText(path: string, refuse: Refusal): string {
 /** Parses YAML, or JSON, which is YAML too. With the schema 'failsafe' every value stays text, so that 3.10 does not become 3.1. */
 export function parseData(text: string, path: string, schema: 'core' | 'failsafe', refuse: Refusal): Data {
   const lineCounter = new LineCounter()
-  const options = { lineCounter, schema, merge: true, prettyErrors: false, logLevel: 'error' } as const
-  const document = parseDocument(/\.json[c5]?$/i.test(path) ? withoutComments(text) : text, options)
+  const lineAt = (offset = 0) => lineCounter.linePos(offset).line
+  // The parser's own check of keys takes quadratic time, and does not name the key.
+  const options = {
+    lineCounter,
+    schema,
+    merge: true,
+    uniqueKeys: false,
+    prettyErrors: false,
+    logLevel: 'error',
+  } as const
+  const isJson = /\.json[c5]?$/i.test(path)
+  const source = isJson ? withoutComments(text) : text
+  checkNesting(source, refuse)
+  const document = parseDocument(source, options)
   const [error] = document.errors
-  if (error !== undefined) throw refuse(error.message, lineCounter.linePos(error.pos[0]).line)
-  return {
-    value: orRefuse(refuse, () => document.toJS()),
-    lineOf: (keys) => lineCounter.linePos(offsetOf(document, keys)).line,
+  if (error !== undefined) {
+    const line = lineAt(error.pos[0])
+    const [message, hint] = explained(error, !isJson && /^ *\t/.test(text.slice(lineCounter.lineStarts[line - 1])))
+    throw refuse(message, line, hint)
   }
+  checkNames(document, (message, offset, hint) => refuse(message, lineAt(offset), hint))
+  return { value: orRefuse(refuse, () => document.toJS()), lineOf: (keys) => lineAt(offsetOf(document, keys)) }
+}
+
+/** The parser's own messages speak of its grammar, so the common mistakes get plain words and a remedy. */
+function explained({ code, message }: YAMLError, hasTab: boolean): readonly [message: string, hint: string] {
+  if (hasTab) return ['the line is indented with a tab', 'YAML allows only spaces for that.']
+  if (code === 'MULTIPLE_DOCS')
+    return ['the file has several YAML documents', 'Remove the line ---, or give each document a file.']
+  const hint =
+    'Check the commas, the brackets and the indentation. Put a text in quotes if it has a colon, a comma or a bracket.'
+  return [code === 'BLOCK_IN_FLOW' ? 'a comma is missing between two keys' : message, hint]
+}
+
+function checkNesting(text: string, refuse: Refusal): void {
+  let line = 1
+  const parser = new Parser(() => line++)
+  for (const lexeme of new Lexer().lex(text)) {
+    Array.from(parser.next(lexeme))
+    if (parser.stack.length > NESTING_MAX)
+      throw refuse(`the file is nested more than ${NESTING_MAX} levels deep`, line, 'Check its brackets.')
+  }
+}
+
+/** Throws for a key that a mapping has twice, and for an alias without an anchor. `refuseAt` takes an offset in place of a line. */
+function checkNames(document: Document, refuseAt: Refusal): void {
+  const anchors = new Set<string | undefined>()
+  let aliases = 0
+  visit(document, {
+    Alias(_key, { source, range }) {
+      if (++aliases > ALIASES_MAX) throw refuseAt(`the file has more than ${ALIASES_MAX} aliases`, range?.[0])
+      if (!anchors.has(source))
+        throw refuseAt(
+          `there is no anchor &${source} before *${source}`,
+          range?.[0],
+          'Put a text in quotes if it begins with a star.',
+        )
+    },
+    Value(_key, node) {
+      anchors.add(node.anchor)
+      const keys = new Set<unknown>()
+      for (const { key } of isMap(node) ? node.items : []) {
+        if (!isScalar(key)) continue
+        if (keys.has(key.value))
+          throw refuseAt(
+            `the key '${key.source}' is given twice`,
+            key.range?.[0],
+            'Remove one. Each item of a list begins with a dash.',
+          )
+        keys.add(key.value)
+      }
+    },
+  })
 }
 
 /** A value under a key counts as being where its key is, because a list or a mapping begins only on the next line. */
@@ -57,7 +137,9 @@ function orRefuse<Value>(refuse: Refusal, read: () => Value): Value {
   try {
     return read()
   } catch (error) {
-    throw refuse(messageOf(error))
+    throw refuse(
+      messageOf(error).replace(/^Excessive alias count.*/, 'its aliases repeat one value more than 100 times'),
+    )
   }
 }
 

@@ -1,11 +1,13 @@
 /** Reads a suite from TypeScript, JavaScript, JSON or YAML, with the line of each value. */
 import { statSync } from 'node:fs'
 import { dirname, isAbsolute, relative, resolve } from 'node:path'
-import { readHistoryText } from 'porcupine-ts/workers'
-import { isNode, LineCounter, parseDocument } from 'yaml'
-import { messageOf, UsageError } from '../core/errors.ts'
+import { UsageError } from '../core/errors.ts'
+import { parseData, type Refusal, readUsersText } from '../plugins/data-file.ts'
 import { importPlugin, isPluginPath, isScript, type UserCode } from '../plugins/import-plugin.ts'
+import { isPlanFile } from '../plugins/plan-file.ts'
+import { isInline, itemsOf } from '../scenario/nemesis-items.ts'
 import type { Cell, Place } from './cells.ts'
+import { withInlinePlans } from './inline-plans.ts'
 import { literalLines } from './literal-lines.ts'
 
 export type SuiteFile = {
@@ -18,7 +20,6 @@ export type SuiteFile = {
   readonly lineOf: (place: Place) => number
 }
 
-const BYTES_MAX = 2 ** 20
 const ERRORS = {
   notLoaded: 'SUITE_NOT_LOADED',
   noDefault: 'SUITE_NO_DEFAULT',
@@ -33,20 +34,16 @@ export async function readSuiteFile(path: string): Promise<SuiteFile> {
   const text = textIn(path)
   if (isScript(path)) {
     const { exported, ...code } = await importPlugin(path, undefined, ERRORS)
-    return { definition: exported, code: [code], lineOf: nearest(literalLines(text)) }
+    const lineOf = nearest(literalLines(text))
+    return { definition: withInlinePlans(exported, { path, lineOf, typed: () => exported }), code: [code], lineOf }
   }
-  const lineCounter = new LineCounter()
-  // JSON is YAML too. With the failsafe schema every value stays text: the version 3.10 does not become 3.1.
-  const options = { lineCounter, schema: 'failsafe', merge: true, prettyErrors: false, logLevel: 'error' } as const
-  const document = parseDocument(/\.json[c5]?$/i.test(path) ? withoutComments(text) : text, options)
-  const [error] = document.errors
-  if (error !== undefined)
-    throw new UsageError('BAD_SUITE', `${path}:${lineCounter.linePos(error.pos[0]).line}: ${error.message}`)
-  const lineOf = nearest((place) => {
-    const node = document.getIn(place, true)
-    return isNode(node) && node.range ? lineCounter.linePos(node.range[0]).line : undefined
-  })
-  return { definition: orBadSuite(path, () => document.toJS()), code: [], lineOf }
+  const { value, lineOf } = parseData(text, path, 'failsafe', refusal(path))
+  let core: unknown
+  const typed = () => {
+    core ??= parseData(text, path, 'core', refusal(path)).value
+    return core
+  }
+  return { definition: withInlinePlans(value, { path, lineOf, typed }), code: [], lineOf }
 }
 
 function textIn(path: string): string {
@@ -55,25 +52,12 @@ function textIn(path: string): string {
     throw new UsageError('NO_SUITE', `there is no file ${path}`, {
       hint: 'docs/guide/suites.md shows how to write one.',
     })
-  if (stats.size > BYTES_MAX) throw new UsageError('BAD_SUITE', `${path} is larger than 1 MiB`)
-  return orBadSuite(path, () => readHistoryText(path))
-    .replace(/^\uFEFF/, '')
-    .replaceAll(/\r\n?/g, '\n')
+  return readUsersText(path, refusal(path))
 }
 
-function orBadSuite<Value>(path: string, read: () => Value): Value {
-  try {
-    return read()
-  } catch (error) {
-    throw new UsageError('BAD_SUITE', `${path}: ${messageOf(error)}`)
-  }
-}
-
-/** Replaces the comments in JSON with spaces, so that every line keeps its number. */
-function withoutComments(json: string): string {
-  return json.replace(/"(?:\\.|[^"\\])*"|(\/\/.*|\/\*[\s\S]*?\*\/)/g, (text, comment) =>
-    comment ? text.replace(/./g, ' ') : text,
-  )
+function refusal(path: string): Refusal {
+  return (message, line, hint) =>
+    new UsageError('BAD_SUITE', `${path}${line === undefined ? '' : `:${line}`}: ${message}`, { ...(hint && { hint }) })
 }
 
 function nearest(exact: (place: Place) => number | undefined): SuiteFile['lineOf'] {
@@ -86,7 +70,7 @@ function nearest(exact: (place: Place) => number | undefined): SuiteFile['lineOf
  */
 export function withPathsFromHere(options: Cell['options'], file: string): Cell['options'] {
   const moved = (value: string) =>
-    isPluginPath(value.replace(/:[^/]*$/, '')) && !isAbsolute(value)
+    (isPluginPath(value.replace(/:[^/]*$/, '')) || isPlanFile(value)) && !isAbsolute(value) && !isInline(value)
       ? `./${relative('.', resolve(dirname(file), value))}`
       : value
   const { system, workload, scenario, nemesis, plugin } = options
@@ -95,12 +79,7 @@ export function withPathsFromHere(options: Cell['options'], file: string): Cell[
     ...(system && { system: moved(system) }),
     ...(workload && { workload: moved(workload) }),
     ...(scenario && { scenario: moved(scenario) }),
-    ...(nemesis && {
-      nemesis: nemesis
-        .split(/\s*,\s*/)
-        .map(moved)
-        .join(),
-    }),
+    ...(nemesis && { nemesis: itemsOf(nemesis).map(moved).join() || nemesis }),
     ...(plugin && { plugin: plugin.map(moved) }),
   }
 }

@@ -23,6 +23,7 @@ import { SYSTEMS } from '../../systems/index.ts'
 import { BUGS } from '../../systems/raft-kv/bugs/index.ts'
 import { raftKv } from '../../systems/raft-kv/system.ts'
 import { code, codes, markdownTable, plain } from './markdown.ts'
+import { parametersSection, shippedPlansSection } from './plan-sections.ts'
 import { rightsPage } from './rights-page.ts'
 import { settingsTable, systemsPage } from './systems-page.ts'
 
@@ -72,6 +73,8 @@ function nemesesPage(): string {
     'A runtime without one of the ports leaves the family out, and the run says so.\n\n',
     markdownTable(['where', 'ports'], PORTS_BY_RUNTIME),
     '\nNo system promises anything under a family *beyond promises*: such faults come on request alone, to see what is noticed.\n',
+    parametersSection(),
+    shippedPlansSection(),
     rotationSection(),
   ].join('')
 }

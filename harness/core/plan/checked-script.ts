@@ -11,11 +11,12 @@ let called: Set<Verb> | undefined
 const known = new WeakMap<object, { readonly step: PlanStep; readonly pending: Set<Verb> | undefined }>()
 
 export function verbFor(step: PlanStep): Verb {
-  const verb: Verb = (function* () {
+  function* execute(): Verb {
     take(verb)
     const { outcome, timeNs } = yield { do: 'step', step }
     return outcome ?? { node: '', nodes: [], timeNs }
-  })()
+  }
+  const verb = execute()
   known.set(verb, { step, pending: called })
   // A loop that yields nothing would never return to the interpreter.
   if (called !== undefined && called.add(verb).size > STEPS_MAX) refuseForgotten(called)

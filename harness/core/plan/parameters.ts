@@ -17,6 +17,7 @@ export type Planner = {
   readonly type: string
   readonly targets: readonly Target[]
   plan(random: Random, target: Target): Fault
+  planLasting?(random: Random, target: Target): Fault
   planDefaults?(given: Parameters): Parameters
 }
 
@@ -63,7 +64,10 @@ export function parametersOf(family: Planner): ReadonlyMap<string, readonly Json
   const known = examples.get(family)
   if (known !== undefined) return known
   const random = Random.stream(0, 'parameters')
-  const draws = Array.from({ length: DRAWS }, () => family.plan(random, random.pick(family.targets)).parameters)
+  const draws = Array.from({ length: DRAWS }, () => random.pick(family.targets)).flatMap((target) => [
+    family.plan(random, target).parameters,
+    family.planLasting?.(random, target).parameters ?? {},
+  ])
   const found = new Map<string, Json[]>()
   for (const [name, value] of [...draws, family.planDefaults?.({}) ?? {}].flatMap(Object.entries))
     found.set(name, [...new Set([...(found.get(name) ?? []), value])])
@@ -98,9 +102,11 @@ function readParameter(family: Planner, key: string, written: Written): readonly
     throw written.unknown(`key or parameter of ${family.type}:`, key, valid, [...valid, ...known.keys()])
   }
   const { value } = written
-  const hasUnit = unitOf(names[0] as string) !== undefined
-  const isNumeric = known.get(key)?.every((example) => typeof example === 'number') ?? true
-  if (known.has(key) && !(hasUnit && isNumeric && typeof value === 'string')) return [key, written.json()]
+  const isAlways = (type: string) => known.get(key)?.every((example) => typeof example === type) === true
+  if (known.has(key) && !(isAlways('number') && typeof value === 'string' && unitOf(key) !== undefined)) {
+    if (isAlways('number') && typeof value !== 'number') throw written.expected('a number')
+    return [key, isAlways('boolean') ? written.flag() : written.json()]
+  }
   // 'reorder' is short for both reorderPpm and reorderUs, so the unit of the value decides.
   for (const name of names) {
     const { units, per } = unitOf(name) as Unit
@@ -124,5 +130,6 @@ export function completeParameters(family: Planner, given: Parameters, drawn: Pa
     family,
     written.keys.map((key) => [key, written.at(key)]),
   )
-  return { ...drawn, ...family.planDefaults?.(own), ...own }
+  // The given parameters keep their order, so that the plan which a run wrote repeats its history byte for byte.
+  return { ...own, ...drawn, ...family.planDefaults?.(own), ...own }
 }

@@ -7,7 +7,7 @@ export const NANOSECONDS: Units = { ns: 1, us: 1e3, µs: 1e3, ms: 1e6, s: 1e9, m
 
 /** Returns the number in a text such as '+1.5s', in multiples of `per`. Returns undefined if it is malformed, too large or not whole. */
 export function parseQuantity(text: string, units: Units, per = 1): number | undefined {
-  const match = /^([+-]?)(\d{1,20})(?:\.(\d{1,20}))? ?(\D+)$/.exec(text)
+  const match = /^([+-]?)(?=\.?\d)(\d{0,20})(?:\.(\d{1,20}))? ?(\D+)$/.exec(text)
   const [, sign, whole, fraction = '', unit = ''] = match ?? []
   if (!Object.hasOwn(units, unit)) return undefined
   const scaled = BigInt(`${sign}${whole}${fraction}`) * BigInt(units[unit] as number)

@@ -42,7 +42,10 @@ export function verbOf(step: Written, vocabulary: Vocabulary): string | undefine
   if (stranger !== undefined) throw step.at(stranger).unknown('verb or key', stranger, all, [...all, ...STEP_KEYS])
   if (step.keys.every((key) => TIMING.includes(key)) && ['at', 'when', 'after'].some((key) => step.has(key)))
     return undefined
-  throw step.mistake('the step has no action', `Add one of ${all.join(', ')}.`)
+  throw step.mistake(
+    'the step has no action',
+    `If its keys belong to the step before, remove its dash. Otherwise add one of ${all.join(', ')}.`,
+  )
 }
 
 function takes(step: Written, verb: string, key: string, { find }: Vocabulary): boolean {

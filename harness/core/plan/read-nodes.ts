@@ -12,6 +12,7 @@ export function readNodes(written: Written): NodeChoice {
   if (!written.isMapping) return readWord(written)
   // A TypeScript plan passes the outcome of an earlier step.
   if (written.has('nodes') && written.has('timeNs')) return readOutcome(written)
+  if (written.keys.length === 0) throw written.expected(WANTED)
   written.allowOnly(['role', 'not', 'count'])
   return {
     role: written.has('role') ? readWord(written.at('role')) : 'one',

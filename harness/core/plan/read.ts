@@ -21,6 +21,11 @@ export function readSteps(json: unknown, vocabulary: Vocabulary, placeOf?: Place
 export function readPlan(json: unknown, name: string, vocabulary: Vocabulary, placeOf?: PlaceOf): FaultPlan {
   const plan = new Written(json, placeOf)
   if (!hasSettings(plan)) return { name, body: stepsIn(plan, vocabulary) }
+  const stray = plan.keys.find((key) => !TOP_KEYS.includes(key) && [...STEP_KEYS, ...vocabulary.families].includes(key))
+  if (stray !== undefined)
+    throw plan
+      .at(stray)
+      .mistake(`'${stray}' belongs to a step, and not to the whole plan`, 'List the steps under `steps`.')
   plan.allowOnly(TOP_KEYS, 'key of a plan:')
   const [verb, second] = plan.keys.filter((key) => key === 'steps' || key === 'parallel')
   if (verb === undefined) throw plan.mistake('the plan has no steps', 'List them under `steps` or `parallel`.')

@@ -126,13 +126,11 @@ export class Written {
 
   /** `candidates` are the names to suggest from, if there are more of them than the hint should list. */
   unknown(what: string, got: string, valid: readonly string[], candidates = valid): UsageError {
-    // YAML reads `{ kill:leader }` as one key.
-    const spaced = /^[\w-]+:\S/.test(got) ? got.replace(':', ': ') : undefined
-    const nearest =
-      got.length > QUOTE_MAX
-        ? undefined
-        : (spaced ?? nearestName(got.toLowerCase(), candidates) ?? nearestName(got, candidates))
-    const hint = `${nearest === undefined ? '' : `Did you mean '${nearest}'? `}Valid values: ${valid.join(', ')}`
+    const nearest = meantBy(got, candidates)
+    // YAML reads `{ kill: n1, n2 }` as two keys, the second without a value.
+    const isStray = this.value === null && nearest === undefined
+    const advice = nearest === undefined ? '' : `Did you mean '${nearest}'? `
+    const hint = `${isStray ? 'A comma ends a value, so put a list in brackets and a text in quotes. ' : advice}Valid values: ${valid.join(', ')}`
     return this.mistake(`unknown ${what} ${quoted(got)}`, hint, { got, legal: valid, nearest: nearest ?? null })
   }
 
@@ -147,6 +145,32 @@ export class Written {
     const number = place?.line === undefined && typeof step === 'number' ? `step ${step + 1}: ` : ''
     return planMistake(place, `${number}${message}`, hint, facts)
   }
+}
+
+/** The words of other tools, and those that people try first, with the word that plans have for each. */
+const SYNONYMS = new Map(
+  Object.entries({
+    for: ['duration', 'lasting'],
+    wait: ['sleep'],
+    heal: ['restart', 'start', 'resume', 'recover', 'restore'],
+    kill: ['crash', 'stop'],
+    times: ['repeat', 'count'],
+    after: ['delay'],
+    within: ['timeout'],
+    when: ['on', 'until', 'trigger'],
+    as: ['name'],
+    summary: ['description'],
+    time: ['length'],
+    by: ['offset'],
+  }).flatMap(([word, others]) => others.map((other) => [other, word] as const)),
+)
+
+function meantBy(got: string, candidates: readonly string[]): string | undefined {
+  if (got.length > QUOTE_MAX) return undefined
+  // YAML reads `{ kill:leader }` as one key.
+  if (/^[\w-]+:./.test(got)) return got.replace(/:\s*/, ': ')
+  const synonym = candidates.find((word) => word === SYNONYMS.get(got))
+  return synonym ?? nearestName(got, candidates) ?? nearestName(got.toLowerCase(), candidates)
 }
 
 function quoted(text: string): string {

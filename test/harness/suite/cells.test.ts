@@ -73,7 +73,7 @@ describe('the cells of a suite', () => {
     ['seeds: []', /seeds ''/],
     ['seeds: 5..1', /seeds '5..1'/],
     ['seeds: 0..4000000000', /more than 1000000 seeds/],
-    ['time: 1s\ntime: 2s', /:2: Map keys must be unique/],
+    ['time: 1s\ntime: 2s', /:2: the key 'time' is given twice/],
     ['', /a suite must be a mapping/],
   ])('are refused for the invalid suite %j', async (text, message) => {
     await expect(planOf('a.yaml', text)).rejects.toThrow(message)

@@ -1,0 +1,71 @@
+/** Describes the parameters of the built-in families, for the JSON Schema of plans and for docs/generated/nemeses.md. */
+import type { FaultFamily } from '../../harness/contracts/nemesis.ts'
+import { PluginError } from '../../harness/core/errors.ts'
+import type { Json } from '../../harness/core/json.ts'
+import { parametersOf, shortName, unitOf } from '../../harness/core/plan/parameters.ts'
+import { Random } from '../../harness/core/random.ts'
+import { BUILT_IN_FAMILIES } from '../../nemesis/index.ts'
+
+/** The meaning of each parameter, by its name. */
+const MEANINGS: { readonly [name: string]: string } = {
+  bitsPerSecond: 'The bandwidth of each link.',
+  clogged: 'If true, the links deliver nothing until they are healed, and then everything in order.',
+  delayUs: 'The delay that is added to each packet, or to each fsync.',
+  direction:
+    'The packets that are affected: those that the nodes receive (inbound), those that they send (outbound), or both.',
+  downMs: 'The time from a kill to the restart.',
+  duplicatePpm: 'The share of the packets that arrive twice.',
+  jitterUs: 'The delay varies by up to this much in either direction.',
+  jumpUs: 'The clocks jump forward by this much.',
+  lossPpm: 'The share of the packets that are lost.',
+  mishap: 'Each fsync is slow, or the next one fails.',
+  offsetMs: 'The clocks are this far ahead, or behind if it is negative.',
+  order: 'The seed of the order in which the nodes are taken.',
+  percent: 'The share of one CPU that each node gets.',
+  periodMs: 'The time from one jump to the next.',
+  ratePpm: 'The clocks run this much too fast, or too slow if it is negative.',
+  records: 'The number of records that are damaged.',
+  reorderPpm: 'The share of the packets that are held back, so that later ones overtake them.',
+  reorderUs: 'A reordered packet is held back for up to this long.',
+  rounds: 'The number of restarts before the last kill.',
+  upMs: 'The time from a restart to the next kill.',
+}
+
+export type DescribedParameter = {
+  readonly name: string
+  readonly short: string
+  readonly meaning: string
+  readonly examples: readonly Json[]
+  readonly unit: ReturnType<typeof unitOf>
+}
+
+export function describedParameters(family: FaultFamily): readonly DescribedParameter[] {
+  return [...parametersOf(family)].map(([name, examples]) => {
+    const meaning = MEANINGS[name]
+    if (meaning === undefined)
+      throw new Error(`Describe the parameter '${name}' of ${family.type} in scripts/docs/plan-parameters.ts.`)
+    return {
+      name,
+      short: shortName(name),
+      meaning,
+      examples: typeof examples[0] === 'number' ? examples : choicesOf(family, name),
+      unit: unitOf(name),
+    }
+  })
+}
+
+/** Returns the values that any family draws for this name and that this one accepts. netem, for one, draws only both directions. */
+function choicesOf(family: FaultFamily, name: string): readonly Json[] {
+  const drawn = family.plan(Random.stream(0, 'choices'), 'one')
+  const accepts = (value: Json): boolean => {
+    const parameters = { ...drawn.parameters, ...family.planDefaults?.({ [name]: value }), [name]: value }
+    try {
+      family.apply({ id: 0, fault: { ...drawn, parameters }, hit: ['n1'], nodes: ['n1', 'n2', 'n3'] })
+      return true
+    } catch (error) {
+      if (error instanceof PluginError) return false
+      throw error
+    }
+  }
+  return [...new Set(BUILT_IN_FAMILIES.flatMap((other) => parametersOf(other).get(name) ?? []))].filter(accepts).sort()
+}
