@@ -5,15 +5,19 @@ import { FAULT_FAMILIES } from '../../nemesis/index.ts'
 import type { Plan } from '../contracts/plan.ts'
 import { UsageError } from '../core/errors.ts'
 import { unknownName } from '../core/nearest.ts'
+import { planMistake } from '../core/plan/mistake.ts'
+import { vocabularyOf } from '../core/plan/parameters.ts'
+import { familyFilesOf, readPlan } from '../core/plan/read.ts'
 import type { FaultPlan } from '../core/plan/step.ts'
 import type { PlanRequest } from '../core/scenario.ts'
+import { parseData } from '../plugins/data-file.ts'
 import { codeOf, fileWithWord, type UserCode } from '../plugins/import-plugin.ts'
 import { FaultFiles, type OwnNemeses } from '../plugins/load-nemeses.ts'
-import { isPlanFile, parsePlanText, readPlanText } from '../plugins/plan-file.ts'
+import { isPlanFile, type ParsedPlan, parsePlanText, readPlanText } from '../plugins/plan-file.ts'
 import { codeKeptIn } from '../plugins/plugin-files.ts'
 import { requireTrustedCode } from '../plugins/trust.ts'
 import { HISTORY_FILE, isRun } from '../run/store.ts'
-import { freeName, isInline, valueOfItem } from './nemesis-items.ts'
+import { freeName, INLINE, isInline, placesOfItem, valueOfItem } from './nemesis-items.ts'
 import { shippedPlans } from './shipped-plans.ts'
 
 /** The plans, by the item of `--nemesis` that names each. */
@@ -70,6 +74,20 @@ export async function loadFaults(items: readonly string[], options: LoadOptions)
   return { own, plans, code: codeOf(own.keys(), loader.keptCode), planFiles }
 }
 
+/** Returns the files that these items name, and those under the `families` of their plans. It executes none of them. */
+export function filesOfItems(items: readonly string[]): readonly string[] {
+  return items.flatMap((item) => {
+    if (isInline(item)) return parsePlanText(item, INLINE).families
+    if (!isPlanFile(item)) return scriptOf(item)?.from ?? []
+    return [item, ...familyPaths(parsePlanText(readPlanText(item), item), item)]
+  })
+}
+
+/** A plan names the files of its families relative to its own folder. */
+function familyPaths({ families }: ParsedPlan, planPath: string): readonly string[] {
+  return families.map((file) => (isAbsolute(file) ? file : pathFromHere(join(dirname(planPath), file))))
+}
+
 /** Returns the path as a user would type it in the working folder. */
 export function pathFromHere(path: string): string {
   const short = relative('.', path)
@@ -110,9 +128,13 @@ class Loader {
   }
 
   async #inline(item: string): Promise<Found> {
-    const parsed = parsePlanText(item, 'inline plan')
-    await this.loadCode(parsed.families)
-    return { plan: parsed.read(this.files.families, UNNAMED), from: item }
+    const { value } = parseData(item, INLINE, 'core', (message, _, hint) =>
+      planMistake({ file: INLINE }, message, hint),
+    )
+    const placeOf = placesOfItem(item)
+    await this.loadCode(familyFilesOf(value, placeOf))
+    const vocabulary = vocabularyOf([...this.files.families, ...FAULT_FAMILIES])
+    return { plan: readPlan(value, UNNAMED, vocabulary, placeOf), from: item }
   }
 
   /** `shipped` is the file of a plan that `from` names by its name. */
@@ -120,8 +142,7 @@ class Loader {
     const path = shipped ?? this.#keptPlans.get(from) ?? from
     const text = readPlanText(path)
     const parsed = parsePlanText(text, shipped === undefined ? from : `${from}.yaml`)
-    const paths = parsed.families.map((file) => (isAbsolute(file) ? file : pathFromHere(join(dirname(from), file))))
-    await this.loadCode(paths, this.#options.folder ?? runAround(path))
+    await this.loadCode(familyPaths(parsed, from), this.#options.folder ?? runAround(path))
     return { plan: parsed.read(this.files.families), from, file: { from, files: [{ path: resolve(path), text }] } }
   }
 }

@@ -2,7 +2,14 @@
  * Splits the text of `--nemesis` into its items, and turns the plans that a suite or a program gives as values into such
  * items. All later code therefore sees one text, which also serves in replay commands and in the identity of a suite.
  */
+import { createHash } from 'node:crypto'
 import { isPlan, type Plan } from '../contracts/plan.ts'
+import { messageOf } from '../core/errors.ts'
+import { planMistake } from '../core/plan/mistake.ts'
+import type { PlaceOf } from '../core/plan/written.ts'
+
+/** The name that places and errors have in place of a file. */
+export const INLINE = 'inline plan'
 
 /** A quotation mark opens a string only where a YAML value can begin, so the apostrophe in `log: can't` opens none. */
 const TOKEN = /(?<=[[{,:]\s*)(?:"(?:\\.|[^"\\])*"|'(?:''|[^'])*')|[[\]{},]/g
@@ -30,13 +37,49 @@ export function isInline(item: string): boolean {
 /** The results of `plan()` that a program has given. They contain code, so an item can only refer to them. */
 const values = new Map<string, Plan>()
 
-/** Returns the item that stands for a result of `plan()`, for a list of steps, or for a mapping with steps. */
-export function itemOfValue(value: unknown): string {
-  if (!isPlan(value)) return JSON.stringify(value, (_, inner) => (inner instanceof RegExp ? String(inner) : inner))
+/** The places of the steps of those inline plans that were written in a suite's file. */
+const origins = new Map<string, PlaceOf>()
+
+/**
+ * Returns the item that stands for a result of `plan()`, for a list of steps, or for a mapping with steps. Throws
+ * UsageError PLAN_MISTAKE for steps that are not plain data.
+ */
+export function itemOfValue(value: unknown, placeOf?: PlaceOf): string {
+  if (!isPlan(value)) {
+    const text = textOf(value, placeOf)
+    if (placeOf !== undefined) origins.set(text, placeOf)
+    return text
+  }
   const [known] = [...values].find(([, each]) => each === value) ?? []
-  const item = known ?? freeName(`${value.name}()`, [...values.keys()])
+  const item = known ?? freeName(`${value.name.replace(/[^\w-]+/g, '-')}()`, [...values.keys()])
   values.set(item, value)
   return item
+}
+
+function textOf(steps: unknown, placeOf: PlaceOf | undefined): string {
+  const plain = (key: string, value: unknown) => {
+    if (typeof value === 'function') throw new Error(`'${key}' is a function`)
+    return value instanceof RegExp ? String(value) : value
+  }
+  try {
+    return JSON.stringify(steps, plain)
+  } catch (error) {
+    const [why] = messageOf(error).split('\n')
+    throw planMistake(placeOf?.([]), `the steps are not plain data: ${why}`, 'Give steps that contain code to plan().')
+  }
+}
+
+/** Returns the places of an inline plan's steps. Outside a suite's file, the number of the step stands for its line. */
+export function placesOfItem(item: string): PlaceOf {
+  const numbered: PlaceOf = (path) => ({ file: INLINE, line: (path.find((key) => typeof key === 'number') ?? 0) + 1 })
+  return origins.get(item) ?? numbered
+}
+
+/** Returns a short text for the name of a suite's cell, in which a digest stands for each inline plan. */
+export function nemesisLabel(text: string): string {
+  const items = itemsOf(text)
+  const digest = (item: string) => `plan-${createHash('sha256').update(item).digest('hex').slice(0, 6)}`
+  return items.some(isInline) ? items.map((item) => (isInline(item) ? digest(item) : item)).join() : text
 }
 
 /** Returns the result of `plan()` that the item refers to, or undefined if it is another kind of item. */

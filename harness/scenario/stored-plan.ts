@@ -32,7 +32,7 @@ function digestLine(directory: string): string {
   return `${createHash('sha256').update(text).digest('hex')}  ${PLAN_FILE}\n`
 }
 
-function isPlanEdited(directory: string): boolean {
+export function isPlanEdited(directory: string): boolean {
   if (!existsSync(join(directory, PLAN_FILE))) return false
   const digest = join(directory, DIGEST_FILE)
   return !existsSync(digest) || readFileSync(digest, 'utf8') !== digestLine(directory)

@@ -12,6 +12,7 @@ import type { PlannedFault } from '../core/faults/fault.ts'
 import { parseSchedule, SCHEDULE_HINT } from '../core/faults/schedule-file.ts'
 import { unknownName } from '../core/nearest.ts'
 import { nodeNames } from '../core/node-names.ts'
+import { parametersOf } from '../core/plan/parameters.ts'
 import { Random } from '../core/random.ts'
 import type { Schedule } from '../core/results/record.ts'
 import { roleNames } from '../core/roles.ts'
@@ -91,22 +92,29 @@ function checkPlace({ atNs, fault, nodes = [] }: PlannedFault, family: FaultFami
   if (stranger !== undefined) throw unknownName('SCHEDULE_FORMAT', 'node', stranger, names)
 }
 
-/** A family may draw different parameters each time, so this many draws show which names and types it has. */
+/** A family declares no parameters, so this many draws show which it has. */
 const DRAWS = 200
+/** A parameter for which the draws give at most this many texts is a choice among them. */
+const CHOICES_MAX = 10
 
 function checkParameters({ id, fault }: PlannedFault, family: FaultFamily, nodes: readonly string[]): void {
   const random = Random.stream(id, 'try')
-  const drawn = Array.from({ length: DRAWS }, () => family.plan(random, fault.target).parameters)
-  const lasting = drawn.flatMap(() => family.planLasting?.(random, fault.target).parameters ?? [])
-  const samples = [...drawn, ...lasting]
-  const names = [...new Set(samples.flatMap((sample) => Object.keys(sample)))]
+  const draws = Array.from({ length: DRAWS }, (_, i) => {
+    const lasting = i % 2 === 0 ? family.planLasting?.(random, fault.target) : undefined
+    return (lasting ?? family.plan(random, fault.target)).parameters
+  })
+  const names = [...new Set(draws.flatMap((draw) => Object.keys(draw)))]
   for (const [name, value] of Object.entries(fault.parameters)) {
     if (!names.includes(name)) throw unknownName('SCHEDULE_FORMAT', `parameter of ${family.type}:`, name, names)
-    const example = samples.find((sample) => name in sample)?.[name]
-    if (!samples.some((sample) => typeof sample[name] === typeof value))
-      throw new Error(`the parameter ${name} must be a value such as ${JSON.stringify(example)}`)
+    const examples = [
+      ...new Set([...draws.map((draw) => draw[name]), ...(parametersOf(family).get(name) ?? [])]),
+    ].filter((each) => each !== undefined)
+    if (!examples.some((example) => typeof example === typeof value))
+      throw new Error(`the parameter ${name} must be a value such as ${JSON.stringify(examples[0])}`)
+    if (typeof value === 'string' && examples.length <= CHOICES_MAX && !examples.includes(value))
+      throw unknownName('SCHEDULE_FORMAT', name, value, examples.map(String))
   }
-  const missing = names.find((name) => !(name in fault.parameters) && samples.every((sample) => name in sample))
+  const missing = names.find((name) => !(name in fault.parameters) && draws.every((draw) => name in draw))
   if (missing !== undefined) throw new Error(`the parameter ${missing} of ${family.type} is missing`)
   const applied = { id, fault, hit: resolveTarget(fault.target, nodes, nodes[0], random) ?? nodes, nodes }
   family.apply(applied)

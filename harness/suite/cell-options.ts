@@ -5,10 +5,12 @@
 
 import { SYSTEMS } from '../../systems/index.ts'
 import type { Settings } from '../contracts/options.ts'
+import { isPlan } from '../contracts/plan.ts'
 import type { System } from '../contracts/system.ts'
 import { UsageError } from '../core/errors.ts'
 import { unknownName } from '../core/nearest.ts'
 import { addParts } from '../plugins/load-plugins.ts'
+import { isInline, itemOfValue } from '../scenario/nemesis-items.ts'
 import type { ScenarioOptions } from '../scenario/scenario-options.ts'
 import { type CellDefinition, RUN_OPTIONS } from './definition.ts'
 
@@ -49,6 +51,7 @@ export function cellOptions(given: unknown, valid = CELL_OPTIONS): CellOptions {
 
 function optionValue(name: string, value: unknown): CellOptions[keyof CellOptions] {
   if (name === 'system' && isSystem(value)) return register(value)
+  if (name === 'nemesis' && typeof value === 'object' && value !== null) return nemesisText(value)
   if (name === 'plugin') return [value].flat().map((each) => textOf(each, name))
   if (name === 'seeds')
     return [value]
@@ -63,6 +66,24 @@ function optionValue(name: string, value: unknown): CellOptions[keyof CellOption
   if (!FLAGS.includes(name as Flag)) return text
   if (/^(true|yes|on|false|no|off)$/i.test(text)) return /^(true|yes|on)$/i.test(text)
   throw new UsageError('BAD_SUITE', `${name} must be true or false, not '${text}'`)
+}
+
+/** A list that mixes names with plans runs them side by side. A list of names alone is taken for a forgotten matrix. */
+function nemesisText(value: object): string {
+  if (!Array.isArray(value) || isSteps(value)) return itemOfValue(value)
+  const isName = (item: unknown) => typeof item !== 'object' || item === null
+  if (value.every((item) => isName(item) && !isInline(String(item)))) return textOf(value, 'nemesis')
+  return value.map((item) => (isName(item) ? textOf(item, 'nemesis') : itemOfValue(item))).join()
+}
+
+/** Returns true for a list of steps, as opposed to a list of nemeses. */
+export function isSteps(list: readonly unknown[]): boolean {
+  return list.length > 0 && list.every((item) => hasFields(item) && !isPlan(item))
+}
+
+/** Returns true for a result of `plan()` and for the mapping of a plan. No cell has an option `steps` or `parallel`. */
+export function isPlanValue(value: unknown): boolean {
+  return isPlan(value) || (hasFields(value) && ('steps' in value || 'parallel' in value))
 }
 
 function register(system: System): string {

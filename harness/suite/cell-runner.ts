@@ -52,6 +52,8 @@ export type CellRunner = {
    * real servers, and otherwise 0.
    */
   readonly leastMs: number
+  /** The length of the main phase, if the cell is an ordinary run. */
+  readonly length?: Pick<Scenario, 'timeMs' | 'untilPlansEnd'>
   /**
    * True if only `ordeal suite` can repeat a failure. That is so for a result of `plan()`, which no option can name,
    * and for random simulator cases on a system that a plugin defines, because `ordeal explore` loads no plugins.
@@ -77,6 +79,7 @@ export async function cellRunner(options: Cell['options']): Promise<CellRunner> 
     code: planner.code,
     needsSuiteToRepeat: draft.plans?.some(({ from }) => from === undefined) === true,
     leastMs: system.runtime === 'sim' ? 0 : draft.timeMs,
+    length: draft,
     imagesKey: imagesKeyOf(draft),
     getImages: (observer) => getImages(system, draft, observer),
     run: async (seed, context) => runAsCell(await planner.plan(seed, context), context),

@@ -3,6 +3,7 @@
  * the helper for vitest both start here.
  */
 import { UsageError } from '../core/errors.ts'
+import { nemesisLabel } from '../scenario/nemesis-items.ts'
 import {
   CELL_OPTIONS,
   type CellOptions,
@@ -10,6 +11,7 @@ import {
   combined,
   fieldsOf,
   hasFields,
+  isPlanValue,
   isSystem,
   settingArgs,
   textOf,
@@ -97,7 +99,8 @@ function productOf(matrix: unknown): readonly Entry[] {
   let product: readonly Entry[] = [{ place: [], options: {} }]
   for (const [axis, list] of Object.entries(at(['matrix'], () => fieldsOf(matrix, 'matrix')))) {
     const values = [list].flat().map((value, i) => {
-      const setsSeveral = hasFields(value) && !isSystem(value) && (axis !== 'settings' || hasFields(value[axis]))
+      const setsSeveral =
+        hasFields(value) && !isSystem(value) && !isPlanValue(value) && (axis !== 'settings' || hasFields(value[axis]))
       return entryAt(['matrix', axis, i], setsSeveral ? value : { [axis]: value })
     })
     const facts = { place: ['matrix', axis] }
@@ -172,7 +175,7 @@ export function requireFitting(options: CellOptions, cell: CellOptions = options
   )
 }
 
-const BARE = ['system', 'version', 'image', 'scenario', 'workload', 'nemesis'] as const
+const BARE = ['system', 'version', 'image', 'scenario', 'workload'] as const
 
 /**
  * Builds a cell's name without suite-wide options such as `time`, so that a baseline still finds the cell after they
@@ -180,10 +183,11 @@ const BARE = ['system', 'version', 'image', 'scenario', 'workload', 'nemesis'] a
  */
 function nameOf(all: CellOptions, own: CellOptions, axes: readonly string[]): string {
   const unnamed = ['seeds', 'plugin'].filter((option) => !axes.includes(option))
-  const named: readonly string[] = [...BARE, 'campaign', 'settings', ...unnamed]
+  const named: readonly string[] = [...BARE, 'nemesis', 'campaign', 'settings', ...unnamed]
   const others = Object.fromEntries(Object.entries(own).filter(([option]) => !named.includes(option)))
   const parts = [
     ...BARE.flatMap((option) => all[option] ?? []),
+    ...(all.nemesis === undefined ? [] : [nemesisLabel(all.nemesis)]),
     ...(all.campaign === true ? ['campaign'] : []),
     ...settingArgs(all.settings).toSorted(),
     ...assignmentsOf(others).toSorted(),

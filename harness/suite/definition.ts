@@ -1,5 +1,16 @@
 /** These types describe a suite as a user writes it. JSON and YAML files have the same fields. */
 import type { ContainerSystem } from '../contracts/container-system.ts'
+import type { Plan, PlanOptions } from '../contracts/plan.ts'
+import type { StepInput } from '../contracts/plan-steps.ts'
+
+type PlanSettings = Pick<PlanOptions, 'summary' | 'time' | 'tolerance'> & { readonly families?: readonly string[] }
+
+/** A plan of faults: the result of plan(), or what a YAML plan would contain. */
+export type PlanValue =
+  | Plan
+  | readonly StepInput[]
+  | (PlanSettings & { readonly steps: readonly StepInput[] })
+  | (PlanSettings & { readonly parallel: readonly (StepInput | readonly StepInput[])[] })
 
 /** The options of `ordeal run` by their long names, with the same defaults. */
 export type RunDefinition = {
@@ -21,13 +32,18 @@ export type RunDefinition = {
   readonly nodeProcesses?: number
   readonly nodeLog?: string
   readonly workload?: string
-  /** The faults to inject, such as 'kill,partition:leader', 'all', 'none', or the path of the user's file. */
-  readonly nemesis?: string
+  /**
+   * The faults to inject, such as 'kill,partition:leader', 'all', 'none', the path of the user's file, or a plan. A list
+   * such as ['kill', myPlan] runs plans beside other faults.
+   */
+  readonly nemesis?: string | PlanValue | readonly (string | PlanValue)[]
+  /** How late a step of a plan may begin before the run is unknown, such as '5s'. */
+  readonly tolerance?: string
   readonly intensity?: string
   readonly beyondPromises?: boolean
   readonly concurrency?: number | `${number}n`
   readonly rate?: number
-  /** The time for which the clients and the nemesis run, such as '20s'. */
+  /** The time for which the clients and the nemesis run, such as '20s'. By default a plan takes the time it needs. */
   readonly time?: string
   readonly deadline?: string
   readonly stopOnViolation?: boolean
@@ -77,6 +93,7 @@ export const RUN_OPTIONS: { readonly [name in keyof RunDefinition]-?: 1 } = {
   nodeLog: 1,
   workload: 1,
   nemesis: 1,
+  tolerance: 1,
   intensity: 1,
   beyondPromises: 1,
   concurrency: 1,

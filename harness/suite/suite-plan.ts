@@ -40,7 +40,8 @@ export async function planSuite(path: string, { time, seeds, only, budget }: Pla
     try {
       return await act()
     } catch (error) {
-      if (!(error instanceof UsageError)) throw error
+      // A mistake in an inline plan already has the line of its step.
+      if (!(error instanceof UsageError) || (error.code === 'PLAN_MISTAKE' && error.facts['file'] === path)) throw error
       const { message, hint, facts } = error
       const line = lineOf((facts['place'] as Place | undefined) ?? place)
       throw new UsageError(error.code, `${path}:${line}: ${about}${message}`, { ...(hint && { hint }), facts })

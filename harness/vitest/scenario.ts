@@ -17,7 +17,16 @@ import { asTyped, cellOptions } from '../suite/cell-options.ts'
 import { RUN_OPTIONS, type RunDefinition } from '../suite/definition.ts'
 import { declareAtCaller } from './declare.ts'
 import { scenarioText } from './failure-text.ts'
-import { failure, NO_TIMEOUT, observerOfTest, runInTest, SEED, skipWithoutEngine, timeoutOf } from './test-run.ts'
+import {
+  checkTime,
+  failure,
+  NO_TIMEOUT,
+  observerOfTest,
+  runInTest,
+  SEED,
+  skipWithoutEngine,
+  timeoutOf,
+} from './test-run.ts'
 
 /** The options of `ordeal run` by their long names. The defaults are the same, except that the seed is 1. */
 export type ScenarioTest = RunDefinition & {
@@ -41,7 +50,7 @@ export function scenario(name: string, given: ScenarioTest = {}): void {
     // A misspelt system is reported before any test runs, unless a plugin may define it. Plugins load only inside the
     // test.
     if (!isPluginPath(system) && plugin === undefined && configFile() === undefined) systemNamed(system)
-    const timeoutMs = timeoutOf(options)
+    checkTime(options)
     test(name, { timeout: NO_TIMEOUT }, async ({ skip, signal, onTestFinished }) => {
       const planner = await runPlanner({ ...asTyped(options), seed: String(seed) })
       const draft = planner.draft()
@@ -49,7 +58,7 @@ export function scenario(name: string, given: ScenarioTest = {}): void {
       const finished = await runInTest(
         { signal, onTestFinished },
         {
-          timeoutMs,
+          timeoutMs: timeoutOf(options, draft),
           getImages: (observer) => getImages(systemNamed(draft.system), draft, observer),
           run: async (observer) => executeRun(await planner.plan(seed), out, observer),
         },

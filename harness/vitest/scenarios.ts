@@ -9,7 +9,16 @@ import { expandSuite } from '../suite/cells.ts'
 import type { SuiteDefinition } from '../suite/definition.ts'
 import { requiredRuns, shardOf } from '../suite/shard.ts'
 import { declareAtCaller } from './declare.ts'
-import { failure, NO_TIMEOUT, observerOfTest, runInTest, SEED, skipWithoutEngine, timeoutOf } from './test-run.ts'
+import {
+  checkTime,
+  failure,
+  NO_TIMEOUT,
+  observerOfTest,
+  runInTest,
+  SEED,
+  skipWithoutEngine,
+  timeoutOf,
+} from './test-run.ts'
 
 /**
  * The same definition that defineSuite() takes. Tests are declared in advance, so `budget` has no effect, and a cell
@@ -28,7 +37,7 @@ export function scenarios(name: string, { out = 'runs', ...definition }: SuiteTe
     const required = requiredRuns(cells, total)
     for (const [i, cell] of cells.entries())
       for (const { seed = SEED, shard } of required[i] ?? []) {
-        const timeoutMs = timeoutOf(cell.options)
+        checkTime(cell.options)
         const options = { timeout: NO_TIMEOUT, skip: shard !== index }
         test(`${name}: ${cell.name}, seed ${seed}`, options, async ({ skip, signal, onTestFinished }) => {
           const runner = await cellRunner(cell.options)
@@ -36,7 +45,7 @@ export function scenarios(name: string, { out = 'runs', ...definition }: SuiteTe
           const run = await runInTest(
             { signal, onTestFinished },
             {
-              timeoutMs,
+              timeoutMs: timeoutOf(cell.options, runner.length),
               getImages: runner.getImages,
               run: (observer) => runner.run(seed, { ...observer, out }),
             },

@@ -12,6 +12,7 @@ import { inLines } from '../runtime/start.ts'
 import { DEFAULTS } from '../scenario/defaults.ts'
 import { duration } from '../scenario/option-values.ts'
 import type { CellOptions } from '../suite/cell-options.ts'
+import type { CellRunner } from '../suite/cell-runner.ts'
 
 export const SEED = 1
 export const FAILURE_NAME = 'ScenarioFailure'
@@ -27,8 +28,18 @@ const AROUND_MS = 180_000
  */
 const ATTEMPT_MS = 600_000
 
-export function timeoutOf({ scenario, time = DEFAULTS.time }: CellOptions): number {
-  return scenario === undefined ? duration('time', time) + AROUND_MS : ATTEMPT_MS
+/** A run that lasts until its plans end gets this much more, because each of their triggers may wait for long. */
+const TRIGGERS_MS = 3_600_000
+
+/** `length` is that of the planned run, which the options alone do not give if there is a plan. */
+export function timeoutOf({ scenario, time = DEFAULTS.time }: CellOptions, length?: CellRunner['length']): number {
+  if (scenario !== undefined) return ATTEMPT_MS
+  return (length?.timeMs ?? duration('time', time)) + (length?.untilPlansEnd ? TRIGGERS_MS : 0) + AROUND_MS
+}
+
+/** Throws UsageError BAD_OPTION for an invalid time, so that it is reported before any test runs. */
+export function checkTime({ time }: CellOptions): void {
+  if (time !== undefined) duration('time', time)
 }
 
 /**

@@ -14,6 +14,8 @@ import { getImage } from '../../runtime/docker/images/get-image.ts'
 import { runnerImage } from '../../runtime/docker/images/runner-image.ts'
 import { engineSocket, runInRunner } from '../../runtime/docker/runner.ts'
 import { removeDeadRuns } from '../../runtime/start.ts'
+import { filesOfItems } from '../../scenario/load-faults.ts'
+import { itemsOf } from '../../scenario/nemesis-items.ts'
 import type { ScenarioOptions } from '../../scenario/scenario-options.ts'
 import { COMMIT_VARIABLES, JOB_VARIABLE, WORKSPACE_VARIABLES } from '../../suite/ci-variables.ts'
 import { baselineFile, refuseUnrelatedFiles } from '../../suite/result-files.ts'
@@ -29,7 +31,7 @@ export type BesideOptions = {
   readonly socket?: string
 }
 
-const WITH_CLIENTS = ['run', 'guarantees', 'suite', 'bisect', 'client-check', 'doctor']
+const WITH_CLIENTS = ['run', 'guarantees', 'suite', 'bisect', 'shrink', 'client-check', 'doctor']
 const SETTINGS = ['ORDEAL_GET_IMAGES', 'ORDEAL_REGISTRY_MIRROR', 'ORDEAL_READY_LIMIT']
 const PASSED_ON = [
   ...SETTINGS,
@@ -98,10 +100,15 @@ function filesToSend(command: Command, further: readonly string[]): readonly str
     baseline,
     plugin = [],
   } = command.opts<ScenarioOptions & { baseline?: string }>()
-  const code = [system, workload, ...nemesis.split(','), ...plugin, ...command.args].map(
-    (arg) => fileWithWord(arg)?.from,
-  )
-  const named = [...code, ...command.args, baseline && baselineFile(baseline), configFile(), ...further]
+  const code = [system, workload, ...plugin, ...command.args].map((arg) => fileWithWord(arg)?.from)
+  const named = [
+    ...code,
+    ...filesOfItems(itemsOf(nemesis)),
+    ...command.args,
+    baseline && baselineFile(baseline),
+    configFile(),
+    ...further,
+  ]
   const paths = named.flatMap((path) =>
     path !== undefined && existsSync(path) ? [resolve(path), realpathSync(path)] : [],
   )

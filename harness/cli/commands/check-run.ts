@@ -12,7 +12,7 @@ import type { Budget } from '../../contracts/checker.ts'
 import { UsageError } from '../../core/errors.ts'
 import { guaranteeNamed, isolationName } from '../../core/isolation.ts'
 import { judgeStored, lacksPlugins } from '../../execute/directed/stored-attempt.ts'
-import { displayPath } from '../../execute/display-path.ts'
+import { displayPath, planPathIn } from '../../execute/display-path.ts'
 import { judgeAgain, storedRecord } from '../../execute/stored-run.ts'
 import { loadPlugins } from '../../plugins/load-plugins.ts'
 import { codeKeptIn } from '../../plugins/plugin-files.ts'
@@ -62,7 +62,7 @@ async function checkRun(run: StoredRun, path: string, options: CheckOptions, bud
   const history = wholeLines(path, readHistoryFile(path))
   const record = canJudge ? judgeAgain(atLevel(run, options), history, checker, budget) : storedRecord(run)
   const reportPath = join(directory, 'report.html')
-  const page = existsSync(reportPath) ? { reportPath: displayPath(reportPath) } : {}
+  const page = { ...planPathIn(directory), ...(existsSync(reportPath) && { reportPath: displayPath(reportPath) }) }
   if (json === true) print(jsonReport(record))
   else
     printColoured(

@@ -18,7 +18,9 @@ import { isLocal, type System } from '../../contracts/system.ts'
 import type { Workload } from '../../contracts/workload.ts'
 import { unknownName } from '../../core/nearest.ts'
 import { SCENARIOS } from '../../directed/index.ts'
+import { loadPlanFile, readPlanText } from '../../plugins/plan-file.ts'
 import { loadNamed } from '../../plugins/plugins-of-options.ts'
+import { shippedPlans } from '../../scenario/shipped-plans.ts'
 import { WORKLOADS } from '../../workloads/index.ts'
 import { EXIT } from '../exit-codes.ts'
 import { print } from '../terminal/output.ts'
@@ -40,7 +42,11 @@ const KINDS: Readonly<Record<string, () => readonly Listing[]>> = {
     SYSTEMS.map((system) => ({ ...system, details: systemSummary(system), everything: systemDetails(system) })),
   workloads: () => WORKLOADS.map((workload) => ({ ...workload, details: workloadDetails(workload) })),
   scenarios: () => SCENARIOS.map((scenario) => ({ ...scenario, details: scenarioDetails(scenario) })),
-  nemeses: () => FAULT_FAMILIES.map((family) => ({ ...family, name: family.type, details: familyDetails(family) })),
+  nemeses: () => [
+    ...FAULT_FAMILIES.map((family) => ({ ...family, name: family.type, details: familyDetails(family) })),
+    ...planListings().map((plan) => ({ ...plan, summary: `a plan that ${plan.summary}` })),
+  ],
+  plans: planListings,
   checkers: () => CHECKERS.map((checker) => ({ ...checker, details: checkerDetails(checker) })),
   models: () => [...FILE_MODELS, ...OWN_MODELS],
 }
@@ -97,6 +103,15 @@ function checkerDetails(checker: Checker): string {
 function scenarioDetails({ forms, upstream }: DirectedScenario): string {
   const rows = forms.map(({ name, nodes, by, summary }) => [name, `${counted(nodes, 'node')}, by ${by}`, summary])
   return `forms (\`ordeal guarantees NAME:FORM\`)\n${table(rows)}${upstream === undefined ? '' : `about\n${table([[upstream]])}`}`
+}
+
+/** The details are the file itself, because its comments explain it and people copy it. */
+function planListings(): readonly Listing[] {
+  return [...shippedPlans()].map(([name, file]) => ({
+    name,
+    summary: loadPlanFile(file).summary ?? '',
+    details: `to run it\n  ordeal run --nemesis ${name}\nto copy and change it\n  ${file}\n\n${readPlanText(file)}`,
+  }))
 }
 
 function familyDetails(family: FaultFamily): string {

@@ -4,7 +4,7 @@ import { jsonReport } from '../../../reports/json.ts'
 import { textReport } from '../../../reports/text/run.ts'
 import { systemNamed } from '../../../systems/index.ts'
 import { messageOf, UsageError } from '../../core/errors.ts'
-import { displayPath } from '../../execute/display-path.ts'
+import { displayPath, planPathIn } from '../../execute/display-path.ts'
 import type { FinishedRun } from '../../execute/finished-run.ts'
 import { confirmRun } from '../../execute/rerun.ts'
 import { writeRunReports } from '../../execute/write-reports.ts'
@@ -124,12 +124,12 @@ async function tryToBundle(directory: string): Promise<string | undefined> {
 }
 
 function printRun(
-  { record, history }: FinishedRun,
+  { record, history, directory }: FinishedRun,
   { json, verbose }: Output,
   reportPath?: string,
   bundlePath?: string,
 ): void {
-  const paths = { ...(reportPath && { reportPath }), ...(bundlePath && { bundlePath }) }
+  const paths = { ...planPathIn(directory), ...(reportPath && { reportPath }), ...(bundlePath && { bundlePath }) }
   if (json) print(jsonReport(record))
   else printColoured(textReport(record, history, { colour: coloursOn(process.stdout), verbose, ...paths }))
 }

@@ -8,7 +8,7 @@ export function addList(program: Command, ended: Ended): void {
     .command('list')
     .summary('list systems, workloads, faults, checkers and so on')
     .description('Lists what ordeal has. With NAME, shows one in detail: settings, promises, outcomes.')
-    .argument('<kind>', 'systems, workloads, scenarios, nemeses, checkers or models')
+    .argument('<kind>', 'systems, workloads, scenarios, nemeses, plans, checkers or models')
     .argument('[name]')
     .option('--all', 'with NAME: everything, such as the sources of promises')
     .action(async (kind, name, options) =>
@@ -19,9 +19,9 @@ export function addList(program: Command, ended: Ended): void {
 export function addNew(program: Command, ended: Ended): void {
   program
     .command('new')
-    .summary('write a working example of a plugin to start from')
-    .description('Writes NAME.ts, a working and commented plugin, and its test.')
-    .argument('<kind>', 'system, workload, checker, model, nemesis or scenario')
+    .summary('write a working example of a plan or a plugin to start from')
+    .description('Writes a working and commented example, and its test. A plan is NAME.yaml, and a plugin is NAME.ts.')
+    .argument('<kind>', 'plan, system, workload, checker, model, nemesis (a fault family) or scenario (a directed one)')
     .argument('<name>')
     .action(async (kind, name) => ended((await import('../commands/new.ts')).makeNew(kind, name)))
 }

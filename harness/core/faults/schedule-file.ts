@@ -1,7 +1,6 @@
 /** Reads schedule.json, which a user may have edited. */
 import * as v from 'valibot'
 import { parseFile } from '../file-schema.ts'
-import type { Json } from '../json.ts'
 import { EVERY_TARGET, type PlannedFault } from './fault.ts'
 
 const count = v.pipe(v.number(), v.integer(), v.minValue(0))
@@ -15,13 +14,7 @@ const scheduleSchema = v.array(
       type: v.string(),
       target: v.picklist(EVERY_TARGET),
       role: v.optional(v.string()),
-      parameters: v.optional(
-        v.record(
-          v.string(),
-          v.custom<Json>(() => true),
-        ),
-        {},
-      ),
+      parameters: v.optional(v.record(v.string(), v.unknown()), {}),
     }),
     afterElectionNs: v.optional(count),
     nodes: v.optional(v.array(v.string())),

@@ -11,7 +11,9 @@ import { basename, dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 const ROOT = realpathSync(fileURLToPath(new URL('../../../../..', import.meta.url)))
-const CODE = existsSync(join(ROOT, 'harness/cli/main.ts')) ? ['checkers', 'nemesis', 'reports'] : ['dist']
+const CODE = existsSync(join(ROOT, 'harness/cli/main.ts'))
+  ? ['checkers', 'nemesis', 'reports']
+  : ['dist', 'nemesis/plans']
 const FILES = ['package.json', 'LICENSE', 'NOTICE', 'harness', 'systems', ...CODE].flatMap(filesAt)
 
 const [, , target] = process.argv

@@ -1,0 +1,41 @@
+/** Finds the plans that a suite's file has in place of a nemesis, so that their steps know their lines and their folder. */
+import { dirname, isAbsolute, join } from 'node:path'
+import { isPlan } from '../contracts/plan.ts'
+import { pathFromHere } from '../scenario/load-faults.ts'
+import { itemOfValue } from '../scenario/nemesis-items.ts'
+import { hasFields, isPlanValue, isSteps, isSystem } from './cell-options.ts'
+import type { Place } from './cells.ts'
+
+/** The deepest place of a plan is matrix.AXIS.INDEX.nemesis.INDEX. */
+const DEPTH_MAX = 5
+
+type Source = {
+  readonly path: string
+  readonly lineOf: (place: Place) => number
+  /** Returns the definition with its numbers and flags, which the options of a YAML suite have only as text. */
+  readonly typed: () => unknown
+}
+
+/** Returns the definition with an item of `--nemesis` in place of each plan that is written out in it. */
+export function withInlinePlans(value: unknown, source: Source, place: Place = []): unknown {
+  if (place.length > DEPTH_MAX || isSystem(value) || isPlan(value)) return value
+  if (isInlinePlan(value, place)) return itemAt(place, source)
+  if (Array.isArray(value)) return value.map((each, i) => withInlinePlans(each, source, [...place, i]))
+  if (!hasFields(value)) return value
+  const entries = Object.entries(value).map(([key, each]) => [key, withInlinePlans(each, source, [...place, key])])
+  return Object.fromEntries(entries)
+}
+
+function isInlinePlan(value: unknown, place: Place): boolean {
+  if (place.findLast((key) => typeof key === 'string') !== 'nemesis') return false
+  // A list right below the matrix holds the values of the axis.
+  return Array.isArray(value) ? isSteps(value) && place.join() !== 'matrix,nemesis' : isPlanValue(value)
+}
+
+function itemAt(place: Place, { path, lineOf, typed }: Source): string {
+  const plan = place.reduce<unknown>((outer, key) => Reflect.get(outer as object, key), typed())
+  const moved = (file: unknown) =>
+    typeof file === 'string' && !isAbsolute(file) ? pathFromHere(join(dirname(path), file)) : file
+  const families = hasFields(plan) && 'families' in plan && { ...plan, families: [plan['families']].flat().map(moved) }
+  return itemOfValue(families || plan, (inside) => ({ file: path, line: lineOf([...place, ...inside]) }))
+}
